@@ -68,15 +68,15 @@ public record About(
   }
 
   public About withTerms(long... newTerms) {
-    return new About(which, nodes, list(newTerms), entries, revisions, values, formerly);
+    return new About(which, nodes, toBoxedList(newTerms), entries, revisions, values, formerly);
   }
 
   public About withEntries(long... newEntries) {
-    return new About(which, nodes, terms, list(newEntries), revisions, values, formerly);
+    return new About(which, nodes, terms, toBoxedList(newEntries), revisions, values, formerly);
   }
 
   public About withRevisions(long... newRevisions) {
-    return new About(which, nodes, terms, entries, list(newRevisions), values, formerly);
+    return new About(which, nodes, terms, entries, toBoxedList(newRevisions), values, formerly);
   }
 
   public About withValues(Map<String, Json> newValues) {
@@ -90,7 +90,7 @@ public record About(
     return withValues(copy);
   }
 
-  private static List<Long> list(long... numbers) {
+  private static List<Long> toBoxedList(long... numbers) {
     return Arrays.stream(numbers).boxed().toList();
   }
 
@@ -98,17 +98,17 @@ public record About(
   public Json.Obj json() {
     Map<String, Json> members = new LinkedHashMap<>();
     members.put("which", Json.of(which));
-    members.put("nodes", array(nodes, Json::of));
-    members.put("terms", array(terms, Json::of));
-    members.put("entries", array(entries, Json::of));
-    members.put("revisions", array(revisions, Json::of));
+    members.put("nodes", toJsonArray(nodes, Json::of));
+    members.put("terms", toJsonArray(terms, Json::of));
+    members.put("entries", toJsonArray(entries, Json::of));
+    members.put("revisions", toJsonArray(revisions, Json::of));
     members.put("values", new Json.Obj(values));
     members.put("formerly", Json.of(formerly));
     members.values().removeAll(List.of(Json.of(""), Json.array(), new Json.Obj(Map.of())));
     return new Json.Obj(members);
   }
 
-  private static <T> Json array(List<T> values, Function<T, Json> json) {
+  private static <T> Json toJsonArray(List<T> values, Function<T, Json> json) {
     return new Json.Array(values.stream().map(json).toList());
   }
 
@@ -119,15 +119,15 @@ public record About(
         Members.elements(stored, "nodes").stream()
             .map(node -> node instanceof Json.Text(String name) ? name : "")
             .toList(),
-        numbers(stored, "terms"),
-        numbers(stored, "entries"),
-        numbers(stored, "revisions"),
+        readLongList(stored, "terms"),
+        readLongList(stored, "entries"),
+        readLongList(stored, "revisions"),
         Members.member(stored, "values") instanceof Json.Obj(var values) ? values : Map.of(),
         Members.text(stored, "formerly"));
   }
 
-  private static List<Long> numbers(Json stored, String name) {
-    return Members.elements(stored, name).stream()
+  private static List<Long> readLongList(Json stored, String memberName) {
+    return Members.elements(stored, memberName).stream()
         .map(value -> value instanceof Json.Int(long number) ? number : 0L)
         .toList();
   }

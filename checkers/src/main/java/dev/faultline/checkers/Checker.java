@@ -74,13 +74,13 @@ public interface Checker {
               + " that needs none, such as --consistency-model strong-session-serializable";
       return new CheckOutcome(List.of(), "", reason).toResult(name(), System.nanoTime());
     }
-    CheckResult checked = checkOrders(history, budget);
+    CheckResult checked = checkInFileAndTimestampOrder(history, budget);
     CheckResult result = needsReads() ? Observations.require(history, checked) : checked;
     Doubt doubt = history.doubt().orElse(null);
     return doubt == null ? result : result.doubted(doubt);
   }
 
-  private CheckResult checkOrders(History history, Budget budget) {
+  private CheckResult checkInFileAndTimestampOrder(History history, Budget budget) {
     CheckResult byFile = check(new Recording(history, null), budget);
     OtherOrder other = history.otherOrder().orElse(null);
     if (other == null || byFile.verdict() instanceof Verdict.Unknown) {

@@ -92,7 +92,7 @@ public final class Observations implements HistoryReader.EventVisitor {
       };
     }
 
-    boolean updates() {
+    boolean mayUpdate() {
       return this == ENQUEUE || this == ADD || this == OTHER;
     }
   }
@@ -107,7 +107,7 @@ public final class Observations implements HistoryReader.EventVisitor {
       return count > 0 && !succeeded;
     }
 
-    void complete(boolean success, @Nullable OperationError error) {
+    void recordOutcome(boolean success, @Nullable OperationError error) {
       succeeded |= success;
       lastError = error == null ? lastError : error;
     }
@@ -141,10 +141,10 @@ public final class Observations implements HistoryReader.EventVisitor {
     /** The number of dequeues with an unknown outcome. Each may have taken one value. */
     private long unknownDequeues;
 
-    private boolean foundEmpty;
+    private boolean foundEmptyAfterLastEnqueue;
   }
 
-  private final Map<String, Role> roles = new HashMap<>();
+  private final Map<String, Role> rolesByFunction = new HashMap<>();
   private final UnexpectedAccounts accounts = new UnexpectedAccounts();
   private final Attempts reads = new Attempts();
   private final Attempts watches = new Attempts();
@@ -158,11 +158,11 @@ public final class Observations implements HistoryReader.EventVisitor {
 
   private boolean anyReadFailed;
   private boolean inFinalPhase;
-  private boolean faultSinceRead;
+  private boolean hadFaultSinceLastRead;
   private boolean hasUpdates;
   private boolean hasAdds;
-  private int pending;
-  private long lastNanos;
+  private int pendingOperations;
+  private long lastEventNanos;
 
   /** Returns {@code result}, or UNKNOWN if it is VALID and {@code history} lacks the evidence. */
   public static CheckResult require(History history, CheckResult result) {
@@ -173,7 +173,7 @@ public final class Observations implements HistoryReader.EventVisitor {
     for (int i = 0; i < history.size(); i++) {
       EventType type = history.type(i);
       int invocation = type == EventType.INVOKE ? -1 : history.counterpart(i);
-      observations.accept(
+      observations.recordEvent(
           history.timeNanos(i),
           history.process(i),
           type,
@@ -194,7 +194,7 @@ public final class Observations implements HistoryReader.EventVisitor {
 
   @Override
   public void event(int index, Event event, @Nullable String key) {
-    accept(
+    recordEvent(
         event.timeNanos(),
         event.process(),
         event.type(),
@@ -204,7 +204,7 @@ public final class Observations implements HistoryReader.EventVisitor {
         event.error());
   }
 
-  private void accept(
+  private void recordEvent(
       long nanos,
       int process,
       EventType type,
@@ -217,34 +217,35 @@ public final class Observations implements HistoryReader.EventVisitor {
         inFinalPhase = true;
         clearFinalReads();
       }
-      faultSinceRead = true;
+      hadFaultSinceLastRead = true;
       return;
     }
-    Role role = roles.computeIfAbsent(f, Role::of);
+    Role role = rolesByFunction.computeIfAbsent(f, Role::of);
     String name = key == null ? "" : key;
-    accounts.accept(type, f, name, value);
+    accounts.recordEvent(type, f, name, value);
     if (type == EventType.INVOKE) {
-      onInvocation(process, role, name, value, nanos - lastNanos >= PAUSE_NANOS);
-      pending++;
+      onInvocation(process, role, name, value, nanos - lastEventNanos >= PAUSE_NANOS);
+      pendingOperations++;
     } else {
       onCompletion(process, role, type, value, error);
-      pending--;
+      pendingOperations--;
     }
     if (role == Role.ENQUEUE || role == Role.DEQUEUE || role == Role.DRAIN) {
       trackQueue(
           queues.computeIfAbsent(name, unused -> new Queue()), process, role, type, value, error);
     }
-    lastNanos = nanos;
+    lastEventNanos = nanos;
   }
 
-  private void onInvocation(int process, Role role, String key, Json value, boolean afterPause) {
-    int readSteps = role == Role.OTHER ? readSteps(value) : 0;
+  private void onInvocation(
+      int process, Role role, String key, Json value, boolean followsIdlePeriod) {
+    int readSteps = role == Role.OTHER ? countReadSteps(value) : 0;
     if (role == Role.WATCH) {
       watches.count++;
-    } else if (readSteps > 0 || (!role.updates() && role != Role.SUBSCRIBE)) {
+    } else if (readSteps > 0 || (!role.mayUpdate() && role != Role.SUBSCRIBE)) {
       reads.count++;
     }
-    if (role.updates() && (readSteps == 0 || readSteps < Members.elements(value).size())) {
+    if (role.mayUpdate() && (readSteps == 0 || readSteps < Members.elements(value).size())) {
       hasUpdates = true;
       hasAdds |= role == Role.ADD;
       if (!inFinalPhase) {
@@ -252,16 +253,16 @@ public final class Observations implements HistoryReader.EventVisitor {
       }
       return;
     }
-    if (faultSinceRead && !inFinalPhase && pending == 0) {
+    if (hadFaultSinceLastRead && !inFinalPhase && pendingOperations == 0) {
       clearFinalReads();
     }
-    faultSinceRead = false;
+    hadFaultSinceLastRead = false;
     boolean isFinal =
         inFinalPhase
             || !finalReads.isEmpty()
             || role == Role.FINAL_READ
             || role == Role.DRAIN
-            || (hasUpdates && pending == 0 && (hasAdds || afterPause));
+            || (hasUpdates && pendingOperations == 0 && (hasAdds || followsIdlePeriod));
     if (isFinal && role != Role.WATCH) {
       List<Attempts> attempts = new ArrayList<>();
       for (String each : keysRead(key, value)) {
@@ -283,21 +284,21 @@ public final class Observations implements HistoryReader.EventVisitor {
       int process, Role role, EventType type, Json value, @Nullable OperationError error) {
     boolean success = type == EventType.OK && role != Role.SUBSCRIBE;
     if (role == Role.WATCH) {
-      watches.complete(success, error);
-    } else if (!reads.succeeded && (!role.updates() || readSteps(value) > 0)) {
-      reads.complete(success, error);
+      watches.recordOutcome(success, error);
+    } else if (!reads.succeeded && (!role.mayUpdate() || countReadSteps(value) > 0)) {
+      reads.recordOutcome(success, error);
       anyReadFailed |= type == EventType.FAIL;
     }
     List<Attempts> attempts =
         pendingFinalReads.isEmpty() ? null : pendingFinalReads.remove(process);
     if (attempts != null) {
       boolean answered = success || (role == Role.DEQUEUE && isEmptyQueue(type, value, error));
-      attempts.forEach(each -> each.complete(answered, error));
+      attempts.forEach(each -> each.recordOutcome(answered, error));
     }
   }
 
   /** Returns the number of reads among the steps of a transaction, or 0 for any other value. */
-  private static int readSteps(Json value) {
+  private static int countReadSteps(Json value) {
     int count = 0;
     for (Json step : Members.elements(value)) {
       count += isReadStep(Members.elements(step)) ? 1 : 0;
@@ -346,7 +347,7 @@ public final class Observations implements HistoryReader.EventVisitor {
       Json enqueued = Objects.requireNonNullElse(queue.enqueuing.remove(process), value);
       if (type == EventType.OK) {
         queue.lateConsumers.clear();
-        queue.foundEmpty = false;
+        queue.foundEmptyAfterLastEnqueue = false;
       } else {
         queue.undelivered.remove(enqueued);
       }
@@ -360,10 +361,10 @@ public final class Observations implements HistoryReader.EventVisitor {
       boolean isLate = queue.lateConsumers.remove(process);
       queue.unknownDequeues -= type == EventType.INFO ? 0 : 1;
       if (isEmptyQueue(type, value, error)) {
-        queue.foundEmpty |= isLate;
+        queue.foundEmptyAfterLastEnqueue |= isLate;
       } else if (type == EventType.OK) {
         queue.undelivered.remove(value);
-        queue.foundEmpty &= !isLate;
+        queue.foundEmptyAfterLastEnqueue &= !isLate;
       }
     }
   }
@@ -388,10 +389,10 @@ public final class Observations implements HistoryReader.EventVisitor {
           "no watch succeeded, but only watches can reveal lost or wrong events (%s)"
               .formatted(watches.describe()));
     }
-    return failedFinalReads().or(this::undeliveredValues).or(accounts::problem);
+    return describeFailedFinalReads().or(this::describeUndeliveredValues).or(accounts::problem);
   }
 
-  private Optional<String> failedFinalReads() {
+  private Optional<String> describeFailedFinalReads() {
     List<Map.Entry<String, Attempts>> failed =
         finalReads.entrySet().stream().filter(entry -> entry.getValue().allFailed()).toList();
     if (failed.isEmpty()) {
@@ -400,7 +401,7 @@ public final class Observations implements HistoryReader.EventVisitor {
     Attempts all = new Attempts();
     for (Map.Entry<String, Attempts> entry : failed) {
       all.count += entry.getValue().count;
-      all.complete(false, entry.getValue().lastError);
+      all.recordOutcome(false, entry.getValue().lastError);
     }
     List<String> keys = failed.stream().map(Map.Entry::getKey).limit(MAX_KEYS_NAMED).toList();
     int omittedKeys = failed.size() - keys.size();
@@ -415,11 +416,11 @@ public final class Observations implements HistoryReader.EventVisitor {
             .formatted(keysPhrase, all.describe()));
   }
 
-  private Optional<String> undeliveredValues() {
+  private Optional<String> describeUndeliveredValues() {
     for (Map.Entry<String, Queue> entry : queues.entrySet()) {
       Queue queue = entry.getValue();
       queue.enqueuing.values().forEach(queue.undelivered::remove);
-      if (queue.foundEmpty && queue.undelivered.size() > queue.unknownDequeues) {
+      if (queue.foundEmptyAfterLastEnqueue && queue.undelivered.size() > queue.unknownDequeues) {
         return Optional.of(
             "the last dequeue found %s empty, but %s never delivered, such as %s; end the test with a drain to show whether values were lost"
                 .formatted(

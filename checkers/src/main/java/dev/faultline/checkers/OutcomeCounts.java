@@ -15,7 +15,7 @@ public record OutcomeCounts(long ok, long fail, long info) {
 
   public static final OutcomeCounts NONE = new OutcomeCounts(0, 0, 0);
 
-  private static final List<String> WRITES =
+  private static final List<String> WRITE_FUNCTIONS =
       List.of(
           "write",
           "put",
@@ -71,7 +71,7 @@ public record OutcomeCounts(long ok, long fail, long info) {
 
   /** Returns whether operations named {@code function} count as writes. */
   public static boolean isWrite(String function) {
-    return WRITES.contains(function);
+    return WRITE_FUNCTIONS.contains(function);
   }
 
   /** Counts the outcomes for each function, in order of first appearance. */

@@ -17,16 +17,20 @@ import org.jspecify.annotations.Nullable;
  * checks only the balances, and cannot tell whether the account should exist.
  */
 final class UnexpectedAccounts {
+  /** The keys of the banks whose balances have been read at least once. */
   private final Set<String> banksRead = new HashSet<>();
+
+  /** The accounts that a transfer or a read has named so far. */
   private final Set<String> expected = new HashSet<>();
-  private @Nullable String unexpected;
-  private boolean hasOtherOperations;
+
+  private @Nullable String firstUnexpectedAccount;
+  private boolean hasNonBankOperations;
   private boolean hasTransfers;
 
-  void accept(EventType type, String f, String key, Json value) {
-    hasOtherOperations =
-        hasOtherOperations || !(f.equals("transfer") || Synonyms.canonical(f).equals("read"));
-    if (hasOtherOperations || !(value instanceof Json.Obj(Map<String, Json> members))) {
+  void recordEvent(EventType type, String f, String key, Json value) {
+    hasNonBankOperations =
+        hasNonBankOperations || !(f.equals("transfer") || Synonyms.canonical(f).equals("read"));
+    if (hasNonBankOperations || !(value instanceof Json.Obj(Map<String, Json> members))) {
       return;
     }
     if (f.equals("transfer")) {
@@ -39,8 +43,8 @@ final class UnexpectedAccounts {
     } else if (type == EventType.OK && !members.isEmpty()) {
       boolean isFirst = banksRead.add(key);
       members.forEach((account, unused) -> {
-        if (expected.add(account) && !isFirst && unexpected == null) {
-          unexpected = account;
+        if (expected.add(account) && !isFirst && firstUnexpectedAccount == null) {
+          firstUnexpectedAccount = account;
         }
       });
     }
@@ -48,11 +52,11 @@ final class UnexpectedAccounts {
 
   /** Returns the reason why the history cannot be VALID, if there is one. */
   Optional<String> problem() {
-    return unexpected == null || hasOtherOperations || !hasTransfers
+    return firstUnexpectedAccount == null || hasNonBankOperations || !hasTransfers
         ? Optional.empty()
         : Optional.of(
             "a read returned account "
-                + unexpected
+                + firstUnexpectedAccount
                 + ", which the first read lacks and no earlier transfer names; the history does not show whether it should exist");
   }
 }

@@ -34,7 +34,7 @@ public final class CallInjector {
 
   private static final int MAX_EXCERPT_LENGTH = 48;
   private static final int MAX_SCANNED_BYTES = 128;
-  private static final Pattern TEXT = Pattern.compile("[ -~]{3,}");
+  private static final Pattern PRINTABLE_RUN = Pattern.compile("[ -~]{3,}");
 
   /**
    * The call that a fault has hit.
@@ -59,11 +59,11 @@ public final class CallInjector {
     int count;
     boolean awaitsReply;
     long lastSentNanos;
-    String request = "";
+    String requestExcerpt = "";
   }
 
   private final List<Trap> traps = new CopyOnWriteArrayList<>();
-  private final List<Link> suspended = new ArrayList<>();
+  private final List<Link> suspendedLinks = new ArrayList<>();
 
   /**
    * Arms {@code fault}. It hits at most once, on the first connection that reaches its call number.
@@ -81,10 +81,10 @@ public final class CallInjector {
    * Ignores {@code link} until the result is run, so that a probe of it is not taken for a call.
    */
   public synchronized Runnable suspend(Link link) {
-    suspended.add(link);
+    suspendedLinks.add(link);
     return () -> {
       synchronized (this) {
-        suspended.remove(link);
+        suspendedLinks.remove(link);
       }
     };
   }
@@ -103,12 +103,12 @@ public final class CallInjector {
     private final CallFault fault;
     private final Set<Link> links;
     private final Runnable onHit;
-    private final Map<Connection, CallCounter> calls = new LinkedHashMap<>();
+    private final Map<Connection, CallCounter> countersByConnection = new LinkedHashMap<>();
 
     /** The highest count of a closed connection that no new one has continued yet. */
     private int inheritedCount;
 
-    private @Nullable Connection victim;
+    private @Nullable Connection hitConnection;
     private @Nullable Hit hit;
 
     private Trap(CallFault fault, Set<Link> links, Runnable onHit) {
@@ -128,50 +128,59 @@ public final class CallInjector {
     public void disarm() {
       Connection toReset;
       synchronized (CallInjector.this) {
-        toReset = traps.remove(this) && fault.effect() == Effect.CRASH ? victim : null;
+        toReset = traps.remove(this) && fault.effect() == Effect.CRASH ? hitConnection : null;
       }
       if (toReset != null) {
         toReset.reset.run();
       }
     }
 
-    private boolean watches(Connection connection) {
-      return hit == null && links.contains(connection.link) && !suspended.contains(connection.link);
+    private boolean canStillHit(Connection connection) {
+      return hit == null
+          && links.contains(connection.link)
+          && !suspendedLinks.contains(connection.link);
     }
 
     /** Counts the call, and returns whether the fault hits its request. */
     private boolean hitsRequest(Connection connection, ByteBuffer data, long nowNanos) {
-      CallCounter counter = calls.get(connection);
+      CallCounter counter = countersByConnection.get(connection);
       if (counter == null) {
         counter = new CallCounter();
         counter.count = inheritedCount;
         inheritedCount = 0;
-        calls.put(connection, counter);
+        countersByConnection.put(connection, counter);
       }
       if (!counter.awaitsReply || nowNanos - counter.lastSentNanos > MAX_GAP_NANOS) {
         counter.count++;
-        counter.request = excerpt(data);
+        counter.requestExcerpt = excerpt(data);
       }
       counter.awaitsReply = true;
       counter.lastSentNanos = nowNanos;
-      return fault.effect() != Effect.LOSE_REPLY && hits(connection, counter);
+      return fault.effect() != Effect.LOSE_REPLY && fireIfDue(connection, counter);
     }
 
+    /**
+     * Records that the current call was answered, and returns whether the fault hits that reply.
+     */
     private boolean hitsReply(Connection connection) {
-      CallCounter counter = calls.get(connection);
+      CallCounter counter = countersByConnection.get(connection);
       if (counter == null || !counter.awaitsReply) {
         return false;
       }
       counter.awaitsReply = false;
-      return fault.effect() == Effect.LOSE_REPLY && hits(connection, counter);
+      return fault.effect() == Effect.LOSE_REPLY && fireIfDue(connection, counter);
     }
 
-    private boolean hits(Connection connection, CallCounter counter) {
+    /**
+     * If the connection has reached the fault's call, records the hit, runs {@code onHit} and
+     * returns true.
+     */
+    private boolean fireIfDue(Connection connection, CallCounter counter) {
       if (counter.count < fault.callNumber()) {
         return false;
       }
-      victim = connection;
-      hit = new Hit(connection.link, counter.request);
+      hitConnection = connection;
+      hit = new Hit(connection.link, counter.requestExcerpt);
       onHit.run();
       return true;
     }
@@ -192,15 +201,15 @@ public final class CallInjector {
 
     /** Reports {@code data} from the caller, without consuming it. */
     public Action request(ByteBuffer data, long nowNanos) {
-      return intercept(trap -> trap.hitsRequest(this, data, nowNanos));
+      return applyFirstTriggeredFault(trap -> trap.hitsRequest(this, data, nowNanos));
     }
 
     /** Reports data for the caller. */
     public Action reply() {
-      return intercept(trap -> trap.hitsReply(this));
+      return applyFirstTriggeredFault(trap -> trap.hitsReply(this));
     }
 
-    private Action intercept(Predicate<Trap> hits) {
+    private Action applyFirstTriggeredFault(Predicate<Trap> triggersTrap) {
       if (hasDroppedData || traps.isEmpty()) {
         return hasDroppedData ? Action.DROP : Action.FORWARD;
       }
@@ -208,7 +217,7 @@ public final class CallInjector {
       synchronized (CallInjector.this) {
         fault =
             traps.stream()
-                .filter(trap -> trap.watches(this) && hits.test(trap))
+                .filter(trap -> trap.canStillHit(this) && triggersTrap.test(trap))
                 .findFirst()
                 .map(trap -> trap.fault)
                 .orElse(null);
@@ -227,7 +236,7 @@ public final class CallInjector {
     public void closed() {
       synchronized (CallInjector.this) {
         for (Trap trap : traps) {
-          CallCounter counter = trap.calls.remove(this);
+          CallCounter counter = trap.countersByConnection.remove(this);
           trap.inheritedCount = Math.max(trap.inheritedCount, counter == null ? 0 : counter.count);
         }
       }
@@ -241,7 +250,8 @@ public final class CallInjector {
     byte[] bytes = new byte[Math.min(data.remaining(), MAX_SCANNED_BYTES)];
     data.duplicate().get(bytes);
     String text =
-        TEXT.matcher(new String(bytes, StandardCharsets.ISO_8859_1))
+        PRINTABLE_RUN
+            .matcher(new String(bytes, StandardCharsets.ISO_8859_1))
             .results()
             .map(found ->
                 found.group().substring(endsLengthPrefix(data, found.start()) ? 1 : 0).strip())

@@ -44,7 +44,7 @@ public interface Cluster {
    * @throws UnsupportedOperationException in the stage, if the cluster does not own the node's data
    */
   default CompletionStage<Void> startEmpty(String node) {
-    return cannot("erase the data of " + node);
+    return failedAsUnsupported("erase the data of " + node);
   }
 
   /** Suspends {@code node}. Completes when it has been observed to be stopped. */
@@ -101,7 +101,7 @@ public interface Cluster {
    *     Capability#DISCONNECT}
    */
   default CompletionStage<Void> disconnect(String node) {
-    return cannot("disconnect " + node);
+    return failedAsUnsupported("disconnect " + node);
   }
 
   /**
@@ -112,7 +112,7 @@ public interface Cluster {
    *     Capability#CLOCK_SET} or {@link Capability#CLOCK_RATE}, whichever {@code state} needs
    */
   default CompletionStage<Void> setClock(String node, ClockState state) {
-    return cannot("set the clocks of " + node);
+    return failedAsUnsupported("set the clocks of " + node);
   }
 
   /**
@@ -121,7 +121,7 @@ public interface Cluster {
    * @throws UnsupportedOperationException in the stage, unless clocks can be set
    */
   default CompletionStage<ClockReading> readClock(String node) {
-    return cannot("read the clocks of " + node);
+    return failedAsUnsupported("read the clocks of " + node);
   }
 
   /**
@@ -133,7 +133,7 @@ public interface Cluster {
    *     Capability#MEMBERS}
    */
   default CompletionStage<Void> leave(String node) {
-    return cannot("remove the member " + node);
+    return failedAsUnsupported("remove the member " + node);
   }
 
   /**
@@ -145,7 +145,7 @@ public interface Cluster {
    *     Capability#MEMBERS}
    */
   default CompletionStage<Void> join(String node) {
-    return cannot("add the member " + node);
+    return failedAsUnsupported("add the member " + node);
   }
 
   /**
@@ -156,7 +156,7 @@ public interface Cluster {
    *     Capability#DISK}
    */
   default CompletionStage<Void> setDisk(String node, DiskState state) {
-    return cannot("make the disk of " + node + " fail");
+    return failedAsUnsupported("make the disk of " + node + " fail");
   }
 
   /**
@@ -167,7 +167,7 @@ public interface Cluster {
    *     Capability#DISK}
    */
   default CompletionStage<DiskState> probeDisk(String node) {
-    return cannot("probe the disk of " + node);
+    return failedAsUnsupported("probe the disk of " + node);
   }
 
   /**
@@ -177,7 +177,7 @@ public interface Cluster {
    *     Capability#DISCONNECT}
    */
   default CompletionStage<Void> reconnect(String node) {
-    return cannot("reconnect " + node);
+    return failedAsUnsupported("reconnect " + node);
   }
 
   /**
@@ -188,7 +188,7 @@ public interface Cluster {
    *     Capability#UPGRADE}
    */
   default CompletionStage<Void> terminate(String node) {
-    return cannot("shut " + node + " down");
+    return failedAsUnsupported("shut " + node + " down");
   }
 
   /**
@@ -199,7 +199,7 @@ public interface Cluster {
    *     Capability#UPGRADE}
    */
   default CompletionStage<Void> install(String node, boolean upgraded) {
-    return cannot("change the version of " + node);
+    return failedAsUnsupported("change the version of " + node);
   }
 
   /** Queries the software version of {@code node}. Empty if it does not report one. */
@@ -219,7 +219,7 @@ public interface Cluster {
    *     Capability#REWRITE_FILES}
    */
   default CompletionStage<Void> backUp(String node, Corruption corruption) {
-    return cannot("read the data of " + node);
+    return failedAsUnsupported("read the data of " + node);
   }
 
   /**
@@ -230,7 +230,7 @@ public interface Cluster {
    *     Capability#CORRUPT}
    */
   default CompletionStage<Optional<Damage>> corrupt(String node, Corruption corruption) {
-    return cannot("damage the data of " + node);
+    return failedAsUnsupported("damage the data of " + node);
   }
 
   /**
@@ -250,13 +250,13 @@ public interface Cluster {
    *     Capability#FAILPOINTS}
    */
   default CompletionStage<FailpointHit> arm(String id, Failpoint failpoint, List<String> nodes) {
-    return cannot("arm a failpoint");
+    return failedAsUnsupported("arm a failpoint");
   }
 
   /** Removes a failpoint, and lets the thread that it stalls continue. */
   default void disarm(String id) {}
 
-  private static <T> CompletionStage<T> cannot(String action) {
+  private static <T> CompletionStage<T> failedAsUnsupported(String action) {
     return CompletableFuture.failedFuture(
         new UnsupportedOperationException("this cluster cannot " + action));
   }

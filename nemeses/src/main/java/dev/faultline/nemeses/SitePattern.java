@@ -71,7 +71,7 @@ public record SitePattern(SiteCall call, String target, List<String> functions, 
    * @param stack its functions, innermost first, with a dot between the parts of each name
    */
   public boolean matches(SitePattern name, List<String> stack) {
-    if (call != name.call || !name.target.matches(regex(target))) {
+    if (call != name.call || !name.target.matches(globToRegex(target))) {
       return false;
     }
     if (!hash.isEmpty()) {
@@ -79,14 +79,15 @@ public record SitePattern(SiteCall call, String target, List<String> functions, 
     }
     int found = 0;
     for (String function : stack.reversed()) {
-      if (found < functions.size() && function.matches("(.*\\.)?" + regex(functions.get(found)))) {
+      if (found < functions.size()
+          && function.matches("(.*\\.)?" + globToRegex(functions.get(found)))) {
         found++;
       }
     }
     return found == functions.size();
   }
 
-  private static String regex(String glob) {
+  private static String globToRegex(String glob) {
     return Arrays.stream(glob.split("\\*", -1))
         .map(Pattern::quote)
         .collect(Collectors.joining(".*"));

@@ -53,7 +53,7 @@ public final class CheckJson {
     Map<String, Json> details = new LinkedHashMap<>(result.details().members());
     move(details, members, "model", "workload", "models");
     members.put("verdict", Json.of(result.verdict().word()));
-    members.put("valid", valid(result.verdict()));
+    members.put("valid", validFieldValue(result.verdict()));
     if (result.verdict() instanceof Verdict.Unknown(String reason)) {
       members.put("reason", Json.of(reason));
     }
@@ -83,7 +83,7 @@ public final class CheckJson {
     }
   }
 
-  private static Json valid(Verdict verdict) {
+  private static Json validFieldValue(Verdict verdict) {
     return switch (verdict) {
       case Verdict.Valid() -> Json.of(true);
       case Verdict.Invalid() -> Json.of(false);

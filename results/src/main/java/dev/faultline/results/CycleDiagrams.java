@@ -20,13 +20,13 @@ public final class CycleDiagrams {
    *
    * @return the files written, with those of violations first
    */
-  public static List<Path> write(Path directory, String prefix, Collection<CheckResult> results)
-      throws IOException {
+  public static List<Path> write(
+      Path directory, String fileNamePrefix, Collection<CheckResult> results) throws IOException {
     List<Path> written = new ArrayList<>();
     for (CheckResult result : results) {
       for (Diagram diagram : Diagram.of(result)) {
         Files.createDirectories(directory);
-        Path file = directory.resolve(prefix + diagram.name() + ".svg");
+        Path file = directory.resolve(fileNamePrefix + diagram.name() + ".svg");
         written.add(Files.writeString(file, diagram.svg()));
       }
     }

@@ -17,7 +17,10 @@ public final class FaultCoverage {
 
   private FaultCoverage() {}
 
-  /** Names them. Returns empty if there are none, or if the run had no faults at all. */
+  /**
+   * Lists the nodes and services that no fault hit. Returns empty if there are none, or if the run
+   * had no faults at all.
+   */
   static Optional<String> describeGaps(List<String> nodes, History history) {
     List<FaultWindow> effective =
         FaultWindows.of(history).windows().stream()
@@ -41,7 +44,7 @@ public final class FaultCoverage {
     return parts.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", parts));
   }
 
-  /** The event precedes all operations. */
+  /** Returns the services that are not nodes, from an event that precedes all operations. */
   private static List<String> supportingServices(History history) {
     for (int i = 0; i < history.size() && history.process(i) < 0; i++) {
       if (history.f(i).equals(SUPPORTING_SERVICES)) {

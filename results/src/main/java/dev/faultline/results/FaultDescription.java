@@ -50,29 +50,31 @@ public final class FaultDescription {
     if (fault.targets().isEmpty()) {
       return describeUnknown(fault);
     }
-    String nodes = ScreenText.joinWithAnd(fault.targets());
+    String targetsText = ScreenText.joinWithAnd(fault.targets());
     String description = fault.attributes().description();
-    String others = ScreenText.joinWithAnd(fault.attributes().peers());
-    String links = others.isEmpty() ? nodes : nodes + " with " + others;
+    String peersText = ScreenText.joinWithAnd(fault.attributes().peers());
+    String links = peersText.isEmpty() ? targetsText : targetsText + " with " + peersText;
     if (isCallFault(fault)) {
       return fault.effect() == FaultWindow.Effect.EFFECTIVE
           ? description
-          : fault.fault() + " at " + nodes + ", which hit no call";
+          : fault.fault() + " at " + targetsText + ", which hit no call";
     }
     return switch (fault.fault()) {
-      case "kill" -> nodes + " killed";
-      case "pause" -> nodes + " paused";
-      case "disconnect" -> nodes + " disconnected from the network";
-      case "member" -> nodes + " removed from the cluster";
+      case "kill" -> targetsText + " killed";
+      case "pause" -> targetsText + " paused";
+      case "disconnect" -> targetsText + " disconnected from the network";
+      case "member" -> targetsText + " removed from the cluster";
       case "slow" -> "slow links of " + links;
       case "lossy" -> "lossy links of " + links;
       case "reset" -> "connections of " + links + " reset repeatedly";
       case "bandwidth" -> "limited bandwidth on the links of " + links;
       case "slice" -> "traffic of " + links + " split into small pieces";
-      case "clock" -> "clocks of " + nodes + " " + (description.isEmpty() ? "skewed" : description);
-      case "disk" -> disk(fault, nodes);
-      case "partition" -> partition(fault, nodes, others.isEmpty() ? "the others" : others);
-      default -> byVariant(fault, nodes, description);
+      case "clock" ->
+          "clocks of " + targetsText + " " + (description.isEmpty() ? "skewed" : description);
+      case "disk" -> describeDiskFault(fault, targetsText);
+      case "partition" ->
+          describePartition(fault, targetsText, peersText.isEmpty() ? "the others" : peersText);
+      default -> describeByVariant(fault, targetsText, description);
     };
   }
 
@@ -87,64 +89,65 @@ public final class FaultDescription {
 
   /** Describes the end of a fault: {@code n1 restarted}, {@code n1 resumed}. */
   public static String describeEnd(FaultWindow fault) {
-    String nodes = ScreenText.joinWithAnd(fault.targets());
+    String targetsText = ScreenText.joinWithAnd(fault.targets());
     if (fault.keepsTargetsDown()) {
-      return nodes + " restarted";
+      return targetsText + " restarted";
     }
     return switch (fault.targets().isEmpty() ? "" : fault.fault()) {
-      case "pause" -> nodes + " resumed";
-      case "disconnect" -> nodes + " reconnected";
-      case "member" -> nodes + " added to the cluster again";
+      case "pause" -> targetsText + " resumed";
+      case "disconnect" -> targetsText + " reconnected";
+      case "member" -> targetsText + " added to the cluster again";
       case "partition" -> "partition healed (" + describe(fault) + ")";
       default -> "fault ended (" + describe(fault) + ")";
     };
   }
 
   /** The variant distinguishes these built-in faults from custom faults of the same name. */
-  private static String byVariant(FaultWindow fault, String nodes, String description) {
+  private static String describeByVariant(
+      FaultWindow fault, String targetsText, String description) {
     String variant = fault.attributes().variant();
     return switch (fault.fault() + ":" + variant) {
-      case "upgrade:forward" -> nodes + " upgraded";
-      case "upgrade:rollback" -> nodes + " rolled back";
-      case "corrupt:bit-flip" -> "bits flipped in a file of " + nodes;
-      case "corrupt:truncate" -> "a file of " + nodes + " truncated";
-      case "corrupt:restore" -> "a file of " + nodes + " replaced by an old copy";
-      case "failpoint:crash" -> nodes + " killed " + description;
-      case "failpoint:power-loss" -> "power loss at " + nodes + " " + description;
-      case "failpoint:error" -> "error at " + nodes + " " + description;
-      case "failpoint:stall" -> "a thread of " + nodes + " stalled " + description;
+      case "upgrade:forward" -> targetsText + " upgraded";
+      case "upgrade:rollback" -> targetsText + " rolled back";
+      case "corrupt:bit-flip" -> "bits flipped in a file of " + targetsText;
+      case "corrupt:truncate" -> "a file of " + targetsText + " truncated";
+      case "corrupt:restore" -> "a file of " + targetsText + " replaced by an old copy";
+      case "failpoint:crash" -> targetsText + " killed " + description;
+      case "failpoint:power-loss" -> "power loss at " + targetsText + " " + description;
+      case "failpoint:error" -> "error at " + targetsText + " " + description;
+      case "failpoint:stall" -> "a thread of " + targetsText + " stalled " + description;
       // A custom fault has a description only if another tool recorded it, in its own format.
       default ->
           variant.isEmpty() || (fault.attributes().custom() && !description.isEmpty())
               ? describeUnknown(fault)
               : fault.fault()
                   + " at "
-                  + nodes
+                  + targetsText
                   + (description.isEmpty() ? "" : " (" + description + ")");
     };
   }
 
-  private static String partition(FaultWindow fault, String nodes, String others) {
+  private static String describePartition(FaultWindow fault, String targetsText, String peersText) {
     return switch (fault.attributes().variant()) {
       case "isolate-one", "isolate-leader", "halves", "majority-minority", "one", "leader", "all" ->
-          nodes + " cut off from " + others;
-      case "mute", "mute-leader" -> "messages from " + nodes + " lost";
-      case "deaf", "deaf-leader" -> "messages to " + nodes + " lost";
-      case "drop-out" -> "packets from " + nodes + " dropped";
-      case "drop-in" -> "packets to " + nodes + " dropped";
+          targetsText + " cut off from " + peersText;
+      case "mute", "mute-leader" -> "messages from " + targetsText + " lost";
+      case "deaf", "deaf-leader" -> "messages to " + targetsText + " lost";
+      case "drop-out" -> "packets from " + targetsText + " dropped";
+      case "drop-in" -> "packets to " + targetsText + " dropped";
       case "bridge" -> "two halves connected only through " + fault.targets().getFirst();
       case "majorities-ring" -> "a ring partition in which each node sees a different majority";
       default -> describeUnknown(fault);
     };
   }
 
-  private static String disk(FaultWindow fault, String nodes) {
+  private static String describeDiskFault(FaultWindow fault, String targetsText) {
     return switch (fault.attributes().variant()) {
-      case "slow" -> "slow disk at " + nodes;
-      case "full" -> "full disk at " + nodes;
-      case "error" -> "failing disk at " + nodes;
-      case "stall-leader" -> "stalled disk at " + nodes;
-      case "lost-writes" -> "power loss at " + nodes;
+      case "slow" -> "slow disk at " + targetsText;
+      case "full" -> "full disk at " + targetsText;
+      case "error" -> "failing disk at " + targetsText;
+      case "stall-leader" -> "stalled disk at " + targetsText;
+      case "lost-writes" -> "power loss at " + targetsText;
       default -> describeUnknown(fault);
     };
   }

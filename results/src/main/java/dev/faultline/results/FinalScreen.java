@@ -34,7 +34,7 @@ final class FinalScreen {
   /** Matches a command line of {@code faultline run}, whatever the launcher's path. */
   private static final Pattern RUN_COMMAND = Pattern.compile("('.*?'|\\S+) run .*", Pattern.DOTALL);
 
-  private static final int MAX_LISTED = 3;
+  private static final int MAX_LIST_ENTRIES = 3;
   private static final int MAX_DETAIL_LINES = 4;
 
   private static final String LINEARIZABLE = "linearizable";
@@ -73,7 +73,7 @@ final class FinalScreen {
     if (run.deployment().deviation() != null) {
       screen.text("deviation", run.deployment().deviation() + " (a bug injected on purpose)");
     }
-    addNodeData();
+    addDeletedDataNote();
     reproduceCommands().forEach(command -> screen.verbatim("reproduce", command));
     screen.verbatim("recheck", run.recheckCommand());
     RunDirectory directory = new RunDirectory(finished.directory());
@@ -94,8 +94,8 @@ final class FinalScreen {
   String headline() {
     return ScreenText.withoutLongLists(
         switch (run.verdict()) {
-          case "VALID" -> describeChecks() + ", under " + effectiveFaults();
-          case "INVALID" -> firstViolation();
+          case "VALID" -> describeChecks() + ", under " + describeEffectiveFaults();
+          case "INVALID" -> describeFirstViolation();
           default -> unknownReason();
         });
   }
@@ -122,7 +122,7 @@ final class FinalScreen {
     return results.stream().map(CheckResult::summary).findFirst().orElse("nothing was checked");
   }
 
-  private String effectiveFaults() {
+  private String describeEffectiveFaults() {
     StringJoiner faults = new StringJoiner(", ").setEmptyValue("no faults");
     for (FaultAvailability fault : run.availability()) {
       if (fault.effective() > 0) {
@@ -133,7 +133,7 @@ final class FinalScreen {
     return faults.toString();
   }
 
-  private String firstViolation() {
+  private String describeFirstViolation() {
     return results.stream()
         .filter(result -> result.verdict() instanceof Verdict.Invalid)
         .findFirst()
@@ -183,7 +183,7 @@ final class FinalScreen {
     List<String> others = new ArrayList<>();
     violations.stream().skip(1).forEach(finding -> others.add(finding.claim()));
     invalid.stream().skip(1).forEach(result -> others.add(result.summary()));
-    addList("also", others);
+    addTruncatedList("also", others);
   }
 
   private void addEvidence(Finding finding) {
@@ -225,7 +225,7 @@ final class FinalScreen {
 
   private void addUnknownDetails() {
     String headline = headline();
-    addList(
+    addTruncatedList(
         "also",
         results.stream()
             .filter(result ->
@@ -237,7 +237,7 @@ final class FinalScreen {
   }
 
   private void addWarnings() {
-    addList(
+    addTruncatedList(
         "warning",
         results.stream()
             .flatMap(result -> result.findings().stream())
@@ -246,15 +246,15 @@ final class FinalScreen {
             .toList());
   }
 
-  private void addList(String label, List<String> entries) {
-    addList(label, entries, "results.json");
+  private void addTruncatedList(String label, List<String> entries) {
+    addTruncatedList(label, entries, "results.json");
   }
 
-  private void addList(String label, List<String> entries, String file) {
-    entries.stream().limit(MAX_LISTED).forEach(entry -> screen.text(label, entry));
-    if (entries.size() > MAX_LISTED) {
-      String omitted = NumberText.count(entries.size() - MAX_LISTED);
-      screen.text(label, "… and " + omitted + " more, in " + file);
+  private void addTruncatedList(String label, List<String> entries, String fullListFile) {
+    entries.stream().limit(MAX_LIST_ENTRIES).forEach(entry -> screen.text(label, entry));
+    if (entries.size() > MAX_LIST_ENTRIES) {
+      String omitted = NumberText.count(entries.size() - MAX_LIST_ENTRIES);
+      screen.text(label, "… and " + omitted + " more, in " + fullListFile);
     }
   }
 
@@ -282,11 +282,12 @@ final class FinalScreen {
     StringJoiner firstSuccess = new StringJoiner("; ", "first success ", "").setEmptyValue("");
     run.availability().stream()
         .filter(fault -> fault.effective() > 0)
-        .forEach(fault -> firstSuccess.add(ScreenText.nonBreaking(firstSuccess(fault))));
+        .forEach(
+            fault -> firstSuccess.add(ScreenText.nonBreaking(describeTimeToFirstSuccess(fault))));
     screen.text("", firstSuccess.toString());
   }
 
-  private static String firstSuccess(FaultAvailability fault) {
+  private static String describeTimeToFirstSuccess(FaultAvailability fault) {
     Long median = fault.firstSuccessMedianNanos();
     Long max = fault.firstSuccessMaxNanos();
     String after = "after " + fault.fault() + ": ";
@@ -323,8 +324,8 @@ final class FinalScreen {
                     : ": exited on its damaged data, and was not expected to recover"));
       }
     }
-    addList("corrupted", damage, "history.ndjson");
-    addList("refused", refusals, "history.ndjson");
+    addTruncatedList("corrupted", damage, "history.ndjson");
+    addTruncatedList("refused", refusals, "history.ndjson");
   }
 
   /** The headline of an UNKNOWN run already mentions an overloaded machine. */
@@ -338,7 +339,7 @@ final class FinalScreen {
     }
   }
 
-  private void addNodeData() {
+  private void addDeletedDataNote() {
     RunSummary.RetainedData data = run.data();
     if (data != null && data.deletedBytes() > 0) {
       screen.text(

@@ -71,7 +71,8 @@ public final class FindingEvidence {
    */
   public List<String> lines(Finding finding, String overflowHint, int width) {
     List<Integer> shown = shownInvocations(finding);
-    List<String> aligned = ScreenText.align("  ", shown.stream().map(this::row).toList());
+    List<String> aligned =
+        ScreenText.align("  ", shown.stream().map(this::operationRowCells).toList());
     List<String> lines = new ArrayList<>();
     Set<FaultWindow> described = new LinkedHashSet<>();
     Set<FaultWindow> others = new LinkedHashSet<>();
@@ -94,7 +95,7 @@ public final class FindingEvidence {
     if (!others.isEmpty()) {
       lines.addAll(ScreenText.wrap("  faults on other nodes: ", describe(others), width));
     }
-    LongSummaryStatistics times = times(finding);
+    LongSummaryStatistics times = eventTimesNanos(finding);
     List<FaultWindow> between =
         faults.stream()
             .filter(fault -> !described.contains(fault) && !others.contains(fault))
@@ -102,7 +103,7 @@ public final class FindingEvidence {
                 fault -> times.getMin() < fault.startNanos() && fault.startNanos() < times.getMax())
             .toList();
     if (!between.isEmpty()) {
-      lines.addAll(ScreenText.wrap("  faults in between: ", describeFirst(between), width));
+      lines.addAll(ScreenText.wrap("  faults in between: ", describeFirstFew(between), width));
     }
     List<PowerFailure> earlierFailures =
         powerFailures.stream().filter(failure -> failure.timeNanos() <= times.getMax()).toList();
@@ -127,33 +128,35 @@ public final class FindingEvidence {
     List<Integer> shown = new ArrayList<>(invocations(finding));
     if (finding.is(RulesChecker.RuleAnomaly.WRONG_ANSWER)) {
       shown.sort(
-          Comparator.<Integer>comparingInt(i -> isImpossible(finding, i) ? 2 : isQuery(i) ? 0 : 1)
+          Comparator.<Integer>comparingInt(
+                  i -> hasImpossibleResult(finding, i) ? 2 : isRuleQuery(i) ? 0 : 1)
               .thenComparing(RulesChecker.mostSuspiciousFirst(history)));
     }
     for (int i = shown.size() - 1; shown.size() > MAX_OPERATIONS; i--) {
-      if (!isImpossible(finding, shown.get(i))) {
+      if (!hasImpossibleResult(finding, shown.get(i))) {
         shown.remove(/* index */ i);
       }
     }
     return shown;
   }
 
-  private boolean isQuery(int invocation) {
-    return history.f(invocation).equals(RulesChecker.EXPECT);
+  private boolean isRuleQuery(int invocationIndex) {
+    return history.f(invocationIndex).equals(RulesChecker.EXPECT);
   }
 
-  private boolean isImpossible(Finding finding, int invocation) {
+  private boolean hasImpossibleResult(Finding finding, int invocationIndex) {
     Integer position = finding.impossibleEvent();
     int event = position == null ? -1 : history.indexOf(position);
-    return event >= 0 && (event == invocation || event == history.counterpart(invocation));
+    return event >= 0
+        && (event == invocationIndex || event == history.counterpart(invocationIndex));
   }
 
   /** Returns the faults on an operation's node, followed by its role in {@code finding}. */
-  private String annotations(Finding finding, int invocation, List<FaultWindow> faultsOnNode) {
+  private String annotations(Finding finding, int invocationIndex, List<FaultWindow> faultsOnNode) {
     String role = "";
-    if (finding.is(RulesChecker.RuleAnomaly.WRONG_ANSWER) && isQuery(invocation)) {
-      role = isImpossible(finding, invocation) ? "<- first failed" : "<- last held";
-    } else if (isImpossible(finding, invocation) && operationCount(finding) > 1) {
+    if (finding.is(RulesChecker.RuleAnomaly.WRONG_ANSWER) && isRuleQuery(invocationIndex)) {
+      role = hasImpossibleResult(finding, invocationIndex) ? "<- first failed" : "<- last held";
+    } else if (hasImpossibleResult(finding, invocationIndex) && operationCount(finding) > 1) {
       role = "<- impossible result";
     }
     return (describe(faultsOnNode) + " " + ScreenText.nonBreaking(role)).strip();
@@ -164,11 +167,11 @@ public final class FindingEvidence {
    * timestamps.
    */
   OptionalLong beginNanos(Finding finding) {
-    LongSummaryStatistics times = times(finding);
+    LongSummaryStatistics times = eventTimesNanos(finding);
     return times.getCount() == 0 ? OptionalLong.empty() : OptionalLong.of(times.getMin());
   }
 
-  private LongSummaryStatistics times(Finding finding) {
+  private LongSummaryStatistics eventTimesNanos(Finding finding) {
     return finding.events().stream()
         .mapToInt(history::indexOf)
         .filter(index -> hasTimestamps && index >= 0)
@@ -182,7 +185,8 @@ public final class FindingEvidence {
    */
   public List<String> operationLines(List<Integer> positions) {
     return ScreenText.align(
-        "  ", positions.stream().map(position -> row(history.indexOf(position))).toList());
+        "  ",
+        positions.stream().map(position -> operationRowCells(history.indexOf(position))).toList());
   }
 
   private static String describe(Collection<FaultWindow> faults) {
@@ -192,20 +196,20 @@ public final class FindingEvidence {
         .collect(Collectors.joining("; "));
   }
 
-  private static String describeFirst(List<FaultWindow> faults) {
+  private static String describeFirstFew(List<FaultWindow> faults) {
     int others = faults.size() - MAX_INTERVENING_FAULTS;
     return others <= 0
         ? describe(faults)
         : describe(faults.subList(0, MAX_INTERVENING_FAULTS)) + "; and " + others + " more";
   }
 
-  private List<FaultWindow> activeFaults(int invocation) {
-    int completion = history.counterpart(invocation);
+  private List<FaultWindow> activeFaults(int invocationIndex) {
+    int completionIndex = history.counterpart(invocationIndex);
     // An indeterminate operation may take effect at any later time; show only the faults until its
     // last event.
-    int last = completion < 0 ? invocation : completion;
+    int last = completionIndex < 0 ? invocationIndex : completionIndex;
     return faults.stream()
-        .filter(fault -> fault.isActiveBetween(invocation, last))
+        .filter(fault -> fault.isActiveBetween(invocationIndex, last))
         // A fault's event is recorded before the fault takes effect, and nodes respond until then.
         .filter(fault -> !hasTimestamps || fault.startNanos() <= history.timeNanos(last))
         .toList();
@@ -241,30 +245,30 @@ public final class FindingEvidence {
     return invocations;
   }
 
-  private List<String> row(int invocation) {
-    int completion = history.counterpart(invocation);
-    EventType type = text.outcome(invocation);
+  private List<String> operationRowCells(int invocationIndex) {
+    int completionIndex = history.counterpart(invocationIndex);
+    EventType type = text.outcome(invocationIndex);
     boolean known = type == EventType.OK || type == EventType.FAIL;
     return List.of(
-        "#" + history.place(invocation),
-        hasTimestamps ? NumberText.seconds(history.timeNanos(invocation)) : "",
+        "#" + history.place(invocationIndex),
+        hasTimestamps ? NumberText.seconds(history.timeNanos(invocationIndex)) : "",
         "–",
-        known ? formatCompletion(completion) : "?",
-        history.clientName(history.process(invocation)),
-        OperationText.route(history, invocation),
-        history.f(invocation),
-        text.value(invocation),
-        OperationText.label(type) + errorSuffix(completion));
+        known ? formatCompletionTimeOrPosition(completionIndex) : "?",
+        history.clientName(history.process(invocationIndex)),
+        OperationText.route(history, invocationIndex),
+        history.f(invocationIndex),
+        text.value(invocationIndex),
+        OperationText.label(type) + errorSuffix(completionIndex));
   }
 
-  private String formatCompletion(int completion) {
+  private String formatCompletionTimeOrPosition(int completionIndex) {
     return hasTimestamps
-        ? NumberText.seconds(history.timeNanos(completion)) + " s"
-        : "#" + history.place(completion);
+        ? NumberText.seconds(history.timeNanos(completionIndex)) + " s"
+        : "#" + history.place(completionIndex);
   }
 
-  private String errorSuffix(int completion) {
-    OperationError error = completion < 0 ? null : history.error(completion);
-    return completion < 0 ? " (no response)" : error == null ? "" : " (" + error.code() + ")";
+  private String errorSuffix(int completionIndex) {
+    OperationError error = completionIndex < 0 ? null : history.error(completionIndex);
+    return completionIndex < 0 ? " (no response)" : error == null ? "" : " (" + error.code() + ")";
   }
 }

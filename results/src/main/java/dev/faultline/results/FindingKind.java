@@ -148,6 +148,7 @@ public record FindingKind(
             || (hasExitCause(ExitCause.LAST_LINE) && other.hasExitCause(ExitCause.LAST_LINE)));
   }
 
+  /** Reports whether an earlier release would have stored this finding as {@code other}. */
   private boolean wasStoredAs(FindingKind other) {
     return (!legacyViolation.isEmpty() && new FindingKind(checker, legacyViolation).equals(other))
         || (exitCause().isPresent() && broaderViolations().contains(other.violation));
@@ -183,7 +184,7 @@ public record FindingKind(
   }
 
   /** Reports whether this kind names an invariant or a crash, which any workload can trigger. */
-  public boolean spansWorkloads() {
+  public boolean isWorkloadIndependent() {
     return exitCause().filter(ExitCause::isSpecific).isPresent();
   }
 
@@ -197,18 +198,25 @@ public record FindingKind(
     return exitCause().equals(Optional.of(cause));
   }
 
+  /** Reports whether this is a failure to recover that names a crash as its cause. */
   private boolean hasHiddenCrash() {
     return anomaly().equals(NOT_RECOVERED) && !detail().isEmpty();
   }
 
+  /** Returns the part of the violation before the colon. */
   private String anomaly() {
     return violation.split(": ", 2)[0];
   }
 
+  /** Returns the part of the violation after the colon; empty if there is none. */
   private String detail() {
     return violation.substring(Math.min(violation.length(), anomaly().length() + 2));
   }
 
+  /**
+   * Returns the part of the violation after the colon if this checker puts a symptom there; else
+   * empty.
+   */
   private String symptom() {
     return CHECKERS_WITH_SYMPTOMS.contains(checker) ? detail() : "";
   }

@@ -105,17 +105,19 @@ public final class JsonFiles {
   private static final class TreeWriter extends ValueSerializer<Json> {
     @Override
     public void serialize(Json value, JsonGenerator out, SerializationContext context) {
-      context.writeValue(out, TREE_MAPPER.readTree(JsonWriter.toString(withValidNames(value))));
+      context.writeValue(
+          out, TREE_MAPPER.readTree(JsonWriter.toString(withSurrogatesEscapedInNames(value))));
     }
 
-    private static Json withValidNames(Json value) {
+    private static Json withSurrogatesEscapedInNames(Json value) {
       if (value instanceof Json.Obj(Map<String, Json> members)) {
         Map<String, Json> renamed = new LinkedHashMap<>();
-        members.forEach((name, member) -> renamed.put(validName(name), withValidNames(member)));
+        members.forEach(
+            (name, member) -> renamed.put(validName(name), withSurrogatesEscapedInNames(member)));
         return new Json.Obj(renamed);
       }
       return value instanceof Json.Array(List<Json> elements)
-          ? new Json.Array(elements.stream().map(TreeWriter::withValidNames).toList())
+          ? new Json.Array(elements.stream().map(TreeWriter::withSurrogatesEscapedInNames).toList())
           : value;
     }
   }
@@ -254,17 +256,18 @@ public final class JsonFiles {
       TokenStreamLocation location = locate(bytes, e);
       int line = Math.max(location.getLineNr(), 1);
       int column = Math.max(location.getColumnNr(), 1);
-      throw new StoredResultsException(file + ":" + line + ":" + column + ": " + explain(e), e);
+      throw new StoredResultsException(
+          file + ":" + line + ":" + column + ": " + describeReadError(e), e);
     }
   }
 
-  private static void rejectUnknownMembers(byte[] bytes, Object value) {
-    List<Object> known = List.copyOf(STRICT.valueToTree(value).propertyNames());
+  private static void rejectUnknownMembers(byte[] bytes, Object parsedRecord) {
+    List<Object> known = List.copyOf(STRICT.valueToTree(parsedRecord).propertyNames());
     try (JsonParser in = LENIENT.createParser(bytes)) {
       in.nextToken();
       for (String name = in.nextName(); name != null; name = in.nextName()) {
         if (!known.contains(name)) {
-          throw UnrecognizedPropertyException.from(in, value, name, known);
+          throw UnrecognizedPropertyException.from(in, parsedRecord, name, known);
         }
         in.nextToken();
         in.skipChildren();
@@ -277,7 +280,8 @@ public final class JsonFiles {
    * record while reading, so the exception's own location may refer to the buffer.
    */
   private static TokenStreamLocation locate(byte[] bytes, JacksonException e) {
-    String member = e.getPath().stream().map(step -> "/" + name(step)).collect(joining());
+    String member =
+        e.getPath().stream().map(step -> "/" + memberNameOrIndex(step)).collect(joining());
     try (JsonParser in = LENIENT.createParser(bytes)) {
       while (in.nextToken() != null) {
         if (in.currentToken() == JsonToken.PROPERTY_NAME
@@ -292,7 +296,7 @@ public final class JsonFiles {
     return orUnknownLocation(e.getLocation());
   }
 
-  private static String name(JacksonException.Reference step) {
+  private static String memberNameOrIndex(JacksonException.Reference step) {
     String member = step.getPropertyName();
     return member == null ? Integer.toString(step.getIndex()) : member;
   }
@@ -301,10 +305,13 @@ public final class JsonFiles {
     return location == null ? TokenStreamLocation.NA : location;
   }
 
-  private static String explain(JacksonException e) {
+  private static String describeReadError(JacksonException e) {
     String memberPath =
         e.getPath().stream()
-            .map(step -> step.getPropertyName() == null ? "[" + name(step) + "]" : name(step))
+            .map(step ->
+                step.getPropertyName() == null
+                    ? "[" + memberNameOrIndex(step) + "]"
+                    : memberNameOrIndex(step))
             .collect(joining("."));
     if (e instanceof UnrecognizedPropertyException unknown) {
       return "unknown member " + memberPath + "; known here: " + unknown.getKnownPropertyIds();

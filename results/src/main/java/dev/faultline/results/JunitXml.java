@@ -28,18 +28,18 @@ public final class JunitXml {
 
   private String document(String suite, List<TestCase> cases) {
     xml.open("testsuites");
-    counts(cases);
+    writeCountAttributes(cases);
     if (!cases.isEmpty()) {
       xml.text("\n  ").open("testsuite", "name", suite);
-      counts(cases);
+      writeCountAttributes(cases);
       xml.attributes("timestamp", cases.getFirst().started());
-      cases.forEach(this::testcase);
+      cases.forEach(this::writeTestCase);
       xml.text("\n  ").close();
     }
     return xml.text("\n").close().document();
   }
 
-  private void counts(List<TestCase> cases) {
+  private void writeCountAttributes(List<TestCase> cases) {
     long nanos = cases.stream().mapToLong(TestCase::durationNanos).sum();
     xml.attributes("tests", cases.size(), "failures", count(cases, Result.FAILED));
     xml.attributes("errors", count(cases, Result.INCONCLUSIVE));
@@ -50,7 +50,7 @@ public final class JunitXml {
     return cases.stream().filter(testCase -> testCase.result() == result).count();
   }
 
-  private void testcase(TestCase testCase) {
+  private void writeTestCase(TestCase testCase) {
     xml.text("\n    ").open("testcase", "name", testCase.name(), "classname", testCase.className());
     xml.attributes("time", NumberText.seconds(testCase.durationNanos()));
     xml.text("\n      ").open("properties");
@@ -62,20 +62,22 @@ public final class JunitXml {
     String text = testCase.text();
     switch (testCase.result()) {
       case PASSED -> {}
-      case FAILED -> leaf("failure", text, "type", testCase.type(), "message", testCase.message());
+      case FAILED ->
+          writeIndentedLeaf(
+              "failure", text, "type", testCase.type(), "message", testCase.message());
       case INCONCLUSIVE -> {
         String message = "inconclusive: " + testCase.message();
-        leaf("error", text, "type", testCase.type(), "message", message);
+        writeIndentedLeaf("error", text, "type", testCase.type(), "message", message);
       }
-      case SKIPPED -> leaf("skipped", "", "message", testCase.message());
+      case SKIPPED -> writeIndentedLeaf("skipped", "", "message", testCase.message());
     }
     if (testCase.result() != Result.SKIPPED) {
-      leaf("system-out", text);
+      writeIndentedLeaf("system-out", text);
     }
     xml.text("\n    ").close();
   }
 
-  private void leaf(String element, String text, Object... attributes) {
-    xml.text("\n      ").leaf(element, text, attributes);
+  private void writeIndentedLeaf(String element, String text, Object... attributeNamesAndValues) {
+    xml.text("\n      ").leaf(element, text, attributeNamesAndValues);
   }
 }

@@ -42,9 +42,9 @@ final class KindTitles {
 
   private KindTitles() {}
 
-  static Optional<String> of(String label) {
+  static Optional<String> of(String storedKind) {
     return ALL.stream()
-        .filter(kind -> kind.word().equals(label))
+        .filter(kind -> kind.word().equals(storedKind))
         .map(Finding.Kind::title)
         .findFirst();
   }

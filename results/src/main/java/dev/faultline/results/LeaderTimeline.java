@@ -50,6 +50,9 @@ public record LeaderTimeline(List<Term> terms) {
     return terms.size() < 2 || terms.stream().map(Term::number).distinct().count() > 1;
   }
 
+  /**
+   * Returns when {@code leader} was first seen deposed, or {@code Long.MAX_VALUE} if it never was.
+   */
   private static long deposedNanos(FaultWindows nemesis, Phase leader) {
     Map<String, Json> leaderFields = leader.value().members();
     return nemesis.phases().stream()
@@ -77,6 +80,7 @@ public record LeaderTimeline(List<Term> terms) {
         : terms.get(index + 1).fromNanos();
   }
 
+  /** Returns when a fault next took {@code node} down, or {@code Long.MAX_VALUE} if none did. */
   private static long killedNanos(FaultWindows nemesis, String node, long afterNanos) {
     return nemesis.windows().stream()
         .filter(fault -> fault.keepsTargetsDown() && fault.targets().contains(node))
@@ -113,6 +117,9 @@ public record LeaderTimeline(List<Term> terms) {
         + (noLeaderSince ? "; no new leader was seen since" : "");
   }
 
+  /**
+   * Describes a term, with its start if after {@code fromNanos} and its kill if by {@code toNanos}.
+   */
   private String describe(Term term, long fromNanos, long toNanos) {
     String seen = ", seen from " + NumberText.roundedSeconds(term.fromNanos());
     String killed = ", killed at " + NumberText.roundedSeconds(term.killedNanos());

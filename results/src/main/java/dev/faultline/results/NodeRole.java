@@ -38,6 +38,7 @@ public record NodeRole(String name, List<String> nodes, boolean hasClients) {
     return List.of();
   }
 
+  /** Returns the one role in {@code value}, or none if it is malformed. */
   private static Stream<NodeRole> parse(Json value) {
     if (!(value instanceof Json.Obj(Map<String, Json> role)
         && role.get(NAME) instanceof Json.Text(String name))) {

@@ -71,22 +71,24 @@ public record OperationText(History history, int maxValueLength) {
         && (isScalar || returned.equals(argument))
         && argument instanceof Json.Array(List<Json> pair)
         && pair.size() == 2) {
-      return format(pair.getFirst()) + " → " + format(pair.getLast());
+      return toTruncatedJson(pair.getFirst()) + " → " + toTruncatedJson(pair.getLast());
     }
     if (argument instanceof Json.Null) {
       boolean hasNoResult =
           returned instanceof Json.Null && FUNCTIONS_WITHOUT_RESULT.contains(history.f(invocation));
       return type != EventType.OK || hasNoResult
           ? ""
-          : format(returned); // For a read, the value read.
+          : toTruncatedJson(returned); // For a read, the value read.
     }
     if (returned instanceof Json.Null
         || returned.equals(argument)
         || (isScalar && isAcknowledgment(invocation))) {
-      return format(argument);
+      return toTruncatedJson(argument);
     }
     // The result adds to the argument, such as the values that a transaction read.
-    return isScalar ? format(argument) + " → " + format(returned) : format(returned);
+    return isScalar
+        ? toTruncatedJson(argument) + " → " + toTruncatedJson(returned)
+        : toTruncatedJson(returned);
   }
 
   /** Reports whether the result is a mere acknowledgment, such as the {@code OK} of Redis. */
@@ -94,7 +96,7 @@ public record OperationText(History history, int maxValueLength) {
     return WRITE_FUNCTIONS.contains(history.f(invocation).toLowerCase(Locale.ROOT));
   }
 
-  private String format(Json value) {
+  private String toTruncatedJson(Json value) {
     String text = JsonWriter.toString(value);
     return text.length() <= maxValueLength ? text : text.substring(0, maxValueLength - 1) + "…";
   }

@@ -170,6 +170,7 @@ public record RunDirectory(Path path) {
     return path.resolve("report.html");
   }
 
+  /** Returns the directory of the diagrams of dependency cycles between transactions. */
   public Path cycles() {
     return path.resolve("cycles");
   }

@@ -72,7 +72,9 @@ public record RunResults(
    *
    * @param status the system's own code for the error, or {@code *}
    * @param unsentOnly whether the rule matches only requests that were never sent
+   * @param code the error code that the history records
    * @param definite whether the error proves that the operation had no effect
+   * @param rationale the reason for this classification
    */
   public record ErrorRow(
       String status,

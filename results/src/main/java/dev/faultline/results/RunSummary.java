@@ -28,9 +28,12 @@ import org.jspecify.annotations.Nullable;
  * {@code clock} and {@code data}, which are then read as null.
  *
  * @param seed the run's seed in command-line form, such as {@code 0x2a}
+ * @param faultlineVersion the version of Faultline
  * @param durationNanos the run's duration, including checking
  * @param verdict {@code VALID}, {@code INVALID} or {@code UNKNOWN}
  * @param reason why the run is UNKNOWN or, for INVALID, what happened; null for VALID
+ * @param reproduceCommands the commands that reproduce the run, best first
+ * @param recheckCommand the command that checks the stored history again
  * @param availability statistics for each kind of fault, in the order of {@code faults}
  * @param clock a simultaneous reading of the wall clock and the run's clock, which relates the
  *     history to the nodes' logs; null if it was not recorded
@@ -68,6 +71,7 @@ public record RunSummary(
    * @param system the system under test
    * @param systemVersion its version, such as {@code 3.5.16}; null if unknown
    * @param cluster the kind of cluster, such as {@code process} or {@code docker}; null if unknown
+   * @param deviation the bug that was injected on purpose; null if none was
    * @param links how network faults were injected, such as {@code proxies} or {@code packets}; null
    *     if unknown
    */

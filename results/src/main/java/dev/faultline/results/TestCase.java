@@ -12,6 +12,9 @@ import java.util.Map;
  *
  * @param className the dot-separated name under which CI servers group the test
  * @param name the test's stable name, which does not include the seed
+ * @param type the run's verdict, which becomes the type of a failure or error
+ * @param message a one-line summary
+ * @param text the full output
  */
 public record TestCase(
     String className,

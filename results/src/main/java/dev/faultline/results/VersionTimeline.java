@@ -81,15 +81,17 @@ public record VersionTimeline(List<Period> periods) {
    * not tell the two apart.
    */
   public String label(boolean upgraded) {
-    Optional<String> reported = first(upgraded, Period::reported);
-    Optional<String> source = first(upgraded, Period::source);
-    if (reported.isPresent() && !reported.equals(first(!upgraded, Period::reported))) {
+    Optional<String> reported = firstValueForVersion(upgraded, Period::reported);
+    Optional<String> source = firstValueForVersion(upgraded, Period::source);
+    if (reported.isPresent()
+        && !reported.equals(firstValueForVersion(!upgraded, Period::reported))) {
       return reported.get();
     }
     return source.orElse("") + reported.map(number -> " (" + number + ")").orElse("");
   }
 
-  private Optional<String> first(boolean upgraded, Function<Period, @Nullable String> part) {
+  private Optional<String> firstValueForVersion(
+      boolean upgraded, Function<Period, @Nullable String> part) {
     return periods.stream()
         .filter(period -> period.upgraded() == upgraded)
         .flatMap(period -> Stream.ofNullable(part.apply(period)))

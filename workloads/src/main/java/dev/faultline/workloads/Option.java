@@ -52,10 +52,10 @@ public record Option<T>(
           "forbidden",
           "Whether a log may contain a message twice, or a queue may redeliver one: allowed or forbidden.",
           "the workload has no messages",
-          Option::allowed,
+          Option::parseAllowed,
           allowed -> allowed ? "allowed" : "forbidden");
 
-  private static boolean allowed(String text) {
+  private static boolean parseAllowed(String text) {
     return switch (text) {
       case "allowed" -> true;
       case "forbidden" -> false;
@@ -99,7 +99,7 @@ public record Option<T>(
       String description,
       String inapplicableReason) {
     Map<String, E> byLabel = new LinkedHashMap<>();
-    EnumSet.allOf(type).forEach(constant -> byLabel.put(word(constant), constant));
+    EnumSet.allOf(type).forEach(constant -> byLabel.put(label(constant), constant));
     Function<String, Set<E>> reader =
         text -> {
           Set<E> chosen = EnumSet.noneOf(type);
@@ -124,10 +124,10 @@ public record Option<T>(
         chosen ->
             chosen.isEmpty()
                 ? emptyLabel
-                : chosen.stream().map(Option::word).collect(Collectors.joining(",")));
+                : chosen.stream().map(Option::label).collect(Collectors.joining(",")));
   }
 
-  private static String word(Enum<?> constant) {
+  private static String label(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 

@@ -93,7 +93,7 @@ public record Assertion(
       root = ReportParser.parse(line);
     } catch (SyntaxException unused) {
       return isAssertion(line)
-          ? Optional.of(malformed(node, "is not valid JSON", line))
+          ? Optional.of(malformedReportNotice(node, "is not valid JSON", line))
           : Optional.empty();
     }
     if (!member(root, ASSERT).equals(Json.NULL)) {
@@ -106,7 +106,7 @@ public record Assertion(
     }
     Json guidance = member(root, GUIDANCE);
     return GuidanceValue.of(guidance)
-        .filter(unused -> isHit(guidance) && !message(guidance).isEmpty())
+        .filter(unused -> wasEvaluated(guidance) && !message(guidance).isEmpty())
         .map(guidanceValue ->
             new Assertion(
                 node,
@@ -127,28 +127,29 @@ public record Assertion(
     return new Assertion(node, Type.NOTICE, reason, Outcome.UNREADABLE, "", details);
   }
 
-  private static Assertion malformed(String node, String problem, String line) {
+  private static Assertion malformedReportNotice(String node, String problem, String line) {
     return unreadable(
         node, "wrote an assertion that " + problem, Json.of(ReportParser.abbreviate(line)));
   }
 
+  /** Returns the report's message, or its id if it has no message. */
   private static String message(Json report) {
     return text(report, "message").isEmpty() ? text(report, "id") : text(report, "message");
   }
 
-  private static boolean isHit(Json report) {
+  private static boolean wasEvaluated(Json report) {
     return !member(report, "hit").equals(Json.of(false));
   }
 
   private static Optional<Assertion> parseAssertion(String node, Json report, String line) {
     Type type = type(report).orElse(null);
     if (type == null) {
-      return Optional.of(malformed(node, "has no known 'assert_type'", line));
+      return Optional.of(malformedReportNotice(node, "has no known 'assert_type'", line));
     }
     if (type == Type.ALWAYS
-        && isHit(report)
+        && wasEvaluated(report)
         && !(member(report, "condition") instanceof Json.Bool)) {
-      return Optional.of(malformed(node, "has no boolean 'condition'", line));
+      return Optional.of(malformedReportNotice(node, "has no boolean 'condition'", line));
     }
     String message = message(report).isEmpty() ? "(no message)" : message(report);
     return outcome(report, type)
@@ -162,6 +163,7 @@ public record Assertion(
                 member(report, "details")));
   }
 
+  /** Returns the type that an SDK's report declares; empty if it is not recognized. */
   private static Optional<Type> type(Json report) {
     String assertType = text(report, "assert_type");
     if (!assertType.equalsIgnoreCase("reachability")) {
@@ -179,12 +181,15 @@ public record Assertion(
         : Optional.empty();
   }
 
+  /**
+   * Returns the report's outcome; empty if the assertion was not reached and is not required to be.
+   */
   private static Optional<Outcome> outcome(Json report, Type type) {
     boolean holds = member(report, "condition").equals(Json.of(true));
     boolean isExpected =
         type != Type.UNREACHABLE && !member(report, "must_hit").equals(Json.of(false));
     Optional<Outcome> unreached = isExpected ? Optional.of(Outcome.DECLARED) : Optional.empty();
-    if (!isHit(report)) {
+    if (!wasEvaluated(report)) {
       return unreached;
     }
     return switch (type) {

@@ -47,8 +47,9 @@ public final class AssertionReader {
   /** The files by inode, where the platform has one, because a restart renames a node's files. */
   private final Map<Object, TailedFile> tails = new HashMap<>();
 
-  private final Set<TailedFile> withAssertions = new HashSet<>();
+  private final Set<TailedFile> filesWithAssertions = new HashSet<>();
 
+  /** Deduplication keys of the reports so far, each of which starts with the outcome. */
   private final Set<String> seen = new HashSet<>();
 
   /** The best guidance value from any program, by message. */
@@ -67,14 +68,14 @@ public final class AssertionReader {
       case GUIDANCE ->
           report
               .guidanceValue()
-              .filter(value -> recordIfCloser(report.message(), value))
+              .filter(value -> recordIfBestGuidance(report.message(), value))
               .isPresent();
       case UNREADABLE -> seen.add("unreadable at " + report.node());
       case SETUP_COMPLETE -> seen.add("setup complete");
     };
   }
 
-  private boolean recordIfCloser(String message, GuidanceValue value) {
+  private boolean recordIfBestGuidance(String message, GuidanceValue value) {
     GuidanceValue previous = bestGuidance.get(message);
     boolean isCloser =
         previous == null ? bestGuidance.size() < MAX_NON_FAILING : previous.compareTo(value) < 0;
@@ -107,15 +108,16 @@ public final class AssertionReader {
    *     #filesIn other files} in its directory are read too
    */
   public List<Assertion> readNew(Map<String, Path> files) throws IOException {
-    return read(files, /* isLast= */ false);
+    return readNewReports(files, /* isLast= */ false);
   }
 
   /** Like {@link #readNew}, for the last call. It also reads last lines that have no line end. */
   public List<Assertion> readRemaining(Map<String, Path> files) throws IOException {
-    return read(files, /* isLast= */ true);
+    return readNewReports(files, /* isLast= */ true);
   }
 
-  private List<Assertion> read(Map<String, Path> files, boolean isLast) throws IOException {
+  private List<Assertion> readNewReports(Map<String, Path> files, boolean isFinalRead)
+      throws IOException {
     List<Assertion> reports = new ArrayList<>();
     for (Map.Entry<String, Path> program : files.entrySet()) {
       String node = program.getKey();
@@ -127,10 +129,10 @@ public final class AssertionReader {
           };
       for (Path file : filesIn(program.getValue().toAbsolutePath().getParent())) {
         try {
-          readFile(node, file, isLast, sink);
+          readFile(node, file, isFinalRead, sink);
         } catch (IOException e) {
           // A file that has just been renamed is found under its new name by the next call.
-          if (isLast && !Files.notExists(file)) {
+          if (isFinalRead && !Files.notExists(file)) {
             sink.accept(
                 Assertion.unreadable(
                     node, "wrote an assertion file that cannot be read", Json.of(e.toString())));
@@ -145,7 +147,7 @@ public final class AssertionReader {
     return reports;
   }
 
-  private void readFile(String node, Path path, boolean isLast, Consumer<Assertion> sink)
+  private void readFile(String node, Path path, boolean isFinalRead, Consumer<Assertion> sink)
       throws IOException {
     BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
     if (!attributes.isRegularFile()) {
@@ -154,7 +156,7 @@ public final class AssertionReader {
     TailedFile tail =
         tails.computeIfAbsent(
             Objects.requireNonNullElse(attributes.fileKey(), path), unused -> new TailedFile());
-    if (!isLast && tail.hadLength(attributes.size())) {
+    if (!isFinalRead && tail.hadLength(attributes.size())) {
       return;
     }
     try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
@@ -162,7 +164,7 @@ public final class AssertionReader {
       if (!Objects.equals(opened, attributes.fileKey())) {
         return; // It was renamed while it was being opened.
       }
-      if (tail.rewindIfRewritten(file) && withAssertions.contains(tail)) {
+      if (tail.rewindIfRewritten(file) && filesWithAssertions.contains(tail)) {
         sink.accept(
             Assertion.unreadable(
                 node,
@@ -176,9 +178,9 @@ public final class AssertionReader {
           file,
           (line, terminated) -> {
             if (Assertion.isAssertion(line)) {
-              withAssertions.add(tail);
+              filesWithAssertions.add(tail);
             }
-            if (terminated || isLast) {
+            if (terminated || isFinalRead) {
               parse(node, line, terminated).stream()
                   // A test command cannot announce that test commands may start.
                   .filter(

@@ -95,7 +95,7 @@ public final class AssertionsChecker implements Checker {
     }
     try {
       reader
-          .readRemaining(files(recording.logDirectory()))
+          .readRemaining(assertionFilesByNode(recording.logDirectory()))
           .forEach(assertion -> reports.add(new Report(assertion, -1)));
     } catch (IOException e) {
       return new CheckOutcome(List.of(), "", "the nodes' assertion output cannot be read: " + e)
@@ -125,7 +125,7 @@ public final class AssertionsChecker implements Checker {
     FaultWindows faults = FaultWindows.of(history);
     return new CheckOutcome(
             failures.values().stream().map(report -> finding(report, history, faults)).toList(),
-            summary(reached),
+            validSummary(reached),
             lost.orElse(reports.isEmpty() ? NO_ASSERTIONS : null))
         .with(REACHED, new Json.Obj(reached))
         .toResult(NAME, startNanos);
@@ -196,6 +196,7 @@ public final class AssertionsChecker implements Checker {
   /**
    * The best guidance value of a run.
    *
+   * @param value how close the run came to the condition
    * @param atNanos when it was reported, in nanoseconds since the start of the run
    */
   public record BestGuidance(GuidanceValue value, long atNanos) {}
@@ -219,19 +220,22 @@ public final class AssertionsChecker implements Checker {
     return bestGuidance;
   }
 
-  private static Map<String, Path> files(@Nullable Path logs) throws IOException {
+  private static Map<String, Path> assertionFilesByNode(@Nullable Path logDirectory)
+      throws IOException {
     SortedMap<String, Path> files = new TreeMap<>();
-    for (Path node : LogFiles.list(logs, "*")) {
+    for (Path node : LogFiles.list(logDirectory, "*")) {
       files.put(String.valueOf(node.getFileName()), node.resolve(AssertionReader.FILE));
     }
     return files;
   }
 
-  private static String summary(Map<String, Json> reached) {
+  private static String validSummary(Map<String, Json> reachedByMessage) {
     long unreached =
-        reached.values().stream().filter(wasReached -> wasReached.equals(Json.of(false))).count();
+        reachedByMessage.values().stream()
+            .filter(wasReached -> wasReached.equals(Json.of(false)))
+            .count();
     return "no assertion failed; %d of %d were reached"
-        .formatted(reached.size() - unreached, reached.size());
+        .formatted(reachedByMessage.size() - unreached, reachedByMessage.size());
   }
 
   /** Builds the finding for an assertion that failed on one or more nodes. */

@@ -21,9 +21,10 @@ public record GuidanceValue(double left, double right, boolean maximize)
     implements Comparable<GuidanceValue> {
 
   private static final Comparator<GuidanceValue> ORDER =
-      Comparator.comparingDouble(each -> each.maximize ? each.gap() : -each.gap());
+      Comparator.comparingDouble(
+          each -> each.maximize ? each.leftMinusRight() : -each.leftMinusRight());
 
-  private double gap() {
+  private double leftMinusRight() {
     return left - right;
   }
 
@@ -40,14 +41,14 @@ public record GuidanceValue(double left, double right, boolean maximize)
       long held = conditions.values().stream().filter(Json.of(true)::equals).count();
       return Optional.of(new GuidanceValue(held, maximize ? conditions.size() : 0, maximize));
     }
-    double left = number(member(data, "left"));
-    double right = number(member(data, "right"));
+    double left = toDoubleOrNaN(member(data, "left"));
+    double right = toDoubleOrNaN(member(data, "right"));
     return Double.isFinite(left - right)
         ? Optional.of(new GuidanceValue(left, right, maximize))
         : Optional.empty();
   }
 
-  private static double number(Json value) {
+  private static double toDoubleOrNaN(Json value) {
     return switch (value) {
       case Json.Int(long integer) -> integer;
       case Json.Real(double real) -> real;

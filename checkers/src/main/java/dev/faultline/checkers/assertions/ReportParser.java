@@ -89,8 +89,8 @@ final class ReportParser {
       if (c == '"' && depth == 2 && key.region(i, report.length()).lookingAt()) {
         return key.end();
       }
-      depth += nesting(c);
-      i = c == '"' ? stringEnd(report, i) : i + 1;
+      depth += nestingDepthChange(c);
+      i = c == '"' ? indexAfterString(report, i) : i + 1;
     }
     return -1;
   }
@@ -102,21 +102,21 @@ final class ReportParser {
     int i = start;
     while (i < text.length()) {
       char c = text.charAt(i);
-      if (depth == 0 && (maxDepth > 0 || c == ',' || nesting(c) < 0)) {
+      if (depth == 0 && (maxDepth > 0 || c == ',' || nestingDepthChange(c) < 0)) {
         break;
       }
-      depth += nesting(c);
+      depth += nestingDepthChange(c);
       maxDepth = Math.max(maxDepth, depth);
-      i = c == '"' ? stringEnd(text, i) : i + 1;
+      i = c == '"' ? indexAfterString(text, i) : i + 1;
     }
     return new Extent(i, maxDepth);
   }
 
-  private static int nesting(char c) {
+  private static int nestingDepthChange(char c) {
     return c == '{' || c == '[' ? 1 : c == '}' || c == ']' ? -1 : 0;
   }
 
-  private static int stringEnd(String text, int openingQuote) {
+  private static int indexAfterString(String text, int openingQuote) {
     int i = openingQuote + 1;
     while (i < text.length() && text.charAt(i) != '"') {
       i += text.charAt(i) == '\\' ? 2 : 1;

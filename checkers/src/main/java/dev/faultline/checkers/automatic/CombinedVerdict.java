@@ -36,7 +36,7 @@ public final class CombinedVerdict {
    */
   public static final String CANDIDATES = "candidates";
 
-  private static final String UNRECOGNISED = "automatic";
+  private static final String FALLBACK_CHECKER_NAME = "automatic";
   private static final Json.Obj EMPTY_OBJECT = new Json.Obj(Map.of());
 
   /** The stored kinds of findings about a value that no client had written yet. */
@@ -63,29 +63,29 @@ public final class CombinedVerdict {
   public static <E extends Exception> CheckResult of(
       Recognition recognition, Budget budget, CandidateChecker<E> checker) throws E {
     if (recognition.candidates().isEmpty()) {
-      return unrecognised(recognition);
+      return noMatchingModelResult(recognition);
     }
     long startNanos = System.nanoTime();
     List<CheckResult> refuted = new ArrayList<>();
     for (Candidate candidate : recognition.candidates()) {
-      CheckResult result = checker.check(candidate, remaining(budget, startNanos));
+      CheckResult result = checker.check(candidate, remainingBudget(budget, startNanos));
       if (!(result.verdict() instanceof Verdict.Invalid)) {
         return refuted.isEmpty()
             ? result
-            : undecided(recognition, refuted.getFirst(), candidate, result);
+            : ambiguousModelResult(recognition, refuted.getFirst(), candidate, result);
       }
       refuted.add(result);
     }
     if (recognition.isComplete()) {
-      return unlessPreloaded(recognition, refuted, remaining(budget, startNanos), checker);
+      return unlessPreloaded(recognition, refuted, remainingBudget(budget, startNanos), checker);
     }
     String reason =
         "INVALID as %s, but the history does not show whether that is the intended model. %s"
             .formatted(recognition.candidates().getFirst().name(), refuted.getFirst().summary());
-    return undecided(recognition, refuted.getFirst(), reason);
+    return ambiguousModelResult(recognition, refuted.getFirst(), reason);
   }
 
-  private static Budget remaining(Budget budget, long startNanos) {
+  private static Budget remainingBudget(Budget budget, long startNanos) {
     Duration left = budget.time().minusNanos(System.nanoTime() - startNanos);
     return new Budget(left.isPositive() ? left : Duration.ofNanos(1), budget.memoryBytes());
   }
@@ -96,12 +96,12 @@ public final class CombinedVerdict {
    */
   private static <E extends Exception> CheckResult unlessPreloaded(
       Recognition recognition,
-      List<CheckResult> refuted,
+      List<CheckResult> invalidResults,
       Budget budget,
       CandidateChecker<E> checker)
       throws E {
-    CheckResult last = refuted.getLast();
-    if (!recognition.names().getLast().startsWith("cas-register")
+    CheckResult last = invalidResults.getLast();
+    if (!recognition.candidateNames().getLast().startsWith("cas-register")
         || recognition.candidates().contains(Recogniser.PRELOADED_REGISTER)
         || !last.violations().stream().allMatch(each -> UNWRITTEN_VALUES.contains(each.kind()))) {
       return last;
@@ -112,9 +112,9 @@ public final class CombinedVerdict {
     }
     List<Candidate> all = new ArrayList<>(recognition.candidates());
     all.add(Recogniser.PRELOADED_REGISTER);
-    return undecided(
+    return ambiguousModelResult(
         new Recognition(all, recognition.functions(), true),
-        refuted.getFirst(),
+        invalidResults.getFirst(),
         Recogniser.PRELOADED_REGISTER,
         preloaded);
   }
@@ -136,35 +136,38 @@ public final class CombinedVerdict {
       case Candidate.WithChecker(Checker checker, String unused) -> checker;
       case Candidate.Transactional(Workload workload, String unused) ->
           switch (workload) {
-            case APPEND -> transactions(workload, ConsistencyModel.STRICT_SERIALIZABLE, showsOrder);
+            case APPEND ->
+                transactionChecker(workload, ConsistencyModel.STRICT_SERIALIZABLE, showsOrder);
             case WR -> new RegisterTransactionChecker(showsOrder);
           };
     };
   }
 
-  private static Checker transactions(
+  private static Checker transactionChecker(
       Workload workload, ConsistencyModel model, boolean showsOrder) {
     TransactionChecker checker = new TransactionChecker(workload, TransactionOptions.of(model));
     return showsOrder ? checker.withOrder() : checker;
   }
 
-  private static CheckResult unrecognised(Recognition recognition) {
+  private static CheckResult noMatchingModelResult(Recognition recognition) {
     if (recognition.functions().isEmpty()) {
-      return unknown(UNRECOGNISED, "the history contains no client operations", EMPTY_OBJECT);
+      return unknownResult(
+          FALLBACK_CHECKER_NAME, "the history contains no client operations", EMPTY_OBJECT);
     }
     String reason =
         "no built-in model has the operations "
             + String.join(", ", recognition.functions())
             + " with these values";
-    return unknown(UNRECOGNISED, reason, EMPTY_OBJECT.with(CANDIDATES, EMPTY_OBJECT));
+    return unknownResult(
+        FALLBACK_CHECKER_NAME, reason, EMPTY_OBJECT.with(CANDIDATES, EMPTY_OBJECT));
   }
 
   /**
    * Returns the UNKNOWN result for a history that is INVALID for the strictest candidate but not
    * for {@code allowed}.
    */
-  private static CheckResult undecided(
-      Recognition recognition, CheckResult refuted, Candidate allowed, CheckResult result) {
+  private static CheckResult ambiguousModelResult(
+      Recognition recognition, CheckResult invalidResult, Candidate allowed, CheckResult result) {
     String strictest = recognition.candidates().getFirst().name();
     String reason =
         result.verdict() instanceof Verdict.Unknown(String unknownReason)
@@ -175,21 +178,21 @@ public final class CombinedVerdict {
                 + ": "
                 + unknownReason
             : "VALID as %s, INVALID as %s, and the history does not show which model is intended. %s"
-                .formatted(allowed.name(), strictest, refuted.summary());
-    return undecided(recognition, refuted, reason);
+                .formatted(allowed.name(), strictest, invalidResult.summary());
+    return ambiguousModelResult(recognition, invalidResult, reason);
   }
 
-  private static CheckResult undecided(
-      Recognition recognition, CheckResult refuted, String reason) {
+  private static CheckResult ambiguousModelResult(
+      Recognition recognition, CheckResult invalidResult, String reason) {
     Map<String, Json> candidates = new LinkedHashMap<>();
     recognition
         .candidates()
         .forEach(candidate -> candidates.put(candidate.name(), Json.of(candidate.reason())));
-    Json.Obj details = refuted.details().with(CANDIDATES, new Json.Obj(candidates));
-    return unknown(refuted.checker(), reason, details);
+    Json.Obj details = invalidResult.details().with(CANDIDATES, new Json.Obj(candidates));
+    return unknownResult(invalidResult.checker(), reason, details);
   }
 
-  private static CheckResult unknown(String checker, String reason, Json.Obj details) {
+  private static CheckResult unknownResult(String checker, String reason, Json.Obj details) {
     return new CheckResult(checker, Verdict.unknown(reason), reason, List.of(), details, 0, 0);
   }
 
@@ -203,22 +206,23 @@ public final class CombinedVerdict {
    */
   private static final class RegisterTransactionChecker implements Checker {
 
-    private final Checker byDependencies;
-    private final Checker bySessions;
-    private final Checker bySearch;
+    private final Checker strictSerializabilityChecker;
+    private final Checker sessionSerializabilityChecker;
+    private final Checker linearizabilityChecker;
 
     RegisterTransactionChecker(boolean showsOrder) {
-      byDependencies = transactions(Workload.WR, ConsistencyModel.STRICT_SERIALIZABLE, showsOrder);
-      bySessions =
-          transactions(Workload.WR, ConsistencyModel.STRONG_SESSION_SERIALIZABLE, showsOrder);
+      strictSerializabilityChecker =
+          transactionChecker(Workload.WR, ConsistencyModel.STRICT_SERIALIZABLE, showsOrder);
+      sessionSerializabilityChecker =
+          transactionChecker(Workload.WR, ConsistencyModel.STRONG_SESSION_SERIALIZABLE, showsOrder);
       LinearizabilityChecker search =
           new LinearizabilityChecker(Models.named("multi-register").orElseThrow());
-      bySearch = showsOrder ? search.withOrder() : search;
+      linearizabilityChecker = showsOrder ? search.withOrder() : search;
     }
 
     @Override
     public String name() {
-      return byDependencies.name();
+      return strictSerializabilityChecker.name();
     }
 
     @Override
@@ -234,16 +238,19 @@ public final class CombinedVerdict {
     @Override
     public CheckResult check(Recording recording, Budget budget) {
       if (!recording.history().hasRealTimeOrder()) {
-        return bySessions.check(recording, budget);
+        return sessionSerializabilityChecker.check(recording, budget);
       }
-      CheckResult result = byDependencies.check(recording, budget);
+      CheckResult result = strictSerializabilityChecker.check(recording, budget);
       if (!hasProblems(result)) {
         return result;
       }
-      CheckResult searched = bySearch.check(recording, budget);
+      CheckResult searched = linearizabilityChecker.check(recording, budget);
       return searched.verdict() instanceof Verdict.Unknown ? result : searched;
     }
 
+    /**
+     * Returns whether the result is UNKNOWN because the history does not suit dependency inference.
+     */
     private static boolean hasProblems(CheckResult result) {
       return result.verdict() instanceof Verdict.Unknown
           && !Members.elements(result.details(), "problems").isEmpty();

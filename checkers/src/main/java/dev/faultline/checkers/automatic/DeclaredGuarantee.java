@@ -43,7 +43,7 @@ public record DeclaredGuarantee(String workload, List<String> models) {
   private static final List<String> MODEL_OPTIONS =
       List.of("expected-consistency-model", "consistency-models", "consistency-model", "isolation");
 
-  private static final String NAME = "[\\w.+-]+";
+  private static final String OPTION_VALUE_REGEX = "[\\w.+-]+";
 
   /** Matches the start of a log entry, and so the end of a multi-line message. */
   private static final Pattern NEXT_ENTRY =
@@ -78,6 +78,10 @@ public record DeclaredGuarantee(String workload, List<String> models) {
     return new DeclaredGuarantee(workloads.size() == 1 ? workloads.getFirst() : "", models);
   }
 
+  /**
+   * Returns the log text from {@code heading} to the next entry, or an empty string if it is
+   * absent.
+   */
   private static String message(String log, String heading) {
     int start = log.indexOf(heading);
     if (start < 0) {
@@ -88,12 +92,15 @@ public record DeclaredGuarantee(String workload, List<String> models) {
   }
 
   /** Returns the values of {@code key} in the option map, or else those of {@code flags}. */
-  private static List<String> values(String test, String command, String key, String flags) {
+  private static List<String> values(
+      String optionMapText, String commandLine, String key, String flags) {
     Matcher inMap =
-        Pattern.compile("(?m)^[{ ]:%s\\s+(:%s|(?:[\\[(]|#\\{)[:\\w.+,\\s-]*)".formatted(key, NAME))
-            .matcher(test);
+        Pattern.compile(
+                "(?m)^[{ ]:%s\\s+(:%s|(?:[\\[(]|#\\{)[:\\w.+,\\s-]*)"
+                    .formatted(key, OPTION_VALUE_REGEX))
+            .matcher(optionMapText);
     Matcher onCommandLine =
-        Pattern.compile("\\s(?:%s)[= ]+[\"']?([:\\w.+,-]+)".formatted(flags)).matcher(command);
+        Pattern.compile("\\s(?:%s)[= ]+[\"']?([:\\w.+,-]+)".formatted(flags)).matcher(commandLine);
     String text =
         inMap.find() ? inMap.group(1) : onCommandLine.find() ? onCommandLine.group(1) : "";
     return Arrays.stream(text.split("[^\\w.+-]+")).filter(word -> !word.isEmpty()).toList();

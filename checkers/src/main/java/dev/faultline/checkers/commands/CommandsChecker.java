@@ -36,8 +36,8 @@ public final class CommandsChecker implements Checker {
   /** The prefix of error codes that carry a command's exit code. */
   private static final String EXIT = "exit ";
 
-  private static final String MISSED = "missed";
-  private static final String SETUP = "setup";
+  private static final String NOT_RUN_CODE = "missed";
+  private static final String SETUP_ERROR_CODE = "setup";
 
   /** The prefix of the reason why a run with a setup error is UNKNOWN. */
   public static final String SETUP_ERROR = "setup error: ";
@@ -82,12 +82,12 @@ public final class CommandsChecker implements Checker {
 
   /** Returns the error to record for a command that failed because the test is not set up. */
   public static OperationError setupFailed(String reason) {
-    return new OperationError(SETUP, reason, false);
+    return new OperationError(SETUP_ERROR_CODE, reason, false);
   }
 
   /** Returns the error to record for a command that should have run but did not. */
   public static OperationError missed(String reason) {
-    return new OperationError(MISSED, reason, true);
+    return new OperationError(NOT_RUN_CODE, reason, true);
   }
 
   @Override
@@ -106,7 +106,7 @@ public final class CommandsChecker implements Checker {
     String setupError = null;
     boolean onlyHealth = true;
     boolean wasStopped = false;
-    int setupComplete = AssertionsChecker.lateSetupEvent(history);
+    int setupCompleteEvent = AssertionsChecker.lateSetupEvent(history);
     for (int i = 0; i < history.size(); i++) {
       if (history.process(i) >= 0) {
         commands.add(history.f(i));
@@ -117,14 +117,14 @@ public final class CommandsChecker implements Checker {
           onlyHealth &=
               history.f(i).equals(HEALTH_COMMAND) && HEALTH_LOCATION.equals(history.node(i));
         } else if (error != null && error.code().startsWith(EXIT)) {
-          if (setupComplete < 0 || history.counterpart(i) > setupComplete) {
-            failed.putIfAbsent(history.f(i), failure(history, i, error));
+          if (setupCompleteEvent < 0 || history.counterpart(i) > setupCompleteEvent) {
+            failed.putIfAbsent(history.f(i), failedCommandFinding(history, i, error));
           } else if (setupError == null) {
-            setupError = startedTooEarly(history, i, setupComplete);
+            setupError = describeStartBeforeSetup(history, i, setupCompleteEvent);
           }
-        } else if (error != null && error.code().equals(SETUP) && setupError == null) {
+        } else if (error != null && error.code().equals(SETUP_ERROR_CODE) && setupError == null) {
           setupError = SETUP_ERROR + error.message();
-        } else if (error != null && error.code().equals(MISSED)) {
+        } else if (error != null && error.code().equals(NOT_RUN_CODE)) {
           missed = history.f(i) + " did not run: " + error.message();
         }
       }
@@ -138,35 +138,37 @@ public final class CommandsChecker implements Checker {
             findings,
             onlyHealth
                 ? Plurals.of(succeeded, "health check") + " passed (there are no test commands)"
-                : summary(succeeded, commands.size(), histories.count()),
+                : validSummary(succeeded, commands.size(), histories.fileCount()),
             setupError != null
                 ? setupError
                 : succeeded == 0 ? "no test command succeeded" : unknown)
         .with("succeeded", succeeded)
-        .with("histories", histories.count())
+        .with("histories", histories.fileCount())
         .toResult(NAME, startNanos);
   }
 
-  private static String summary(int succeeded, int commands, int histories) {
+  private static String validSummary(int succeededRuns, int commandCount, int historyCount) {
     return "%s of %s succeeded%s"
         .formatted(
-            Plurals.of(succeeded, "run"),
-            Plurals.of(commands, "test command"),
-            switch (histories) {
+            Plurals.of(succeededRuns, "run"),
+            Plurals.of(commandCount, "test command"),
+            switch (historyCount) {
               case 0 -> "";
               case 1 -> ", and the history that they recorded is valid";
-              default -> ", and the " + histories + " histories that they recorded are valid";
+              default -> ", and the " + historyCount + " histories that they recorded are valid";
             });
   }
 
-  private static String startedTooEarly(History history, int event, int setupComplete) {
+  private static String describeStartBeforeSetup(
+      History history, int event, int setupCompleteEvent) {
     return ("%s%s failed, but it started before setup_complete was reported at %s. To wait for"
             + " that, add 'x-faultline: {setup-complete: true}' to the Compose file, or make the"
             + " health check wait")
-        .formatted(SETUP_ERROR, history.f(event), Times.instant(history.timeNanos(setupComplete)));
+        .formatted(
+            SETUP_ERROR, history.f(event), Times.instant(history.timeNanos(setupCompleteEvent)));
   }
 
-  private static Finding failure(History history, int event, OperationError error) {
+  private static Finding failedCommandFinding(History history, int event, OperationError error) {
     String command = history.f(event);
     List<String> lines = error.message().lines().filter(line -> !line.isBlank()).toList();
     return new Finding(

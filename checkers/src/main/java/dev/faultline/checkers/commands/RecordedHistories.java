@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 final class RecordedHistories {
 
   private static final String NO_KEY = "";
-  private static final int MAX_EVIDENCE = 100;
+  private static final int MAX_EVIDENCE_OPERATIONS = 100;
   private static final int MAX_VALUE_LENGTH = 200;
 
   /** Files that are connected by shared keys. */
@@ -54,20 +54,20 @@ final class RecordedHistories {
   private final List<Finding> findings = new ArrayList<>();
   private final List<String> unknownReasons = new ArrayList<>();
   private final List<Path> emptyFiles = new ArrayList<>();
-  private final boolean wasStopped;
+  private final boolean commandWasStopped;
 
   /**
    * Reads and checks all histories below {@code logs}.
    *
-   * @param wasStopped whether a command was stopped, and so may have lost buffered output
+   * @param commandWasStopped whether a command was stopped, and so may have lost buffered output
    */
-  RecordedHistories(@Nullable Path logs, boolean wasStopped, Budget budget) {
+  RecordedHistories(@Nullable Path logs, boolean commandWasStopped, Budget budget) {
     this.budget = budget;
-    this.wasStopped = wasStopped;
+    this.commandWasStopped = commandWasStopped;
     try {
       for (Path program : LogFiles.list(logs, "*")) {
         for (Path file : LogFiles.list(program.resolve(CommandsChecker.HISTORIES), "*")) {
-          add(file);
+          readAndGroupBySharedKeys(file);
         }
       }
       for (Group group : groups) {
@@ -82,7 +82,7 @@ final class RecordedHistories {
     }
   }
 
-  int count() {
+  int fileCount() {
     return groups.stream().mapToInt(group -> group.files.size()).sum();
   }
 
@@ -95,7 +95,7 @@ final class RecordedHistories {
     return unknownReasons.stream().findFirst();
   }
 
-  private void add(Path file) throws IOException {
+  private void readAndGroupBySharedKeys(Path file) throws IOException {
     if (Files.size(file) == 0) {
       emptyFiles.add(file);
       return;
@@ -144,6 +144,9 @@ final class RecordedHistories {
     return keys;
   }
 
+  /**
+   * Checks the group's merged history, and records a finding or the reason why there is no verdict.
+   */
   private void check(Group group) throws IOException {
     int others = group.files.size() - 1;
     String name =
@@ -187,7 +190,7 @@ final class RecordedHistories {
   private Optional<String> ambiguity(Group group, History history, Finding violation) {
     Collection<History> parts = group.files.values();
     boolean isMerged = parts.size() > 1;
-    if (wasStopped
+    if (commandWasStopped
         && (!emptyFiles.isEmpty() || (isMerged && parts.stream().anyMatch(History::isCutOff)))) {
       return Optional.of(
           "a stopped command left an empty or truncated history, so writes may be missing; flush each event");
@@ -225,7 +228,7 @@ final class RecordedHistories {
   /**
    * The operations become lines of text, because a finding's events refer to the run's own history.
    */
-  private static Finding finding(String source, History history, Finding violation) {
+  private static Finding finding(String fileNamePrefix, History history, Finding violation) {
     Finding.Kind kind = CommandsChecker.Failure.INVALID_HISTORY;
     List<String> lines = new ArrayList<>(violation.lines());
     violation.events().stream()
@@ -233,13 +236,13 @@ final class RecordedHistories {
         .map(event -> history.type(event) == EventType.INVOKE ? event : history.counterpart(event))
         .distinct()
         .sorted()
-        .limit(MAX_EVIDENCE)
-        .forEach(invocation -> lines.add(describe(history, invocation, violation)));
+        .limit(MAX_EVIDENCE_OPERATIONS)
+        .forEach(invocation -> lines.add(describeOperation(history, invocation, violation)));
     String former = violation.about().formerly();
     return new Finding(
             Finding.Severity.VIOLATION,
             kind,
-            kind.headline(source + violation.claim()),
+            kind.headline(fileNamePrefix + violation.claim()),
             null,
             List.of(),
             lines)
@@ -249,7 +252,7 @@ final class RecordedHistories {
                 .withFormerly(former.isEmpty() ? "" : kind.word() + ": " + former));
   }
 
-  private static String describe(History history, int invocation, Finding violation) {
+  private static String describeOperation(History history, int invocation, Finding violation) {
     FindingFactory findingFactory = new FindingFactory(history);
     int last = Math.max(invocation, history.counterpart(invocation));
     boolean isOk = history.type(last) == EventType.OK;

@@ -91,7 +91,7 @@ final class BlockedNodes {
         }
         if (uses || (acquires && history.type(i) != EventType.FAIL)) {
           attempts.refusals.clear();
-        } else if (acquires && i > lastElection && isRefusal(history, i)) {
+        } else if (acquires && i > lastElection && wasRefusedOrWaitedInVain(history, i)) {
           attempts.refusals.computeIfAbsent(node, unused -> new ArrayList<>()).add(i);
         }
       }
@@ -130,7 +130,7 @@ final class BlockedNodes {
     return findings;
   }
 
-  private static boolean isRefusal(History history, int event) {
+  private static boolean wasRefusedOrWaitedInVain(History history, int event) {
     OperationError error = history.error(event);
     long waitedNanos = history.timeNanos(event) - history.timeNanos(history.counterpart(event));
     return error != null

@@ -48,23 +48,23 @@ public final class ElectionChecker implements Checker {
     long startNanos = System.nanoTime();
     History history = recording.history();
     LockHoldReader holdReader = new LockHoldReader(history, LockFunctions.ELECTION);
-    ProclamationChecker proclamations = ProclamationChecker.read(history);
+    ProclamationChecker proclamations = ProclamationChecker.check(history);
     List<Finding> findings =
         new ArrayList<>(LockChecker.violations(history, holdReader, LockFunctions.ELECTION));
     findings.addAll(proclamations.findings);
     findings.addAll(findMissedLeaders(history, holdReader));
     findings.sort(Comparator.comparing(finding -> finding.events().getLast()));
-    long leaderCount = holdReader.holds.values().stream().mapToLong(List::size).sum();
+    long leaderCount = holdReader.holdsByKey.values().stream().mapToLong(List::size).sum();
     String unknownReason = history.hasTimes() ? takeoverProblem(history) : LockChecker.NO_TIMES;
     return new CheckOutcome(
             findings,
             "%s held office one at a time, and none of %s was stale"
                 .formatted(
                     Plurals.of(leaderCount, "leader"),
-                    Plurals.of(proclamations.observations, "observation")),
+                    Plurals.of(proclamations.observationCount, "observation")),
             leaderCount == 0 ? "no leader was ever elected" : unknownReason)
         .with("leaders", leaderCount)
-        .with("observations", proclamations.observations)
+        .with("observations", proclamations.observationCount)
         .toResult(NAME, startNanos);
   }
 
@@ -74,7 +74,7 @@ public final class ElectionChecker implements Checker {
     LockExplainer explainer = new LockExplainer(findingFactory, LockFunctions.ELECTION);
     // The terms of office in each election, keyed by the completion of the winning campaign.
     Map<String, NavigableMap<Integer, LockHold>> terms = new HashMap<>();
-    holdReader.holds.forEach((key, all) ->
+    holdReader.holdsByKey.forEach((key, all) ->
         all.forEach(hold ->
             terms
                 .computeIfAbsent(key, unused -> new TreeMap<>())
@@ -88,15 +88,15 @@ public final class ElectionChecker implements Checker {
             terms
                 .getOrDefault(findingFactory.key(i), new TreeMap<>())
                 .lowerEntry(history.counterpart(i));
-        if (last != null && lastsUntil(history, last.getValue(), i)) {
-          findings.add(explainer.missedLeader(findingFactory.key(i), last.getValue(), i));
+        if (last != null && isCertainlyHeldAt(history, last.getValue(), i)) {
+          findings.add(explainer.missedLeaderFinding(findingFactory.key(i), last.getValue(), i));
         }
       }
     }
     return findings;
   }
 
-  private static boolean lastsUntil(History history, LockHold hold, int event) {
+  private static boolean isCertainlyHeldAt(History history, LockHold hold, int event) {
     return hold.leasedUntilNanos() > history.timeNanos(event)
         && (hold.releaseInvocation() == LockHold.NONE || hold.releaseInvocation() > event);
   }

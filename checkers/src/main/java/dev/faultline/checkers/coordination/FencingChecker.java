@@ -39,18 +39,20 @@ public final class FencingChecker implements Checker {
     long startNanos = System.nanoTime();
     var analysis = new Analysis(recording.history());
     analysis.findings.addAll(BlockedNodes.find(recording.history(), LockFunctions.FENCED_LOCK));
-    String unknownReason = analysis.writes == 0 ? "no fenced write ever succeeded" : null;
+    String unknownReason = analysis.successfulWrites == 0 ? "no fenced write ever succeeded" : null;
     String claim =
         "%s increased from holder to holder, and none of %s followed a write with a greater token; %s refused"
             .formatted(
-                Plurals.of(analysis.tokens, "token"),
-                Plurals.of(analysis.writes, "write"),
-                Plurals.of(analysis.refused, "was", "were"));
+                Plurals.of(analysis.issuedTokens, "token"),
+                Plurals.of(analysis.successfulWrites, "write"),
+                Plurals.of(analysis.refusedWrites, "was", "were"));
     return new CheckOutcome(
-            analysis.findings, claim, analysis.tokens == 0 ? LockChecker.NEVER_HELD : unknownReason)
-        .with("tokens", analysis.tokens)
-        .with("writes", analysis.writes)
-        .with("refused", analysis.refused)
+            analysis.findings,
+            claim,
+            analysis.issuedTokens == 0 ? LockChecker.NEVER_HELD : unknownReason)
+        .with("tokens", analysis.issuedTokens)
+        .with("writes", analysis.successfulWrites)
+        .with("refused", analysis.refusedWrites)
         .toResult(NAME, startNanos);
   }
 
@@ -58,43 +60,43 @@ public final class FencingChecker implements Checker {
 
     private final History history;
     private final FindingFactory findingFactory;
-    private final MonotonicityCheck<Long> tokensOfLocks;
-    private final MonotonicityCheck<Long> accesses;
+    private final MonotonicityCheck<Long> issuedTokenCheck;
+    private final MonotonicityCheck<Long> accessTokenCheck;
 
     /** The index of the first completion that returned each token, by lock and token. */
     private final Map<Map.Entry<String, Json>, Integer> grants = new HashMap<>();
 
     private final List<Finding> findings = new ArrayList<>();
-    private long tokens;
-    private long writes;
-    private long refused;
+    private long issuedTokens;
+    private long successfulWrites;
+    private long refusedWrites;
 
     Analysis(History history) {
       this.history = history;
       this.findingFactory = new FindingFactory(history);
-      tokensOfLocks =
+      issuedTokenCheck =
           new MonotonicityCheck<>(
-              findingFactory, CoordinationAnomaly.STALE_TOKEN, true, this::describe);
-      accesses =
+              findingFactory, CoordinationAnomaly.STALE_TOKEN, true, this::describeTokenUse);
+      accessTokenCheck =
           new MonotonicityCheck<>(
-              findingFactory, CoordinationAnomaly.STALE_ACCESS, false, this::describe);
+              findingFactory, CoordinationAnomaly.STALE_ACCESS, false, this::describeTokenUse);
       for (int i = 0; i < history.size(); i++) {
         if (history.process(i) != Event.NEMESIS) {
-          accept(i, history.f(i));
+          checkEvent(i, history.f(i));
         }
       }
     }
 
-    private void accept(int event, String f) {
-      if (f.equals(LockFunctions.FENCED_LOCK.acquire()) && recordToken(event, tokensOfLocks)) {
-        tokens++;
+    private void checkEvent(int event, String f) {
+      if (f.equals(LockFunctions.FENCED_LOCK.acquire()) && recordToken(event, issuedTokenCheck)) {
+        issuedTokens++;
         checkDuplicateToken(event);
       } else if (f.equals(LockFunctions.READ)) {
-        boolean unused = recordToken(event, accesses);
+        boolean unused = recordToken(event, accessTokenCheck);
       } else if (f.equals(LockFunctions.FENCED_LOCK.write())) {
-        writes += recordToken(event, accesses) ? 1 : 0;
+        successfulWrites += recordToken(event, accessTokenCheck) ? 1 : 0;
         OperationError error = history.error(event);
-        refused += error != null && error.code().equals(REFUSED) ? 1 : 0;
+        refusedWrites += error != null && error.code().equals(REFUSED) ? 1 : 0;
       }
     }
 
@@ -106,7 +108,7 @@ public final class FencingChecker implements Checker {
       Integer other =
           grants.putIfAbsent(Map.entry(findingFactory.key(event), history.value(event)), event);
       if (other != null && other > history.counterpart(event)) {
-        findings.add(tokensOfLocks.violation(other, event));
+        findings.add(issuedTokenCheck.violation(other, event));
       }
     }
 
@@ -126,7 +128,7 @@ public final class FencingChecker implements Checker {
       return history.value(event) instanceof Json.Int;
     }
 
-    private String describe(int event) {
+    private String describeTokenUse(int event) {
       String token =
           history.value(event) instanceof Json.Int(long number) ? "token " + number : "nothing";
       String f = history.f(event);

@@ -39,15 +39,15 @@ public final class LockChecker implements Checker {
     History history = recording.history();
     LockHoldReader holdReader = new LockHoldReader(history, LockFunctions.LOCK);
     List<Finding> findings = violations(history, holdReader, LockFunctions.LOCK);
-    long holdCount = holdReader.holds.values().stream().mapToLong(List::size).sum();
+    long holdCount = holdReader.holdsByKey.values().stream().mapToLong(List::size).sum();
     String claim =
         "%s held %s, never by two clients at once"
             .formatted(
-                Plurals.of(holdReader.holds.size(), "lock was", "locks were"),
+                Plurals.of(holdReader.holdsByKey.size(), "lock was", "locks were"),
                 Plurals.of(holdCount, "time"));
     return new CheckOutcome(
             findings, claim, holdCount == 0 ? NEVER_HELD : unknownReason(history, holdReader))
-        .with("locks", holdReader.holds.size())
+        .with("locks", holdReader.holdsByKey.size())
         .with("holds", holdCount)
         .toResult(NAME, startNanos);
   }
@@ -57,7 +57,7 @@ public final class LockChecker implements Checker {
       return NO_TIMES;
     }
     boolean isKnown =
-        holdReader.holds.values().stream()
+        holdReader.holdsByKey.values().stream()
             .flatMap(List::stream)
             .anyMatch(hold -> hold.renewal() != LockHold.NONE || !hold.writes().isEmpty());
     return isKnown
@@ -74,12 +74,12 @@ public final class LockChecker implements Checker {
     LockExplainer explainer = new LockExplainer(new FindingFactory(history), functions);
     List<Finding> findings = new ArrayList<>();
     boolean isTimed = history.hasTimes();
-    holdReader.holds.forEach((key, holds) ->
+    holdReader.holdsByKey.forEach((key, holds) ->
         Overlap.earliest(history, isTimed ? holds : List.of())
-            .map(overlap -> explainer.overlap(key, overlap))
+            .map(overlap -> explainer.overlapFinding(key, overlap))
             .or(() ->
                 Overlap.atSameRevision(history, holds)
-                    .map(pair -> explainer.sameRevision(key, pair)))
+                    .map(pair -> explainer.sameRevisionFinding(key, pair)))
             .ifPresent(findings::add));
     holdReader.earlyExpiries.stream().limit(isTimed ? 1 : 0).forEach(findings::add);
     findings.addAll(BlockedNodes.find(history, functions));

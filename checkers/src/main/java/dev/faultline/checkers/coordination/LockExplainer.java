@@ -17,7 +17,7 @@ record LockExplainer(FindingFactory findingFactory, LockFunctions functions) {
     return functions.equals(LockFunctions.ELECTION);
   }
 
-  Finding overlap(String key, Overlap overlap) {
+  Finding overlapFinding(String key, Overlap overlap) {
     LockHold first = overlap.first();
     LockHold second = overlap.second();
     int lateWrite = firstLateWrite(overlap);
@@ -41,14 +41,14 @@ record LockExplainer(FindingFactory findingFactory, LockFunctions functions) {
         lateWrite);
   }
 
-  private String describeLateWrite(LockHold first, int write) {
+  private String describeLateWrite(LockHold first, int writeInvocation) {
     return "but %s, which %s at %s, %s at %s as if it still %s%s"
         .formatted(
-            findingFactory.client(write),
+            findingFactory.client(writeInvocation),
             isElection() ? "was elected" : "acquired it",
             findingFactory.timeOf(first.acquireCompletion()),
             isElection() ? "proclaimed a value" : "wrote",
-            findingFactory.timeOf(write),
+            findingFactory.timeOf(writeInvocation),
             isElection() ? "were the leader" : "held the lock",
             describeLease(first, "; its lease of %s was last renewed at %s"));
   }
@@ -85,7 +85,7 @@ record LockExplainer(FindingFactory findingFactory, LockFunctions functions) {
         .orElse(-1);
   }
 
-  Finding sameRevision(String key, Overlap overlap) {
+  Finding sameRevisionFinding(String key, Overlap overlap) {
     Supplier<String> claim =
         () ->
             "%s and %s both %s at revision %s"
@@ -103,13 +103,13 @@ record LockExplainer(FindingFactory findingFactory, LockFunctions functions) {
         overlap.second().acquireInvocation());
   }
 
-  Finding missedLeader(String key, LockHold leader, int event) {
+  Finding missedLeaderFinding(String key, LockHold leader, int observationEvent) {
     Supplier<String> claim =
         () ->
             "%s saw no leader at %s, although %s was elected at %s%s"
                 .formatted(
-                    findingFactory.client(event),
-                    findingFactory.timeOf(event),
+                    findingFactory.client(observationEvent),
+                    findingFactory.timeOf(observationEvent),
                     findingFactory.client(leader.acquireCompletion()),
                     findingFactory.timeOf(leader.acquireCompletion()),
                     describeLease(leader, " and renewed its lease of %s at %s"));
@@ -119,12 +119,13 @@ record LockExplainer(FindingFactory findingFactory, LockFunctions functions) {
         claim,
         leader.acquireInvocation(),
         leader.renewal(),
-        event);
+        observationEvent);
   }
 
-  private String describeLease(LockHold hold, String format) {
+  private String describeLease(LockHold hold, String ttlAndRenewalTimeFormat) {
     return hold.renewal() == LockHold.NONE
         ? ""
-        : format.formatted(Times.duration(hold.ttlNanos()), findingFactory.timeOf(hold.renewal()));
+        : ttlAndRenewalTimeFormat.formatted(
+            Times.duration(hold.ttlNanos()), findingFactory.timeOf(hold.renewal()));
   }
 }

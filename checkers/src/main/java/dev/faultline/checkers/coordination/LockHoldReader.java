@@ -30,8 +30,8 @@ final class LockHoldReader {
   private final History history;
   private final FindingFactory findingFactory;
   private final LockFunctions functions;
-  private final Map<Integer, Owner> owners = new HashMap<>();
-  final Map<String, List<LockHold>> holds = new LinkedHashMap<>();
+  private final Map<Integer, ProcessLockState> statesByProcess = new HashMap<>();
+  final Map<String, List<LockHold>> holdsByKey = new LinkedHashMap<>();
   final List<Finding> earlyExpiries = new ArrayList<>();
 
   LockHoldReader(History history, LockFunctions functions) {
@@ -40,14 +40,15 @@ final class LockHoldReader {
     this.functions = functions;
     for (int i = 0; i < history.size(); i++) {
       if (history.process(i) != Event.NEMESIS) {
-        accept(i);
+        processEvent(i);
       }
     }
-    owners.values().forEach(Owner::endHold);
+    statesByProcess.values().forEach(ProcessLockState::endHold);
   }
 
-  private void accept(int event) {
-    Owner owner = owners.computeIfAbsent(history.process(event), Owner::new);
+  private void processEvent(int event) {
+    ProcessLockState owner =
+        statesByProcess.computeIfAbsent(history.process(event), ProcessLockState::new);
     switch (history.type(event)) {
       case INVOKE -> {
         if (history.f(event).equals(functions.release())) {
@@ -60,16 +61,16 @@ final class LockHoldReader {
     }
   }
 
-  private final class Owner {
+  private final class ProcessLockState {
 
     private final int process;
-    private int renewal = LockHold.NONE;
+    private int lastRenewalInvocation = LockHold.NONE;
     private long ttlNanos;
     private int acquireCompletion = LockHold.NONE;
     private int releaseInvocation = LockHold.NONE;
-    private List<Integer> writes = new ArrayList<>();
+    private List<Integer> writeInvocations = new ArrayList<>();
 
-    Owner(int process) {
+    ProcessLockState(int process) {
       this.process = process;
     }
 
@@ -84,13 +85,13 @@ final class LockHoldReader {
       if (f.equals(functions.acquire())) {
         acquireCompletion = event;
       } else if (f.equals(LockFunctions.GRANT) || f.equals(LockFunctions.RENEW)) {
-        renewal = invocation;
+        lastRenewalInvocation = invocation;
         ttlNanos =
             history.value(event) instanceof Json.Int(long seconds)
                 ? TimeUnit.SECONDS.toNanos(seconds)
                 : 0;
       } else if (f.equals(functions.write()) && acquireCompletion != LockHold.NONE) {
-        writes.add(invocation);
+        writeInvocations.add(invocation);
       }
     }
 
@@ -109,21 +110,25 @@ final class LockHoldReader {
                     .formatted(
                         findingFactory.client(event),
                         findingFactory.timeOf(event),
-                        findingFactory.timeOf(renewal),
+                        findingFactory.timeOf(lastRenewalInvocation),
                         Times.duration(ttlNanos));
         earlyExpiries.add(
             findingFactory.violation(
-                CoordinationAnomaly.LOST_LEASE, findingFactory.key(event), claim, renewal, event));
+                CoordinationAnomaly.LOST_LEASE,
+                findingFactory.key(event),
+                claim,
+                lastRenewalInvocation,
+                event));
       }
       endHold();
-      renewal = LockHold.NONE;
+      lastRenewalInvocation = LockHold.NONE;
     }
 
     /** Returns the earliest time at which the lease can expire, allowing for clock drift. */
     private long leasedUntil() {
-      return renewal == LockHold.NONE
+      return lastRenewalInvocation == LockHold.NONE
           ? Long.MIN_VALUE
-          : history.timeNanos(renewal) + ttlNanos - ttlNanos / CLOCK_DRIFT_DIVISOR;
+          : history.timeNanos(lastRenewalInvocation) + ttlNanos - ttlNanos / CLOCK_DRIFT_DIVISOR;
     }
 
     void endHold() {
@@ -134,26 +139,26 @@ final class LockHoldReader {
                 ? leaseEnd
                 : Math.min(leaseEnd, history.timeNanos(releaseInvocation));
         long heldUntil =
-            writes.isEmpty()
+            writeInvocations.isEmpty()
                 ? entitledUntil
-                : Math.max(entitledUntil, history.timeNanos(writes.getLast()));
-        holds
+                : Math.max(entitledUntil, history.timeNanos(writeInvocations.getLast()));
+        holdsByKey
             .computeIfAbsent(findingFactory.key(acquireCompletion), unused -> new ArrayList<>())
             .add(
                 new LockHold(
                     process,
                     history.counterpart(acquireCompletion),
                     acquireCompletion,
-                    renewal,
+                    lastRenewalInvocation,
                     ttlNanos,
                     releaseInvocation,
-                    writes,
+                    writeInvocations,
                     leaseEnd,
                     heldUntil));
       }
       acquireCompletion = LockHold.NONE;
       releaseInvocation = LockHold.NONE;
-      writes = new ArrayList<>();
+      writeInvocations = new ArrayList<>();
     }
   }
 }

@@ -27,7 +27,7 @@ final class MonotonicityCheck<N extends Comparable<N>> {
    */
   private final Map<Integer, @Nullable Observation<N>> maxAtInvocation = new HashMap<>();
 
-  private final Map<String, Observation<N>> maxByKey = new HashMap<>();
+  private final Map<String, Observation<N>> maxObservedByKey = new HashMap<>();
 
   /**
    * Creates a monotonicity check.
@@ -49,7 +49,7 @@ final class MonotonicityCheck<N extends Comparable<N>> {
 
   void onInvocation(int event) {
     maxAtInvocation.put(
-        findingFactory.history().process(event), maxByKey.get(findingFactory.key(event)));
+        findingFactory.history().process(event), maxObservedByKey.get(findingFactory.key(event)));
   }
 
   /**
@@ -57,7 +57,7 @@ final class MonotonicityCheck<N extends Comparable<N>> {
    */
   Optional<Finding> onCompletion(int event, N value) {
     Observation<N> before = maxAtInvocation.remove(findingFactory.history().process(event));
-    maxByKey.merge(
+    maxObservedByKey.merge(
         findingFactory.key(event),
         new Observation<>(value, event),
         (old, latest) -> latest.value().compareTo(old.value()) > 0 ? latest : old);

@@ -27,10 +27,12 @@ final class ProclamationChecker {
    *
    * @param leader the revision that created the leader's key
    */
-  private record Proclamation(long leader, long number) implements Comparable<Proclamation> {
+  private record Proclamation(long leader, long proclaimedValue)
+      implements Comparable<Proclamation> {
 
     private static final Comparator<Proclamation> ORDER =
-        Comparator.comparingLong(Proclamation::leader).thenComparingLong(Proclamation::number);
+        Comparator.comparingLong(Proclamation::leader)
+            .thenComparingLong(Proclamation::proclaimedValue);
 
     @Override
     public int compareTo(Proclamation other) {
@@ -47,8 +49,8 @@ final class ProclamationChecker {
         case Json.Array(List<Json> parts)
             when parts.size() == 2
                 && parts.get(0) instanceof Json.Int(long leader)
-                && parts.get(1) instanceof Json.Int(long number) ->
-            new Proclamation(leader, number);
+                && parts.get(1) instanceof Json.Int(long proclaimedValue) ->
+            new Proclamation(leader, proclaimedValue);
         default -> null;
       };
     }
@@ -65,7 +67,7 @@ final class ProclamationChecker {
   private final Map<String, Map<Proclamation, Integer>> proclaimed = new HashMap<>();
 
   final List<Finding> findings = new ArrayList<>();
-  long observations;
+  long observationCount;
 
   private ProclamationChecker(History history) {
     this.history = history;
@@ -75,15 +77,15 @@ final class ProclamationChecker {
             findingFactory, CoordinationAnomaly.STALE_OBSERVATION, false, this::describe);
   }
 
-  static ProclamationChecker read(History history) {
+  static ProclamationChecker check(History history) {
     var checker = new ProclamationChecker(history);
     for (int i = 0; i < history.size(); i++) {
       if (history.process(i) != Event.NEMESIS && returnsProclamation(history.f(i))) {
-        checker.accept(i);
+        checker.checkEvent(i);
       }
     }
-    checker.observedByKey.forEach(checker::findUnproclaimedValues);
-    checker.observedByKey.forEach(checker::compareRevisions);
+    checker.observedByKey.forEach(checker::reportFirstUnproclaimedValue);
+    checker.observedByKey.forEach(checker::checkOrderByRevision);
     return checker;
   }
 
@@ -93,7 +95,7 @@ final class ProclamationChecker {
         || f.equals(LockFunctions.ELECTION.write());
   }
 
-  private void accept(int event) {
+  private void checkEvent(int event) {
     String key = findingFactory.key(event);
     if (history.f(event).equals(LockFunctions.ELECTION.write())) {
       trackProclamation(key, event);
@@ -109,7 +111,7 @@ final class ProclamationChecker {
     }
     monotonicity.onCompletion(event, proclamation).ifPresent(findings::add);
     if (history.f(event).equals(LockFunctions.OBSERVE)) {
-      observations++;
+      observationCount++;
       Json.Obj meta = history.meta(event);
       if (meta != null && meta.members().get("revision") instanceof Json.Int(long revision)) {
         observedByKey
@@ -131,11 +133,11 @@ final class ProclamationChecker {
     }
   }
 
-  private void findUnproclaimedValues(String key, List<Observation> responses) {
+  private void reportFirstUnproclaimedValue(String key, List<Observation> responses) {
     Map<Proclamation, Integer> ofKey = proclaimed.getOrDefault(key, Map.of());
     responses.stream()
         .filter(response ->
-            response.proclamation().number()
+            response.proclamation().proclaimedValue()
                 != 0) // 0 means that the leader has not proclaimed a value yet.
         .filter(response ->
             ofKey.getOrDefault(response.proclamation(), Integer.MAX_VALUE) > response.event())
@@ -153,7 +155,7 @@ final class ProclamationChecker {
                     response.event())));
   }
 
-  private void compareRevisions(String key, List<Observation> responses) {
+  private void checkOrderByRevision(String key, List<Observation> responses) {
     responses.sort(Comparator.comparingLong(Observation::revision));
     for (int i = 1; i < responses.size(); i++) {
       Observation before = responses.get(i - 1);
@@ -186,6 +188,6 @@ final class ProclamationChecker {
                 ? " proclaimed value %d as leader %d"
                 : " was elected with value %d as leader %d";
     return findingFactory.client(event)
-        + format.formatted(proclamation.number(), proclamation.leader());
+        + format.formatted(proclamation.proclaimedValue(), proclamation.leader());
   }
 }

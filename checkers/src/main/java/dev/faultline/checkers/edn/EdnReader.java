@@ -31,8 +31,8 @@ public final class EdnReader extends EdnScanner {
   private final BiConsumer<List<Json>, CharSequence> editor;
   private long valueLine;
   private int valueColumn;
-  private int depth;
-  private final Set<String> tags = new HashSet<>();
+  private int enteredSequenceDepth;
+  private final Set<String> lastValueTags = new HashSet<>();
 
   /** Creates a reader for {@code in}, which the caller must close. */
   public EdnReader(Reader in) {
@@ -70,7 +70,7 @@ public final class EdnReader extends EdnScanner {
 
   /** Returns whether the last value, or a value nested in it, had the given tag. */
   public boolean hasTag(String tag) {
-    return tags.contains(tag);
+    return lastValueTags.contains(tag);
   }
 
   /**
@@ -78,10 +78,10 @@ public final class EdnReader extends EdnScanner {
    * Otherwise returns false without consuming the value.
    */
   public boolean enterSequence() throws IOException {
-    skipIgnored(0);
+    skipWhitespaceCommentsAndDiscards(0);
     if (peek() == '(' || peek() == '[') {
       skip();
-      depth++;
+      enteredSequenceDepth++;
       return true;
     }
     return false;
@@ -94,90 +94,94 @@ public final class EdnReader extends EdnScanner {
    *     sequence
    */
   public @Nullable Json next() throws IOException {
-    skipIgnored(0);
-    tags.clear(); // Ignore tags and errors in discarded (#_) forms.
+    skipWhitespaceCommentsAndDiscards(0);
+    lastValueTags.clear(); // Ignore tags and errors in discarded (#_) forms.
     literalErrors.clear();
     int c = peek();
     if (c == END) {
-      if (depth > 0) {
+      if (enteredSequenceDepth > 0) {
         throw error("the file ends within a list", "a closing ) or ]");
       }
       return null;
     }
-    if (depth > 0 && (c == ')' || c == ']')) {
+    if (enteredSequenceDepth > 0 && (c == ')' || c == ']')) {
       skip();
-      depth--;
-      if (depth == 0) {
+      enteredSequenceDepth--;
+      if (enteredSequenceDepth == 0) {
         expectEnd();
       }
       return null;
     }
     long startLine = line;
     int startColumn = column;
-    Json value = value(0);
+    Json value = readValue(0);
     valueLine = startLine;
     valueColumn = startColumn;
     return value;
   }
 
   private void expectEnd() throws IOException {
-    skipIgnored(0);
+    skipWhitespaceCommentsAndDiscards(0);
     if (peek() != END) {
       throw error("unexpected text after the list", "the end of the file");
     }
   }
 
-  private Json value(int nesting) throws IOException {
-    if (nesting > MAX_DEPTH) {
+  private Json readValue(int nestingDepth) throws IOException {
+    if (nestingDepth > MAX_DEPTH) {
       throw error("values nested more than " + MAX_DEPTH + " deep", "fewer levels");
     }
-    skipIgnored(nesting);
+    skipWhitespaceCommentsAndDiscards(nestingDepth);
     int c = peek();
     return switch (c) {
       case END -> throw error("the file ends where a value should be", "a value");
-      case '(' -> sequence(')', nesting);
-      case '[' -> sequence(']', nesting);
-      case '{' -> map(nesting);
-      case '#' -> dispatch(nesting);
+      case '(' -> readSequence(')', nestingDepth);
+      case '[' -> readSequence(']', nestingDepth);
+      case '{' -> readMap(nestingDepth);
+      case '#' -> dispatch(nestingDepth);
       case '^' -> {
         skip();
-        discard(nesting + 1); // Metadata is not part of the value.
-        yield value(nesting + 1);
+        skipValue(nestingDepth + 1); // Metadata is not part of the value.
+        yield readValue(nestingDepth + 1);
       }
       case ')', ']', '}' -> throw error("unmatched '" + (char) c + "'", "a value");
-      default -> atom();
+      default -> readAtom();
     };
   }
 
-  private Json sequence(char end, int nesting) throws IOException {
+  private Json readSequence(char closingDelimiter, int nestingDepth) throws IOException {
     skip();
     List<Json> values = new ArrayList<>();
     StringBuilder typeMarkers = new StringBuilder();
-    for (skipIgnored(nesting); peek() != end; skipIgnored(nesting)) {
+    for (skipWhitespaceCommentsAndDiscards(nestingDepth);
+        peek() != closingDelimiter;
+        skipWhitespaceCommentsAndDiscards(nestingDepth)) {
       if (peek() == END) {
-        throw error("the file ends within a list", "a closing " + end);
+        throw error("the file ends within a list", "a closing " + closingDelimiter);
       }
       typeMarkers.append((char) peek());
-      values.add(value(nesting + 1));
+      values.add(readValue(nestingDepth + 1));
     }
     skip();
     editor.accept(values, typeMarkers);
     return new Json.Array(values);
   }
 
-  private Json map(int nesting) throws IOException {
+  private Json readMap(int nestingDepth) throws IOException {
     skip();
     Map<String, Json> members = new LinkedHashMap<>();
     StringBuilder typeMarkers = new StringBuilder();
-    for (skipIgnored(nesting); peek() != '}'; skipIgnored(nesting)) {
+    for (skipWhitespaceCommentsAndDiscards(nestingDepth);
+        peek() != '}';
+        skipWhitespaceCommentsAndDiscards(nestingDepth)) {
       if (peek() == END) {
         throw error("the file ends within a map", "a closing }");
       }
       long keyLine = line;
       int keyColumn = column;
       char typeMarker = (char) peek();
-      Json key = value(nesting + 1);
-      skipIgnored(nesting);
+      Json key = readValue(nestingDepth + 1);
+      skipWhitespaceCommentsAndDiscards(nestingDepth);
       if (peek() == '}') {
         throw error("a map's last key has no value", "as many values as keys");
       }
@@ -196,7 +200,7 @@ public final class EdnReader extends EdnScanner {
       typeMarkers.append(typeMarker);
       boolean outermost = member.isEmpty();
       member = outermost ? name : member;
-      members.put(name, value(nesting + 1));
+      members.put(name, readValue(nestingDepth + 1));
       member = outermost ? "" : member;
     }
     skip();
@@ -218,11 +222,12 @@ public final class EdnReader extends EdnScanner {
     };
   }
 
-  private Json dispatch(int nesting) throws IOException {
+  /** Reads a form that starts with the dispatch character {@code #}. */
+  private Json dispatch(int nestingDepth) throws IOException {
     skip();
     int c = peek();
     if (c == '{') {
-      return sequence('}', nesting);
+      return readSequence('}', nestingDepth);
     }
     if (c == '#') {
       return symbolic();
@@ -235,24 +240,24 @@ public final class EdnReader extends EdnScanner {
     }
     if (c == '\'') {
       skip();
-      return atom(); // A var is read as its name.
+      return readAtom(); // A var is read as its name.
     }
     // A tag does not change its value: #jepsen.history.Op{...} is a map.
-    String tag = token();
+    String tag = readToken();
     if (tag.isEmpty()) {
       throw error("unknown syntax after '#'", "a tag or a set");
     }
-    tags.add(tag);
-    return value(nesting + 1);
+    lastValueTags.add(tag);
+    return readValue(nestingDepth + 1);
   }
 
-  private void discard(int nesting) throws IOException {
+  private void skipValue(int nestingDepth) throws IOException {
     Map<String, SyntaxException> before = Map.copyOf(literalErrors);
-    Json unused = value(nesting);
+    Json unused = readValue(nestingDepth);
     literalErrors.keySet().retainAll(before.keySet());
   }
 
-  private void skipIgnored(int nesting) throws IOException {
+  private void skipWhitespaceCommentsAndDiscards(int nestingDepth) throws IOException {
     while (true) {
       int c = peek();
       if (c == ',' || Character.isWhitespace(c)) {
@@ -264,7 +269,7 @@ public final class EdnReader extends EdnScanner {
       } else if (c == '#' && isFollowedBy('_')) {
         skip();
         skip();
-        discard(nesting + 1);
+        skipValue(nestingDepth + 1);
       } else {
         return;
       }

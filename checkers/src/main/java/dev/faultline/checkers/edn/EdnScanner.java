@@ -17,15 +17,15 @@ abstract class EdnScanner {
   /** Marks the end of the stream. */
   static final int END = -1;
 
-  private static final int NONE = -2;
+  private static final int NO_LOOKAHEAD = -2;
 
-  private static final String ESCAPES = "ntrbf\"\\";
-  private static final String ESCAPED = "\n\t\r\b\f\"\\";
-  private static final int HEX = 16;
+  private static final String ESCAPE_LETTERS = "ntrbf\"\\";
+  private static final String UNESCAPED_CHARACTERS = "\n\t\r\b\f\"\\";
+  private static final int HEX_RADIX = 16;
   private static final int UNICODE_DIGITS = 4;
 
   private final Reader in;
-  private int next = NONE;
+  private int lookahead = NO_LOOKAHEAD;
   long line = 1;
   int column = 1;
 
@@ -42,10 +42,10 @@ abstract class EdnScanner {
   }
 
   final int peek() throws IOException {
-    if (next == NONE) {
-      next = in.read();
+    if (lookahead == NO_LOOKAHEAD) {
+      lookahead = in.read();
     }
-    return next;
+    return lookahead;
   }
 
   /** Returns whether {@code second} follows the character that {@link #peek} returned. */
@@ -64,7 +64,7 @@ abstract class EdnScanner {
     } else if (c != END) {
       column++;
     }
-    next = c == END ? END : NONE;
+    lookahead = c == END ? END : NO_LOOKAHEAD;
     return c;
   }
 
@@ -85,15 +85,15 @@ abstract class EdnScanner {
     return Json.of(text);
   }
 
-  final Json atom() throws IOException {
+  final Json readAtom() throws IOException {
     return switch (peek()) {
-      case '"' -> string();
-      case '\\' -> character();
+      case '"' -> readString();
+      case '\\' -> readCharacterLiteral();
       case ':' -> {
         skip();
-        yield Json.of(token());
+        yield Json.of(readToken());
       }
-      default -> symbolOrNumber();
+      default -> readSymbolOrNumber();
     };
   }
 
@@ -102,7 +102,7 @@ abstract class EdnScanner {
    * JSON has no such numbers.
    */
   final Json symbolic() throws IOException {
-    String token = "#" + token();
+    String token = "#" + readToken();
     return switch (token) {
       case "##NaN", "##Inf", "##-Inf" -> Json.of(token);
       default -> invalidLiteral(token, "'" + token + "' is not a number", "##NaN, ##Inf or ##-Inf");
@@ -143,7 +143,7 @@ abstract class EdnScanner {
     return invalidLiteral(text.toString(), "the object " + text + " has no value", "a value");
   }
 
-  final String token() throws IOException {
+  final String readToken() throws IOException {
     StringBuilder token = new StringBuilder();
     for (int c = peek(); !isDelimiter(c); c = peek()) {
       token.append((char) read());
@@ -158,8 +158,8 @@ abstract class EdnScanner {
     };
   }
 
-  private Json symbolOrNumber() throws IOException {
-    String token = token();
+  private Json readSymbolOrNumber() throws IOException {
+    String token = readToken();
     if (token.isEmpty()) {
       throw error("'" + Character.toString(peek()) + "' cannot start a value", "a value");
     }
@@ -167,30 +167,30 @@ abstract class EdnScanner {
       case "nil" -> Json.NULL;
       case "true" -> Json.of(true);
       case "false" -> Json.of(false);
-      default -> isNumber(token) ? number(token) : Json.of(token);
+      default -> startsLikeNumber(token) ? parseNumber(token) : Json.of(token);
     };
   }
 
-  private Json character() throws IOException {
+  private Json readCharacterLiteral() throws IOException {
     skip();
     int first = read();
     if (first == END) {
       throw error("the file ends within a character", "a character after the \\");
     }
-    return Json.of(Character.toString(first) + token());
+    return Json.of(Character.toString(first) + readToken());
   }
 
-  private Json string() throws IOException {
+  private Json readString() throws IOException {
     skip();
     StringBuilder text = new StringBuilder();
     for (int c = readStringChar(); c != '"'; c = readStringChar()) {
       int escape = c == '\\' ? readStringChar() : END;
       if (escape == END) {
         text.appendCodePoint(c);
-      } else if (ESCAPES.indexOf(escape) >= 0) {
-        text.append(ESCAPED.charAt(ESCAPES.indexOf(escape)));
+      } else if (ESCAPE_LETTERS.indexOf(escape) >= 0) {
+        text.append(UNESCAPED_CHARACTERS.charAt(ESCAPE_LETTERS.indexOf(escape)));
       } else if (escape == 'u') {
-        text.append(unicodeEscape());
+        text.append(readUnicodeEscape());
       } else {
         String unknown = "\\" + Character.toString(escape);
         text.append(unknown);
@@ -210,19 +210,19 @@ abstract class EdnScanner {
     return c;
   }
 
-  private char unicodeEscape() throws IOException {
+  private char readUnicodeEscape() throws IOException {
     int code = 0;
     for (int i = 0; i < UNICODE_DIGITS; i++) {
-      int digit = Character.digit(read(), HEX);
+      int digit = Character.digit(read(), HEX_RADIX);
       if (digit < 0) {
         throw error("\\u is not followed by four hexadecimal digits", "an escape such as \\u00e9");
       }
-      code = code * HEX + digit;
+      code = code * HEX_RADIX + digit;
     }
     return (char) code;
   }
 
-  private static boolean isNumber(String token) {
+  private static boolean startsLikeNumber(String token) {
     char first = token.charAt(0);
     return Character.isDigit(first)
         || ((first == '-' || first == '+')
@@ -230,7 +230,7 @@ abstract class EdnScanner {
             && Character.isDigit(token.charAt(1)));
   }
 
-  private Json number(String token) {
+  private Json parseNumber(String token) {
     if (token.indexOf('/') > 0 && token.matches("[-+]?\\d+/\\d+")) {
       return ratio(token);
     }

@@ -24,7 +24,7 @@ final class CounterTracker extends StateTracker {
   private static final long MAX_RANGE_WIDTH = 10_000_000;
 
   private static final class Sums {
-    private long acknowledged;
+    private long acknowledgedSum;
 
     /**
      * The lower bound of the final value: the acknowledged sum plus all negative indeterminate
@@ -42,9 +42,9 @@ final class CounterTracker extends StateTracker {
 
     private long maxReadable;
 
-    private final Map<Long, Integer> indeterminate = new TreeMap<>();
+    private final Map<Long, Integer> indeterminateCountByAmount = new TreeMap<>();
 
-    private @Nullable BigInteger reachable;
+    private @Nullable BigInteger possibleFinalValues;
 
     /**
      * Returns whether {@code sum} equals the acknowledged sum plus some subset of the indeterminate
@@ -53,16 +53,18 @@ final class CounterTracker extends StateTracker {
     boolean allows(long sum) {
       return sum >= minFinal
           && sum <= maxFinal
-          && (maxFinal - minFinal > MAX_RANGE_WIDTH || reachable().testBit((int) (sum - minFinal)));
+          && (maxFinal - minFinal > MAX_RANGE_WIDTH
+              || possibleFinalValues().testBit((int) (sum - minFinal)));
     }
 
     /**
-     * Returns the possible final values as a bit set, in which bit i stands for {@code lowest + i}.
+     * Returns the possible final values as a bit set, in which bit i stands for {@code minFinal +
+     * i}.
      */
-    private BigInteger reachable() {
-      if (reachable == null) {
+    private BigInteger possibleFinalValues() {
+      if (possibleFinalValues == null) {
         BigInteger sums = BigInteger.ONE;
-        for (Map.Entry<Long, Integer> one : indeterminate.entrySet()) {
+        for (Map.Entry<Long, Integer> one : indeterminateCountByAmount.entrySet()) {
           // Split the count into groups of 1, 2, 4, … and a remainder. Subsets of these groups give
           // every number up to the count.
           int left = one.getValue();
@@ -72,31 +74,31 @@ final class CounterTracker extends StateTracker {
             left -= taken;
           }
         }
-        reachable = sums;
+        possibleFinalValues = sums;
       }
-      return reachable;
+      return possibleFinalValues;
     }
   }
 
   private final Map<String, Sums> counters = new HashMap<>();
-  private long additions;
+  private long acknowledgedAdditions;
 
   CounterTracker(EventualChecker checker, History history) {
     super(checker, history);
   }
 
   @Override
-  long acknowledgedCount() {
-    return additions;
+  long acknowledgedAdditionCount() {
+    return acknowledgedAdditions;
   }
 
   @Override
-  void accept(int event) {
+  void processEvent(int event) {
     String f = history.f(event);
     Sums sums = counters.computeIfAbsent(findingFactory.key(event), unused -> new Sums());
     if (Synonyms.canonical(f).equals("add")) {
       if (history.type(event) == EventType.INVOKE) {
-        add(event, Synonyms.argument(f, history.value(event)), sums);
+        recordAddition(event, Synonyms.argument(f, history.value(event)), sums);
       }
     } else if (!isRead(f)) {
       unsupportedReason = checker.name() + " does not support the operation " + f;
@@ -119,7 +121,7 @@ final class CounterTracker extends StateTracker {
     }
   }
 
-  private void add(int invocation, Json argument, Sums sums) {
+  private void recordAddition(int invocation, Json argument, Sums sums) {
     if (!(argument instanceof Json.Int(long amount))) {
       unsupportedReason = "only integers can be added to a " + checker.name();
       return;
@@ -136,14 +138,14 @@ final class CounterTracker extends StateTracker {
     sums.minReadable += Math.min(0, amount);
     sums.maxReadable += Math.max(0, amount);
     if (outcome == EventType.OK) {
-      additions++;
-      sums.acknowledged += amount;
+      acknowledgedAdditions++;
+      sums.acknowledgedSum += amount;
       sums.minFinal += amount;
       sums.maxFinal += amount;
     } else if (amount != 0) {
       sums.minFinal += Math.min(0, amount);
       sums.maxFinal += Math.max(0, amount);
-      sums.indeterminate.merge(amount, 1, Integer::sum);
+      sums.indeterminateCountByAmount.merge(amount, 1, Integer::sum);
     }
   }
 
@@ -167,7 +169,7 @@ final class CounterTracker extends StateTracker {
       return;
     }
     long indeterminateCount =
-        sums.indeterminate.values().stream().mapToInt(Integer::intValue).sum();
+        sums.indeterminateCountByAmount.values().stream().mapToInt(Integer::intValue).sum();
     Supplier<String> claim =
         () ->
             "%s returned %d in its final read at %s, but the acknowledged additions sum to %d%s"
@@ -175,7 +177,7 @@ final class CounterTracker extends StateTracker {
                     node(event),
                     value(event),
                     findingFactory.timeOf(event),
-                    sums.acknowledged,
+                    sums.acknowledgedSum,
                     indeterminateCount == 0
                         ? ""
                         : ", or with %s of unknown outcome to %s"

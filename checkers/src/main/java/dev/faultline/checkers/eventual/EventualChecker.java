@@ -72,28 +72,30 @@ public record EventualChecker(String name, Duration convergenceTime) implements 
     String noun = isCounter ? "addition" : "element";
     for (int i = 0; i < history.size(); i++) {
       if (history.process(i) != Event.NEMESIS) {
-        tracker.accept(i);
+        tracker.processEvent(i);
       }
     }
-    int lastChange = lastChange(history);
-    long convergedNanos = convergedNanos(history, lastChange);
-    Collection<Integer> reads = finalReads(tracker, lastChange, convergedNanos);
+    int lastUpdateEvent = lastUpdateEvent(history);
+    long convergedNanos = convergedNanos(history, lastUpdateEvent);
+    Collection<Integer> reads = finalReads(tracker, lastUpdateEvent, convergedNanos);
     reads.forEach(tracker::checkFinalRead);
     String noFinalReadsReason = reads.isEmpty() ? noFinalReadsReason(convergedNanos) : null;
     String unknownReason =
-        tracker.acknowledgedCount() == 0 ? "no addition was ever acknowledged" : noFinalReadsReason;
+        tracker.acknowledgedAdditionCount() == 0
+            ? "no addition was ever acknowledged"
+            : noFinalReadsReason;
     String claim =
         "each of %s %s %s"
             .formatted(
                 Plurals.of(reads.size(), "final read"),
                 isCounter ? "is the sum of" : "contains all",
-                Plurals.of(tracker.acknowledgedCount(), noun));
+                Plurals.of(tracker.acknowledgedAdditionCount(), noun));
     return new CheckOutcome(
             // Findings may stem from operations or results that the model misread.
             tracker.unsupportedReason == null ? tracker.findings : List.of(),
             claim,
             tracker.unsupportedReason == null ? unknownReason : tracker.unsupportedReason)
-        .with(noun + "s", tracker.acknowledgedCount())
+        .with(noun + "s", tracker.acknowledgedAdditionCount())
         .with("finalReads", reads.size())
         .toResult(name, startNanos);
   }
@@ -102,8 +104,9 @@ public record EventualChecker(String name, Duration convergenceTime) implements 
    * Returns the time by which the store must have converged after the last update and the last
    * fault.
    */
-  private long convergedNanos(History history, int lastChange) {
-    long deadline = lastChange < 0 ? 0 : history.timeNanos(lastChange) + convergenceTime.toNanos();
+  private long convergedNanos(History history, int lastUpdateEvent) {
+    long deadline =
+        lastUpdateEvent < 0 ? 0 : history.timeNanos(lastUpdateEvent) + convergenceTime.toNanos();
     if (!convergenceTime.isZero()) {
       for (FaultWindow fault : FaultWindows.of(history).windows()) {
         deadline =
@@ -115,7 +118,7 @@ public record EventualChecker(String name, Duration convergenceTime) implements 
     return deadline;
   }
 
-  private static int lastChange(History history) {
+  private static int lastUpdateEvent(History history) {
     int last = history.size() - 1;
     while (last >= 0
         && (history.process(last) == Event.NEMESIS || StateTracker.isRead(history.f(last)))) {
@@ -131,14 +134,14 @@ public record EventualChecker(String name, Duration convergenceTime) implements 
    * have converged. In a history without timestamps, any read after the last update qualifies.
    */
   private static Collection<Integer> finalReads(
-      StateTracker tracker, int lastChange, long convergedNanos) {
+      StateTracker tracker, int lastUpdateEvent, long convergedNanos) {
     History history = tracker.history;
     Map<KeyAndNode, Integer> last = new LinkedHashMap<>();
-    for (int i = lastChange + 1; i < history.size(); i++) {
+    for (int i = lastUpdateEvent + 1; i < history.size(); i++) {
       int invocation = history.counterpart(i);
       if (history.process(i) != Event.NEMESIS
           && history.type(i) == EventType.OK
-          && invocation > lastChange
+          && invocation > lastUpdateEvent
           && (!history.hasTimes() || history.timeNanos(invocation) >= convergedNanos)) {
         last.put(new KeyAndNode(tracker.findingFactory.key(i), tracker.node(i)), i);
       }
@@ -175,7 +178,7 @@ public record EventualChecker(String name, Duration convergenceTime) implements 
       this.findingFactory = new FindingFactory(history);
     }
 
-    abstract void accept(int event);
+    abstract void processEvent(int event);
 
     /**
      * Checks a final read, which must reflect all updates. Call this after all events have been
@@ -183,7 +186,7 @@ public record EventualChecker(String name, Duration convergenceTime) implements 
      */
     abstract void checkFinalRead(int read);
 
-    abstract long acknowledgedCount();
+    abstract long acknowledgedAdditionCount();
 
     static boolean isRead(String f) {
       return Synonyms.canonical(f).equals("read");

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  */
 final class SetTracker extends StateTracker {
 
-  private static final Set<String> ADDS = Set.of("add", "broadcast", "publish", "insert");
+  private static final Set<String> ADD_FUNCTIONS = Set.of("add", "broadcast", "publish", "insert");
 
   /** The operation that sends each node its neighbors before a broadcast test. It is ignored. */
   private static final String TOPOLOGY = "topology";
@@ -29,9 +29,9 @@ final class SetTracker extends StateTracker {
 
   /** The known state of an element. Events are given as history indexes, or -1 if there is none. */
   private static final class ElementState {
-    private final int invocation;
+    private final int firstAddInvocation;
 
-    private boolean failed = true;
+    private boolean allAdditionsFailed = true;
 
     /**
      * The first event that proved the element present: the acknowledgement of its addition, or a
@@ -44,8 +44,8 @@ final class SetTracker extends StateTracker {
 
     private int lastReadEvent = -1;
 
-    ElementState(int invocation) {
-      this.invocation = invocation;
+    ElementState(int firstAddInvocation) {
+      this.firstAddInvocation = firstAddInvocation;
     }
   }
 
@@ -56,15 +56,15 @@ final class SetTracker extends StateTracker {
   }
 
   @Override
-  long acknowledgedCount() {
+  long acknowledgedAdditionCount() {
     return states.values().stream().filter(state -> state.confirmedEvent >= 0).count();
   }
 
   @Override
-  void accept(int event) {
+  void processEvent(int event) {
     String f = history.f(event);
     String key = findingFactory.key(event);
-    if (ADDS.contains(f)) {
+    if (ADD_FUNCTIONS.contains(f)) {
       boolean isInvocation = history.type(event) == EventType.INVOKE;
       int invocation = isInvocation ? event : history.counterpart(event);
       int completion = isInvocation ? history.counterpart(event) : event;
@@ -72,7 +72,7 @@ final class SetTracker extends StateTracker {
           states.computeIfAbsent(
               new Element(key, history.value(invocation)), unused -> new ElementState(invocation));
       state.additions += isInvocation ? 1 : 0;
-      state.failed &= completion >= 0 && history.type(completion) == EventType.FAIL;
+      state.allAdditionsFailed &= completion >= 0 && history.type(completion) == EventType.FAIL;
       if (history.type(event) == EventType.OK && state.confirmedEvent < 0) {
         state.confirmedEvent = event;
       }
@@ -82,11 +82,12 @@ final class SetTracker extends StateTracker {
               ? unsupportedReason
               : checker.name() + " does not support the operation " + f;
     } else if (history.type(event) == EventType.OK) {
-      elements(event).forEach(value -> checkElement(event, key, value));
+      elementsReadOrMarkUnsupported(event)
+          .forEach(value -> checkAndRecordReadElement(event, key, value));
     }
   }
 
-  private List<Json> elements(int event) {
+  private List<Json> elementsReadOrMarkUnsupported(int event) {
     return switch (StructuredValues.unwrapped(history.value(event))) {
       case Json.Array(List<Json> values) -> values;
       case Json.Null unused -> List.of();
@@ -97,7 +98,7 @@ final class SetTracker extends StateTracker {
     };
   }
 
-  private void checkElement(int event, String key, Json value) {
+  private void checkAndRecordReadElement(int event, String key, Json value) {
     ElementState state = states.get(new Element(key, value));
     if (state == null) {
       findings.add(
@@ -106,15 +107,15 @@ final class SetTracker extends StateTracker {
               key,
               () -> describeRead(event, value) + ", but no client added it",
               event));
-    } else if (state.failed) {
+    } else if (state.allAdditionsFailed) {
       Supplier<String> claim =
           () ->
               describeRead(event, value)
                   + ", but its addition failed at "
-                  + findingFactory.timeOf(history.counterpart(state.invocation));
+                  + findingFactory.timeOf(history.counterpart(state.firstAddInvocation));
       findings.add(
           findingFactory.violation(
-              EventualAnomaly.ABORTED_READ, key, claim, state.invocation, event));
+              EventualAnomaly.ABORTED_READ, key, claim, state.firstAddInvocation, event));
     } else if (state.lastReadEvent == event && state.additions == 1) {
       findings.add(
           findingFactory.violation(
@@ -124,7 +125,7 @@ final class SetTracker extends StateTracker {
                   "%s returned %s twice at %s, but it was added only once"
                       .formatted(
                           node(event), JsonWriter.toString(value), findingFactory.timeOf(event)),
-              state.invocation,
+              state.firstAddInvocation,
               event));
     } else if (state.confirmedEvent < 0) {
       state.confirmedEvent = event;
@@ -144,7 +145,7 @@ final class SetTracker extends StateTracker {
 
   @Override
   void checkFinalRead(int event) {
-    Set<Json> returned = new HashSet<>(elements(event));
+    Set<Json> returned = new HashSet<>(elementsReadOrMarkUnsupported(event));
     String key = findingFactory.key(event);
     int invocation = history.counterpart(event);
     List<Map.Entry<Element, ElementState>> lost =
@@ -178,7 +179,7 @@ final class SetTracker extends StateTracker {
             EventualAnomaly.MISSING_ELEMENT,
             key,
             claim,
-            state.invocation,
+            state.firstAddInvocation,
             state.confirmedEvent,
             event));
   }

@@ -11,7 +11,7 @@ public final class Disruptions {
 
   private final List<FaultWindow> faults;
   private final List<Phase> powerFailures;
-  private final int firstCompaction;
+  private final int firstPossibleCompactionEvent;
 
   private Disruptions(FaultWindows windows) {
     this.faults =
@@ -21,7 +21,7 @@ public final class Disruptions {
     this.powerFailures =
         windows.phases().stream().filter(phase -> phase.name().equals(Phase.POWER_FAILED)).toList();
     // A compaction that reported an error counts as skipped, but may still have taken effect.
-    this.firstCompaction =
+    this.firstPossibleCompactionEvent =
         windows.windows().stream()
             .filter(fault -> fault.attributes().custom())
             .mapToInt(FaultWindow::startEvent)
@@ -38,7 +38,7 @@ public final class Disruptions {
    * operation or a custom fault.
    */
   public boolean mayHaveCompacted(int event) {
-    return firstCompaction < event;
+    return firstPossibleCompactionEvent < event;
   }
 
   /** Returns whether {@code node} may have crashed or lost its power between two events. */

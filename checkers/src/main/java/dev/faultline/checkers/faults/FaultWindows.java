@@ -59,7 +59,7 @@ public record FaultWindows(List<FaultWindow> windows, List<Phase> phases) {
         continue;
       }
       if (!(history.value(i) instanceof Json.Obj value) || !isNativeFormat(value.members())) {
-        jepsenFaults.accept(i);
+        jepsenFaults.processNemesisEvent(i);
         continue;
       }
       FaultWindow parsed = parseWindow(history, i);

@@ -67,7 +67,7 @@ final class JepsenFaults {
           Map.entry("reset-clock", Set.of("clock")));
 
   private final History history;
-  private final boolean startEndsKills;
+  private final boolean bareStartMeansRestart;
 
   private final Set<String> nodes = new HashSet<>();
 
@@ -81,7 +81,7 @@ final class JepsenFaults {
 
   JepsenFaults(History history) {
     this.history = history;
-    startEndsKills = startMeansRestart(history);
+    bareStartMeansRestart = doesBareStartMeanRestart(history);
     for (int i = 0; i < Math.min(history.size(), MAX_EVENTS); i++) {
       String node = history.node(i);
       if (node != null) {
@@ -90,17 +90,17 @@ final class JepsenFaults {
     }
   }
 
-  void accept(int event) {
+  void processNemesisEvent(int event) {
     String f = history.f(event);
     Set<String> ended = faultsEndedBy(f);
     if (ended.isEmpty()) {
-      faultStartedBy(f).ifPresent(fault -> begin(fault, event));
+      faultStartedBy(f).ifPresent(fault -> openOrUpdateWindow(fault, event));
     } else {
-      end(f, ended, event);
+      closeWindows(f, ended, event);
     }
   }
 
-  private static boolean startMeansRestart(History history) {
+  private static boolean doesBareStartMeanRestart(History history) {
     boolean stops = false;
     boolean startsAll = false;
     for (int i = 0; i < history.size(); i++) {
@@ -124,7 +124,7 @@ final class JepsenFaults {
 
   private Set<String> faultsEndedBy(String f) {
     return switch (f) {
-      case START -> startEndsKills ? Set.of(KILL) : Set.of();
+      case START -> bareStartMeansRestart ? Set.of(KILL) : Set.of();
       case STOP -> Set.of(NEMESIS);
       default ->
           namesIn(STOP, f)
@@ -134,7 +134,7 @@ final class JepsenFaults {
   }
 
   /**
-   * Extracts {@code x} from a function named {@code word-x} or {@code x-word}, such as {@code
+   * Extracts {@code x} from a function named {@code verb-x} or {@code x-verb}, such as {@code
    * start-x}.
    */
   private static Optional<String> namesIn(String verb, String f) {
@@ -146,7 +146,7 @@ final class JepsenFaults {
         : Optional.empty();
   }
 
-  private void begin(String fault, int event) {
+  private void openOrUpdateWindow(String fault, int event) {
     endingWindows.clear();
     Json value = history.value(event);
     Integer activeIndex = active.get(fault);
@@ -173,7 +173,7 @@ final class JepsenFaults {
     windows.set(activeIndex, window.withReported(kind, detail, targets, window.effect()));
   }
 
-  private void end(String f, Set<String> faults, int event) {
+  private void closeWindows(String stopFunction, Set<String> faults, int event) {
     List<Integer> ended = new ArrayList<>();
     for (String fault : faults) {
       Integer index = active.remove(fault);
@@ -182,10 +182,10 @@ final class JepsenFaults {
       }
     }
     if (ended.isEmpty()) {
-      List<Integer> invoked = endingWindows.remove(f);
+      List<Integer> invoked = endingWindows.remove(stopFunction);
       ended.addAll(invoked == null ? List.of() : invoked);
     } else {
-      endingWindows.put(f, ended);
+      endingWindows.put(stopFunction, ended);
     }
     for (int index : ended) {
       windows.set(index, windows.get(index).withStop(history.timeNanos(event), event));
@@ -248,6 +248,7 @@ final class JepsenFaults {
     };
   }
 
+  /** Returns the node names in a text, or in possibly nested lists of texts. */
   private Stream<String> namesIn(Json value) {
     return switch (value) {
       case Json.Text(String text) when isNode(text) -> Stream.of(text);

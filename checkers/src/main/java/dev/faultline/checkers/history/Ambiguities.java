@@ -36,6 +36,7 @@ final class Ambiguities {
     }
   }
 
+  /** Keeps {@code ambiguity} if it is the first, or the first that also affects a VALID verdict. */
   void add(Doubt ambiguity) {
     if (strongest == null || (ambiguity.ofValid() && !strongest.ofValid())) {
       strongest = ambiguity;

@@ -33,44 +33,45 @@ public final class ClientHistories extends GeneratedTextStream {
   private static final long MIN_UNIX_SECONDS = 1_000_000_000;
 
   /** A cursor over one client's history. */
-  private static final class Client {
+  private static final class ClientCursor {
     private final String name;
     private final History history;
-    private int next;
+    private int nextEvent;
 
-    private Client(Path file, History history) {
+    private ClientCursor(Path file, History history) {
       this.name = String.valueOf(file.getFileName()).replaceFirst("\\..*", "");
       this.history = history;
     }
 
     private boolean isExhausted() {
-      return next == history.size();
+      return nextEvent == history.size();
     }
 
-    private long time() {
-      return HistoryBuilder.recordedTime(history, next);
+    private long nextEventTime() {
+      return HistoryBuilder.recordedTime(history, nextEvent);
     }
 
     private boolean isAtInvocation() {
-      return history.type(next) == EventType.INVOKE;
+      return history.type(nextEvent) == EventType.INVOKE;
     }
   }
 
-  private final PriorityQueue<Client> clients =
+  private final PriorityQueue<ClientCursor> clients =
       new PriorityQueue<>(
-          Comparator.comparingLong(Client::time).thenComparing(client -> !client.isAtInvocation()));
+          Comparator.comparingLong(ClientCursor::nextEventTime)
+              .thenComparing(client -> !client.isAtInvocation()));
 
   private final ProcessNames processNumbers = new ProcessNames();
-  private final boolean isRenumbered;
-  private int index;
+  private final boolean renumbersProcesses;
+  private int nextOutputIndex;
   private @Nullable Doubt ambiguity;
 
-  private ClientHistories(List<Client> all, @Nullable Doubt ambiguity) {
+  private ClientHistories(List<ClientCursor> all, @Nullable Doubt ambiguity) {
     super(InputStream.nullInputStream());
     this.ambiguity = ambiguity;
-    Map<Integer, Client> owners = new HashMap<>();
+    Map<Integer, ClientCursor> owners = new HashMap<>();
     boolean shared = false;
-    for (Client client : all) {
+    for (ClientCursor client : all) {
       Set<Integer> processes = new HashSet<>();
       for (int i = 0; i < client.history.size(); i++) {
         processes.add(client.history.process(i));
@@ -80,7 +81,7 @@ public final class ClientHistories extends GeneratedTextStream {
         shared |= owners.put(process, client) != null;
       }
     }
-    isRenumbered = shared;
+    renumbersProcesses = shared;
     all.stream().filter(client -> !client.isExhausted()).forEach(clients::add);
   }
 
@@ -94,7 +95,7 @@ public final class ClientHistories extends GeneratedTextStream {
     for (Path file : files) {
       histories.put(file, HistoryImport.read(file, Optional.empty(), order, memberMapping));
     }
-    List<Client> clients = clientsOf(histories);
+    List<ClientCursor> clients = cursorsRequiringTimestamps(histories);
     if (histories.values().stream().anyMatch(History::isCutOff)) {
       ambiguities.add(Ambiguities.TRUNCATED);
     }
@@ -110,8 +111,8 @@ public final class ClientHistories extends GeneratedTextStream {
     List<LocatedEvent> events = new ArrayList<>();
     Map<Integer, String> names = new HashMap<>();
 
-    List<Client> clients = clientsOf(histories);
-    for (Client client : clients) {
+    List<ClientCursor> clients = cursorsRequiringTimestamps(histories);
+    for (ClientCursor client : clients) {
       History history = client.history;
       Map<Integer, Integer> processes = new HashMap<>();
       for (int i = 0; i < history.size(); i++) {
@@ -134,8 +135,8 @@ public final class ClientHistories extends GeneratedTextStream {
   }
 
   /** Adds the ambiguities of the clients' files and of merging them, and returns the strongest. */
-  private static @Nullable Doubt ambiguityOf(List<Client> clients, Ambiguities ambiguities) {
-    for (Client client : clients) {
+  private static @Nullable Doubt ambiguityOf(List<ClientCursor> clients, Ambiguities ambiguities) {
+    for (ClientCursor client : clients) {
       client.history.doubt().ifPresent(ambiguities::add);
       client
           .history
@@ -145,7 +146,7 @@ public final class ClientHistories extends GeneratedTextStream {
     LongSummaryStatistics starts =
         clients.stream()
             .filter(client -> !client.isExhausted())
-            .mapToLong(Client::time)
+            .mapToLong(ClientCursor::nextEventTime)
             .summaryStatistics();
     if (starts.getMax() / MIN_UNIT_RATIO > Math.max(starts.getMin(), MIN_UNIX_SECONDS)) {
       ambiguities.add(new Doubt("the files seem to use different clocks or units of time", true));
@@ -153,10 +154,10 @@ public final class ClientHistories extends GeneratedTextStream {
     return ambiguities.strongest().orElse(null);
   }
 
-  private static List<Client> clientsOf(Map<Path, History> histories)
+  private static List<ClientCursor> cursorsRequiringTimestamps(Map<Path, History> histories)
       throws HistoryFormatException {
     List<Path> files = List.copyOf(histories.keySet());
-    List<Client> clients = new ArrayList<>();
+    List<ClientCursor> clients = new ArrayList<>();
     for (Map.Entry<Path, History> entry : histories.entrySet()) {
       Path file = entry.getKey();
       History history = entry.getValue();
@@ -167,29 +168,30 @@ public final class ClientHistories extends GeneratedTextStream {
                 + files.get(file.equals(files.getFirst()) ? 1 : 0).getFileName(),
             "record timestamps, or write all events to one file in the order in which they happen");
       }
-      clients.add(new Client(file, history));
+      clients.add(new ClientCursor(file, history));
     }
     return clients;
   }
 
   @Override
   @Nullable String nextChunk() {
-    Client client = clients.poll();
+    ClientCursor client = clients.poll();
     if (client == null) {
       String last = ambiguity == null ? null : Ambiguities.toLine(ambiguity);
       ambiguity = null;
       return last;
     }
-    Event event = client.history.event(client.next).at(client.time());
-    if (isRenumbered && !event.isNemesis()) {
-      event = event.withProcess(processNumbers.number(event.process() + " " + client.name));
+    Event event = client.history.event(client.nextEvent).at(client.nextEventTime());
+    if (renumbersProcesses && !event.isNemesis()) {
+      event =
+          event.withProcess(processNumbers.getOrAssignNumber(event.process() + " " + client.name));
     }
-    client.next++;
+    client.nextEvent++;
     if (!client.isExhausted()) {
       clients.add(client);
     }
     StringBuilder line = new StringBuilder();
-    HistoryLines.append(line, index++, event);
+    HistoryLines.append(line, nextOutputIndex++, event);
     return line.toString();
   }
 }

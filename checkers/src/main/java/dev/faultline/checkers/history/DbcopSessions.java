@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DbcopSessions {
 
-  private static final Pattern BEGINNING =
+  private static final Pattern FORMAT_SIGNATURE =
       Pattern.compile(
           "\\s*[\\[{].*?\"events\"\\s*:\\s*\\["
               + "\\s*(\\{[^{}]*(\\{\\s*)?\"variable\"|\\[\\s*\"[rw]\"\\s*,).*",
@@ -50,22 +50,26 @@ final class DbcopSessions {
 
   private final Path file;
   private final List<Transaction> transactions = new ArrayList<>();
-  private final Set<List<Json>> written = new HashSet<>();
+  private final Set<List<Json>> writtenVariableVersions = new HashSet<>();
 
   private DbcopSessions(Path file) {
     this.file = file;
   }
 
+  /**
+   * Returns {@code text} as NDJSON, or null if {@code beginning}, its first characters, is not in
+   * dbcop's format.
+   */
   static @Nullable InputStream translate(Path file, String beginning, InputStream text)
       throws IOException {
-    if (!beginning.contains("\"events\"") || !BEGINNING.matcher(beginning).matches()) {
+    if (!beginning.contains("\"events\"") || !FORMAT_SIGNATURE.matcher(beginning).matches()) {
       return null;
     }
     try (text) {
       byte[] bytes = text.readAllBytes();
       Json root = JsonReader.parse(bytes, 0, bytes.length);
       DbcopSessions sessions = new DbcopSessions(file);
-      sessions.read(root instanceof Json.Obj ? elements(root, "data") : elements(root));
+      sessions.readTransactions(root instanceof Json.Obj ? elements(root, "data") : elements(root));
       return new ByteArrayInputStream(sessions.events().getBytes(UTF_8));
     } catch (SyntaxException e) {
       throw new HistoryFormatException(
@@ -73,9 +77,9 @@ final class DbcopSessions {
     }
   }
 
-  private void read(List<Json> sessions) throws HistoryFormatException {
+  private void readTransactions(List<Json> sessions) throws HistoryFormatException {
     for (int i = 0; i < sessions.size(); i++) {
-      List<Json> session = list(sessions.get(i), "session " + (i + 1));
+      List<Json> session = requireList(sessions.get(i), "session " + (i + 1));
       for (int j = 0; j < session.size(); j++) {
         String location = "transaction " + (j + 1) + " of session " + (i + 1);
         Json committed = member(session.get(j), "committed");
@@ -84,11 +88,11 @@ final class DbcopSessions {
         }
         List<Json> operations = new ArrayList<>();
         for (Json event :
-            list(member(session.get(j), "events"), "the member \"events\" of " + location)) {
+            requireList(member(session.get(j), "events"), "the member \"events\" of " + location)) {
           // dbcop marks a statement that failed, and so neither read nor wrote anything.
           if (!Json.of(true).equals(committed)
               || !Json.of(false).equals(member(event, "success"))) {
-            operations.add(operation(event, location));
+            operations.add(toMicroOperation(event, location));
           }
         }
         transactions.add(
@@ -97,7 +101,7 @@ final class DbcopSessions {
     }
   }
 
-  private List<Json> list(Json value, String description) throws HistoryFormatException {
+  private List<Json> requireList(Json value, String description) throws HistoryFormatException {
     if (value instanceof Json.Array(List<Json> values)) {
       return values;
     }
@@ -105,19 +109,19 @@ final class DbcopSessions {
         file, description + " is not a list", "expected dbcop sessions in JSON");
   }
 
-  private Json operation(Json event, String location) throws HistoryFormatException {
+  private Json toMicroOperation(Json event, String location) throws HistoryFormatException {
     if (event instanceof Json.Array(List<Json> parts)
         && parts.size() == 3
         && parts.getFirst() instanceof Json.Text(String function)
         && (function.equals("r") || function.equals("w"))) {
-      return operation(function.equals("w"), parts.get(1), parts.get(2));
+      return toMicroOperation(function.equals("w"), parts.get(1), parts.get(2));
     }
     if (event instanceof Json.Obj(Map<String, Json> members)) {
       Json access = members.getOrDefault("Write", members.getOrDefault("Read", event));
-      boolean writes = members.containsKey("Write") || Json.of(true).equals(members.get("write"));
+      boolean isWrite = members.containsKey("Write") || Json.of(true).equals(members.get("write"));
       if (access instanceof Json.Obj(Map<String, Json> parts) && parts.containsKey("variable")) {
         Json value = parts.getOrDefault("version", parts.getOrDefault("value", Json.NULL));
-        return operation(writes, parts.getOrDefault("variable", Json.NULL), value);
+        return toMicroOperation(isWrite, parts.getOrDefault("variable", Json.NULL), value);
       }
     }
     throw new HistoryFormatException(
@@ -126,11 +130,14 @@ final class DbcopSessions {
         "expected {\"Read\": {\"variable\": 0, \"version\": 1}} or [\"r\", 0, 1]");
   }
 
-  private Json operation(boolean writes, Json variable, Json version) {
-    if (writes) {
-      written.add(List.of(variable, version));
+  /**
+   * Returns {@code ["r" or "w", variable, version]}, and remembers the version if it is written.
+   */
+  private Json toMicroOperation(boolean isWrite, Json variable, Json version) {
+    if (isWrite) {
+      writtenVariableVersions.add(List.of(variable, version));
     }
-    return Json.array(Json.of(writes ? "w" : "r"), variable, version);
+    return Json.array(Json.of(isWrite ? "w" : "r"), variable, version);
   }
 
   /**
@@ -141,7 +148,7 @@ final class DbcopSessions {
     StringBuilder lines = new StringBuilder();
     transactions.sort(Comparator.comparingInt(Transaction::number));
     for (Transaction each : transactions) {
-      List<Json> normalized = each.operations().stream().map(this::withInitialAsNull).toList();
+      List<Json> normalized = each.operations().stream().map(this::withInitialReadAsNull).toList();
       lines.append("{\"process\":").append(each.session()).append(",\"type\":");
       lines.append(each.isCommitted() ? "\"ok\"" : "\"info\"").append(",\"f\":\"txn\",\"value\":");
       JsonWriter.append(lines, new Json.Array(normalized));
@@ -150,12 +157,12 @@ final class DbcopSessions {
     return lines.toString();
   }
 
-  private Json withInitialAsNull(Json operation) {
+  private Json withInitialReadAsNull(Json operation) {
     List<Json> parts = elements(operation);
     boolean isInitial =
         Json.of("r").equals(parts.getFirst())
             && parts.getLast().equals(Json.of(0))
-            && !written.contains(parts.subList(1, parts.size()));
+            && !writtenVariableVersions.contains(parts.subList(1, parts.size()));
     return isInitial ? Json.array(parts.get(0), parts.get(1), Json.NULL) : operation;
   }
 }

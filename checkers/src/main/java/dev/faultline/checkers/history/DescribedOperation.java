@@ -124,27 +124,27 @@ record DescribedOperation(String f, List<String> arguments, List<String> result)
   /**
    * Returns the invocation, and the completion to use if the operation returned.
    *
-   * @param stringValues whether the history has appends, in which case all values are strings.
-   *     Otherwise a quoted number is read as a number and an empty string as null, since models use
-   *     either as the initial value.
+   * @param allValuesAreStrings whether the history has appends, in which case all values are
+   *     strings. Otherwise a quoted number is read as a number and an empty string as null, since
+   *     models use either as the initial value.
    */
-  EventPair toEvents(boolean stringValues) {
+  EventPair toEvents(boolean allValuesAreStrings) {
     String key = arguments.size() > valueCount() ? arguments.getFirst() : null;
     if (isVersioned()) {
       return versioned(Json.of(arguments.getFirst()));
     }
     String name = reads() ? "read" : f.equals(CAS) ? f : "write";
-    if (stringValues && !f.equals(CAS)) {
+    if (allValuesAreStrings && !f.equals(CAS)) {
       name = reads() ? "get" : appends() ? f : "put";
     }
     List<Json> values =
         arguments.subList(arguments.size() - valueCount(), arguments.size()).stream()
-            .map(value -> value(value, stringValues))
+            .map(value -> parseValue(value, allValuesAreStrings))
             .toList();
     Json argument =
         reads() ? Json.NULL : f.equals(CAS) ? new Json.Array(values) : values.getFirst();
     Event invocation = Event.invoke(0, name, key, argument);
-    Json returned = reads() ? value(result.getFirst(), stringValues) : argument;
+    Json returned = reads() ? parseValue(result.getFirst(), allValuesAreStrings) : argument;
     return new EventPair(
         invocation,
         f.equals(CAS) ? conditionalCompletion(invocation, argument) : invocation.ok(returned));
@@ -161,7 +161,7 @@ record DescribedOperation(String f, List<String> arguments, List<String> result)
       boolean exists = !resultIsOneOf(List.of("errnokey"));
       Json found = exists ? Json.of(result.getFirst()) : Json.NULL;
       Json version = Json.array(Json.of("if-version"), key, Json.of(Long.parseLong(result.get(1))));
-      Event get = transaction(key, version, Json.array(Json.of("get"), key, Json.NULL));
+      Event get = transactionInvocation(key, version, Json.array(Json.of("get"), key, Json.NULL));
       String status = result.getLast();
       return new EventPair(
           get,
@@ -170,15 +170,15 @@ record DescribedOperation(String f, List<String> arguments, List<String> result)
               : get.ok(Json.array(version, Json.array(Json.of("get"), key, found))));
     }
     Event put =
-        transaction(
+        transactionInvocation(
             key,
             Json.array(Json.of("if-version"), key, Json.of(Long.parseLong(arguments.getLast()))),
             Json.array(Json.of("put"), key, Json.of(arguments.get(1))));
     return new EventPair(put, conditionalCompletion(put, put.value()));
   }
 
-  private static Event transaction(Json key, Json... parts) {
-    return Event.invoke(0, "txn", IndependentKeys.name(key), Json.array(parts));
+  private static Event transactionInvocation(Json key, Json... steps) {
+    return Event.invoke(0, "txn", IndependentKeys.name(key), Json.array(steps));
   }
 
   /**
@@ -195,11 +195,11 @@ record DescribedOperation(String f, List<String> arguments, List<String> result)
         : invocation.info(new OperationError(status, status, false));
   }
 
-  private static Json value(String text, boolean stringValues) {
-    if (!stringValues && NUMBER.matcher(text).matches()) {
+  private static Json parseValue(String text, boolean allValuesAreStrings) {
+    if (!allValuesAreStrings && NUMBER.matcher(text).matches()) {
       return Json.of(Long.parseLong(text));
     }
     boolean isNull = NULL_LITERALS.contains(text);
-    return isNull && !stringValues ? Json.NULL : Json.of(isNull ? "" : text);
+    return isNull && !allValuesAreStrings ? Json.NULL : Json.of(isNull ? "" : text);
   }
 }

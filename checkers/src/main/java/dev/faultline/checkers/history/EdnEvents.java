@@ -27,7 +27,7 @@ final class EdnEvents {
    */
   static final String EXPLICIT_KEY = "faultline/key";
 
-  static final String TUPLE = "jepsen.independent.Tuple";
+  static final String TUPLE_TAG = "jepsen.independent.Tuple";
 
   /** The members that checkers read. Invalid EDN literals are tolerated in all other members. */
   private static final List<EventMember> CHECKED_MEMBERS =
@@ -43,9 +43,9 @@ final class EdnEvents {
   private final String remedy;
   private final EventFactory eventFactory;
   private final List<LocatedEvent> events = new ArrayList<>();
-  private final KeyNames names = new KeyNames();
-  private final IndependentKeys independent = new IndependentKeys();
-  private boolean anyTag;
+  private final KeyNames keyNames = new KeyNames();
+  private final IndependentKeys embeddedKeyDetector = new IndependentKeys();
+  private boolean hasExplicitKeys;
 
   /**
    * Creates an empty collector.
@@ -62,7 +62,7 @@ final class EdnEvents {
    */
   EdnEvents(String remedy, Map<String, EventMember> memberMapping) {
     this.remedy = remedy;
-    this.eventFactory = new EventFactory(memberMapping, this::key, word -> word, false);
+    this.eventFactory = new EventFactory(memberMapping, this::uniqueKeyName, word -> word, false);
   }
 
   /** Adds {@code value}, which must be the last value that {@code edn} read. */
@@ -73,7 +73,7 @@ final class EdnEvents {
       throw new SyntaxException(
           line, column, JsonWriter.toString(value) + " is not an operation", remedy);
     }
-    add(map, edn.hasTag(TUPLE), edn.literalErrors(), line, column);
+    add(map, edn.hasTag(TUPLE_TAG), edn.literalErrors(), line, column);
   }
 
   /**
@@ -102,12 +102,13 @@ final class EdnEvents {
           throw error;
         }
       });
-      independent.accept(event.process(), event.type(), event.f(), event.value());
+      embeddedKeyDetector.observeEvent(event.process(), event.type(), event.f(), event.value());
     }
     boolean tagged = isTuple || !(map.getOrDefault(EXPLICIT_KEY, Json.NULL) instanceof Json.Null);
-    anyTag |= tagged || map.containsKey(EXPLICIT_KEY);
+    hasExplicitKeys |= tagged || map.containsKey(EXPLICIT_KEY);
     LocatedEvent located = new LocatedEvent(event, line, column);
-    events.add(tagged && !event.isNemesis() ? located.withExtractedKey(this::key) : located);
+    events.add(
+        tagged && !event.isNemesis() ? located.withExtractedKey(this::uniqueKeyName) : located);
   }
 
   Ambiguities ambiguities() {
@@ -128,8 +129,8 @@ final class EdnEvents {
    */
   History build(Path file, boolean truncated, Optional<EventOrder> order)
       throws HistoryFormatException {
-    if (!anyTag && independent.isDetected()) {
-      IndependentKeys.extractKeys(events, this::key);
+    if (!hasExplicitKeys && embeddedKeyDetector.isDetected()) {
+      IndependentKeys.extractKeys(events, this::uniqueKeyName);
     }
     if (eventFactory.hasPartialTimes()) {
       events.replaceAll(LocatedEvent::withoutTime);
@@ -154,11 +155,11 @@ final class EdnEvents {
     return copy;
   }
 
-  private @Nullable String key(Json key) {
+  private @Nullable String uniqueKeyName(Json key) {
     return switch (key) {
       case Json.Null() -> null;
-      case Json.Text(String text) -> names.uniqueName(text, KeyNames.STRING);
-      default -> names.uniqueName(JsonWriter.toString(key), KeyNames.NONE);
+      case Json.Text(String text) -> keyNames.uniqueName(text, KeyNames.STRING);
+      default -> keyNames.uniqueName(JsonWriter.toString(key), KeyNames.NONE);
     };
   }
 }

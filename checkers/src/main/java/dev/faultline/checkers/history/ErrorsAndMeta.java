@@ -23,17 +23,19 @@ final class ErrorsAndMeta {
   private final Interner<List<String>> shapes = new Interner<>();
   private final ValuePool values;
   private final List<long[]> blocks = new ArrayList<>();
-  private int used;
+  private int usedLongs;
 
   ErrorsAndMeta(ValuePool values) {
     this.values = values;
   }
 
-  /** Stores a record and returns its offset plus 1. */
+  /**
+   * Stores a record and returns its handle, which is its offset plus 1. Handle 0 means no record.
+   */
   int add(@Nullable OperationError error, Json.@Nullable Obj meta) {
-    int offset = used;
-    int shape = shapes.number(meta == null ? null : List.copyOf(meta.members().keySet()));
-    append((long) errors.number(error) << Integer.SIZE | shape);
+    int offset = usedLongs;
+    int shape = shapes.intern(meta == null ? null : List.copyOf(meta.members().keySet()));
+    append((long) errors.intern(error) << Integer.SIZE | shape);
     if (meta != null) {
       for (Json value : meta.members().values()) {
         append(values.encode(value));
@@ -59,12 +61,12 @@ final class ErrorsAndMeta {
   }
 
   private void append(long word) {
-    int slot = used & EventChunk.EVENT_MASK;
+    int slot = usedLongs & EventChunk.EVENT_MASK;
     if (slot == 0) {
       blocks.add(new long[EventChunk.EVENTS]);
     }
     blocks.getLast()[slot] = word;
-    used = Math.incrementExact(used);
+    usedLongs = Math.incrementExact(usedLongs);
   }
 
   private long longAt(int offset) {
@@ -77,23 +79,23 @@ final class ErrorsAndMeta {
     private final Map<T, Integer> numbers = new HashMap<>();
     private final List<@Nullable T> values = new ArrayList<>();
 
-    private Integer next = 1;
+    private Integer nextNumber = 1;
 
     Interner() {
       values.add(null);
     }
 
-    int number(@Nullable T value) {
+    int intern(@Nullable T value) {
       if (value == null) {
         return 0;
       }
       // A single lookup, because hashing a long list costs as much as parsing it.
-      Integer existing = numbers.putIfAbsent(value, next);
+      Integer existing = numbers.putIfAbsent(value, nextNumber);
       if (existing != null) {
         return existing;
       }
       values.add(value);
-      return next++;
+      return nextNumber++;
     }
 
     int size() {

@@ -86,17 +86,25 @@ public final class EtcdRecord {
             : Json.NULL;
     switch (type) {
       case "range" ->
-          range(required(request, "Range"), succeeded ? required(response, "Range") : rejection);
+          addRangeStep(
+              memberOrReportMissing(request, "Range"),
+              succeeded ? memberOrReportMissing(response, "Range") : rejection);
       case "txn" ->
-          transaction(required(request, "Txn"), succeeded ? required(response, "Txn") : Json.NULL);
+          addTransactionSteps(
+              memberOrReportMissing(request, "Txn"),
+              succeeded ? memberOrReportMissing(response, "Txn") : Json.NULL);
       case "leaseGrant" ->
-          add("grant", member(required(request, "LeaseGrant"), "LeaseID"), Json.NULL);
+          addStep(
+              "grant", member(memberOrReportMissing(request, "LeaseGrant"), "LeaseID"), Json.NULL);
       case "leaseRevoke" ->
-          add("revoke", member(required(request, "LeaseRevoke"), "LeaseID"), Json.NULL);
+          addStep(
+              "revoke",
+              member(memberOrReportMissing(request, "LeaseRevoke"), "LeaseID"),
+              Json.NULL);
       case "compact" ->
-          add(
+          addStep(
               "compact",
-              Json.of(number(required(request, "Compact"), "Revision")),
+              Json.of(number(memberOrReportMissing(request, "Compact"), "Revision")),
               Json.NULL,
               rejection);
       case "defragment" -> {
@@ -132,29 +140,29 @@ public final class EtcdRecord {
     return error.contains("future rev") ? Json.of("future") : Json.NULL;
   }
 
-  private void transaction(Json txn, Json response) {
+  private void addTransactionSteps(Json txn, Json response) {
     for (Json condition : elements(txn, "Conditions")) {
       long version = number(condition, "ExpectedVersion");
-      add(
+      addStep(
           version > 0 ? "if-version" : "if-mod",
           member(condition, "Key"),
           Json.of(version > 0 ? version : number(condition, "ExpectedRevision")));
     }
     boolean failed = TRUE.equals(member(response, "Failure"));
     if (!failed) {
-      branch(elements(txn, "OperationsOnSuccess"), response);
+      addBranchSteps(elements(txn, "OperationsOnSuccess"), response);
     }
     List<Json> failureOperations = elements(txn, "OperationsOnFailure");
     if (failed
         || (response instanceof Json.Null
             && failureOperations.stream()
                 .anyMatch(each -> !text(each, "Type").equals("range-operation")))) {
-      add("else", Json.NULL, Json.NULL, TRUE);
-      branch(failureOperations, response);
+      addStep("else", Json.NULL, Json.NULL, TRUE);
+      addBranchSteps(failureOperations, response);
     }
   }
 
-  private void branch(List<Json> operations, Json response) {
+  private void addBranchSteps(List<Json> operations, Json response) {
     List<Json> operationResults = elements(response, "Results");
     if (response instanceof Json.Obj && operationResults.size() != operations.size()) {
       ambiguities.addUnchecked(
@@ -164,18 +172,18 @@ public final class EtcdRecord {
       Json operation = operations.get(i);
       Json result = i < operationResults.size() ? operationResults.get(i) : Json.NULL;
       switch (text(operation, "Type")) {
-        case "range-operation" -> range(required(operation, "Range"), result);
+        case "range-operation" -> addRangeStep(memberOrReportMissing(operation, "Range"), result);
         case "put-operation" -> {
-          Json put = required(operation, "Put");
-          add("put", member(put, "Key"), value(member(put, "Value")));
+          Json put = memberOrReportMissing(operation, "Put");
+          addStep("put", member(put, "Key"), value(member(put, "Value")));
           if (number(put, "LeaseID") != 0) {
-            add("attach", member(put, "Key"), member(put, "LeaseID"));
+            addStep("attach", member(put, "Key"), member(put, "LeaseID"));
           }
         }
         case "delete-operation" ->
-            add(
+            addStep(
                 "delete",
-                member(required(operation, "Delete"), "Key"),
+                member(memberOrReportMissing(operation, "Delete"), "Key"),
                 Json.NULL,
                 deletedCount(result));
         default -> ambiguities.addUnchecked("an etcd operation of type " + text(operation, "Type"));
@@ -194,7 +202,7 @@ public final class EtcdRecord {
   }
 
   /** Adds a read, as a {@code get} if that expresses all of the request and the response. */
-  private void range(Json range, Json response) {
+  private void addRangeStep(Json range, Json response) {
     Json start = Json.of(text(range, "Start"));
     Json.Obj query = new Json.Obj(Map.of("start", start));
     for (String name : List.of("End", "Limit", "Revision")) {
@@ -212,16 +220,16 @@ public final class EtcdRecord {
         && !(response instanceof Json.Text)
         && (count instanceof Json.Null || count.equals(Json.of(rows.size())))) {
       if (rows.isEmpty()) {
-        add("get", start, Json.NULL);
+        addStep("get", start, Json.NULL);
         return;
       }
       List<Json> row = elements(rows.getFirst());
       if (rows.size() == 1 && row.getFirst().equals(start) && !row.contains(Json.NULL)) {
-        add("get", start, Json.NULL, new Json.Array(row.subList(1, row.size())));
+        addStep("get", start, Json.NULL, new Json.Array(row.subList(1, row.size())));
         return;
       }
     }
-    add(
+    addStep(
         "range",
         query,
         Json.NULL,
@@ -250,16 +258,16 @@ public final class EtcdRecord {
     return hash == 0 ? Json.of(text(value, "Value")) : Json.of("#" + hash);
   }
 
-  private void add(String step, Json key, Json argument) {
-    add(step, key, argument, argument);
+  private void addStep(String step, Json key, Json argument) {
+    addStep(step, key, argument, argument);
   }
 
-  private void add(String step, Json key, Json argument, Json result) {
+  private void addStep(String step, Json key, Json argument, Json result) {
     requests.add(Json.array(Json.of(step), key, argument));
     results.add(Json.array(Json.of(step), key, result));
   }
 
-  private Json required(Json object, String name) {
+  private Json memberOrReportMissing(Json object, String name) {
     Json value = member(object, name);
     if (!(value instanceof Json.Obj)) {
       ambiguities.addUnchecked("an etcd operation that lacks its member \"" + name + "\"");

@@ -22,9 +22,16 @@ final class EventChunk {
   record Kind(int functionNumber, String f, @Nullable String node, EventType type) {}
 
   final long[] times = new long[EVENTS];
+
+  /** Each event's value, as encoded by {@code ValuePool}. */
   final long[] values = new long[EVENTS];
+
   final int[] processes = new int[EVENTS];
+
+  /** The interned number of each event's key; 0 if it has none. */
   final int[] keys = new int[EVENTS];
+
+  /** The history index of each event's matching invocation or completion, or -1. */
   final int[] counterparts = new int[EVENTS];
 
   /** The number of each event's {@link Kind}. */

@@ -44,13 +44,14 @@ final class EventFactory {
   /** Functions for which the result {@code false} is a definite, meaningful rejection. */
   private static final List<String> REJECTABLE_FUNCTIONS = List.of("cas", "acquire");
 
-  private static final List<String> NO_ERROR = List.of("", "null", "nil", "none", "ok", "<nil>");
+  private static final List<String> NO_ERROR_TEXTS =
+      List.of("", "null", "nil", "none", "ok", "<nil>");
 
-  private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
+  private static final Pattern PROCESS_NUMBER = Pattern.compile("\\d{1,9}");
 
   private final MemberResolver memberResolver;
   private final LayoutCache layouts;
-  private final boolean isSuccessDeclared;
+  private final boolean userMappedSuccessMember;
   private final Ambiguities ambiguities = new Ambiguities();
   private final Function<Json, @Nullable String> keyNamer;
   private final UnaryOperator<String> nameNormalizer;
@@ -70,14 +71,17 @@ final class EventFactory {
   private boolean writesObjects;
 
   private boolean hasNamedProcess;
-  private int lastAnonymous = -1;
+
+  /** The process number last assigned to an operation that names no process, or -1. */
+  private int lastAnonymousProcess = -1;
+
   private String lastFunction = "";
   private String lastCanonicalFunction = "";
   private boolean someHaveTimes;
   private boolean someLackTimes;
   private boolean hasFractionalTimes;
   private long timeNanos;
-  private long indeterminateCount;
+  private long indeterminateWithoutArgumentCount;
   private @Nullable String lastRecognizedFunction;
 
   /**
@@ -96,7 +100,7 @@ final class EventFactory {
       boolean fromRecords) {
     this.memberResolver = new MemberResolver(memberMapping);
     this.layouts = new LayoutCache(members -> memberResolver.resolve(members, true));
-    this.isSuccessDeclared = memberMapping.containsValue(EventMember.SUCCESS);
+    this.userMappedSuccessMember = memberMapping.containsValue(EventMember.SUCCESS);
     this.keyNamer = keyNamer;
     this.nameNormalizer = nameNormalizer;
     this.unrecognized = new UnrecognizedMembers(fromRecords);
@@ -128,7 +132,7 @@ final class EventFactory {
     return create(members, false, Map.of());
   }
 
-  private Event create(EventFields members, boolean isCanonical, Map<String, Json> rawMembers) {
+  private Event create(EventFields members, boolean hasNativeLayout, Map<String, Json> rawMembers) {
     Json kind = members.get(EventMember.TYPE);
     EventType type = kind instanceof Json.Text(String text) ? EventType.fromLabel(text) : null;
     int process = process(members, type);
@@ -137,15 +141,15 @@ final class EventFactory {
       type = EventType.INFO;
     } else if (type == null) {
       throw kind instanceof Json.Null
-          ? missing("type")
-          : expected("type", "invoke, ok, fail or info", kind);
-    } else if (!isCanonical && !(members.get(EventMember.ID) instanceof Json.Null)) {
+          ? missingMemberError("type")
+          : invalidMemberError("type", "invoke, ok, fail or info", kind);
+    } else if (!hasNativeLayout && !(members.get(EventMember.ID) instanceof Json.Null)) {
       process = virtualProcess(process, type, members.get(EventMember.ID));
     }
-    long nanos = time(members.get(EventMember.TIME));
+    long nanos = parseOrInheritTimeNanos(members.get(EventMember.TIME));
     Event invocation = type == EventType.INVOKE ? null : pending.remove(process);
     String key = keyNamer.apply(members.get(EventMember.KEY));
-    if (!isCanonical && invocation != null && key != null && !key.equals(invocation.key())) {
+    if (!hasNativeLayout && invocation != null && key != null && !key.equals(invocation.key())) {
       members =
           memberResolver.resolve(
               rawMembers, false); // For example, the partition that the server chose.
@@ -153,19 +157,21 @@ final class EventFactory {
     }
     Json reported = members.find(EventMember.VALUE);
     Json value = reported == null ? Json.NULL : EventSyntax.padShortReads(reported);
-    String f = function(members.find(EventMember.F), process, type, reported, invocation);
-    String canonicalFunction = isCanonical && !hasObject(value) ? f : canonicalFunction(f);
-    if (!isCanonical) {
+    String f =
+        parseOrInferFunction(members.find(EventMember.F), process, type, reported, invocation);
+    String canonicalFunction =
+        hasNativeLayout && !isObjectOrKeyObjectPair(value) ? f : canonicalFunction(f);
+    if (!hasNativeLayout) {
       value = value(f, value, members, invocation);
     }
-    if (process != Event.NEMESIS && (!isCanonical || hasObject(value))) {
+    if (process != Event.NEMESIS && (!hasNativeLayout || isObjectOrKeyObjectPair(value))) {
       value = unwrap(canonicalFunction, type, value, members.unrecognized());
     }
     Json reportedError = members.get(EventMember.ERROR);
     OperationError error = isError(reportedError) ? error(reportedError, type) : null;
     if (type == EventType.OK
         && (error != null
-            || (!isCanonical && isFlaggedIndeterminate(canonicalFunction, members))
+            || (!hasNativeLayout && isFlaggedIndeterminate(canonicalFunction, members))
             || writeReturnedFalse(f, value, invocation))) {
       type = EventType.INFO;
     }
@@ -177,7 +183,7 @@ final class EventFactory {
             f,
             key,
             value,
-            node(members.get(EventMember.NODE)),
+            parseNodeName(members.get(EventMember.NODE)),
             error,
             members.find(EventMember.META) instanceof Json.Obj meta ? meta : null);
     if (process != Event.NEMESIS) {
@@ -203,7 +209,7 @@ final class EventFactory {
 
   /** After the last event, returns an ambiguity that may affect the verdict, if there is one. */
   Optional<Doubt> ambiguity() {
-    long missingArguments = indeterminateCount + withoutValue.size();
+    long missingArguments = indeterminateWithoutArgumentCount + withoutValue.size();
     unrecognized.ambiguity().ifPresent(ambiguities::add);
     if (missingArguments > 0) {
       ambiguities.add(Doubt.ofMissingArguments(missingArguments));
@@ -222,22 +228,25 @@ final class EventFactory {
 
   /** Tracks pending invocations, missing arguments and unrecognized members. */
   private void track(
-      Event event, @Nullable Event invocation, Map<String, Json> leftover, boolean lacksValue) {
+      Event event,
+      @Nullable Event invocation,
+      Map<String, Json> unrecognizedMembers,
+      boolean lacksValue) {
     boolean hasValue = !(event.value() instanceof Json.Null);
     if (event.type() == EventType.INVOKE) {
       pending.put(event);
       if (lacksValue && !hasValue && needsArgument(event.f())) {
         withoutValue.add(event.process());
       }
-      if (!leftover.isEmpty()) {
-        unrecognized.onInvocation(event, leftover);
+      if (!unrecognizedMembers.isEmpty()) {
+        unrecognized.onInvocation(event, unrecognizedMembers);
       }
       return;
     }
     if (!withoutValue.isEmpty() && withoutValue.remove(event.process())) {
-      indeterminateCount += event.type() == EventType.INFO ? 1 : 0;
-      if (event.type() == EventType.OK && !hasValue && leftover.isEmpty()) {
-        throw missing(VALUE);
+      indeterminateWithoutArgumentCount += event.type() == EventType.INFO ? 1 : 0;
+      if (event.type() == EventType.OK && !hasValue && unrecognizedMembers.isEmpty()) {
+        throw missingMemberError(VALUE);
       }
     }
     if (event.type() != EventType.OK) {
@@ -251,12 +260,12 @@ final class EventFactory {
       lastRecognizedFunction = event.f();
       unrecognized.markRecognized(event.f());
     }
-    if (!leftover.isEmpty()) {
-      unrecognized.onCompletion(event, leftover);
+    if (!unrecognizedMembers.isEmpty()) {
+      unrecognized.onCompletion(event, unrecognizedMembers);
     }
   }
 
-  private long time(Json json) {
+  private long parseOrInheritTimeNanos(Json json) {
     if (json instanceof Json.Null) {
       someLackTimes = true;
       return timeNanos;
@@ -268,7 +277,7 @@ final class EventFactory {
     hasFractionalTimes |= json instanceof Json.Real || json instanceof Json.Decimal;
     OptionalLong nanos = TimeScale.toNanos(json, hasFractionalTimes);
     if (nanos.isEmpty()) {
-      throw expected("time", "an integer, in nanoseconds, or a date", json);
+      throw invalidMemberError("time", "an integer, in nanoseconds, or a date", json);
     }
     return nanos.getAsLong();
   }
@@ -279,11 +288,11 @@ final class EventFactory {
    */
   private int process(EventFields members, @Nullable EventType type) {
     Json named = members.get(EventMember.PROCESS);
-    if (!(named instanceof Json.Null) && lastAnonymous < 0) {
+    if (!(named instanceof Json.Null) && lastAnonymousProcess < 0) {
       hasNamedProcess = true;
       return process(named, type);
     }
-    boolean isPending = lastAnonymous >= 0 && pending.has(lastAnonymous);
+    boolean isPending = lastAnonymousProcess >= 0 && pending.has(lastAnonymousProcess);
     if (!(named instanceof Json.Null)) {
       throw new IllegalHistoryException(
           "process",
@@ -294,9 +303,9 @@ final class EventFactory {
         || type == null
         || (isPending && type == EventType.INVOKE)
         || !(members.has(EventMember.F) || members.has(EventMember.VALUE))) {
-      throw missing("process");
+      throw missingMemberError("process");
     }
-    return isPending ? lastAnonymous : ++lastAnonymous;
+    return isPending ? lastAnonymousProcess : ++lastAnonymousProcess;
   }
 
   /**
@@ -305,10 +314,10 @@ final class EventFactory {
    */
   private int process(Json json, @Nullable EventType type) {
     if (json instanceof Json.Int(long number) && number >= 0 && number <= Integer.MAX_VALUE) {
-      return processes.number((int) number);
+      return processes.getOrAssignNumber((int) number);
     }
     if (json instanceof Json.Int || json instanceof Json.Real) {
-      throw expected("process", "a number from 0 to 2147483647, or a name", json);
+      throw invalidMemberError("process", "a number from 0 to 2147483647, or a name", json);
     }
     String name =
         json instanceof Json.Text(String text)
@@ -317,11 +326,13 @@ final class EventFactory {
     if (name.equalsIgnoreCase(HistoryLines.NEMESIS)) {
       return Event.NEMESIS;
     }
-    if (NUMBER.matcher(name).matches()) {
-      return processes.number(Integer.parseInt(name));
+    if (PROCESS_NUMBER.matcher(name).matches()) {
+      return processes.getOrAssignNumber(Integer.parseInt(name));
     }
     boolean isClientEvent = type != null && type != EventType.INFO;
-    return isClientEvent || processes.contains(name) ? processes.number(name) : Event.NEMESIS;
+    return isClientEvent || processes.contains(name)
+        ? processes.getOrAssignNumber(name)
+        : Event.NEMESIS;
   }
 
   /**
@@ -336,13 +347,13 @@ final class EventFactory {
     }
     int free = process;
     for (int i = 2; pending.has(free); i++) {
-      free = processes.number(process + " (" + i + ")");
+      free = processes.getOrAssignNumber(process + " (" + i + ")");
     }
     byId.put(id, free);
     return free;
   }
 
-  private String function(
+  private String parseOrInferFunction(
       @Nullable Json reported,
       int process,
       EventType type,
@@ -352,12 +363,12 @@ final class EventFactory {
       return nameNormalizer.apply(name);
     }
     if (reported != null && !(reported instanceof Json.Null)) {
-      throw expected("f", "a string", reported);
+      throw invalidMemberError("f", "a string", reported);
     }
     String f = invocation != null ? invocation.f() : null;
     f = f == null && process != Event.NEMESIS ? EventSyntax.functionOf(type, value) : f;
     if (f == null) {
-      throw missing("f");
+      throw missingMemberError("f");
     }
     return f;
   }
@@ -386,7 +397,7 @@ final class EventFactory {
     if (result == null || !repeats) {
       if (result != null
           && invocation != null
-          && !isAcknowledgement(result)
+          && !isBareAcknowledgement(result)
           && !result.equals(combined)
           && canonicalFunction(f).equals("read")) {
         ambiguities.addUnchecked(
@@ -397,14 +408,14 @@ final class EventFactory {
     // A bare acknowledgement is not a result, but null and true are valid results of a read.
     boolean hasResult =
         needsArgument(f)
-            ? !isAcknowledgement(result)
+            ? !isBareAcknowledgement(result)
             : !(result instanceof Json.Text
-                && isAcknowledgement(result)
+                && isBareAcknowledgement(result)
                 && members.has(EventMember.VALUE));
     return hasResult ? EventSyntax.padShortReads(result) : combined;
   }
 
-  private static boolean hasObject(Json value) {
+  private static boolean isObjectOrKeyObjectPair(Json value) {
     return value instanceof Json.Obj
         || (value instanceof Json.Array(List<Json> pair)
             && pair.size() == 2
@@ -412,26 +423,28 @@ final class EventFactory {
   }
 
   /** Converts a {@linkplain StructuredValues structured value} of the function {@code f}. */
-  private Json unwrap(String f, EventType type, Json value, Map<String, Json> others) {
-    writesObjects |= f.equals("write") && type == EventType.INVOKE && hasObject(value);
+  private Json unwrap(String f, EventType type, Json value, Map<String, Json> unrecognizedMembers) {
+    writesObjects |=
+        f.equals("write") && type == EventType.INVOKE && isObjectOrKeyObjectPair(value);
     if (f.equals("cas")) {
       return StructuredValues.casArgument(value);
     }
     if (!f.equals("read")) {
       return value;
     }
-    String flag = others.isEmpty() ? null : StructuredValues.presenceFlag(others);
-    if (flag != null && Json.of(false).equals(others.remove(flag))) {
+    String flag =
+        unrecognizedMembers.isEmpty() ? null : StructuredValues.presenceFlag(unrecognizedMembers);
+    if (flag != null && Json.of(false).equals(unrecognizedMembers.remove(flag))) {
       return Json.NULL;
     }
     return type == EventType.OK && !writesObjects ? StructuredValues.readResult(value) : value;
   }
 
-  private static boolean isAcknowledgement(Json result) {
+  private static boolean isBareAcknowledgement(Json result) {
     return result instanceof Json.Null
         || result.equals(Json.of(true))
         || (result instanceof Json.Text(String text)
-            && NO_ERROR.contains(text.toLowerCase(Locale.ROOT)));
+            && NO_ERROR_TEXTS.contains(text.toLowerCase(Locale.ROOT)));
   }
 
   /** Returns whether a write returned {@code false} although that was not the value it wrote. */
@@ -479,7 +492,7 @@ final class EventFactory {
     boolean failed = hasFailureFlag(members) && !REJECTABLE_FUNCTIONS.contains(f);
     if (failed
         && f.equals("read")
-        && !isSuccessDeclared
+        && !userMappedSuccessMember
         && !(members.get(EventMember.RESULT) instanceof Json.Null)) {
       ambiguities.addUnchecked(
           "the result of a read whose success flag is false; use --member NAME=success if the read failed, or --member NAME=nothing if the key was absent");
@@ -513,7 +526,7 @@ final class EventFactory {
     }
     return switch (error) {
       case Json.Bool(boolean failed) -> failed;
-      case Json.Text(String text) -> !NO_ERROR.contains(text.toLowerCase(Locale.ROOT));
+      case Json.Text(String text) -> !NO_ERROR_TEXTS.contains(text.toLowerCase(Locale.ROOT));
       case Json.Int(long code) -> code != 0;
       case Json.Obj(Map<String, Json> members) -> !members.isEmpty();
       default -> true;
@@ -545,14 +558,14 @@ final class EventFactory {
     };
   }
 
-  private static @Nullable String node(Json node) {
+  private static @Nullable String parseNodeName(Json node) {
     if (node instanceof Json.Text(String text)) {
       return text;
     }
     return node instanceof Json.Int(long number) ? Long.toString(number) : null;
   }
 
-  private static IllegalHistoryException missing(String member) {
+  private static IllegalHistoryException missingMemberError(String member) {
     return new IllegalHistoryException(
         member,
         "member \"" + member + "\" is missing",
@@ -561,7 +574,8 @@ final class EventFactory {
             + member);
   }
 
-  private static IllegalHistoryException expected(String name, String expectation, Json found) {
+  private static IllegalHistoryException invalidMemberError(
+      String name, String expectation, Json found) {
     return new IllegalHistoryException(
         name, name + " is " + JsonWriter.toString(found), "it must be " + expectation);
   }
@@ -572,23 +586,25 @@ final class EventFactory {
     private static final int ARRAY_SIZE = 1 << 12;
 
     private final @Nullable Event[] byProcess = new @Nullable Event[ARRAY_SIZE];
-    private final Map<Integer, Event> overflow = new HashMap<>();
+    private final Map<Integer, Event> byLargeProcessNumber = new HashMap<>();
 
     void put(Event invocation) {
       if (invocation.process() < ARRAY_SIZE) {
         byProcess[invocation.process()] = invocation;
       } else {
-        overflow.put(invocation.process(), invocation);
+        byLargeProcessNumber.put(invocation.process(), invocation);
       }
     }
 
     boolean has(int process) {
-      return process < ARRAY_SIZE ? byProcess[process] != null : overflow.containsKey(process);
+      return process < ARRAY_SIZE
+          ? byProcess[process] != null
+          : byLargeProcessNumber.containsKey(process);
     }
 
     @Nullable Event remove(int process) {
       if (process < 0 || process >= ARRAY_SIZE) {
-        return overflow.remove(process);
+        return byLargeProcessNumber.remove(process);
       }
       Event invocation = byProcess[process];
       byProcess[process] = null;

@@ -46,7 +46,7 @@ final class EventFile {
       Map<Integer, String> processNames,
       @Nullable Doubt ambiguity) {}
 
-  private static final String NO_EVENT = "member \"process\" is missing";
+  private static final String NOT_AN_EVENT_MESSAGE = "member \"process\" is missing";
 
   private final Path file;
   private final boolean isNdjson;
@@ -54,7 +54,7 @@ final class EventFile {
   private final EventParser parser;
   private int index;
   private long firstNanos;
-  private boolean torn;
+  private boolean hasIncompleteLastLine;
 
   /**
    * The pending error for an object that is not an event. Such objects are accepted as run metadata
@@ -78,7 +78,7 @@ final class EventFile {
    * @return the file's properties, or empty if {@code requireOrdered} is set and a timestamp
    *     decreases
    * @throws HistoryFormatException if the content is not a history
-   * @throws IOException if reading fails, or the taker fails to write
+   * @throws IOException if reading fails, or the consumer fails to write
    */
   static Optional<Summary> read(
       Path file,
@@ -102,9 +102,9 @@ final class EventFile {
       EventFactory eventFactory = events.parser.eventFactory();
       return Optional.of(
           new Summary(
-              events.torn || input.isTruncated() || in.isTruncated(),
+              events.hasIncompleteLastLine || input.isTruncated() || in.isTruncated(),
               eventFactory.hasPartialTimes(),
-              TimeScale.of(events.firstNanos, eventFactory.timeNanos(), events.index),
+              TimeScale.infer(events.firstNanos, eventFactory.timeNanos(), events.index),
               eventFactory.processNames(),
               eventFactory.ambiguity().orElse(null)));
     }
@@ -122,7 +122,8 @@ final class EventFile {
         nonEventError =
             nonEventError != null
                 ? nonEventError
-                : input.malformed(file, 1, 1, NO_EVENT, EventFactory.REQUIRED_MEMBERS_HINT);
+                : input.malformed(
+                    file, 1, 1, NOT_AN_EVENT_MESSAGE, EventFactory.REQUIRED_MEMBERS_HINT);
         return true;
       }
       if (nonEventError != null && index > 0) {
@@ -140,7 +141,7 @@ final class EventFile {
       if (e.hasRemedy() || !isTorn || parser.isClosed()) {
         throw input.malformed(file, e, remedy(input));
       }
-      torn = true;
+      hasIncompleteLastLine = true;
     } catch (IllegalHistoryException e) {
       TextPosition position = parser.positionOf(e.member());
       throw input.malformed(file, position.line(), position.column(), e.problem(), e.remedy());

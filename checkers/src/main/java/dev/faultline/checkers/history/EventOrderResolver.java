@@ -38,40 +38,41 @@ record EventOrderResolver(
   /**
    * Builds the history.
    *
-   * @param chosen the authoritative order; if empty, it is inferred as far as possible
+   * @param chosenOrder the authoritative order; if empty, it is inferred as far as possible
    * @throws HistoryFormatException if the events do not form a valid history
    */
-  History history(Optional<EventOrder> chosen) throws HistoryFormatException {
+  History history(Optional<EventOrder> chosenOrder) throws HistoryFormatException {
     if (InvocationSynthesizer.isApplicable(events)) {
-      return ofCompletions(chosen);
+      return withSynthesizedInvocations(chosenOrder);
     }
-    if (chosen.equals(Optional.of(EventOrder.TIME))) {
-      return inTimestampOrder(byTime());
+    if (chosenOrder.equals(Optional.of(EventOrder.TIME))) {
+      return inTimestampOrder(indexesByTime());
     }
-    int regressionIndex = firstTimeRegression();
+    int regressionIndex = indexOfFirstTimeRegression();
     HistoryBuilder inFileOrder =
         appendAll(
             events,
             regressionIndex < 0 ? new HistoryBuilder() : HistoryBuilder.allowingUnorderedTimes());
     return inFileOrder.build(
         truncated,
-        regressionIndex < 0 || chosen.isPresent() ? null : otherOrder(regressionIndex),
+        regressionIndex < 0 || chosenOrder.isPresent() ? null : otherOrder(regressionIndex),
         processNames,
         ambiguity);
   }
 
-  private History ofCompletions(Optional<EventOrder> chosen) throws HistoryFormatException {
+  private History withSynthesizedInvocations(Optional<EventOrder> chosenOrder)
+      throws HistoryFormatException {
     Doubt effectiveAmbiguity = ambiguity == null && truncated ? Ambiguities.TRUNCATED : ambiguity;
     History concurrent =
         appendAll(InvocationSynthesizer.allConcurrent(events), new HistoryBuilder())
             .build(truncated, null, processNames, effectiveAmbiguity);
     OtherOrder other =
-        chosen.isPresent()
+        chosenOrder.isPresent()
             ? null
             : new OtherOrder(
                 concurrent,
                 "no operation has a start time, so by their timestamps all may have been concurrent");
-    return chosen.equals(Optional.of(EventOrder.TIME))
+    return chosenOrder.equals(Optional.of(EventOrder.TIME))
         ? concurrent
         : appendAll(InvocationSynthesizer.inProcessOrder(events), new HistoryBuilder())
             .build(truncated, other, processNames, effectiveAmbiguity);
@@ -82,23 +83,24 @@ record EventOrderResolver(
    * the file order.
    */
   private @Nullable OtherOrder otherOrder(int regressionIndex) {
-    int[] byTime = byTime();
+    int[] indexesByTime = indexesByTime();
     try {
-      return hasSamePrecedence(byTime)
+      return hasSamePrecedence(indexesByTime)
           ? null
-          : new OtherOrder(inTimestampOrder(byTime), describeRegression(regressionIndex));
+          : new OtherOrder(inTimestampOrder(indexesByTime), describeRegression(regressionIndex));
     } catch (HistoryFormatException unused) {
       return null;
     }
   }
 
-  private History inTimestampOrder(int[] byTime) throws HistoryFormatException {
+  private History inTimestampOrder(int[] indexesByTime) throws HistoryFormatException {
     HistoryBuilder builder;
     try {
       builder =
-          appendAll(Arrays.stream(byTime).mapToObj(events::get).toList(), new HistoryBuilder());
+          appendAll(
+              Arrays.stream(indexesByTime).mapToObj(events::get).toList(), new HistoryBuilder());
     } catch (HistoryFormatException unused) {
-      builder = appendAll(splitOverlappingCalls(byTime), new HistoryBuilder());
+      builder = appendAll(splitOverlappingCalls(indexesByTime), new HistoryBuilder());
     }
     return builder.build(truncated, null, processNames, ambiguity);
   }
@@ -116,7 +118,7 @@ record EventOrderResolver(
     return builder;
   }
 
-  private int firstTimeRegression() {
+  private int indexOfFirstTimeRegression() {
     long last = 0;
     for (int i = 0; i < events.size(); i++) {
       long nanos = events.get(i).event().timeNanos();
@@ -130,7 +132,7 @@ record EventOrderResolver(
 
   private String describeRegression(int regressionIndex) {
     TimeScale scale =
-        TimeScale.of(
+        TimeScale.infer(
             events.getFirst().event().timeNanos(),
             events.getLast().event().timeNanos(),
             events.size());
@@ -147,7 +149,7 @@ record EventOrderResolver(
    * concurrent: invocations come first and completions last, as far as each process's own order
    * allows.
    */
-  private int[] byTime() {
+  private int[] indexesByTime() {
     Comparator<Integer> byTimestamp = Comparator.comparingLong(i -> event(i).timeNanos());
     List<Integer> indexes = IntStream.range(0, events.size()).boxed().sorted(byTimestamp).toList();
     int[] ranks = new int[indexes.size()];
@@ -206,18 +208,19 @@ record EventOrderResolver(
   }
 
   /**
-   * Returns the events in the order {@code byTime}, with at most one pending operation per process.
-   * An operation that starts while its client is waiting for another, as with pipelining clients,
-   * is assigned a new process.
+   * Returns the events in the order {@code indexesByTime}, with at most one pending operation per
+   * process. An operation that starts while its client is waiting for another, as with pipelining
+   * clients, is assigned a new process.
    */
-  private List<LocatedEvent> splitOverlappingCalls(int[] byTime) throws HistoryFormatException {
+  private List<LocatedEvent> splitOverlappingCalls(int[] indexesByTime)
+      throws HistoryFormatException {
     History inFileOrder = appendAll(events, HistoryBuilder.allowingUnorderedTimes()).build();
     ProcessNames numbers = new ProcessNames();
     events.forEach(located -> numbers.reserve(located.event().process()));
     Set<Integer> waiting = new HashSet<>();
     Map<Integer, Integer> reassigned = new HashMap<>();
-    List<LocatedEvent> result = new ArrayList<>(byTime.length);
-    for (int i : byTime) {
+    List<LocatedEvent> result = new ArrayList<>(indexesByTime.length);
+    for (int i : indexesByTime) {
       int process = event(i).process();
       int invocation = isInvocation(i) ? i : inFileOrder.counterpart(i);
       if (!isInvocation(i)) {
@@ -225,7 +228,7 @@ record EventOrderResolver(
           waiting.remove(process);
         }
       } else if (!waiting.add(process)) {
-        reassigned.put(i, numbers.number(reassigned.size() + " more"));
+        reassigned.put(i, numbers.getOrAssignNumber(reassigned.size() + " more"));
       }
       result.add(events.get(i).withProcess(reassigned.getOrDefault(invocation, process)));
     }

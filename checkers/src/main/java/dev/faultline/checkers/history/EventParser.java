@@ -14,8 +14,8 @@ final class EventParser {
 
   private final EventFactory eventFactory;
   private final boolean isIndexed;
-  private boolean closed;
-  private long index = -1;
+  private boolean reachedClosingBrace;
+  private long lastIndex = -1;
 
   /**
    * Creates a parser for one file.
@@ -37,10 +37,10 @@ final class EventParser {
    */
   @Nullable Event parse(byte[] bytes, int length) {
 
-    closed = false;
+    reachedClosingBrace = false;
     json.reset(bytes, 0, length);
     Map<String, Json> members = json.readMembers();
-    closed = true;
+    reachedClosingBrace = true;
     json.expectEnd();
     checkIndex(members);
     try {
@@ -63,7 +63,7 @@ final class EventParser {
    * Returns whether the last object was parsed up to its closing brace, even if more input follows.
    */
   boolean isClosed() {
-    return closed;
+    return reachedClosingBrace;
   }
 
   /** Returns the position of the value of {@code member} in the last parsed object. */
@@ -77,13 +77,13 @@ final class EventParser {
    */
   private void checkIndex(Map<String, Json> members) {
     if (isIndexed && members.get("index") instanceof Json.Int(long eventIndex)) {
-      if (eventIndex <= index) {
+      if (eventIndex <= lastIndex) {
         throw new IllegalHistoryException(
             "index",
-            "index is " + eventIndex + " after " + index,
+            "index is " + eventIndex + " after " + lastIndex,
             "events must be in the order in which they happened: sort the lines by index, or omit the index");
       }
-      index = eventIndex;
+      lastIndex = eventIndex;
     }
   }
 }

@@ -45,7 +45,7 @@ public final class EventSyntax {
     if (!(value instanceof Json.Array(List<Json> operations))
         || operations.isEmpty()
         || !(operations.getFirst() instanceof Json.Array)
-        || !hasShortRead(operations)
+        || !hasReadWithoutResult(operations)
         || !operations.stream().allMatch(Json.Array.class::isInstance)) {
       return value;
     }
@@ -53,23 +53,23 @@ public final class EventSyntax {
         operations.stream()
             .map(each -> {
               List<Json> parts = ((Json.Array) each).values();
-              return isShortRead(each)
+              return isReadWithoutResult(each)
                   ? Json.array(parts.getFirst(), parts.getLast(), Json.NULL)
                   : each;
             })
             .toList());
   }
 
-  private static boolean hasShortRead(List<Json> operations) {
+  private static boolean hasReadWithoutResult(List<Json> operations) {
     for (int i = 0; i < operations.size(); i++) {
-      if (isShortRead(operations.get(i))) {
+      if (isReadWithoutResult(operations.get(i))) {
         return true;
       }
     }
     return false;
   }
 
-  private static boolean isShortRead(Json operation) {
+  private static boolean isReadWithoutResult(Json operation) {
     return operation instanceof Json.Array(List<Json> parts)
         && parts.size() == 2
         && parts.getFirst() instanceof Json.Text(String name)

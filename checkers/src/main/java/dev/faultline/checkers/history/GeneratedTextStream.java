@@ -45,6 +45,7 @@ abstract class GeneratedTextStream extends InputStream {
     source.close();
   }
 
+  /** Generates text until there are unread bytes. Returns false at the end of the stream. */
   private boolean fillBuffer() throws IOException {
     while (position == chunk.length) {
       String next = nextChunk();

@@ -24,16 +24,22 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HistoryBuilder {
 
-  private static final int DEADLINE_MASK = (1 << 10) - 1;
+  private static final int DEADLINE_CHECK_INTERVAL_MASK = (1 << 10) - 1;
 
   private final List<EventChunk> chunks = new ArrayList<>();
   private final Interner<String> functions = new Interner<>();
   private final Interner<String> keys = new Interner<>();
   private final Interner<String> nodes = new Interner<>();
+
+  /**
+   * Indexes into {@code kinds}, by event type and then by {@code function number << 32 | node
+   * number}.
+   */
   private final Map<EventType, LongTable> kindNumbers = new EnumMap<>(EventType.class);
+
   private final List<Kind> kinds = new ArrayList<>();
   private final ValuePool values = new ValuePool();
-  private final ErrorsAndMeta extras = new ErrorsAndMeta(values);
+  private final ErrorsAndMeta errorsAndMeta = new ErrorsAndMeta(values);
 
   /** The numbers of the kinds whose functions require an argument. */
   private final BitSet withArgument = new BitSet();
@@ -41,7 +47,7 @@ public final class HistoryBuilder {
   /** Functions for which some argument was recorded only in the completion. */
   private final Set<String> withLateArgument = new HashSet<>();
 
-  private final InvocationMatcher pairing;
+  private final InvocationMatcher invocationMatcher;
   private final boolean allowsUnorderedTimes;
   private boolean realTimeOrder = true;
   private boolean zeroIsAbsent;
@@ -54,7 +60,7 @@ public final class HistoryBuilder {
 
   private HistoryBuilder(boolean allowsUnorderedTimes) {
     this.allowsUnorderedTimes = allowsUnorderedTimes;
-    pairing = new InvocationMatcher(allowsUnorderedTimes);
+    invocationMatcher = new InvocationMatcher(allowsUnorderedTimes);
   }
 
   /**
@@ -84,7 +90,7 @@ public final class HistoryBuilder {
 
   /** Returns the time of the last appended event in nanoseconds, or 0 if there is none. */
   public long lastTimeNanos() {
-    return pairing.lastTimeNanos();
+    return invocationMatcher.lastTimeNanos();
   }
 
   /**
@@ -95,10 +101,10 @@ public final class HistoryBuilder {
    */
   public int append(Event event) {
     int index = size;
-    if ((index & DEADLINE_MASK) == DEADLINE_MASK) {
+    if ((index & DEADLINE_CHECK_INTERVAL_MASK) == DEADLINE_CHECK_INTERVAL_MASK) {
       ReadDeadline.check();
     }
-    InvocationMatcher.PendingInvocation invoked = pairing.accept(index, event);
+    InvocationMatcher.PendingInvocation invoked = invocationMatcher.accept(index, event);
     int counterpart = invoked == null ? -1 : invoked.index();
     int slot = index & EventChunk.EVENT_MASK;
     if (slot == 0) {
@@ -108,12 +114,12 @@ public final class HistoryBuilder {
     chunk.times[slot] = event.timeNanos();
     chunk.processes[slot] = event.process();
     chunk.kinds[slot] = kind(event);
-    chunk.keys[slot] = keys.number(event.key());
+    chunk.keys[slot] = keys.intern(event.key());
     chunk.values[slot] = values.encode(event.value());
     chunk.counterparts[slot] = counterpart;
     if (event.error() != null || event.meta() != null) {
       chunk.extras = chunk.extras == null ? new int[EventChunk.EVENTS] : chunk.extras;
-      chunk.extras[slot] = extras.add(event.error(), event.meta());
+      chunk.extras[slot] = errorsAndMeta.add(event.error(), event.meta());
     }
     if (counterpart >= 0) {
       chunks.get(counterpart >>> EventChunk.EVENT_BITS)
@@ -174,8 +180,8 @@ public final class HistoryBuilder {
    * because bootstrapping a record's {@code hashCode} takes a tenth of the time of a short check.
    */
   private int kind(Event event) {
-    int function = functions.number(event.f());
-    long key = (long) function << Integer.SIZE | nodes.number(event.node());
+    int function = functions.intern(event.f());
+    long key = (long) function << Integer.SIZE | nodes.intern(event.node());
     LongTable ofType = kindNumbers.computeIfAbsent(event.type(), unused -> new LongTable());
     int kind = ofType.get(key);
     if (kind == LongTable.NONE) {
@@ -208,7 +214,7 @@ public final class HistoryBuilder {
     TimeScale scale =
         size == 0
             ? TimeScale.NANOS
-            : TimeScale.of(chunks.getFirst().times[0], lastTimeNanos(), size);
+            : TimeScale.infer(chunks.getFirst().times[0], lastTimeNanos(), size);
     boolean timed = !allowsUnorderedTimes && lastTimeNanos() > 0;
     return new Columns(
         null,
@@ -243,8 +249,8 @@ public final class HistoryBuilder {
 
   private final class Columns implements History {
 
-    private final EventChunk[] all = chunks.toArray(new EventChunk[0]);
-    private final int @Nullable [] positions;
+    private final EventChunk[] chunkArray = chunks.toArray(new EventChunk[0]);
+    private final int @Nullable [] originalPositions;
     private final boolean timed;
     private final TimeScale scale;
     private final boolean truncated;
@@ -253,7 +259,7 @@ public final class HistoryBuilder {
     private final @Nullable Doubt doubt;
 
     private Columns(
-        int @Nullable [] positions,
+        int @Nullable [] originalPositions,
         boolean timed,
         TimeScale scale,
         boolean truncated,
@@ -261,7 +267,7 @@ public final class HistoryBuilder {
         Map<Integer, String> processNames,
         @Nullable Doubt doubt) {
       this.doubt = doubt;
-      this.positions = positions;
+      this.originalPositions = originalPositions;
       this.timed = timed;
       this.scale = scale;
       this.truncated = truncated;
@@ -293,12 +299,13 @@ public final class HistoryBuilder {
     @Override
     public int place(int index) {
       Objects.checkIndex(index, size);
-      return positions == null ? index : positions[index];
+      return originalPositions == null ? index : originalPositions[index];
     }
 
     @Override
     public int indexOf(int position) {
-      int index = positions == null ? position : Arrays.binarySearch(positions, position);
+      int index =
+          originalPositions == null ? position : Arrays.binarySearch(originalPositions, position);
       return index >= 0 && index < size ? index : -1;
     }
 
@@ -398,12 +405,12 @@ public final class HistoryBuilder {
 
     @Override
     public @Nullable OperationError error(int index) {
-      return extras.error(extra(index));
+      return errorsAndMeta.error(errorAndMetaHandle(index));
     }
 
     @Override
     public Json.@Nullable Obj meta(int index) {
-      return extras.meta(extra(index));
+      return errorsAndMeta.meta(errorAndMetaHandle(index));
     }
 
     @Override
@@ -415,14 +422,14 @@ public final class HistoryBuilder {
       return kinds.get(chunk(index).kinds[index & EventChunk.EVENT_MASK]);
     }
 
-    private int extra(int index) {
+    private int errorAndMetaHandle(int index) {
       int[] handles = chunk(index).extras;
       return handles == null ? 0 : handles[index & EventChunk.EVENT_MASK];
     }
 
     private EventChunk chunk(int index) {
       Objects.checkIndex(index, size);
-      return all[index >>> EventChunk.EVENT_BITS];
+      return chunkArray[index >>> EventChunk.EVENT_BITS];
     }
   }
 }

@@ -70,7 +70,7 @@ public final class HistoryExport {
     /** The length of a micro-operation: function, key and value. */
     private static final int MICRO_OPERATION_LENGTH = 3;
 
-    private static final List<String> FUNCTIONS =
+    private static final List<String> MICRO_OPERATION_FUNCTIONS =
         List.of("r", "w", "append", "insert", "delete", "scan", "rp");
 
     private EdnLines() {}
@@ -89,7 +89,7 @@ public final class HistoryExport {
           allKeyed &= key != null;
           anyKeyed |= key != null;
           Json value = history.value(i);
-          detector.accept(
+          detector.observeEvent(
               history.process(i),
               history.type(i),
               history.f(i),
@@ -168,7 +168,7 @@ public final class HistoryExport {
       return value instanceof Json.Array(List<Json> parts)
           && parts.size() == MICRO_OPERATION_LENGTH
           && parts.getFirst() instanceof Json.Text(String f)
-          && FUNCTIONS.contains(f);
+          && MICRO_OPERATION_FUNCTIONS.contains(f);
     }
 
     /**

@@ -36,14 +36,14 @@ public final class HistoryFolder {
       List.of("history.ndjson", "history.edn", "history.edn.gz", "history.txt", "jepsen.log");
 
   private static final String CLIENT_DIRECTORY_PREFIX = "client-";
-  private static final String OPERATIONS = "operations.json";
+  private static final String ETCD_OPERATIONS_FILE = "operations.json";
 
-  private static final String WATCHES = "watch.json";
+  private static final String ETCD_WATCH_FILE = "watch.json";
 
   private static final Pattern NUMBERED_DATA_FILE =
       Pattern.compile(".*\\d.*\\.(ndjson|jsonl?|edn|csv|tsv)(\\.gz)?", Pattern.CASE_INSENSITIVE);
 
-  private static final int BEGINNING_BYTES = 1 << 12;
+  private static final int SNIFF_BYTES = 1 << 12;
 
   private HistoryFolder() {}
 
@@ -58,7 +58,7 @@ public final class HistoryFolder {
         return List.of(file);
       }
     }
-    List<Path> operations = etcdClientFiles(folder, OPERATIONS);
+    List<Path> operations = etcdClientFiles(folder, ETCD_OPERATIONS_FILE);
     return operations.isEmpty() ? perClientFiles(folder) : operations;
   }
 
@@ -71,7 +71,7 @@ public final class HistoryFolder {
       List<Path> files, Optional<EventOrder> order, Map<String, EventMember> memberMapping)
       throws IOException {
     Path first = files.getFirst();
-    if (!first.endsWith(OPERATIONS) && !KafkaToolOutput.matchesFile(first)) {
+    if (!first.endsWith(ETCD_OPERATIONS_FILE) && !KafkaToolOutput.matchesFile(first)) {
       return ClientHistories.of(files, order, memberMapping, reportIgnoredHistories(files));
     }
     List<InputStream> parts = new ArrayList<>();
@@ -107,7 +107,8 @@ public final class HistoryFolder {
     byNamePattern
         .values()
         .removeIf(group ->
-            group.size() < 2 || !prefixMatches(group.getFirst(), HistoryFormat::containsEvent));
+            group.size() < 2
+                || !contentStartMatches(group.getFirst(), HistoryFormat::containsEvent));
     return byNamePattern.size() == 1 ? byNamePattern.values().iterator().next() : kafkaOutputs;
   }
 
@@ -122,7 +123,7 @@ public final class HistoryFolder {
           .filter(file ->
               file.toString().endsWith(extension)
                   && !files.contains(file)
-                  && prefixMatches(file, HistoryFormat::containsCall))
+                  && contentStartMatches(file, HistoryFormat::containsCall))
           .sorted()
           .forEach(file ->
               ambiguities.addUnchecked(
@@ -135,9 +136,9 @@ public final class HistoryFolder {
     return file.toFile().length() > 0;
   }
 
-  private static boolean prefixMatches(Path file, Predicate<String> test) {
+  private static boolean contentStartMatches(Path file, Predicate<String> test) {
     try (HistoryInput in = HistoryInput.open(file)) {
-      return test.test(new String(in.readNBytes(BEGINNING_BYTES), UTF_8));
+      return test.test(new String(in.readNBytes(SNIFF_BYTES), UTF_8));
     } catch (IOException unused) {
       return false;
     }
@@ -148,7 +149,7 @@ public final class HistoryFolder {
    * tests.
    */
   public static List<Path> watchFiles(Path folder) throws IOException {
-    return etcdClientFiles(folder, WATCHES);
+    return etcdClientFiles(folder, ETCD_WATCH_FILE);
   }
 
   /**

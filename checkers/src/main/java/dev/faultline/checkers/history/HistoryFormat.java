@@ -49,7 +49,8 @@ public enum HistoryFormat {
   private static final Pattern INVOCATION =
       Pattern.compile("\"\\s*:\\s*\" ?:?invoke\\b", Pattern.CASE_INSENSITIVE);
 
-  private static final Pattern CLIENT = Pattern.compile("\"(?i:client|process|input|op|f\")");
+  private static final Pattern CLIENT_OPERATION_MEMBER =
+      Pattern.compile("\"(?i:client|process|input|op|f\")");
 
   private static final Pattern EDN_VALUE =
       Pattern.compile("[;(\\[#]|\\{\\s*(:|\"[^\"]*\"\\s*[^:\\s])");
@@ -129,6 +130,6 @@ public enum HistoryFormat {
             .matcher(text)
             .results()
             .anyMatch(event -> event.group("type").equalsIgnoreCase("invoke"))
-        || (OPERATION.matcher(text).find() && CLIENT.matcher(text).find());
+        || (OPERATION.matcher(text).find() && CLIENT_OPERATION_MEMBER.matcher(text).find());
   }
 }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HistoryImport {
 
-  private static final int BEGINNING_BYTES = 1 << 14;
+  private static final int FORMAT_DETECTION_BYTES = 1 << 14;
   private static final int BUFFER_BYTES = 1 << 16;
 
   private HistoryImport() {}
@@ -158,7 +158,7 @@ public final class HistoryImport {
    * @throws HistoryFormatException if the file is empty
    */
   public static HistoryFormat format(Path file, Optional<HistoryFormat> format) throws IOException {
-    String beginning = readBeginning(file);
+    String beginning = readBeginningOrThrowIfEmpty(file);
     if (format.isPresent()) {
       return format.get();
     }
@@ -186,10 +186,10 @@ public final class HistoryImport {
     }
   }
 
-  private static String readBeginning(Path file) throws IOException {
+  private static String readBeginningOrThrowIfEmpty(Path file) throws IOException {
     try (HistoryInput in = HistoryInput.open(file)) {
-      String beginning = new String(in.readNBytes(BEGINNING_BYTES), UTF_8);
-      if (beginning.isBlank() && isBlank(in)) {
+      String beginning = new String(in.readNBytes(FORMAT_DETECTION_BYTES), UTF_8);
+      if (beginning.isBlank() && isRestBlank(in)) {
         throw in.isTruncated()
             ? new HistoryFormatException(
                 file,
@@ -202,7 +202,7 @@ public final class HistoryImport {
     }
   }
 
-  private static boolean isBlank(HistoryInput in) throws IOException {
+  private static boolean isRestBlank(HistoryInput in) throws IOException {
     int next = in.read();
     while (next >= 0 && Character.isWhitespace(next)) {
       next = in.read();

@@ -125,11 +125,11 @@ public final class HistoryInput extends FilterInputStream {
   static HistoryInput open(Path file, InputStream content) throws IOException {
     BufferedInputStream in = new BufferedInputStream(content);
     try {
-      if (peekMagic(in) != GZIP_MAGIC) {
-        return new HistoryInput(file, translate(file, decode(file, in)), null);
+      if (peekFirstTwoBytes(in) != GZIP_MAGIC) {
+        return new HistoryInput(file, translate(file, toUtf8WithoutBom(file, in)), null);
       }
       GzipInput gzip = GzipInput.of(file, in);
-      InputStream text = decode(file, new BufferedInputStream(gzip));
+      InputStream text = toUtf8WithoutBom(file, new BufferedInputStream(gzip));
       return new HistoryInput(file, translate(file, text), gzip);
     } catch (IOException | RuntimeException e) {
       in.close();
@@ -145,7 +145,7 @@ public final class HistoryInput extends FilterInputStream {
 
   static boolean isGzipped(Path file) throws IOException {
     try (InputStream in = new BufferedInputStream(openRaw(file))) {
-      return peekMagic(in) == GZIP_MAGIC;
+      return peekFirstTwoBytes(in) == GZIP_MAGIC;
     }
   }
 
@@ -169,7 +169,8 @@ public final class HistoryInput extends FilterInputStream {
         file, "it is not UTF-8", "convert it, for example with iconv -f WINDOWS-1252 -t UTF-8");
   }
 
-  private static InputStream decode(Path file, BufferedInputStream in) throws IOException {
+  private static InputStream toUtf8WithoutBom(Path file, BufferedInputStream in)
+      throws IOException {
     in.mark(SIGNATURE_BYTES);
     byte[] beginning = in.readNBytes(SIGNATURE_BYTES);
     in.reset();
@@ -204,10 +205,11 @@ public final class HistoryInput extends FilterInputStream {
   }
 
   /** Rejects archives and unsupported compression formats, naming the format and the fix. */
-  private static void rejectUnsupported(Path file, String hex) throws HistoryFormatException {
+  private static void rejectUnsupported(Path file, String leadingBytesHex)
+      throws HistoryFormatException {
     for (String line : UNSUPPORTED_SIGNATURES.lines().toList()) {
       String[] parts = line.split(" {2,}", -1);
-      if (hex.startsWith(parts[1], 2 * Integer.parseInt(parts[0]))) {
+      if (leadingBytesHex.startsWith(parts[1], 2 * Integer.parseInt(parts[0]))) {
         throw new HistoryFormatException(file, "it is " + parts[2], parts[3]);
       }
     }
@@ -242,7 +244,7 @@ public final class HistoryInput extends FilterInputStream {
     }
   }
 
-  private static int peekMagic(InputStream in) throws IOException {
+  private static int peekFirstTwoBytes(InputStream in) throws IOException {
     in.mark(SIGNATURE_BYTES);
     int magic = in.read() << Byte.SIZE | in.read();
     in.reset();
@@ -251,7 +253,10 @@ public final class HistoryInput extends FilterInputStream {
 
   private static final class GzipInput extends FilterInputStream {
     private final Path file;
+
+    /** The number of bytes decompressed so far. */
     private long read;
+
     private boolean truncated;
 
     private GzipInput(Path file, InputStream in) {
@@ -286,12 +291,13 @@ public final class HistoryInput extends FilterInputStream {
       }
     }
 
-    private static HistoryFormatException corruptGzip(Path file, long read, ZipException cause) {
+    private static HistoryFormatException corruptGzip(
+        Path file, long decompressedBytes, ZipException cause) {
       HistoryFormatException error =
           new HistoryFormatException(
               file,
               "the gzip data is corrupt after %s bytes of text (%s)"
-                  .formatted(read, cause.getMessage()),
+                  .formatted(decompressedBytes, cause.getMessage()),
               "copy or download the file again");
       error.initCause(cause);
       return error;

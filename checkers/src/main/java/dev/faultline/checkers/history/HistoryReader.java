@@ -95,6 +95,10 @@ public final class HistoryReader {
     return visit(file, true, visitor);
   }
 
+  /**
+   * Streams the events to {@code visitor}. Returns false if interpreting the file requires the
+   * whole history.
+   */
   private static boolean visit(Path file, boolean requireOrdered, EventVisitor visitor)
       throws IOException {
     InvocationMatcher pairing = new InvocationMatcher();

@@ -21,45 +21,46 @@ import org.jspecify.annotations.Nullable;
  */
 final class IndependentKeys {
 
-  private static final int PAIR = 2;
+  private static final int PAIR_LENGTH = 2;
 
-  private final Set<Integer> withoutKey = new HashSet<>();
-  private boolean anyKeyed;
-  private boolean readsWithKey;
-  private boolean nullIsKey;
-  private boolean ruledOut;
+  private final Set<Integer> processesPendingWithoutKey = new HashSet<>();
+  private boolean sawKeyedInvocation;
+  private boolean sawKeyedRead;
+  private boolean sawNullKey;
+  private boolean embeddedKeysRuledOut;
 
-  void accept(int process, EventType type, String f, Json value) {
+  void observeEvent(int process, EventType type, String f, Json value) {
     if (type == EventType.INVOKE) {
       boolean bareKey = bareKey(f, value) != null;
       boolean keyed = !bareKey && isKeyed(f, value);
-      anyKeyed |= keyed;
+      sawKeyedInvocation |= keyed;
       if (keyed) {
         List<Json> pair = parts(value);
-        readsWithKey |= pair.getLast() instanceof Json.Null;
-        nullIsKey |= pair.getFirst() instanceof Json.Null;
+        sawKeyedRead |= pair.getLast() instanceof Json.Null;
+        sawNullKey |= pair.getFirst() instanceof Json.Null;
       }
-      readsWithKey |= bareKey;
-      ruledOut |= !keyed && !bareKey && !(value instanceof Json.Null);
+      sawKeyedRead |= bareKey;
+      embeddedKeysRuledOut |= !keyed && !bareKey && !(value instanceof Json.Null);
       if (!keyed && !bareKey) {
-        withoutKey.add(process);
+        processesPendingWithoutKey.add(process);
       }
-    } else if (withoutKey.remove(process) && type == EventType.OK) {
-      ruledOut = true;
+    } else if (processesPendingWithoutKey.remove(process) && type == EventType.OK) {
+      embeddedKeysRuledOut = true;
     }
   }
 
   /** Returns whether all events seen so far have embedded keys. */
   boolean isDetected() {
-    return anyKeyed && !ruledOut;
+    return sawKeyedInvocation && !embeddedKeysRuledOut;
   }
 
   /**
-   * Like {@code found}, but also requires a keyed read such as {@code [key null]}. JSON histories
-   * have a separate member for the key, so a pair there is more likely to be a plain value.
+   * Like {@code isDetected}, but also requires a keyed read such as {@code [key null]}. JSON
+   * histories have a separate member for the key, so a pair there is more likely to be a plain
+   * value.
    */
   private boolean isDetectedInJson() {
-    return isDetected() && readsWithKey && !nullIsKey;
+    return isDetected() && sawKeyedRead && !sawNullKey;
   }
 
   /**
@@ -69,12 +70,12 @@ final class IndependentKeys {
   static boolean areEmbeddedIn(History history) {
     IndependentKeys keys = new IndependentKeys();
     // The first operation usually rules out embedded keys.
-    for (int i = 0; i < history.size() && !keys.ruledOut; i++) {
+    for (int i = 0; i < history.size() && !keys.embeddedKeysRuledOut; i++) {
       if (history.key(i) != null) {
         return false;
       }
       if (history.process(i) >= 0) {
-        keys.accept(history.process(i), history.type(i), history.f(i), history.value(i));
+        keys.observeEvent(history.process(i), history.type(i), history.f(i), history.value(i));
       }
     }
     return keys.isDetectedInJson();
@@ -117,7 +118,7 @@ final class IndependentKeys {
 
   /** Splits a value into its key and its plain value. The key is JSON null if none is embedded. */
   static List<Json> parts(Json value) {
-    if (value instanceof Json.Obj(Map<String, Json> members) && hasKey(members)) {
+    if (value instanceof Json.Obj(Map<String, Json> members) && isKeyValueMap(members)) {
       return List.of(
           members.getOrDefault("key", Json.NULL), members.getOrDefault("value", Json.NULL));
     }
@@ -140,22 +141,22 @@ final class IndependentKeys {
             : null;
   }
 
-  private static boolean hasKey(Map<String, Json> members) {
+  private static boolean isKeyValueMap(Map<String, Json> members) {
     return members.containsKey("key")
-        && members.size() == (members.containsKey("value") ? PAIR : 1);
+        && members.size() == (members.containsKey("value") ? PAIR_LENGTH : 1);
   }
 
   /** Returns whether the value of an invocation looks like a key-value pair. */
   private static boolean isKeyed(String f, Json value) {
-    return (value instanceof Json.Obj(Map<String, Json> members) && hasKey(members))
+    return (value instanceof Json.Obj(Map<String, Json> members) && isKeyValueMap(members))
         || (value instanceof Json.Array(List<Json> pair)
-            && pair.size() == PAIR
+            && pair.size() == PAIR_LENGTH
             && !(pair.getFirst() instanceof Json.Array)
             && !(pair.getFirst() instanceof Json.Obj)
             && (!f.equals("cas") || isPair(pair.get(1))));
   }
 
   static boolean isPair(Json value) {
-    return value instanceof Json.Array(List<Json> values) && values.size() == PAIR;
+    return value instanceof Json.Array(List<Json> values) && values.size() == PAIR_LENGTH;
   }
 }

@@ -15,7 +15,7 @@ final class InvocationMatcher {
 
   record PendingInvocation(int index, String f, @Nullable String key) {}
 
-  private final Map<Integer, PendingInvocation> pending = new HashMap<>();
+  private final Map<Integer, PendingInvocation> pendingByProcess = new HashMap<>();
   private final boolean allowsUnorderedTimes;
   private long lastTimeNanos;
 
@@ -45,7 +45,7 @@ final class InvocationMatcher {
           "time decreases from " + lastTimeNanos + " to " + event.timeNanos(),
           "choose the order of events with check --ordered-by file or --ordered-by time");
     }
-    PendingInvocation invoked = event.isNemesis() ? null : pending.get(event.process());
+    PendingInvocation invoked = event.isNemesis() ? null : pendingByProcess.get(event.process());
     if (event.isNemesis()) {
       if (event.type() != EventType.INFO) {
         throw new IllegalHistoryException(
@@ -55,7 +55,7 @@ final class InvocationMatcher {
       }
     } else if (event.type() == EventType.INVOKE) {
       checkNonePending(event, invoked);
-      pending.put(event.process(), new PendingInvocation(index, event.f(), event.key()));
+      pendingByProcess.put(event.process(), new PendingInvocation(index, event.f(), event.key()));
       invoked = null;
     } else {
       if (invoked == null) {
@@ -65,7 +65,7 @@ final class InvocationMatcher {
             "record the invocation before its completion");
       }
       checkSameOperation(invoked, event);
-      pending.remove(event.process());
+      pendingByProcess.remove(event.process());
     }
     lastTimeNanos = event.timeNanos();
     return invoked;

@@ -52,7 +52,7 @@ final class InvocationSynthesizer {
       if (!located.event().isNemesis()) {
         invocationsByProcess
             .computeIfAbsent(located.event().process(), unused -> new ArrayDeque<>())
-            .add(invocation(located));
+            .add(synthesizeInvocation(located));
       }
     }
     List<LocatedEvent> all = new ArrayList<>();
@@ -79,12 +79,12 @@ final class InvocationSynthesizer {
       separated.add(
           isFirst || located.event().isNemesis()
               ? located
-              : located.withProcess(processes.number(separated.size() + " more")));
+              : located.withProcess(processes.getOrAssignNumber(separated.size() + " more")));
     }
     return inProcessOrder(separated);
   }
 
-  private static LocatedEvent invocation(LocatedEvent completion) {
+  private static LocatedEvent synthesizeInvocation(LocatedEvent completion) {
     Event event = completion.event();
     boolean hasNoArgument = NO_ARGUMENT_FUNCTIONS.contains(Synonyms.canonical(event.f()));
     Event invocation =

@@ -37,46 +37,50 @@ import java.util.regex.Pattern;
  */
 final class JepsenLog {
 
-  private static final String OPERATION =
+  private static final String OPERATION_REGEX =
       "(?<process>\\S+)\\s+:(?<type>\\S+)\\s+:?(?<f>\\S+)\\s+(?<value>\\S.*)";
 
   private static final Pattern LOG_LINE =
-      Pattern.compile(".*?\\bjepsen\\.(util|print):?\\s+(?<old>- )?\\s*" + OPERATION);
+      Pattern.compile(".*?\\bjepsen\\.(util|print):?\\s+(?<old>- )?\\s*" + OPERATION_REGEX);
 
-  private static final String TYPE = "(invoke|ok|fail|info)";
+  private static final String EVENT_TYPE_REGEX = "(invoke|ok|fail|info)";
 
   /** Matches a line of a listing, which may be numbered, and may lack colons or the value. */
   private static final Pattern LISTING_LINE =
       Pattern.compile(
           "\\s*(\\d+[:.]?\\s+)??(?<process>\\S+)\\s+(:(?!nemesis\\s)|(?="
-              + TYPE
+              + EVENT_TYPE_REGEX
               + "\\s))"
               + "(?<type>\\S+)\\s+:?(?<f>\\S+)\\s*(?<value>.*)");
 
   private static final Pattern LISTING_START =
       Pattern.compile(
           "(\\S+\\t:"
-              + TYPE
+              + EVENT_TYPE_REGEX
               + "\\t\\S+\\t|\\s*(\\d+[:.]?\\s+)?(\\d+[ \\t]+:?invoke|:?nemesis[ \\t]+:?info)[ \\t]).*",
           Pattern.DOTALL);
 
   /** Finds a client's operation in a line of any layout. */
   private static final Pattern ANY_OPERATION =
       Pattern.compile(
-          "(^|\\s)\\d+\\s+(:" + TYPE + "\\s+:|" + TYPE + "\\s+(read|write|cas|txn)\\b)");
+          "(^|\\s)\\d+\\s+(:"
+              + EVENT_TYPE_REGEX
+              + "\\s+:|"
+              + EVENT_TYPE_REGEX
+              + "\\s+(read|write|cas|txn)\\b)");
 
   /** Matches the first line of a log, which need not be an operation. */
   private static final Pattern LOG_START =
       Pattern.compile("[^{\\[(#;\\n][^\\n]{0,60}?\\b(INFO|WARN|ERROR|DEBUG)\\b.*", Pattern.DOTALL);
 
-  private static final byte[] LOGGER = "jepsen.".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] LOGGER_NAME_PREFIX = "jepsen.".getBytes(StandardCharsets.US_ASCII);
 
   /** Matches ANSI color escape sequences. */
   private static final Pattern COLOUR = Pattern.compile("\u001b\\[[0-9;]*m");
 
   private static final List<String> TYPES = List.of("invoke", "ok", "fail", "info");
 
-  private static final Json MISMATCH =
+  private static final Json COMPARE_FAILED_ERROR =
       Json.array(Json.of(OperationError.COMPARE_FAILED), Json.of("another value was there"));
   private static final Json TIMED_OUT = Json.array(Json.of("timed-out"), Json.of("no answer"));
 
@@ -111,7 +115,7 @@ final class JepsenLog {
     try (HistoryInput in = HistoryReader.open(file)) {
       LineInput lines = new LineInput(in);
       while (lines.next()) {
-        if (lines.contains(LOGGER)) {
+        if (lines.contains(LOGGER_NAME_PREFIX)) {
           Matcher logged = LOG_LINE.matcher(stripColors(lines.text().stripTrailing()));
           if (logged.matches() && TYPES.contains(logged.group("type"))) {
             return true;
@@ -132,8 +136,8 @@ final class JepsenLog {
         String line = stripColors(lines.text().stripTrailing());
         isListing |= events.isEmpty() && LISTING_START.matcher(line).matches();
         Matcher matcher = (isListing ? LISTING_LINE : LOG_LINE).matcher(line);
-        if (matcher.matches() && !lacksResult(matcher)) {
-          add(matcher, isListing, lines);
+        if (matcher.matches() && !isOkReadWithoutValue(matcher)) {
+          addOperationLine(matcher, isListing, lines);
         } else if (ANY_OPERATION.matcher(line).find() || matcher.matches()) {
           if (lines.isTerminated()) {
             events
@@ -158,7 +162,7 @@ final class JepsenLog {
     }
   }
 
-  private static boolean lacksResult(Matcher line) {
+  private static boolean isOkReadWithoutValue(Matcher line) {
     return line.group("value").isEmpty()
         && line.group("type").equals("ok")
         && List.of("read", "txn", "dequeue", "pop", "drain")
@@ -169,7 +173,8 @@ final class JepsenLog {
     return text.indexOf('\u001b') < 0 ? text : COLOUR.matcher(text).replaceAll("");
   }
 
-  private void add(Matcher matcher, boolean isListing, LineInput line) throws IOException {
+  private void addOperationLine(Matcher matcher, boolean isHistoryTxtLayout, LineInput line)
+      throws IOException {
     if (!TYPES.contains(matcher.group("type"))) {
       throw line.malformed(
           file,
@@ -198,7 +203,7 @@ final class JepsenLog {
     map.put("f", Json.of(matcher.group("f")));
     if (tab >= 0) {
       map.put("error", parseEdnOrText(value.substring(tab).strip()));
-    } else if (!isListing && matcher.group("old") != null) {
+    } else if (!isHistoryTxtLayout && matcher.group("old") != null) {
       applyPorcupineSemantics(map);
     }
     Map<String, SyntaxException> literalErrors = new HashMap<>();
@@ -206,15 +211,15 @@ final class JepsenLog {
         .values()
         .forEach(error -> literalErrors.putIfAbsent("value", toFilePosition(line, matcher, error)));
     int column = matcher.start("process") + 1;
-    events.add(map, edn.hasTag(EdnEvents.TUPLE), literalErrors, line.line(), column);
+    events.add(map, edn.hasTag(EdnEvents.TUPLE_TAG), literalErrors, line.line(), column);
     if (List.of("invoke", "ok").contains(matcher.group("type"))
         && !matcher.group("process").endsWith(HistoryLines.NEMESIS)
-        && hasMore(edn)) {
+        && hasTrailingText(edn)) {
       events.ambiguities().addUnchecked("the text after the value in line " + line.line());
     }
   }
 
-  private static boolean hasMore(EdnReader edn) throws IOException {
+  private static boolean hasTrailingText(EdnReader edn) throws IOException {
     try {
       return edn.next() != null;
     } catch (SyntaxException unused) {
@@ -229,10 +234,14 @@ final class JepsenLog {
         line.line(), matcher.start("value") + e.column(), e.problem(), e.remedyOr(""));
   }
 
+  /**
+   * Marks a failed compare-and-set as a failed comparison, and any other fail or info event as an
+   * indeterminate timeout.
+   */
   private static void applyPorcupineSemantics(Map<String, Json> map) {
     boolean failed = Json.of("fail").equals(map.get("type"));
     if (failed && Json.of("cas").equals(map.get("f"))) {
-      map.put("error", MISMATCH);
+      map.put("error", COMPARE_FAILED_ERROR);
     } else if (failed || Json.of("info").equals(map.get("type"))) {
       map.put("type", Json.of("info"));
       map.put("error", TIMED_OUT);

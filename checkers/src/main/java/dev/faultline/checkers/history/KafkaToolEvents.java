@@ -30,17 +30,17 @@ import org.jspecify.annotations.Nullable;
 final class KafkaToolEvents {
 
   /** A message and its partition, or only its topic if the partition is unknown. */
-  record Message(String log, Json value) {}
+  record Message(String partitionOrTopic, Json value) {}
 
-  record Sent(int tool, Message message, long offset) {}
+  record Sent(int toolIndex, Message message, long offset) {}
 
-  record Failed(int tool, Message message, String error) {}
+  record Failed(int toolIndex, Message message, String errorMemberJson) {}
 
   /**
    * The messages that one poll returned, by partition. A null map denotes a new partition
    * assignment.
    */
-  record Poll(int tool, @Nullable Map<String, List<Json>> received) {}
+  record Poll(int toolIndex, @Nullable Map<String, List<Json>> received) {}
 
   private final Path file;
   final List<Sent> sent = new ArrayList<>();
@@ -57,34 +57,41 @@ final class KafkaToolEvents {
     this.file = file;
   }
 
-  static String partition(Json summary) {
+  static String topicPartitionName(Json summary) {
     return text(summary, "topic") + "-" + number(summary, "partition");
   }
 
   /** Returns the events as NDJSON. */
   String lines() throws HistoryFormatException {
     sent.sort(
-        Comparator.comparing((Sent each) -> each.message().log()).thenComparingLong(Sent::offset));
+        Comparator.comparing((Sent each) -> each.message().partitionOrTopic())
+            .thenComparingLong(Sent::offset));
     inferPolledMessages();
     StringBuilder beforeSends = new StringBuilder();
     StringBuilder afterSends = new StringBuilder();
     appendPolls(beforeSends, afterSends);
-    return beforeSends.append(sends()).append(afterSends).toString();
+    return beforeSends.append(sendEventLines()).append(afterSends).toString();
   }
 
-  private StringBuilder sends() {
+  private StringBuilder sendEventLines() {
     StringBuilder events = new StringBuilder();
     Set<Message> reported = new HashSet<>();
     for (Sent each : sent) {
       reported.add(each.message());
       Json offset = Json.array(Json.of(each.offset()), each.message().value());
-      appendSend(events, "producer " + each.tool(), each.message(), "ok", offset, "");
+      appendSend(events, "producer " + each.toolIndex(), each.message(), "ok", offset, "");
     }
     Map<Message, Message> unacknowledged = unacknowledged(reported);
     for (Failed each : failed) {
       Message found = unacknowledged.remove(each.message());
       Message message = found == null ? each.message() : found;
-      appendSend(events, "producer " + each.tool(), message, "info", message.value(), each.error());
+      appendSend(
+          events,
+          "producer " + each.toolIndex(),
+          message,
+          "info",
+          message.value(),
+          each.errorMemberJson());
     }
     for (Message each : unacknowledged.values()) {
       appendSend(events, "unknown producer", each, "info", each.value(), "");
@@ -99,14 +106,14 @@ final class KafkaToolEvents {
   private void appendPolls(StringBuilder beforeSends, StringBuilder afterSends) {
     Set<Integer> polling = new HashSet<>();
     for (Poll each : polls) {
-      String consumer = "consumer " + each.tool();
+      String consumer = "consumer " + each.toolIndex();
       Map<String, List<Json>> received = each.received();
-      StringBuilder events = polling.contains(each.tool()) ? afterSends : beforeSends;
+      StringBuilder events = polling.contains(each.toolIndex()) ? afterSends : beforeSends;
       if (received == null) {
         appendEvent(events, consumer, "invoke", "subscribe", Json.NULL, "");
         appendEvent(events, consumer, "ok", "subscribe", Json.NULL, "");
       } else {
-        polling.add(each.tool());
+        polling.add(each.toolIndex());
         Map<String, Json> logs = new LinkedHashMap<>();
         received.forEach((log, messages) -> logs.put(log, new Json.Array(messages)));
         appendEvent(events, consumer, "invoke", "poll", Json.NULL, "");
@@ -145,7 +152,7 @@ final class KafkaToolEvents {
   private void inferPolledMessages() throws HistoryFormatException {
     Map<String, NavigableMap<Long, Json>> logs = new LinkedHashMap<>();
     for (Sent each : sent) {
-      logs.computeIfAbsent(each.message().log(), unused -> new TreeMap<>())
+      logs.computeIfAbsent(each.message().partitionOrTopic(), unused -> new TreeMap<>())
           .put(each.offset(), each.message().value());
     }
     for (Map.Entry<Integer, List<Json>> poll : summaries.entrySet()) {
@@ -154,20 +161,21 @@ final class KafkaToolEvents {
         long last = number(summary, "maxOffset");
         long count = number(summary, "count");
         NavigableMap<Long, Json> acknowledged =
-            logs.getOrDefault(partition(summary), new TreeMap<>()).subMap(first, true, last, true);
+            logs.getOrDefault(topicPartitionName(summary), new TreeMap<>())
+                .subMap(first, true, last, true);
         if (acknowledged.size() > count) {
           throw new HistoryFormatException(
               file,
               ("a consumer received only %s of the %s messages that were acknowledged at offsets"
                       + " %s to %s of %s, and its output does not show which")
-                  .formatted(count, acknowledged.size(), first, last, partition(summary)),
+                  .formatted(count, acknowledged.size(), first, last, topicPartitionName(summary)),
               "run kafka-verifiable-consumer with --verbose to print them");
         }
         List<Json> messages = new ArrayList<>();
         acknowledged.forEach((offset, value) -> messages.add(Json.array(Json.of(offset), value)));
         Map<String, List<Json>> received = polls.get(poll.getKey()).received();
         if (received != null && !messages.isEmpty()) {
-          received.put(partition(summary), messages);
+          received.put(topicPartitionName(summary), messages);
         }
       }
     }
@@ -177,12 +185,12 @@ final class KafkaToolEvents {
       StringBuilder events,
       String process,
       Message message,
-      String type,
-      Json reported,
-      String error) {
-    String key = ",\"key\":" + JsonWriter.toString(Json.of(message.log()));
+      String completionType,
+      Json completionValue,
+      String errorMemberJson) {
+    String key = ",\"key\":" + JsonWriter.toString(Json.of(message.partitionOrTopic()));
     appendEvent(events, process, "invoke", "send", message.value(), key);
-    appendEvent(events, process, type, "send", reported, key + error);
+    appendEvent(events, process, completionType, "send", completionValue, key + errorMemberJson);
   }
 
   private static void appendEvent(
@@ -191,10 +199,10 @@ final class KafkaToolEvents {
       String type,
       String f,
       Json value,
-      String extraMembers) {
+      String extraMembersJson) {
     events.append("{\"process\":\"").append(process).append("\",\"type\":\"").append(type);
     events.append("\",\"f\":\"").append(f).append("\",\"value\":");
     JsonWriter.append(events, value);
-    events.append(extraMembers).append("}\n");
+    events.append(extraMembersJson).append("}\n");
   }
 }

@@ -43,7 +43,12 @@ final class KafkaToolOutput {
 
   private final Path file;
   private final KafkaToolEvents events;
-  private Map<String, List<Json>> received = new LinkedHashMap<>();
+  private Map<String, List<Json>> currentPollByPartition = new LinkedHashMap<>();
+
+  /**
+   * Identifies the producer or consumer whose output is being read. Each startup event increments
+   * it.
+   */
   private int toolIndex;
 
   private KafkaToolOutput(Path file) {
@@ -51,6 +56,10 @@ final class KafkaToolOutput {
     this.events = new KafkaToolEvents(file);
   }
 
+  /**
+   * Returns {@code text} as NDJSON events, or null if {@code beginning}, its first characters, is
+   * not the output of these tools.
+   */
   static @Nullable InputStream translate(Path file, String beginning, InputStream text)
       throws IOException {
     if (!beginning.contains("\"name\"") || !EVENT.matcher(beginning).find()) {
@@ -85,7 +94,7 @@ final class KafkaToolOutput {
         }
       }
     }
-    endPoll();
+    flushCurrentPoll();
   }
 
   /** Returns the position of the event in a line, where log output may precede it, or -1. */
@@ -110,7 +119,7 @@ final class KafkaToolOutput {
     Json value = member(event, "value");
     switch (text(event, "name")) {
       case "startup_complete" -> {
-        endPoll();
+        flushCurrentPoll();
         toolIndex++;
       }
       case "producer_send_success" ->
@@ -120,18 +129,18 @@ final class KafkaToolOutput {
       case "producer_send_error" ->
           events.failed.add(
               new KafkaToolEvents.Failed(
-                  toolIndex, new KafkaToolEvents.Message(topic, value), error(event)));
+                  toolIndex, new KafkaToolEvents.Message(topic, value), errorMemberJson(event)));
       case "partitions_assigned" -> events.polls.add(new KafkaToolEvents.Poll(toolIndex, null));
       case "record_data" ->
-          received
+          currentPollByPartition
               .computeIfAbsent(partition, unused -> new ArrayList<>())
               .add(Json.array(member(event, "offset"), value));
       case "records_consumed" -> {
         List<Json> summary = elements(event, "partitions");
-        if (received.isEmpty()) {
+        if (currentPollByPartition.isEmpty()) {
           events.summaries.put(events.polls.size(), summary);
-        } else if (summary.size() != received.size()
-            || !summary.stream().allMatch(this::matchesReceived)) {
+        } else if (summary.size() != currentPollByPartition.size()
+            || !summary.stream().allMatch(this::summaryMatchesCurrentPoll)) {
           throw line.malformed(
               file,
               1,
@@ -139,8 +148,8 @@ final class KafkaToolOutput {
               "the preceding messages do not belong to this poll: several consumers wrote to this file",
               "give each consumer a separate output file, and pass their directory");
         }
-        events.polls.add(new KafkaToolEvents.Poll(toolIndex, received));
-        received = new LinkedHashMap<>();
+        events.polls.add(new KafkaToolEvents.Poll(toolIndex, currentPollByPartition));
+        currentPollByPartition = new LinkedHashMap<>();
       }
       default -> {} // Other events neither send nor deliver messages.
     }
@@ -154,7 +163,7 @@ final class KafkaToolOutput {
     return member(event, "offset") instanceof Json.Int(long offset) ? offset : -1;
   }
 
-  private static String error(Json event) {
+  private static String errorMemberJson(Json event) {
     String code = text(event, "exception").replaceFirst(".*[. ]", "");
     return ",\"error\":{\"code\":%s,\"message\":%s,\"definite\":false}"
         .formatted(
@@ -162,15 +171,16 @@ final class KafkaToolOutput {
             JsonWriter.toString(Json.of(text(event, "message"))));
   }
 
-  private void endPoll() {
-    if (!received.isEmpty()) {
-      events.polls.add(new KafkaToolEvents.Poll(toolIndex, received));
-      received = new LinkedHashMap<>();
+  private void flushCurrentPoll() {
+    if (!currentPollByPartition.isEmpty()) {
+      events.polls.add(new KafkaToolEvents.Poll(toolIndex, currentPollByPartition));
+      currentPollByPartition = new LinkedHashMap<>();
     }
   }
 
-  private boolean matchesReceived(Json summary) {
-    List<Json> messages = received.getOrDefault(KafkaToolEvents.partition(summary), List.of());
+  private boolean summaryMatchesCurrentPoll(Json summary) {
+    List<Json> messages =
+        currentPollByPartition.getOrDefault(KafkaToolEvents.topicPartitionName(summary), List.of());
     return !messages.isEmpty()
         && messages.size() == number(summary, "count")
         && elements(messages.getFirst()).getFirst().equals(member(summary, "minOffset"))

@@ -29,21 +29,21 @@ final class KeyNames implements BiConsumer<List<Json>, CharSequence> {
   /** The type marker of numbers and symbols, which have no prefix. */
   static final char NONE = 0;
 
-  private final Map<String, String> bySpelling = new HashMap<>();
-  private final Set<String> taken = new HashSet<>();
+  private final Map<String, String> nameByMarkedText = new HashMap<>();
+  private final Set<String> usedNames = new HashSet<>();
 
   /** Returns a name that is unique to this combination of text and type marker. */
   String uniqueName(String text, char typeMarker) {
     String spelling = EdnReader.withTypeMarker(text, typeMarker);
-    String existing = bySpelling.get(spelling);
+    String existing = nameByMarkedText.get(spelling);
     if (existing != null) {
       return existing;
     }
     String name = text;
-    while (!taken.add(name)) {
+    while (!usedNames.add(name)) {
       name = EdnReader.withTypeMarker(name, typeMarker);
     }
-    bySpelling.put(spelling, name);
+    nameByMarkedText.put(spelling, name);
     return name;
   }
 

@@ -43,9 +43,9 @@ final class LayoutCache {
       String[] names, int[] kinds, Move @Nullable [] moves, boolean hasUnrecognized) {}
 
   private final Function<Map<String, Json>, EventFields> resolver;
-  private final LongTable byHash = new LongTable();
+  private final LongTable layoutIndexByHash = new LongTable();
   private final List<Layout> layouts = new ArrayList<>();
-  private final BiConsumer<String, Json> visitor = this::visit;
+  private final BiConsumer<String, Json> visitor = this::addToCurrentLayout;
 
   // The members of the current object, depth first. The additional last value is always JSON null.
   private final String[] names = new String[MAX_MEMBERS];
@@ -65,13 +65,13 @@ final class LayoutCache {
     size = 0;
     hash = 0;
     members.forEach(visitor);
-    int layoutIndex = byHash.get(hash);
+    int layoutIndex = layoutIndexByHash.get(hash);
     if (layoutIndex == LongTable.NONE) {
       return cacheLayout(resolver.apply(members));
     }
     Layout layout = layouts.get(layoutIndex);
     Move[] moves = layout.moves();
-    if (moves == null || !matches(layout)) {
+    if (moves == null || !isCurrentLayout(layout)) {
       return resolver.apply(members);
     }
     EventFields fields =
@@ -86,7 +86,7 @@ final class LayoutCache {
     return fields;
   }
 
-  private void visit(String name, Json value) {
+  private void addToCurrentLayout(String name, Json value) {
     if (size == MAX_MEMBERS) {
       return;
     }
@@ -102,7 +102,7 @@ final class LayoutCache {
     }
   }
 
-  private boolean matches(Layout layout) {
+  private boolean isCurrentLayout(Layout layout) {
     if (layout.names().length != size) {
       return false;
     }
@@ -114,6 +114,10 @@ final class LayoutCache {
     return true;
   }
 
+  /**
+   * Remembers how the current object was resolved to {@code fields}, unless a limit is reached.
+   * Returns {@code fields}.
+   */
   private EventFields cacheLayout(EventFields fields) {
     if (size == MAX_MEMBERS || layouts.size() == MAX_LAYOUTS) {
       return fields;
@@ -133,7 +137,7 @@ final class LayoutCache {
         .unrecognized()
         .forEach((name, value) -> moves.add(new Move(indexes.getOrDefault(value, -1), null, name)));
     boolean isCacheable = moves.stream().allMatch(move -> move.index() >= 0);
-    byHash.put(hash, layouts.size());
+    layoutIndexByHash.put(hash, layouts.size());
     layouts.add(
         new Layout(
             Arrays.copyOf(names, size),

@@ -35,10 +35,10 @@ public final class LineInput {
   private final InputStream in;
   private final int maxMegabytes;
   private final byte[] buffer = new byte[1 << 16];
-  private int filled;
+  private int bufferedBytes;
   private int position;
 
-  private byte[] current = new byte[1 << 12];
+  private byte[] currentPiece = new byte[1 << 12];
   private int length;
   private long startLine;
   private int startColumn;
@@ -75,15 +75,15 @@ public final class LineInput {
     startColumn = 1;
     length = 0;
     terminated = false;
-    while (!terminated && (position < filled || fill())) {
+    while (!terminated && (position < bufferedBytes || refillBuffer())) {
       int end = position;
-      while (end < filled && buffer[end] != '\n') {
+      while (end < bufferedBytes && buffer[end] != '\n') {
         end++;
       }
       ensureCapacity(end - position);
-      System.arraycopy(buffer, position, current, length, end - position);
+      System.arraycopy(buffer, position, currentPiece, length, end - position);
       length += end - position;
-      terminated = end < filled;
+      terminated = end < bufferedBytes;
       position = terminated ? end + 1 : end;
     }
     return terminated || length > 0;
@@ -95,16 +95,16 @@ public final class LineInput {
    * @throws HistoryFormatException if the next item is not an object
    */
   boolean nextObject(Path file) throws IOException {
-    int c = readAfterSpace();
+    int c = readNextNonWhitespace();
     if (c == '[' && !inArray && startLine == 0) {
       inArray = true;
-      c = readAfterSpace();
+      c = readNextNonWhitespace();
     } else if (c == ',' && inArray) {
-      c = readAfterSpace();
+      c = readNextNonWhitespace();
     }
     if (c == ']' && inArray && !arrayClosed) {
       arrayClosed = true;
-      c = readAfterSpace();
+      c = readNextNonWhitespace();
     }
     startLine = line;
     startColumn = column;
@@ -129,16 +129,16 @@ public final class LineInput {
 
   /** Reads the rest of an object after its opening brace. Returns false if the input ends first. */
   private boolean readRestOfObject() throws IOException {
-    current[0] = '{';
+    currentPiece[0] = '{';
     length = 1;
     int depth = 1;
     boolean inString = false;
     boolean escaped = false;
-    while (depth > 0 && (position < filled || fill())) {
+    while (depth > 0 && (position < bufferedBytes || refillBuffer())) {
       byte[] bytes = buffer;
       int end = position;
       int columnOffset = column - position;
-      for (int limit = filled; end < limit && depth > 0; end++) {
+      for (int limit = bufferedBytes; end < limit && depth > 0; end++) {
         byte c = bytes[end];
         if (!SIGNIFICANT[c & 0xff]) {
           escaped = false;
@@ -158,7 +158,7 @@ public final class LineInput {
       }
       column = columnOffset + end;
       ensureCapacity(end - position);
-      System.arraycopy(bytes, position, current, length, end - position);
+      System.arraycopy(bytes, position, currentPiece, length, end - position);
       length += end - position;
       position = end;
     }
@@ -166,7 +166,7 @@ public final class LineInput {
   }
 
   public byte[] bytes() {
-    return current;
+    return currentPiece;
   }
 
   public int length() {
@@ -183,13 +183,13 @@ public final class LineInput {
   }
 
   String text() {
-    return new String(current, 0, length, StandardCharsets.UTF_8);
+    return new String(currentPiece, 0, length, StandardCharsets.UTF_8);
   }
 
   boolean contains(byte[] needle) {
     for (int i = 0; i + needle.length <= length; i++) {
-      if (current[i] == needle[0]
-          && Arrays.equals(current, i, i + needle.length, needle, 0, needle.length)) {
+      if (currentPiece[i] == needle[0]
+          && Arrays.equals(currentPiece, i, i + needle.length, needle, 0, needle.length)) {
         return true;
       }
     }
@@ -198,7 +198,8 @@ public final class LineInput {
 
   boolean isBlank() {
     int i = 0;
-    while (i < length && (current[i] == ' ' || current[i] == '\t' || current[i] == '\r')) {
+    while (i < length
+        && (currentPiece[i] == ' ' || currentPiece[i] == '\t' || currentPiece[i] == '\r')) {
       i++;
     }
     return i == length;
@@ -241,7 +242,7 @@ public final class LineInput {
         remedy);
   }
 
-  private int readAfterSpace() throws IOException {
+  private int readNextNonWhitespace() throws IOException {
     int c = read();
     while (c == ' ' || c == '\n' || c == '\r' || c == '\t') {
       c = read();
@@ -250,7 +251,7 @@ public final class LineInput {
   }
 
   private int read() throws IOException {
-    int c = position < filled || fill() ? buffer[position++] & 0xff : END;
+    int c = position < bufferedBytes || refillBuffer() ? buffer[position++] & 0xff : END;
     if (c == '\n') {
       line++;
       column = 0;
@@ -260,25 +261,26 @@ public final class LineInput {
     return c;
   }
 
-  private boolean fill() throws IOException {
+  private boolean refillBuffer() throws IOException {
     ReadDeadline.check();
-    filled = in.read(buffer);
+    bufferedBytes = in.read(buffer);
     position = 0;
-    return filled > 0;
+    return bufferedBytes > 0;
   }
 
-  private void ensureCapacity(int bytes) throws IOException {
-    if (length + bytes > maxMegabytes << 20) {
+  private void ensureCapacity(int additionalBytes) throws IOException {
+    if (length + additionalBytes > maxMegabytes << 20) {
       String problem = "the line or event exceeds the limit of " + maxMegabytes + " MB";
       throw source == null
           ? new IOException("line " + startLine + ": " + problem)
           : new HistoryFormatException(
               source, startLine, startColumn, problem, "look for a missing quote or line break");
     }
-    if (length + bytes > current.length) {
-      current =
+    if (length + additionalBytes > currentPiece.length) {
+      currentPiece =
           Arrays.copyOf(
-              current, Math.clamp(2L * current.length, length + bytes, maxMegabytes << 20));
+              currentPiece,
+              Math.clamp(2L * currentPiece.length, length + additionalBytes, maxMegabytes << 20));
     }
   }
 }

@@ -31,6 +31,10 @@ final class LoggedEvents extends GeneratedTextStream {
     this.lines = new LineInput(file, text);
   }
 
+  /**
+   * Returns only the events in {@code text}, or null if {@code beginning}, its first characters, is
+   * not such a log.
+   */
   static @Nullable InputStream translate(Path file, String beginning, InputStream text) {
     // Jepsen's log has its own format, and quotes events in its analysis.
     boolean isLog =

@@ -27,7 +27,7 @@ public final class LongTable {
 
   /** Returns the value for {@code key}, or {@link #NONE}. */
   public int get(long key) {
-    return values[slot(key)];
+    return values[findKeyOrFreeSlot(key)];
   }
 
   /** Adds a mapping. The key must not be present yet. */
@@ -35,7 +35,7 @@ public final class LongTable {
     if (2 * ++size > values.length) {
       grow();
     }
-    int slot = slot(key);
+    int slot = findKeyOrFreeSlot(key);
     keys[slot] = key;
     values[slot] = value;
   }
@@ -44,7 +44,7 @@ public final class LongTable {
     return (long) values.length * (Long.BYTES + Integer.BYTES);
   }
 
-  private int slot(long key) {
+  private int findKeyOrFreeSlot(long key) {
     long hash = (key >> RUN_BITS) * 0x9e3779b97f4a7c15L;
     int mask = values.length - 1;
     int slot = ((int) (hash >>> Integer.SIZE) * RUN_LENGTH | ((int) key & (RUN_LENGTH - 1))) & mask;
@@ -62,7 +62,7 @@ public final class LongTable {
     Arrays.fill(values, NONE);
     for (int i = 0; i < oldValues.length; i++) {
       if (oldValues[i] != NONE) {
-        int slot = slot(oldKeys[i]);
+        int slot = findKeyOrFreeSlot(oldKeys[i]);
         keys[slot] = oldKeys[i];
         values[slot] = oldValues[i];
       }

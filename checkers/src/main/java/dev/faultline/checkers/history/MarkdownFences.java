@@ -17,7 +17,7 @@ final class MarkdownFences extends GeneratedTextStream {
 
   private final Path file;
   private final LineInput lines;
-  private long historyLine;
+  private long historyBlockStartLine;
 
   private MarkdownFences(Path file, InputStream text) {
     super(text);
@@ -25,6 +25,10 @@ final class MarkdownFences extends GeneratedTextStream {
     this.lines = new LineInput(file, text);
   }
 
+  /**
+   * Returns the fenced history in {@code text}, or null if {@code beginning}, its first characters,
+   * shows none.
+   */
   static @Nullable InputStream translate(Path file, String beginning, InputStream text) {
     if (!beginning.contains("```") && !beginning.contains("~~~")) {
       return null;
@@ -79,16 +83,16 @@ final class MarkdownFences extends GeneratedTextStream {
     if (!holdsHistory(text)) {
       return text.replaceAll("[^\n]", "");
     }
-    if (historyLine > 0) {
+    if (historyBlockStartLine > 0) {
       throw new HistoryFormatException(
           file,
           "it contains several histories, in the code blocks at lines "
-              + historyLine
+              + historyBlockStartLine
               + " and "
               + openingLine,
           "copy the one to check into a separate file");
     }
-    historyLine = openingLine;
+    historyBlockStartLine = openingLine;
     return text;
   }
 }

@@ -26,7 +26,7 @@ final class MemberResolver {
   private static final EventMember[] MEMBERS = EventMember.values();
 
   private final Map<String, EventMember> memberMapping;
-  private final Map<String, Map<EventMember, Integer>> ranks = new HashMap<>();
+  private final Map<String, Map<EventMember, Integer>> matchPrioritiesByName = new HashMap<>();
   private final Map<String, Boolean> descriptiveByName = new HashMap<>();
 
   /**
@@ -48,6 +48,10 @@ final class MemberResolver {
     return fields.has(EventMember.IGNORED) ? null : fields;
   }
 
+  /**
+   * Returns the meaning of a member name of Faultline's own format, or {@code IGNORED} for any
+   * other name.
+   */
   private static EventMember canonical(String name) {
     return switch (name) {
       case "index" -> EventMember.INDEX;
@@ -118,7 +122,7 @@ final class MemberResolver {
       if (member == EventMember.KEY) {
         extractKeys(mayHaveKey ? remaining : new HashMap<>(), keys);
       } else if (isApplicable(member, fields) && !fields.has(member)) {
-        extract(member, remaining, fields);
+        moveBestMatchToFields(member, remaining, fields);
       }
     }
     // A second process-like member identifies a thread of the client.
@@ -142,12 +146,13 @@ final class MemberResolver {
     if (fields.get(EventMember.RESULT) instanceof Json.Obj(Map<String, Json> parts)) {
       unpackResult(parts, fields);
     }
-    remaining.entrySet().removeIf(member -> isDescriptive(member.getKey(), member.getValue()));
+    remaining.entrySet().removeIf(member -> isSafeToIgnore(member.getKey(), member.getValue()));
 
     return fields;
   }
 
-  private void extract(EventMember member, Map<String, Json> remaining, EventFields fields) {
+  private void moveBestMatchToFields(
+      EventMember member, Map<String, Json> remaining, EventFields fields) {
     String name = bestMatch(member, remaining);
     Json value = name == null ? null : remaining.remove(name);
     if (value != null) {
@@ -182,7 +187,8 @@ final class MemberResolver {
       return all;
     }
     members.forEach((name, value) -> {
-      boolean mayHoldCall = rank(name, EventMember.F) >= 0 || rank(name, EventMember.VALUE) > 0;
+      boolean mayHoldCall =
+          matchPriority(name, EventMember.F) >= 0 || matchPriority(name, EventMember.VALUE) > 0;
       if (mayHoldCall && value instanceof Json.Obj(Map<String, Json> parts) && hasFunction(parts)) {
         all.remove(name);
         parts.forEach(all::putIfAbsent);
@@ -194,7 +200,7 @@ final class MemberResolver {
   private boolean hasFunction(Map<String, Json> members) {
     return members.entrySet().stream()
         .anyMatch(member ->
-            rank(member.getKey(), EventMember.F) >= 0
+            matchPriority(member.getKey(), EventMember.F) >= 0
                 && EventMember.F.accepts(member.getValue())
                 && !EventMember.TYPE.accepts(member.getValue()));
   }
@@ -215,13 +221,13 @@ final class MemberResolver {
     });
     for (EventMember member : RESULT_MEMBERS) {
       if (!inside.has(member)) {
-        extract(member, remaining, inside);
+        moveBestMatchToFields(member, remaining, inside);
       }
     }
     boolean isRecognized =
         remaining.size() < parts.size()
             && remaining.entrySet().stream()
-                .allMatch(each -> isDescriptive(each.getKey(), each.getValue()));
+                .allMatch(each -> isSafeToIgnore(each.getKey(), each.getValue()));
     if (!isRecognized) {
       return;
     }
@@ -244,7 +250,7 @@ final class MemberResolver {
     String best = null;
     int bestRank = Integer.MAX_VALUE;
     for (Map.Entry<String, Json> each : members.entrySet()) {
-      int rank = rank(each.getKey(), member);
+      int rank = matchPriority(each.getKey(), member);
       if (rank < 0) {
         continue;
       }
@@ -279,16 +285,20 @@ final class MemberResolver {
     };
   }
 
-  private boolean isDescriptive(String name, Json value) {
+  private boolean isSafeToIgnore(String name, Json value) {
     return value instanceof Json.Null
         || descriptiveByName.computeIfAbsent(name, EventMember::isDescriptive)
         || Arrays.stream(MEMBERS)
-            .anyMatch(
-                each -> each.allowsDuplicates() && rank(name, each) >= 0 && each.accepts(value));
+            .anyMatch(each ->
+                each.allowsDuplicates() && matchPriority(name, each) >= 0 && each.accepts(value));
   }
 
-  private int rank(String name, EventMember member) {
-    return ranks
+  /**
+   * Returns the priority of {@code name} for {@code member}, where 0 is the highest, or -1 if it
+   * does not match.
+   */
+  private int matchPriority(String name, EventMember member) {
+    return matchPrioritiesByName
         .computeIfAbsent(name, unused -> new EnumMap<>(EventMember.class))
         .computeIfAbsent(member, each -> each.rank(name));
   }

@@ -37,7 +37,7 @@ final class OperationRecords {
   private static final EventMember[] COMPLETION_MEMBERS = {
     EventMember.SUCCESS, EventMember.UNKNOWN, EventMember.ERROR, EventMember.META
   };
-  private static final Json PROCESS = Json.of(0);
+  private static final Json PLACEHOLDER_PROCESS = Json.of(0);
   private static final Json INVOKE = Json.of("invoke");
   private static final Json OK = Json.of("ok");
 
@@ -68,7 +68,7 @@ final class OperationRecords {
   private OperationRecords(Map<String, EventMember> memberMapping, boolean hasFractionalTimes) {
     this.hasFractionalTimes = hasFractionalTimes;
     memberResolver = new MemberResolver(memberMapping);
-    layouts = new LayoutCache(this::resolve);
+    layouts = new LayoutCache(this::resolveRecordMembers);
     eventFactory =
         new EventFactory(memberMapping, IndependentKeys::name, EventSyntax::normalize, true);
     etcd =
@@ -104,11 +104,11 @@ final class OperationRecords {
           throw objects.malformed(file, 1, 1, e.problem(), e.remedy());
         }
       }
-      return Optional.of(history(file, objects.isTruncated() || in.isTruncated()));
+      return Optional.of(buildHistory(file, objects.isTruncated() || in.isTruncated()));
     }
   }
 
-  private History history(Path file, boolean truncated) throws HistoryFormatException {
+  private History buildHistory(Path file, boolean truncated) throws HistoryFormatException {
     if (truncated) {
       eventFactory.ambiguities().add(Ambiguities.TRUNCATED);
     }
@@ -140,10 +140,10 @@ final class OperationRecords {
     }
   }
 
-  private EventFields resolve(Map<String, Json> record) {
+  private EventFields resolveRecordMembers(Map<String, Json> record) {
     Map<String, Json> rawMembers = new LinkedHashMap<>(record);
-    Json input = remove(rawMembers, "input");
-    Json output = remove(rawMembers, "output");
+    Json input = removeIgnoringCase(rawMembers, "input");
+    Json output = removeIgnoringCase(rawMembers, "output");
     if (!EtcdRecord.isRequest(input)) {
       mergeInputAndOutput(rawMembers, input, output);
       return memberResolver.resolve(rawMembers, true);
@@ -167,12 +167,12 @@ final class OperationRecords {
     if (!hasFractionalTimes && (hasFraction(called) || hasFraction(returned))) {
       return false;
     }
-    long call = nanos("Call", called);
+    long call = parseTimeOrThrow("Call", called);
     boolean isPending =
         returned instanceof Json.Null
             || (returned instanceof Json.Int(long time)
                 && (time == Long.MAX_VALUE || ((time == -1 || time == 0) && call > time)));
-    long end = isPending ? OperationTimeline.NEVER : nanos("Return", returned);
+    long end = isPending ? OperationTimeline.NEVER : parseTimeOrThrow("Return", returned);
     if (end < call) {
       throw malformed(
           "the operation returned at " + end + ", before its call at " + call,
@@ -193,7 +193,7 @@ final class OperationRecords {
     return time instanceof Json.Real || time instanceof Json.Decimal;
   }
 
-  private static Json remove(Map<String, Json> members, String name) {
+  private static Json removeIgnoringCase(Map<String, Json> members, String name) {
     for (String each : members.keySet()) {
       if (each.equalsIgnoreCase(name)) {
         Json value = members.get(each);
@@ -220,7 +220,7 @@ final class OperationRecords {
     }
   }
 
-  private long nanos(String member, Json time) {
+  private long parseTimeOrThrow(String member, Json time) {
     OptionalLong nanos = TimeScale.toNanos(time, hasFractionalTimes);
     if (nanos.isEmpty()) {
       throw malformed(
@@ -246,8 +246,9 @@ final class OperationRecords {
     boolean valueIsPlaceholder =
         takesNoArgument && (members.has(EventMember.KEY) || value.equals(Json.of("")));
     Json argument = valueIsResult || valueIsPlaceholder ? Json.NULL : value;
-    EventFields invoked = event(members, operation.f(), INVOKE, argument);
-    EventFields completed = event(members, operation.f(), OK, valueIsResult ? value : argument);
+    EventFields invoked = eventFieldsFromRecord(members, operation.f(), INVOKE, argument);
+    EventFields completed =
+        eventFieldsFromRecord(members, operation.f(), OK, valueIsResult ? value : argument);
     completed.put(EventMember.RESULT, valueIsResult ? null : members.get(EventMember.RESULT));
     for (EventMember member : COMPLETION_MEMBERS) {
       completed.put(member, members.find(member));
@@ -272,13 +273,14 @@ final class OperationRecords {
             : completion);
   }
 
-  private static EventFields event(EventFields record, Json.Text f, Json type, Json value) {
+  private static EventFields eventFieldsFromRecord(
+      EventFields record, Json.Text f, Json type, Json value) {
     EventFields event =
         new EventFields(
             record.unrecognized().isEmpty()
                 ? record.unrecognized()
                 : new LinkedHashMap<>(record.unrecognized()));
-    event.put(EventMember.PROCESS, PROCESS);
+    event.put(EventMember.PROCESS, PLACEHOLDER_PROCESS);
     event.put(EventMember.TYPE, type);
     event.put(EventMember.F, f);
     event.put(EventMember.KEY, record.find(EventMember.KEY));

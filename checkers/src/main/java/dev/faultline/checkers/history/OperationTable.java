@@ -35,7 +35,7 @@ final class OperationTable extends GeneratedTextStream {
   private static final int MAX_COLUMNS = 10_000;
 
   private static final int MIN_COLUMNS = 3;
-  private static final Pattern NAME = Pattern.compile("[A-Za-z][\\w .()/:-]*");
+  private static final Pattern COLUMN_NAME = Pattern.compile("[A-Za-z][\\w .()/:-]*");
 
   private static final List<EventMember> OPERATION_COLUMNS =
       List.of(EventMember.F, EventMember.TYPE);
@@ -63,6 +63,10 @@ final class OperationTable extends GeneratedTextStream {
     this.lines = new LineInput(file, text, MAX_ROW_MEGABYTES);
   }
 
+  /**
+   * Returns {@code text} as NDJSON, or null if {@code beginning}, its first characters, has no
+   * table header.
+   */
   static @Nullable InputStream translate(Path file, String beginning, InputStream text) {
     boolean hasCrLineEndings = beginning.indexOf('\n') < 0 && beginning.indexOf('\r') >= 0;
     if (!matchesStart(hasCrLineEndings ? beginning.replace('\r', '\n') : beginning)) {
@@ -88,10 +92,13 @@ final class OperationTable extends GeneratedTextStream {
 
   /** Returns whether one of the first lines of {@code beginning} is the header of such a table. */
   static boolean matchesStart(String beginning) {
-    return beginning.lines().limit(HEADER_SEARCH_LINES).anyMatch(line -> header(line) != null);
+    return beginning
+        .lines()
+        .limit(HEADER_SEARCH_LINES)
+        .anyMatch(line -> tryParseHeader(line) != null);
   }
 
-  private static @Nullable Header header(String line) {
+  private static @Nullable Header tryParseHeader(String line) {
     if (line.startsWith("{")) {
       return null;
     }
@@ -103,7 +110,7 @@ final class OperationTable extends GeneratedTextStream {
         names = names.subList(0, names.size() - 1);
       }
       if (names.size() >= MIN_COLUMNS
-          && names.stream().allMatch(name -> name.isEmpty() || NAME.matcher(name).matches())
+          && names.stream().allMatch(name -> name.isEmpty() || COLUMN_NAME.matcher(name).matches())
           && hasAnyColumn(names, OPERATION_COLUMNS)
           && hasAnyColumn(names, PROCESS_OR_TIME_COLUMNS)) {
         return new Header(names, delimiter);
@@ -126,7 +133,7 @@ final class OperationTable extends GeneratedTextStream {
     long firstLine = lines.line();
     Header currentHeader = header;
     if (currentHeader == null) {
-      header = header(line.stripTrailing());
+      header = tryParseHeader(line.stripTrailing());
       rejectDuplicateColumns(header);
       return "\n";
     }
@@ -160,12 +167,12 @@ final class OperationTable extends GeneratedTextStream {
     }
     String blanks = "\n".repeat((int) (lines.line() - firstLine));
     boolean isTorn = !lines.isTerminated() && cells.size() < currentHeader.names().size();
-    return (isTorn ? "{" : object(currentHeader, cells, firstLine))
+    return (isTorn ? "{" : rowToJson(currentHeader, cells, firstLine))
         + blanks
         + (lines.isTerminated() ? "\n" : "");
   }
 
-  private String object(Header header, List<Cell> cells, long line) throws IOException {
+  private String rowToJson(Header header, List<Cell> cells, long line) throws IOException {
     StringBuilder object = new StringBuilder();
     for (int i = 0; i < cells.size(); i++) {
       String text = cells.get(i).text().strip();
@@ -185,12 +192,12 @@ final class OperationTable extends GeneratedTextStream {
                 + "'");
       }
       JsonWriter.appendString(object.append(object.isEmpty() ? "{" : ","), name);
-      JsonWriter.append(object.append(':'), value(text));
+      JsonWriter.append(object.append(':'), parseCellValue(text));
     }
     return object.isEmpty() ? "" : object.append('}').toString();
   }
 
-  private static Json value(String text) {
+  private static Json parseCellValue(String text) {
     if (NULL_LITERALS.contains(text)) {
       return Json.NULL;
     }

@@ -31,9 +31,9 @@ final class OperationTimeline {
   /** An operation. Its invocation has the function and key of its completion. */
   private record Operation(
       Client client, long callTime, long returnTime, Json argument, Event completion) {
-    Event invocation(int process, long origin) {
+    Event invocation(int process, long timeOrigin) {
       return new Event(
-          callTime - origin,
+          callTime - timeOrigin,
           process,
           EventType.INVOKE,
           completion.f(),
@@ -45,11 +45,12 @@ final class OperationTimeline {
     }
   }
 
-  private record Pending(long returnTime, int index, int process) implements Comparable<Pending> {
+  private record Pending(long returnTime, int operationIndex, int process)
+      implements Comparable<Pending> {
     @Override
     public int compareTo(Pending other) {
       return returnTime == other.returnTime
-          ? Integer.compare(index, other.index)
+          ? Integer.compare(operationIndex, other.operationIndex)
           : Long.compare(returnTime, other.returnTime);
     }
   }
@@ -70,7 +71,7 @@ final class OperationTimeline {
   /** Passes all events to {@code sink} in the order of their times. */
   void forEachEvent(Consumer<Event> sink) {
     operations.sort((first, second) -> Long.compare(first.callTime(), second.callTime()));
-    long origin = operations.isEmpty() ? 0 : Math.min(0, operations.getFirst().callTime());
+    long timeOrigin = operations.isEmpty() ? 0 : Math.min(0, operations.getFirst().callTime());
     ProcessNames processes = new ProcessNames();
     for (Client client : clients.values()) {
       // Reserve the clients' own numbers before assigning additional processes.
@@ -78,28 +79,28 @@ final class OperationTimeline {
       client.idleProcesses.add(
           processes.contains(client.name)
               ? processes.allocateUnnamed()
-              : processes.number(client.name));
+              : processes.getOrAssignNumber(client.name));
     }
     PriorityQueue<Pending> pending = new PriorityQueue<>();
     for (int i = 0; i < operations.size(); i++) {
       Operation operation = operations.get(i);
-      completeBefore(operation.callTime(), pending, origin, sink);
+      emitCompletionsBefore(operation.callTime(), pending, timeOrigin, sink);
       Integer idle = operation.client().idleProcesses.poll();
       int process = idle == null ? processes.allocateUnnamed() : idle;
-      sink.accept(operation.invocation(process, origin));
+      sink.accept(operation.invocation(process, timeOrigin));
       if (operation.returnTime() != NEVER) {
         pending.add(new Pending(operation.returnTime(), i, process));
       }
     }
-    completeBefore(NEVER, pending, origin, sink);
+    emitCompletionsBefore(NEVER, pending, timeOrigin, sink);
   }
 
-  private void completeBefore(
-      long time, PriorityQueue<Pending> pending, long origin, Consumer<Event> sink) {
+  private void emitCompletionsBefore(
+      long time, PriorityQueue<Pending> pending, long timeOrigin, Consumer<Event> sink) {
     while (!pending.isEmpty() && pending.element().returnTime() < time) {
       Pending next = pending.remove();
-      Operation operation = operations.get(next.index());
-      sink.accept(operation.completion().by(next.process(), next.returnTime() - origin));
+      Operation operation = operations.get(next.operationIndex());
+      sink.accept(operation.completion().by(next.process(), next.returnTime() - timeOrigin));
       if (operation.completion().type() != EventType.INFO) {
         operation.client().idleProcesses.add(next.process());
       }

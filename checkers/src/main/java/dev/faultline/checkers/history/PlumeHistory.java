@@ -30,12 +30,12 @@ import java.util.regex.Pattern;
  */
 final class PlumeHistory {
 
-  private static final Pattern BEGINNING = Pattern.compile("\\s*[rw]\\(\\s*-?\\d+\\s*,");
+  private static final Pattern FORMAT_SIGNATURE = Pattern.compile("\\s*[rw]\\(\\s*-?\\d+\\s*,");
 
   private static final Json READ = Json.of("r");
   private static final Json WRITE = Json.of("w");
   private static final Json INITIAL_VALUE = Json.of(0);
-  private static final Json ABORTED_ID = Json.of(-1);
+  private static final Json ABORTED_TRANSACTION_ID = Json.of(-1);
 
   private static final OperationError ABORTED =
       new OperationError("aborted", "the transaction was aborted", true);
@@ -50,7 +50,7 @@ final class PlumeHistory {
 
     Key(Json name) {
       this.name = name;
-      emptyRead = step(READ, name, Json.NULL);
+      emptyRead = microOperation(READ, name, Json.NULL);
     }
   }
 
@@ -62,19 +62,19 @@ final class PlumeHistory {
 
   private record Transaction(int process, boolean committed, List<Operation> operations) {}
 
-  private record Session(int process, Map<Json, Transaction> byId) {}
+  private record Session(int process, Map<Json, Transaction> transactionsById) {}
 
   private final Deque<Transaction> transactions = new ArrayDeque<>();
   private final Map<Json, Session> sessions = new HashMap<>();
   private final Map<Integer, String> processNames = new HashMap<>();
   private final Map<Json, Key> keys = new HashMap<>();
-  private boolean writesZero;
+  private boolean anyOperationWritesZero;
 
   private PlumeHistory() {}
 
   /** Returns whether a file that starts with {@code text} has this format. */
   static boolean matchesStart(String text) {
-    return BEGINNING.matcher(text).lookingAt();
+    return FORMAT_SIGNATURE.matcher(text).lookingAt();
   }
 
   static History read(Path file) throws IOException {
@@ -97,7 +97,7 @@ final class PlumeHistory {
               "expected r(key,value,session,transaction) or w(...) with four integers");
         }
       }
-      return reader.history(truncated || in.isTruncated());
+      return reader.buildHistory(truncated || in.isTruncated());
     }
   }
 
@@ -108,35 +108,35 @@ final class PlumeHistory {
   private void add(PlumeLine line) {
     Operation operation =
         new Operation(line.writes(), keys.computeIfAbsent(line.key(), Key::new), line.value());
-    writesZero |= operation.writesInitialValue();
+    anyOperationWritesZero |= operation.writesInitialValue();
     Session session = sessions.get(line.session());
     if (session == null) {
       session = new Session(sessions.size(), new HashMap<>());
       sessions.put(line.session(), session);
       processNames.put(session.process(), "session " + JsonWriter.toString(line.session()));
     }
-    if (line.transaction().equals(ABORTED_ID)) {
+    if (line.transaction().equals(ABORTED_TRANSACTION_ID)) {
       if (operation.writes()) {
         transactions.add(new Transaction(session.process(), false, List.of(operation)));
       }
       return;
     }
-    Transaction transaction = session.byId().get(line.transaction());
+    Transaction transaction = session.transactionsById().get(line.transaction());
     if (transaction == null) {
       transaction = new Transaction(session.process(), true, new ArrayList<>());
-      session.byId().put(line.transaction(), transaction);
+      session.transactionsById().put(line.transaction(), transaction);
       transactions.add(transaction);
     }
     transaction.operations().add(operation);
   }
 
-  private History history(boolean truncated) {
+  private History buildHistory(boolean truncated) {
     sessions.clear();
     Ambiguities ambiguities = new Ambiguities();
     if (truncated) {
       ambiguities.add(Ambiguities.TRUNCATED);
     }
-    if (writesZero) {
+    if (anyOperationWritesZero) {
       resolveZeros(ambiguities);
     }
     HistoryBuilder builder = new HistoryBuilder();
@@ -178,10 +178,11 @@ final class PlumeHistory {
     for (int i = 0; i < requests.length; i++) {
       Operation operation = transaction.operations().get(i);
       Key key = operation.key();
-      requests[i] = operation.writes() ? step(WRITE, key.name, operation.value()) : key.emptyRead;
+      requests[i] =
+          operation.writes() ? microOperation(WRITE, key.name, operation.value()) : key.emptyRead;
       boolean hasResult =
           !operation.writes() && (key.isZeroWritten || !operation.value().equals(INITIAL_VALUE));
-      results[i] = hasResult ? step(READ, key.name, operation.value()) : requests[i];
+      results[i] = hasResult ? microOperation(READ, key.name, operation.value()) : requests[i];
     }
     Event invocation = Event.invoke(transaction.process(), "txn", null, Json.array(requests));
     int unused = builder.append(invocation);
@@ -192,7 +193,7 @@ final class PlumeHistory {
                 : invocation.fail(ABORTED));
   }
 
-  private static Json step(Json f, Json key, Json value) {
+  private static Json microOperation(Json f, Json key, Json value) {
     return new Json.Array(List.of(f, key, value));
   }
 }

@@ -14,7 +14,9 @@ final class PlumeLine {
   /** The length of the largest unsigned 64-bit integer. */
   private static final int MAX_DIGITS = 20;
 
+  /** The key, value, session and transaction of the last line. */
   private final Json[] numbers = new Json[4];
+
   private boolean writes;
 
   /** Parses {@code bytes[0..length)}, and returns whether they have that form. */

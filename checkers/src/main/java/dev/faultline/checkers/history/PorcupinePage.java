@@ -28,23 +28,27 @@ import org.jspecify.annotations.Nullable;
 final class PorcupinePage {
 
   private static final Pattern PAGE = Pattern.compile("(?i)\\s*<(!doctype\\s+html|html)\\b");
-  private static final String DATA = "const data = ";
+  private static final String DATA_PREFIX = "const data = ";
 
   private PorcupinePage() {}
 
+  /**
+   * Returns the page's history as NDJSON, or null if {@code beginning}, its first characters, is
+   * not HTML.
+   */
   static @Nullable InputStream translate(Path file, String beginning, InputStream text)
       throws IOException {
     if (!PAGE.matcher(beginning).lookingAt()) {
       return null;
     }
     try (text) {
-      String records = records(file, new String(text.readAllBytes(), UTF_8));
+      String records = toNdjson(file, new String(text.readAllBytes(), UTF_8));
       return new ByteArrayInputStream(records.getBytes(UTF_8));
     }
   }
 
-  private static String records(Path file, String page) throws HistoryFormatException {
-    List<Json> operations = operations(file, page);
+  private static String toNdjson(Path file, String page) throws HistoryFormatException {
+    List<Json> operations = extractOperations(file, page);
     List<DescribedOperation> described = new ArrayList<>();
     for (Json operation : operations) {
       String description = text(operation, "Description");
@@ -82,8 +86,9 @@ final class PorcupinePage {
     return lines.toString();
   }
 
-  private static List<Json> operations(Path file, String page) throws HistoryFormatException {
-    int data = page.lastIndexOf(DATA);
+  private static List<Json> extractOperations(Path file, String page)
+      throws HistoryFormatException {
+    int data = page.lastIndexOf(DATA_PREFIX);
     if (data < 0) {
       throw new HistoryFormatException(
           file,
@@ -93,7 +98,9 @@ final class PorcupinePage {
     int end = page.indexOf('\n', data);
     Json root;
     try {
-      root = JsonReader.parse(page.substring(data + DATA.length(), end < 0 ? page.length() : end));
+      root =
+          JsonReader.parse(
+              page.substring(data + DATA_PREFIX.length(), end < 0 ? page.length() : end));
     } catch (SyntaxException e) {
       throw new HistoryFormatException(
           file,

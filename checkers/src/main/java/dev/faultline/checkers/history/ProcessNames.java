@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  */
 final class ProcessNames {
 
-  private static final Pattern DIGITS = Pattern.compile(".*?(\\d{1,9})");
+  private static final Pattern TRAILING_DIGITS = Pattern.compile(".*?(\\d{1,9})");
 
   private final Map<String, Integer> numbers = new HashMap<>();
 
@@ -24,12 +24,12 @@ final class ProcessNames {
   /** The processes that the file identifies by number. */
   private final BitSet numeric = new BitSet();
 
-  private final Set<Integer> taken = new HashSet<>();
-  private int next;
+  private final Set<Integer> takenNumbers = new HashSet<>();
+  private int nextCandidateNumber;
 
   /** Reserves {@code number} for a process that the file identifies by that number. */
   void reserve(int number) {
-    taken.add(number);
+    takenNumbers.add(number);
   }
 
   /** Returns the process names by number, omitting names that equal their number. */
@@ -51,26 +51,26 @@ final class ProcessNames {
    * Returns the number for the process that the file calls {@code number}. It is unchanged unless a
    * named process has already taken it.
    */
-  int number(int number) {
+  int getOrAssignNumber(int number) {
     if (number < MAX_NUMERIC && numeric.get(number)) {
       return number;
     }
-    if (number >= MAX_NUMERIC || !taken.add(number)) {
-      return number(Integer.toString(number));
+    if (number >= MAX_NUMERIC || !takenNumbers.add(number)) {
+      return getOrAssignNumber(Integer.toString(number));
     }
     numeric.set(number);
     return number;
   }
 
-  int number(String name) {
+  int getOrAssignNumber(String name) {
     Integer existing = numbers.get(name);
     if (existing != null) {
       return existing;
     }
-    Matcher digits = DIGITS.matcher(name);
-    int number = digits.matches() ? Integer.parseInt(digits.group(1)) : next;
-    while (!taken.add(number)) {
-      number = next++;
+    Matcher digits = TRAILING_DIGITS.matcher(name);
+    int number = digits.matches() ? Integer.parseInt(digits.group(1)) : nextCandidateNumber;
+    while (!takenNumbers.add(number)) {
+      number = nextCandidateNumber++;
     }
     numbers.put(name, number);
     return number;
@@ -78,9 +78,9 @@ final class ProcessNames {
 
   /** Returns a new number for a process that has no name. */
   int allocateUnnamed() {
-    while (!taken.add(next)) {
-      next++;
+    while (!takenNumbers.add(nextCandidateNumber)) {
+      nextCandidateNumber++;
     }
-    return next;
+    return nextCandidateNumber;
   }
 }

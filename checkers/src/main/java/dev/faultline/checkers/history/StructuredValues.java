@@ -39,8 +39,8 @@ public final class StructuredValues {
       return value;
     }
     Json key = members.get("key");
-    Json old = member(members, EventMember.OLD);
-    Json next = member(members, EventMember.NEW);
+    Json old = firstMemberWithMeaning(members, EventMember.OLD);
+    Json next = firstMemberWithMeaning(members, EventMember.NEW);
     next = next == null ? members.get("value") : next;
     if (old == null || next == null || members.size() != (key == null ? 2 : 3)) {
       return value;
@@ -58,7 +58,7 @@ public final class StructuredValues {
       return result;
     }
     String flag = presenceFlag(members);
-    Json value = member(members, EventMember.VALUE);
+    Json value = firstMemberWithMeaning(members, EventMember.VALUE);
     long annotations =
         members.keySet().stream()
             .filter(name -> EventMember.isAnnotation(name) || EventMember.isDescriptive(name))
@@ -83,7 +83,8 @@ public final class StructuredValues {
     return null;
   }
 
-  private static @Nullable Json member(Map<String, Json> members, EventMember meaning) {
+  private static @Nullable Json firstMemberWithMeaning(
+      Map<String, Json> members, EventMember meaning) {
     return members.entrySet().stream()
         .filter(member -> meaning.rank(member.getKey()) >= 0)
         .map(Map.Entry::getValue)

@@ -56,7 +56,7 @@ public final class Synonyms {
                   + " release push pop append transfer generate txn add")
               .split(" "));
 
-  private static final Pattern FINAL =
+  private static final Pattern FINAL_READ_NAME =
       Pattern.compile(
           "final[-_ ]?(read|get|poll|dequeue|drain)s?|(read|get|poll|dequeue|drain)[-_ ]?final");
 
@@ -72,7 +72,7 @@ public final class Synonyms {
       return canonical == null ? f : canonical;
     }
     String lower = f.toLowerCase(Locale.ROOT);
-    Matcher finalRead = lower.contains("final") ? FINAL.matcher(lower) : null;
+    Matcher finalRead = lower.contains("final") ? FINAL_READ_NAME.matcher(lower) : null;
     if (finalRead != null && finalRead.matches()) {
       return canonical(finalRead.group(1) == null ? finalRead.group(2) : finalRead.group(1));
     }
@@ -81,7 +81,7 @@ public final class Synonyms {
 
   /** Returns whether {@code f} names a read at the end of a test, such as {@code final-read}. */
   public static boolean isFinal(String f) {
-    return FINAL.matcher(f.toLowerCase(Locale.ROOT)).matches();
+    return FINAL_READ_NAME.matcher(f.toLowerCase(Locale.ROOT)).matches();
   }
 
   /** Returns all recognized names, for "did you mean" suggestions. */

@@ -59,17 +59,19 @@ record TimeScale(long origin, long toNanos) {
    */
   private static final long MAX_MEAN_GAP_SECONDS = 10;
 
-  static TimeScale of(long first, long last, long events) {
+  static TimeScale infer(long firstTimestamp, long lastTimestamp, long eventCount) {
     for (long nanosPerUnit = SECOND_NANOS; nanosPerUnit >= 1; nanosPerUnit /= MICRO_NANOS) {
       long unitsPerSecond = SECOND_NANOS / nanosPerUnit;
       boolean isDate =
-          first / unitsPerSecond >= MIN_UNIX_SECONDS && first / unitsPerSecond < MAX_UNIX_SECONDS;
+          firstTimestamp / unitsPerSecond >= MIN_UNIX_SECONDS
+              && firstTimestamp / unitsPerSecond < MAX_UNIX_SECONDS;
       boolean isSubMillisecond = nanosPerUnit < MILLI_NANOS;
       if (isDate
           && (isSubMillisecond
-              || (events > 1
-                  && (last - first) / (events - 1) < MAX_MEAN_GAP_SECONDS * unitsPerSecond))) {
-        return new TimeScale(first, nanosPerUnit);
+              || (eventCount > 1
+                  && (lastTimestamp - firstTimestamp) / (eventCount - 1)
+                      < MAX_MEAN_GAP_SECONDS * unitsPerSecond))) {
+        return new TimeScale(firstTimestamp, nanosPerUnit);
       }
     }
     return NANOS;
@@ -89,26 +91,28 @@ record TimeScale(long origin, long toNanos) {
    */
   static OptionalLong toNanos(Json time, boolean hasFractionalTimes) {
     if (time instanceof Json.Int(long number)) {
-      return OptionalLong.of(hasFractionalTimes ? ofSeconds(BigDecimal.valueOf(number)) : number);
+      return OptionalLong.of(
+          hasFractionalTimes ? secondsOrMillisToNanos(BigDecimal.valueOf(number)) : number);
     }
     return switch (time) {
-      case Json.Real(double number) -> OptionalLong.of(ofSeconds(BigDecimal.valueOf(number)));
-      case Json.Decimal(BigDecimal number) -> OptionalLong.of(ofSeconds(number));
+      case Json.Real(double number) ->
+          OptionalLong.of(secondsOrMillisToNanos(BigDecimal.valueOf(number)));
+      case Json.Decimal(BigDecimal number) -> OptionalLong.of(secondsOrMillisToNanos(number));
       // Protocol Buffers and others write large numbers as strings, for the sake of JavaScript.
       case Json.Text(String text) when NUMBER.matcher(text).matches() ->
           toNanos(JsonReader.parse(text), hasFractionalTimes);
-      case Json.Text(String text) when DATE.matcher(text).lookingAt() -> ofDate(text);
+      case Json.Text(String text) when DATE.matcher(text).lookingAt() -> dateToEpochNanos(text);
       default -> OptionalLong.empty();
     };
   }
 
-  private static long ofSeconds(BigDecimal number) {
+  private static long secondsOrMillisToNanos(BigDecimal number) {
     long unit =
         number.compareTo(BigDecimal.valueOf(MAX_UNIX_SECONDS)) < 0 ? SECOND_NANOS : MILLI_NANOS;
     return number.multiply(BigDecimal.valueOf(unit)).longValue();
   }
 
-  private static OptionalLong ofDate(String text) {
+  private static OptionalLong dateToEpochNanos(String text) {
     try {
       TemporalAccessor date =
           ISO.parseBest(text.replace(' ', 'T'), Instant::from, LocalDateTime::from);

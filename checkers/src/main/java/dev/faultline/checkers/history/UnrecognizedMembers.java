@@ -39,17 +39,17 @@ final class UnrecognizedMembers {
   /** The observed values of one member, in either invocations or completions. */
   private static final class Values {
     private final Set<Json> distinct = new HashSet<>();
-    private boolean repeats;
+    private boolean hasRepeatedValue;
 
     void add(Json value) {
-      repeats |= distinct.size() < MAX_VALUES && !distinct.add(value);
+      hasRepeatedValue |= distinct.size() < MAX_VALUES && !distinct.add(value);
     }
 
     /**
      * Returns whether these values divide the operations into groups, as a key or a status would.
      */
     boolean groupsOperations() {
-      return distinct.size() > 1 && (repeats || distinct.size() < MIN_IDENTIFIER_VALUES);
+      return distinct.size() > 1 && (hasRepeatedValue || distinct.size() < MIN_IDENTIFIER_VALUES);
     }
   }
 
@@ -69,27 +69,27 @@ final class UnrecognizedMembers {
      */
     private boolean isRuledOutAsKey;
 
-    void recordWrite(Json data, Json memberValue) {
+    void recordWrite(Json writtenValue, Json memberValue) {
       if (written.size() < MAX_VALUES) {
-        written.computeIfAbsent(data, unused -> new HashSet<>()).add(memberValue);
+        written.computeIfAbsent(writtenValue, unused -> new HashSet<>()).add(memberValue);
       }
     }
 
-    void recordRead(Json data, Json memberValue) {
-      if (data instanceof Json.Array(List<Json> elements)) {
-        elements.forEach(element -> recordRead(element, memberValue));
+    void ruleOutAsKeyIfReadElsewhere(Json readValue, Json memberValue) {
+      if (readValue instanceof Json.Array(List<Json> elements)) {
+        elements.forEach(element -> ruleOutAsKeyIfReadElsewhere(element, memberValue));
         return;
       }
-      Set<Json> all = written.getOrDefault(data, Set.of());
+      Set<Json> all = written.getOrDefault(readValue, Set.of());
       isRuledOutAsKey |=
-          !all.isEmpty() && !all.contains(memberValue) && !INITIAL_VALUES.contains(data);
+          !all.isEmpty() && !all.contains(memberValue) && !INITIAL_VALUES.contains(readValue);
     }
   }
 
   private final Map<String, MemberStats> members = new LinkedHashMap<>();
   private final boolean fromRecords;
-  private final Map<Integer, Map<String, Json>> pending = new LinkedHashMap<>();
-  private final Set<String> recognized = new HashSet<>();
+  private final Map<Integer, Map<String, Json>> invocationMembersByProcess = new LinkedHashMap<>();
+  private final Set<String> functionsWithRecognizedValue = new HashSet<>();
 
   /**
    * Creates a tracker.
@@ -103,7 +103,7 @@ final class UnrecognizedMembers {
 
   /** Records an invocation and its unrecognized members. */
   void onInvocation(Event invocation, Map<String, Json> unrecognized) {
-    pending.put(invocation.process(), unrecognized);
+    invocationMembersByProcess.put(invocation.process(), unrecognized);
     boolean hasValue = !(invocation.value() instanceof Json.Null);
     if (hasValue) {
       markRecognized(invocation.f());
@@ -122,12 +122,13 @@ final class UnrecognizedMembers {
 
   /** Records an {@code ok} completion and its unrecognized members. */
   void onCompletion(Event completion, Map<String, Json> unrecognized) {
-    Map<String, Json> before = pending.getOrDefault(completion.process(), Map.of());
+    Map<String, Json> before =
+        invocationMembersByProcess.getOrDefault(completion.process(), Map.of());
     boolean returnsResult = !EventFactory.needsArgument(completion.f());
     before.forEach((name, memberValue) -> {
       MemberStats member = members.get(name);
       if (member != null && returnsResult) {
-        member.recordRead(completion.value(), memberValue);
+        member.ruleOutAsKeyIfReadElsewhere(completion.value(), memberValue);
       }
     });
     unrecognized.forEach((name, value) -> {
@@ -141,7 +142,7 @@ final class UnrecognizedMembers {
       if (value instanceof Json.Int(long code)
           && name.toLowerCase(Locale.ROOT).contains("status")) {
         member.inCompletions.add(Json.of(code < MIN_HTTP_ERROR_STATUS));
-      } else if (mayBeKeyOrStatus(value) && (isKey(name) || !(value instanceof Json.Int))) {
+      } else if (mayBeKeyOrStatus(value) && (isKeyLikeName(name) || !(value instanceof Json.Int))) {
         member.inCompletions.add(value); // Other integers are sizes, counts or revisions.
       }
     });
@@ -149,7 +150,7 @@ final class UnrecognizedMembers {
 
   /** Records that an operation with the function {@code f} had a recognized argument or result. */
   void markRecognized(String f) {
-    recognized.add(f);
+    functionsWithRecognizedValue.add(f);
   }
 
   /**
@@ -164,7 +165,7 @@ final class UnrecognizedMembers {
       boolean isAnnotation = EventMember.isAnnotation(each.getKey());
       boolean mayHoldResult =
           (!isAnnotation && member.inCompletions.groupsOperations())
-              || !recognized.containsAll(member.incompleteFunctions);
+              || !functionsWithRecognizedValue.containsAll(member.incompleteFunctions);
       if (mayHoldResult || (!isAnnotation && member.inInvocations.groupsOperations())) {
         names.add('"' + each.getKey() + '"');
         affectsValid |= mayHoldResult || !member.isRuledOutAsKey;
@@ -186,7 +187,7 @@ final class UnrecognizedMembers {
     return Optional.of(new Doubt(description, affectsValid));
   }
 
-  private static boolean isKey(String name) {
+  private static boolean isKeyLikeName(String name) {
     return EventMember.KEY.rank(name) >= 0;
   }
 

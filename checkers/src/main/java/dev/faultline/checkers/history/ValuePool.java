@@ -21,8 +21,8 @@ public final class ValuePool {
   private static final int TAG_BITS = 2;
   private static final int TAG_MASK = 3;
 
-  private static final int HALF_BITS = 31;
-  private static final long HALF_MASK = (1L << HALF_BITS) - 1;
+  private static final int PAIR_ELEMENT_BITS = 31;
+  private static final long PAIR_ELEMENT_MASK = (1L << PAIR_ELEMENT_BITS) - 1;
 
   static final long NULL = 0;
   private static final long FALSE = 1L << TAG_BITS;
@@ -35,7 +35,7 @@ public final class ValuePool {
     if (value instanceof Json.Null) {
       return NULL;
     }
-    if (value instanceof Json.Int(long number) && fits(number, Long.SIZE - TAG_BITS)) {
+    if (value instanceof Json.Int(long number) && fitsInSignedBits(number, Long.SIZE - TAG_BITS)) {
       return number << TAG_BITS | INTEGER;
     }
     if (value instanceof Json.Bool(boolean bool)) {
@@ -45,11 +45,13 @@ public final class ValuePool {
         && values.size() == 2
         && values.get(0) instanceof Json.Int(long first)
         && values.get(1) instanceof Json.Int(long second)
-        && fits(first, HALF_BITS)
-        && fits(second, HALF_BITS)) {
-      return ((first & HALF_MASK) << HALF_BITS | (second & HALF_MASK)) << TAG_BITS | PAIR;
+        && fitsInSignedBits(first, PAIR_ELEMENT_BITS)
+        && fitsInSignedBits(second, PAIR_ELEMENT_BITS)) {
+      return ((first & PAIR_ELEMENT_MASK) << PAIR_ELEMENT_BITS | (second & PAIR_ELEMENT_MASK))
+              << TAG_BITS
+          | PAIR;
     }
-    return (long) pool.number(value) << TAG_BITS | POOLED;
+    return (long) pool.intern(value) << TAG_BITS | POOLED;
   }
 
   /** Returns the value that has {@code code}. */
@@ -58,18 +60,18 @@ public final class ValuePool {
     return switch ((int) (code & TAG_MASK)) {
       case CONSTANT -> code == NULL ? Json.NULL : Json.of(code == TRUE);
       case INTEGER -> Json.of(body);
-      case PAIR -> Json.array(Json.of(body >> HALF_BITS), Json.of(lowHalf(body)));
+      case PAIR -> Json.array(Json.of(body >> PAIR_ELEMENT_BITS), Json.of(lowHalf(body)));
       default -> Objects.requireNonNull(pool.value((int) body));
     };
   }
 
   /** Returns the lower half of a pair, sign-extended. */
   private static long lowHalf(long body) {
-    int shift = Long.SIZE - HALF_BITS;
+    int shift = Long.SIZE - PAIR_ELEMENT_BITS;
     return (body << shift) >> shift;
   }
 
-  private static boolean fits(long number, int bits) {
+  private static boolean fitsInSignedBits(long number, int bits) {
     return number >> (bits - 1) == number >> (Long.SIZE - 1);
   }
 }

@@ -32,7 +32,7 @@ final class WrappedEventList extends FilterInputStream {
   private static final Pattern ANOTHER_HISTORY =
       Pattern.compile("[\\[(]\\s*(#\\S+\\s*)?\\{[^{}]*+(\\{[^{}]*+}[^{}]*+){0,4}");
 
-  private static final int REST_BYTES = 1 << 20;
+  private static final int MAX_TRAILING_BYTES_SCANNED = 1 << 20;
 
   private final Path file;
   private int depth;
@@ -45,6 +45,10 @@ final class WrappedEventList extends FilterInputStream {
     this.file = file;
   }
 
+  /**
+   * Returns the event list in {@code text}, or null if {@code beginning}, its first characters,
+   * shows no wrapped list.
+   */
   static @Nullable InputStream translate(Path file, String beginning, InputStream text)
       throws IOException {
     if (!beginning.stripLeading().startsWith("{")
@@ -78,19 +82,19 @@ final class WrappedEventList extends FilterInputStream {
   public int read(byte[] into, int start, int length) throws IOException {
     int count = isFinished ? -1 : super.read(into, start, length);
     for (int i = 0; i < count; i++) {
-      scan(into[start + i]);
+      trackNesting(into[start + i]);
       if (isFinished) {
         rejectSecondList(
             new String(into, start + i + 1, count - i - 1, UTF_8)
-                + new String(in.readNBytes(REST_BYTES), UTF_8));
+                + new String(in.readNBytes(MAX_TRAILING_BYTES_SCANNED), UTF_8));
         return i + 1;
       }
     }
     return count;
   }
 
-  private void rejectSecondList(String rest) throws HistoryFormatException {
-    for (Matcher list = ANOTHER_HISTORY.matcher(rest); list.find(); ) {
+  private void rejectSecondList(String textAfterList) throws HistoryFormatException {
+    for (Matcher list = ANOTHER_HISTORY.matcher(textAfterList); list.find(); ) {
       if (HistoryFormat.containsCall(list.group())) {
         throw new HistoryFormatException(
             file,
@@ -100,7 +104,7 @@ final class WrappedEventList extends FilterInputStream {
     }
   }
 
-  private void scan(int c) {
+  private void trackNesting(int c) {
     if (isEscaped) {
       isEscaped = false;
     } else if (c == '\\') {

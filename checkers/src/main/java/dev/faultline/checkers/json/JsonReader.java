@@ -47,7 +47,7 @@ public final class JsonReader extends JsonScanner {
     JsonReader reader = new JsonReader();
     reader.reset(bytes, from, to);
     reader.skipSpace();
-    Json value = reader.value(0);
+    Json value = reader.readValue(0);
     reader.expectEnd();
     return value;
   }
@@ -55,14 +55,14 @@ public final class JsonReader extends JsonScanner {
   /** Parses the next object, and returns its members. */
   public Map<String, Json> readMembers() {
     skipSpace();
-    return members(0);
+    return readObjectMembers(0);
   }
 
   /** Checks that only whitespace remains. */
   public void expectEnd() {
     skipSpace();
     if (peek() != END) {
-      throw unexpected("the end of the input");
+      throw unexpectedInputError("the end of the input");
     }
   }
 
@@ -72,7 +72,7 @@ public final class JsonReader extends JsonScanner {
    * member is absent, returns the position of the object.
    */
   public TextPosition positionOf(String member, int element) {
-    restart();
+    rewind();
     skipSpace();
     int start = position;
     if (!skipTo(member)) {
@@ -82,31 +82,31 @@ public final class JsonReader extends JsonScanner {
       position++; // Skip the bracket or comma.
       skipSpace();
       if (i < element) {
-        Json unused = value(1);
+        Json unused = readValue(1);
         skipSpace();
       }
     }
     return positionAt(position);
   }
 
-  private Json value(int depth) {
+  private Json readValue(int depth) {
     return switch (peek()) {
-      case '{' -> new Json.Obj(members(depth));
-      case '[' -> array(depth);
+      case '{' -> new Json.Obj(readObjectMembers(depth));
+      case '[' -> readArray(depth);
       case '"' -> {
         position++;
         yield new Json.Text(string());
       }
-      case 't' -> literal("true", new Json.Bool(true));
-      case 'f' -> literal("false", new Json.Bool(false));
-      case 'n' -> literal("null", Json.NULL);
-      case '-', '0', '1', '2', '3', '4', '5', '6', '7', '8', '9' -> number();
-      default -> throw unexpected("a value");
+      case 't' -> consumeKeywordAs("true", new Json.Bool(true));
+      case 'f' -> consumeKeywordAs("false", new Json.Bool(false));
+      case 'n' -> consumeKeywordAs("null", Json.NULL);
+      case '-', '0', '1', '2', '3', '4', '5', '6', '7', '8', '9' -> readNumber();
+      default -> throw unexpectedInputError("a value");
     };
   }
 
-  private Json array(int depth) {
-    enter('[', "an array", depth);
+  private Json readArray(int depth) {
+    consumeOpeningBracket('[', "an array", depth);
     Integers integers = integers();
     if (integers != null) {
       return new Json.Array(integers);
@@ -117,23 +117,23 @@ public final class JsonReader extends JsonScanner {
         expect(',', "',' or ']'");
         skipSpace();
       }
-      values.add(value(depth + 1));
+      values.add(readValue(depth + 1));
       skipSpace();
     }
     position++;
     return new Json.Array(values);
   }
 
-  private Map<String, Json> members(int depth) {
-    enter('{', "an object", depth);
+  private Map<String, Json> readObjectMembers(int depth) {
+    consumeOpeningBracket('{', "an object", depth);
     String[] names = new String[SmallMap.MAX_SIZE];
     Json[] values = new Json[SmallMap.MAX_SIZE];
     Map<String, Json> large = null;
     int size = 0;
     for (; peek() != '}'; size++) {
       int start = skipComma(size);
-      String name = memberName();
-      Json value = value(depth + 1);
+      String name = readMemberNameAndColon();
+      Json value = readValue(depth + 1);
       if (size == SmallMap.MAX_SIZE) {
         large = new LinkedHashMap<>();
         new SmallMap(names, values, size).forEach(large::put);
@@ -160,13 +160,13 @@ public final class JsonReader extends JsonScanner {
 
   /** Reads an object up to the value of {@code member}. Returns whether it has that member. */
   private boolean skipTo(String member) {
-    enter('{', "an object", 0);
+    consumeOpeningBracket('{', "an object", 0);
     for (int i = 0; peek() != '}'; i++) {
       skipComma(i);
-      if (memberName().equals(member)) {
+      if (readMemberNameAndColon().equals(member)) {
         return true;
       }
-      Json unused = value(1);
+      Json unused = readValue(1);
       skipSpace();
     }
     return false;
@@ -181,7 +181,7 @@ public final class JsonReader extends JsonScanner {
     return position;
   }
 
-  private String memberName() {
+  private String readMemberNameAndColon() {
     expect('"', "a member name in quotes");
     String name = string();
     skipSpace();
@@ -190,11 +190,11 @@ public final class JsonReader extends JsonScanner {
     return name;
   }
 
-  private void enter(char bracket, String expected, int depth) {
+  private void consumeOpeningBracket(char bracket, String expectedDescription, int depth) {
     if (depth == MAX_DEPTH) {
       throw error(position, "nested deeper than " + MAX_DEPTH);
     }
-    expect(bracket, expected);
+    expect(bracket, expectedDescription);
     skipSpace();
   }
 }

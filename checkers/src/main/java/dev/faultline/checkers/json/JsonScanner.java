@@ -45,7 +45,7 @@ abstract class JsonScanner {
     position = from;
   }
 
-  final void restart() {
+  final void rewind() {
     position = from;
   }
 
@@ -67,19 +67,19 @@ abstract class JsonScanner {
     }
   }
 
-  final void expect(char wanted, String expected) {
+  final void expect(char wanted, String expectedDescription) {
     if (peek() != wanted) {
-      throw unexpected(expected);
+      throw unexpectedInputError(expectedDescription);
     }
     position++;
   }
 
-  final Json literal(String keyword, Json value) {
+  final Json consumeKeywordAs(String keyword, Json value) {
     int start = position;
     for (int i = 0; i < keyword.length(); i++, position++) {
       if (peek() != keyword.charAt(i)) {
         position = start;
-        throw unexpected("a value");
+        throw unexpectedInputError("a value");
       }
     }
     return value;
@@ -93,7 +93,7 @@ abstract class JsonScanner {
       byte b = bytes[i];
       if (b == '"') {
         position = i + 1;
-        return cached(start, i - start, hash);
+        return cachedAsciiString(start, i - start, hash);
       }
       if (b < 0x20 || b == '\\') { // Non-ASCII bytes are negative, so they also match.
         position = i;
@@ -104,7 +104,7 @@ abstract class JsonScanner {
     throw error(to, "expected '\"', found the end");
   }
 
-  private String cached(int start, int length, int hash) {
+  private String cachedAsciiString(int start, int length, int hash) {
     if (length > MAX_CACHED_LENGTH) {
       return new String(bytes, start, length, ISO_8859_1);
     }
@@ -186,7 +186,7 @@ abstract class JsonScanner {
     }
   }
 
-  final Json number() {
+  final Json readNumber() {
     int start = position;
     position += bytes[start] == '-' ? 1 : 0;
     int first = position;
@@ -194,7 +194,7 @@ abstract class JsonScanner {
     if (position - first > 1 && bytes[first] == '0') {
       throw error(first, "a number must not begin with a zero");
     }
-    boolean isInteger = peek() != '.' && !isExponent();
+    boolean isInteger = peek() != '.' && !isAtExponent();
     if (isInteger && position - first <= SAFE_DIGITS) {
       return new Json.Int(first == start ? magnitude : -magnitude);
     }
@@ -202,7 +202,7 @@ abstract class JsonScanner {
       position++;
       long unused = digits("a digit after the point");
     }
-    if (isExponent()) {
+    if (isAtExponent()) {
       position++;
       position += peek() == '+' || peek() == '-' ? 1 : 0;
       long unused = digits("a digit of the exponent");
@@ -218,19 +218,19 @@ abstract class JsonScanner {
     }
   }
 
-  private boolean isExponent() {
+  private boolean isAtExponent() {
     return peek() == 'e' || peek() == 'E';
   }
 
   /** Reads digits and returns their value, which overflows silently if there are too many. */
-  private long digits(String expected) {
+  private long digits(String expectedDescription) {
     int i = position;
     long value = 0;
     while (i < to && bytes[i] >= '0' && bytes[i] <= '9') {
       value = value * 10 + (bytes[i++] - '0');
     }
     if (i == position) {
-      throw unexpected(expected);
+      throw unexpectedInputError(expectedDescription);
     }
     position = i;
     return value;
@@ -268,7 +268,7 @@ abstract class JsonScanner {
     }
   }
 
-  final SyntaxException unexpected(String expected) {
+  final SyntaxException unexpectedInputError(String expectedDescription) {
     String found = "the end";
     int c = peek();
     if (c != END) {
@@ -279,7 +279,7 @@ abstract class JsonScanner {
               ? String.format("control character U+%04X", c)
               : "'" + Character.toString(rest.codePointAt(0)) + "'";
     }
-    return error(position, "expected " + expected + ", found " + found);
+    return error(position, "expected " + expectedDescription + ", found " + found);
   }
 
   final SyntaxException error(int offset, String problem) {

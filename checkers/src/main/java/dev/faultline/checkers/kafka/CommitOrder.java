@@ -31,7 +31,7 @@ record CommitOrder(History history, Partitions partitions, LogViolations violati
         invocations[each.invocation()] = each.invocation();
         if (each.isOk()) {
           completions[each.invocation()] = each.completion();
-          addSenders(each, builder);
+          addEdgesFromSenders(each, builder);
         }
       }
     }
@@ -43,9 +43,9 @@ record CommitOrder(History history, Partitions partitions, LogViolations violati
     }
   }
 
-  private void addSenders(LogOperation reader, DependencyGraph.Builder builder) {
+  private void addEdgesFromSenders(LogOperation reader, DependencyGraph.Builder builder) {
     for (LogOperation.Polled each : reader.polled()) {
-      Message message = partitions.log(each.key()).messages.get(each.value());
+      Message message = partitions.getOrCreateLog(each.key()).messages.get(each.value());
       if (message != null && message.sendEvent >= 0 && !message.sentRepeatedly) {
         builder.add(message.sendEvent, reader.invocation(), Dependency.WR);
       }

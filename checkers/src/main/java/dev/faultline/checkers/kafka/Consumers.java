@@ -22,18 +22,18 @@ import java.util.function.Supplier;
  */
 final class Consumers {
 
-  private record Position(long offset, int event) {}
+  private record Position(long offset, int pollCompletionEvent) {}
 
   /** A consumer's state since its last assign or subscribe. */
   private static final class Session {
-    private boolean assigned;
+    private boolean manuallyAssigned;
     private final Map<String, Position> positions = new HashMap<>();
   }
 
   private final History history;
   private final Partitions partitions;
   private final LogViolations violations;
-  private final Map<Integer, Session> sessions = new HashMap<>();
+  private final Map<Integer, Session> sessionsByProcess = new HashMap<>();
 
   /**
    * Maps the invocation of each indeterminate poll to the latest completion of any such poll
@@ -64,9 +64,10 @@ final class Consumers {
 
   private void track(LogOperation operation) {
     String f = operation.f();
-    Session session = sessions.computeIfAbsent(operation.process(), unused -> new Session());
+    Session session =
+        sessionsByProcess.computeIfAbsent(operation.process(), unused -> new Session());
     if (f.equals(LogOperation.ASSIGN) || f.equals(LogOperation.SUBSCRIBE)) {
-      session.assigned = f.equals(LogOperation.ASSIGN);
+      session.manuallyAssigned = f.equals(LogOperation.ASSIGN);
       session.positions.clear();
     } else if (operation.isPolling()) {
       Map<String, Position> positions =
@@ -80,8 +81,9 @@ final class Consumers {
         Position next = new Position(each.offset(), operation.completion());
         Position last = positions.put(each.key(), next);
         if (last != null) {
-          boolean mustBeContiguous = session.assigned || (before != null && before == each.poll());
-          checkMove(partitions.log(each.key()), last, next, mustBeContiguous);
+          boolean mustBeContiguous =
+              session.manuallyAssigned || (before != null && before == each.poll());
+          checkMove(partitions.getOrCreateLog(each.key()), last, next, mustBeContiguous);
         }
       }
       if (!operation.isOk() && !operation.isAborted()) {
@@ -147,18 +149,31 @@ final class Consumers {
 
   /** Returns whether an indeterminate poll may have consumed messages between these two polls. */
   private boolean mayBeConsumedElsewhere(Position last, Position next) {
-    Map.Entry<Integer, Integer> before = indeterminatePolls.lowerEntry(next.event());
-    return before != null && before.getValue() > history.counterpart(last.event());
+    Map.Entry<Integer, Integer> before = indeterminatePolls.lowerEntry(next.pollCompletionEvent());
+    return before != null && before.getValue() > history.counterpart(last.pollCompletionEvent());
   }
 
   private String describeMove(Position last, Position next) {
     return "%s polled offset %d after offset %d"
-        .formatted(violations.clientAndTime(next.event()), next.offset(), last.offset());
+        .formatted(
+            violations.clientAndTime(next.pollCompletionEvent()), next.offset(), last.offset());
   }
 
   private void report(
-      LogAnomaly kind, Log log, Position last, Position next, Supplier<String> claim, int sent) {
+      LogAnomaly kind,
+      Log log,
+      Position last,
+      Position next,
+      Supplier<String> description,
+      int sendEvent) {
     long offset = Math.min(last.offset(), next.offset());
-    violations.add(kind, log, offset, claim, sent, last.event(), next.event());
+    violations.add(
+        kind,
+        log,
+        offset,
+        description,
+        sendEvent,
+        last.pollCompletionEvent(),
+        next.pollCompletionEvent());
   }
 }

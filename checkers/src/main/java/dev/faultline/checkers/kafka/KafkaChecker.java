@@ -139,7 +139,7 @@ public record KafkaChecker(List<String> settings) implements Checker {
             .with("neverPolled", unseen)
             .with("duplicates", duplicates)
             .with("jumpsOfSubscribers", consumers.jumps)
-            .with("anomalies", violations.counts())
+            .with("anomalies", violations.countsByAnomaly())
             .toResult(NAME, startNanos);
     return unread != null && result.verdict() instanceof Verdict.Valid
         ? result.withoutEvidence(unread)
@@ -150,13 +150,14 @@ public record KafkaChecker(List<String> settings) implements Checker {
    * Returns why the history cannot be checked (an unsupported operation, or no polled message), or
    * null if it can.
    */
-  private static @Nullable String unknownReason(List<LogOperation> operations, long polled) {
+  private static @Nullable String unknownReason(
+      List<LogOperation> operations, long polledMessageCount) {
     return operations.stream()
         .map(LogOperation::f)
         .filter(f -> !LogOperation.isSupported(f))
         .reduce((first, last) -> last)
         .map(f -> "model kafka does not support the operation " + f)
-        .orElse(polled == 0 ? "no message was ever polled" : null);
+        .orElse(polledMessageCount == 0 ? "no message was ever polled" : null);
   }
 
   private static long count(List<Message> messages, Predicate<Message> predicate) {

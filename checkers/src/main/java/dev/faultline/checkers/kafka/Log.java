@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
+/** The known messages of one partition, indexed by value and by offset. */
 final class Log {
   final String key;
   final Map<Json, Message> messages = new HashMap<>();
@@ -31,6 +32,7 @@ final class Log {
     return byOffset.get(offset);
   }
 
+  /** Returns the offsets of the known messages, in ascending order. */
   long[] offsets() {
     if (sortedOffsets == null || sortedOffsets.length < byOffset.size()) {
       sortedOffsets = byOffset.keySet().stream().mapToLong(Long::longValue).sorted().toArray();

@@ -15,7 +15,9 @@ public enum LogAnomaly implements Finding.Kind {
   POLL_SKIP("poll-skip", "Skipped message"),
   DUPLICATE("duplicate", "Duplicate message");
 
+  /** The anomaly's identifier in reports, such as {@code lost-write}. */
   private final String word;
+
   private final String title;
 
   LogAnomaly(String word, String title) {

@@ -58,7 +58,7 @@ record LogOperation(
   private static final Set<String> CONTROL_FUNCTIONS =
       Set.of(ASSIGN, SUBSCRIBE, "crash", "debug-topic-partitions");
 
-  /** A sent message. Its offset may be {@code UNKNOWN}. */
+  /** A sent message. Its offset may be {@code UNKNOWN_OFFSET}. */
   record Sent(String key, Json value, long offset) {}
 
   /**
@@ -81,38 +81,38 @@ record LogOperation(
         .toList();
   }
 
-  private static LogOperation of(History history, int last) {
-    boolean isPending = history.type(last) == EventType.INVOKE;
-    int invocation = isPending ? last : history.counterpart(last);
-    EventType outcome = isPending ? EventType.INFO : history.type(last);
-    String f = canonical(history.f(invocation));
+  private static LogOperation of(History history, int lastEvent) {
+    boolean isPending = history.type(lastEvent) == EventType.INVOKE;
+    int invocation = isPending ? lastEvent : history.counterpart(lastEvent);
+    EventType outcome = isPending ? EventType.INFO : history.type(lastEvent);
+    String f = canonicalFunction(history.f(invocation));
     String key = Objects.requireNonNullElse(history.key(invocation), "");
     List<Json> requested = steps(f, key, history.value(invocation));
-    List<Json> reported = isPending ? List.of() : steps(f, key, history.value(last));
+    List<Json> reported = isPending ? List.of() : steps(f, key, history.value(lastEvent));
     List<Sent> sent = new ArrayList<>();
     List<Polled> polled = new ArrayList<>();
     boolean polls = false;
     for (int i = 0; i < requested.size(); i++) {
-      List<Json> step = parts(requested.get(i));
-      List<Json> result = i < reported.size() ? parts(reported.get(i)) : List.of();
-      if (isNamed(step, POLL)) {
+      List<Json> step = elementsOrEmpty(requested.get(i));
+      List<Json> result = i < reported.size() ? elementsOrEmpty(reported.get(i)) : List.of();
+      if (hasFunction(step, POLL)) {
         polls = true;
         if (result.size() > 1) {
           addPolled(i, key, result.get(1), polled);
         }
-      } else if (isNamed(step, SEND) && step.size() > 2) {
+      } else if (hasFunction(step, SEND) && step.size() > 2) {
         long offset =
             result.size() > 2
                 ? reportedOffset(outcome, step.get(2), result.get(2))
                 : UNKNOWN_OFFSET;
-        sent.add(new Sent(text(step.get(1)), step.get(2), offset));
+        sent.add(new Sent(keyText(step.get(1)), step.get(2), offset));
       }
     }
     return new LogOperation(
         f,
-        history.process(last),
+        history.process(lastEvent),
         invocation,
-        isPending ? Integer.MAX_VALUE : last,
+        isPending ? Integer.MAX_VALUE : lastEvent,
         outcome,
         polls,
         sent,
@@ -123,14 +123,14 @@ record LogOperation(
    * Adds the messages of one poll result, which is a map by key, or a bare list for the event's
    * key.
    */
-  private static void addPolled(int poll, String key, Json result, List<Polled> polled) {
+  private static void addPolled(int pollIndex, String key, Json result, List<Polled> polled) {
     Map<String, Json> logs =
         result instanceof Json.Obj(Map<String, Json> members) ? members : Map.of(key, result);
     logs.forEach((log, messages) -> {
-      for (Json message : parts(messages)) {
-        List<Json> pair = parts(message);
+      for (Json message : elementsOrEmpty(messages)) {
+        List<Json> pair = elementsOrEmpty(message);
         if (pair.size() == 2) {
-          polled.add(new Polled(poll, log, offset(message), pair.get(1)));
+          polled.add(new Polled(pollIndex, log, offset(message), pair.get(1)));
         }
       }
     });
@@ -152,10 +152,10 @@ record LogOperation(
   }
 
   static boolean isSupported(String f) {
-    return isMessageFunction(canonical(f)) || CONTROL_FUNCTIONS.contains(f);
+    return isMessageFunction(canonicalFunction(f)) || CONTROL_FUNCTIONS.contains(f);
   }
 
-  private static String canonical(String f) {
+  private static String canonicalFunction(String f) {
     if (SEND_SYNONYMS.contains(f)) {
       return SEND;
     }
@@ -176,7 +176,7 @@ record LogOperation(
   /** Returns the steps in an event's value, wrapping a bare send or poll in a list. */
   private static List<Json> steps(String f, String key, Json value) {
     if (isMessageFunction(f) && hasSteps(value)) {
-      return parts(value);
+      return elementsOrEmpty(value);
     }
     return switch (f) {
       case SEND -> List.of(Json.array(Json.of(SEND), Json.of(key), value));
@@ -186,27 +186,27 @@ record LogOperation(
   }
 
   private static boolean hasSteps(Json value) {
-    List<Json> steps = parts(value);
-    List<Json> first = steps.isEmpty() ? List.of() : parts(steps.getFirst());
-    return isNamed(first, SEND) || isNamed(first, POLL);
+    List<Json> steps = elementsOrEmpty(value);
+    List<Json> first = steps.isEmpty() ? List.of() : elementsOrEmpty(steps.getFirst());
+    return hasFunction(first, SEND) || hasFunction(first, POLL);
   }
 
-  private static boolean isNamed(List<Json> step, String name) {
+  private static boolean hasFunction(List<Json> step, String name) {
     return !step.isEmpty()
         && step.getFirst() instanceof Json.Text(String function)
         && function.equals(name);
   }
 
-  private static List<Json> parts(Json value) {
+  private static List<Json> elementsOrEmpty(Json value) {
     return value instanceof Json.Array(List<Json> parts) ? parts : List.of();
   }
 
   /**
-   * Returns the offset that was reported to the producer, or {@code UNKNOWN}. An unsuccessful send
-   * may merely repeat its value, which is not an offset.
+   * Returns the offset that was reported to the producer, or {@code UNKNOWN_OFFSET}. An
+   * unsuccessful send may merely repeat its value, which is not an offset.
    */
   private static long reportedOffset(EventType outcome, Json message, Json reported) {
-    List<Json> pair = parts(reported);
+    List<Json> pair = elementsOrEmpty(reported);
     boolean hasOffset =
         outcome == EventType.OK || (pair.size() == 2 && pair.getLast().equals(message));
     return hasOffset ? offset(reported) : UNKNOWN_OFFSET;
@@ -214,13 +214,13 @@ record LogOperation(
 
   /** Extracts the offset from {@code [offset, value]}, {@code {"offset": n}} or a bare integer. */
   private static long offset(Json reported) {
-    List<Json> pair = parts(reported);
+    List<Json> pair = elementsOrEmpty(reported);
     Json offset = pair.size() == 2 ? pair.getFirst() : reported;
     offset = offset instanceof Json.Obj ? Members.member(offset, OFFSET) : offset;
     return offset instanceof Json.Int(long number) ? number : UNKNOWN_OFFSET;
   }
 
-  static String text(Json key) {
+  static String keyText(Json key) {
     return key instanceof Json.Text(String text) ? text : JsonWriter.toString(key);
   }
 }

@@ -25,6 +25,7 @@ final class LogStartCheck {
   /** Indeterminate polls, which may have consumed messages without reporting them. */
   private final List<LogOperation> indeterminatePolls;
 
+  /** Why the verdict is UNKNOWN, or null if it does not depend on where consumers start. */
   private @Nullable String unknownReason;
 
   LogStartCheck(Partitions partitions, LogViolations violations, List<LogOperation> operations) {
@@ -51,16 +52,20 @@ final class LogStartCheck {
           .filter(
               message -> message.pollEvent >= 0 && message.offset != LogOperation.UNKNOWN_OFFSET)
           .min(Comparator.comparingLong(message -> message.offset))
-          .ifPresent(first -> check(log, first, startsAtEarliest));
+          .ifPresent(firstPolled -> check(log, firstPolled, startsAtEarliest));
     }
     return unknownReason;
   }
 
-  private void check(Log log, Message first, boolean startsAtEarliest) {
+  /**
+   * Reports the messages missing before the first polled one as lost, or sets {@code unknownReason}
+   * if consumers may have started after them.
+   */
+  private void check(Log log, Message firstPolled, boolean startsAtEarliest) {
     // An indeterminate poll may have consumed messages, after which other polls continued.
     int lastIndeterminatePoll =
         indeterminatePolls.stream()
-            .filter(poll -> poll.invocation() < first.pollEvent)
+            .filter(poll -> poll.invocation() < firstPolled.pollEvent)
             .mapToInt(LogOperation::completion)
             .max()
             .orElse(-1);
@@ -71,7 +76,7 @@ final class LogStartCheck {
                     && message.pollEvent < 0
                     && !message.lost
                     && message.offset != LogOperation.UNKNOWN_OFFSET
-                    && message.offset < first.offset
+                    && message.offset < firstPolled.offset
                     && message.sendEvent > lastIndeterminatePoll)
             .sorted(Comparator.comparingLong(message -> message.offset))
             .toList();
@@ -99,10 +104,10 @@ final class LogStartCheck {
                       LogViolations.text(message.value),
                       message.offset,
                       violations.clientAndTime(message.offsetEvent),
-                      first.offset,
-                      violations.clientAndTime(first.pollEvent)),
+                      firstPolled.offset,
+                      violations.clientAndTime(firstPolled.pollEvent)),
           message.sendEvent,
-          first.pollEvent);
+          firstPolled.pollEvent);
     }
   }
 
@@ -121,7 +126,7 @@ final class LogStartCheck {
             .filter(each -> each.isOk() && each.completion() < firstPollEvent)
             .flatMap(each ->
                 each.sent().stream()
-                    .map(sent -> partitions.log(sent.key()).messages.get(sent.value())))
+                    .map(sent -> partitions.getOrCreateLog(sent.key()).messages.get(sent.value())))
             .anyMatch(message -> message != null && message.pollEvent >= 0);
   }
 }

@@ -57,7 +57,7 @@ final class LogViolations {
     return findings.values().stream().flatMap(List::stream).toList();
   }
 
-  Json.Obj counts() {
+  Json.Obj countsByAnomaly() {
     Map<String, Json> all = new LinkedHashMap<>();
     counts.forEach((kind, count) -> all.put(kind.word(), Json.of(count)));
     return new Json.Obj(all);

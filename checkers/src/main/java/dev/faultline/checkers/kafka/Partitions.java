@@ -16,30 +16,30 @@ import java.util.NavigableMap;
 final class Partitions {
   /** A message that was reported at the same offset as another message, {@code occupant}. */
   private record OffsetConflict(
-      Log log, long offset, Message message, int offsetEvent, Message occupant) {}
+      Log getOrCreateLog, long offset, Message message, int offsetEvent, Message occupant) {}
 
   private final List<OffsetConflict> conflicts = new ArrayList<>();
   private final History history;
   private final LogViolations violations;
-  private final boolean committedOnly;
+  private final boolean readCommitted;
   final Map<String, Log> logs = new LinkedHashMap<>();
 
-  Partitions(History history, LogViolations violations, boolean committedOnly) {
+  Partitions(History history, LogViolations violations, boolean readCommitted) {
     this.history = history;
     this.violations = violations;
-    this.committedOnly = committedOnly;
+    this.readCommitted = readCommitted;
   }
 
-  Log log(String key) {
+  Log getOrCreateLog(String key) {
     return logs.computeIfAbsent(key, Log::new);
   }
 
   /** Records the sends of an operation. Operations must be passed in completion order. */
   void recordSends(LogOperation operation) {
     int completion = operation.completion();
-    Map<String, Long> maxOffsets = new HashMap<>();
+    Map<String, Long> operationMaxOffsetByKey = new HashMap<>();
     for (LogOperation.Sent each : operation.sent()) {
-      Log log = log(each.key());
+      Log log = getOrCreateLog(each.key());
       Message message = log.messages.computeIfAbsent(each.value(), Message::new);
       message.sentRepeatedly |= message.sendEvent >= 0;
       message.sendEvent =
@@ -51,13 +51,13 @@ final class Partitions {
         message.acknowledged = true;
         if (each.offset() != LogOperation.UNKNOWN_OFFSET) {
           log.minAcknowledgedOffset = Math.min(log.minAcknowledgedOffset, each.offset());
-          checkSendOrder(log, each.offset(), maxOffsets, completion);
+          checkSendOrder(log, each.offset(), operationMaxOffsetByKey, completion);
           recordOffset(log, each.offset(), message, completion);
         }
       }
     }
-    maxOffsets.forEach((key, offset) -> {
-      NavigableMap<Integer, Long> heads = log(key).maxOffsetByEvent;
+    operationMaxOffsetByKey.forEach((key, offset) -> {
+      NavigableMap<Integer, Long> heads = getOrCreateLog(key).maxOffsetByEvent;
       if (heads.isEmpty() || heads.lastEntry().getValue() < offset) {
         heads.put(completion, offset);
       }
@@ -68,8 +68,9 @@ final class Partitions {
    * Checks that a send's offset exceeds those acknowledged before it was invoked, and those of
    * earlier sends in the same operation.
    */
-  private void checkSendOrder(Log log, long offset, Map<String, Long> maxOffsets, int completion) {
-    Long operationMax = maxOffsets.merge(log.key, offset, Math::max);
+  private void checkSendOrder(
+      Log log, long offset, Map<String, Long> operationMaxOffsetByKey, int completion) {
+    Long operationMax = operationMaxOffsetByKey.merge(log.key, offset, Math::max);
     Map.Entry<Integer, Long> head =
         log.maxOffsetByEvent.lowerEntry(history.counterpart(completion));
     boolean decreases = operationMax > offset;
@@ -99,7 +100,7 @@ final class Partitions {
   void recordPolls(LogOperation operation) {
     int completion = operation.completion();
     for (LogOperation.Polled each : operation.polled()) {
-      Log log = log(each.key());
+      Log log = getOrCreateLog(each.key());
       Message message = log.messages.computeIfAbsent(each.value(), Message::new);
       checkPolledMessage(log, message, each.offset(), completion);
       if (operation.outcome() == EventType.FAIL) {
@@ -120,14 +121,16 @@ final class Partitions {
   void markCommittedIfPolled(LogOperation indeterminate) {
     boolean seen =
         indeterminate.sent().stream()
-            .map(each -> log(each.key()).messages.get(each.value()))
+            .map(each -> getOrCreateLog(each.key()).messages.get(each.value()))
             .anyMatch(
                 message -> message != null && message.pollEvent >= 0 && !message.sentRepeatedly);
     for (LogOperation.Sent each : seen ? indeterminate.sent() : List.<LogOperation.Sent>of()) {
       if (each.offset() != LogOperation.UNKNOWN_OFFSET) {
-        Message message = log(each.key()).messages.computeIfAbsent(each.value(), Message::new);
+        Message message =
+            getOrCreateLog(each.key()).messages.computeIfAbsent(each.value(), Message::new);
         message.acknowledged = true;
-        recordOffset(log(each.key()), each.offset(), message, indeterminate.completion());
+        recordOffset(
+            getOrCreateLog(each.key()), each.offset(), message, indeterminate.completion());
       }
     }
   }
@@ -141,10 +144,10 @@ final class Partitions {
         : message.sendEvent > completion) {
       kind = LogAnomaly.UNSENT_READ;
       explanation = "but no producer had sent it by then";
-    } else if (message.sendEvent >= 0 && message.failed && committedOnly) {
+    } else if (message.sendEvent >= 0 && message.failed && readCommitted) {
       kind = LogAnomaly.ABORTED_READ;
       explanation = "but its send by " + violations.clientAndTime(message.sendEvent) + " failed";
-    } else if (message.sendEvent == invocation && !message.sentRepeatedly && committedOnly) {
+    } else if (message.sendEvent == invocation && !message.sentRepeatedly && readCommitted) {
       kind = LogAnomaly.PRECOMMITTED_READ;
       explanation = "which it had sent in the same, still uncommitted transaction";
     }
@@ -181,7 +184,7 @@ final class Partitions {
         message.lost = true;
         violations.add(
             LogAnomaly.LOST_WRITE,
-            each.log(),
+            each.getOrCreateLog(),
             each.offset(),
             () ->
                 "message %s was assigned offset %d according to %s, but %s polled %s at that offset"

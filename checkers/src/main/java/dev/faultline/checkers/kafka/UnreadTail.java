@@ -109,7 +109,7 @@ final class UnreadTail {
       if (f.equals(LogOperation.ASSIGN) || f.equals(LogOperation.SUBSCRIBE)) {
         Set<String> logs = new HashSet<>();
         for (Json log : Members.elements(history.value(operation.invocation()))) {
-          logs.add(LogOperation.text(log));
+          logs.add(LogOperation.keyText(log));
         }
         sessions.put(operation.process(), new Session(logs, -1));
       } else if (operation.isPolling() && operation.isOk()) {
@@ -118,12 +118,12 @@ final class UnreadTail {
           session = new Session(session.logs(), operation.completion());
           sessions.put(operation.process(), session);
         }
-        recordPoll(operation, session);
+        updateEmptyPolls(operation, session);
       }
     }
   }
 
-  private void recordPoll(LogOperation poll, Session session) {
+  private void updateEmptyPolls(LogOperation poll, Session session) {
     String onlyLog = history.key(poll.invocation());
     emptyPolls.forEach((log, polls) -> {
       boolean isConsumed =

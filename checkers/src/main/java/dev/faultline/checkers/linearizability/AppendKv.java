@@ -70,7 +70,7 @@ record AppendKv() implements BuiltInModel<String> {
                   + call.f()
                   + " must be a string, not "
                   + JsonWriter.toString(call.argument());
-      default -> UnsupportedCallException.unknownFunction(name(), call);
+      default -> UnsupportedCallException.unknownFunctionMessage(name(), call);
     };
   }
 

@@ -38,10 +38,10 @@ record Bank(String name, Json total, boolean overdraft)
     if (!revealsBalances(call)) {
       return knownTotal;
     }
-    if (accounts(call).isEmpty()) {
+    if (balancesAsJson(call).isEmpty()) {
       return knownTotal instanceof Json.Null ? knownTotal : null;
     }
-    Json readTotal = Json.of(sum(call));
+    Json readTotal = Json.of(totalBalance(call));
     return hasLegalBalances(call)
             && (knownTotal instanceof Json.Null || knownTotal.equals(readTotal))
         ? readTotal
@@ -54,7 +54,9 @@ record Bank(String name, Json total, boolean overdraft)
    */
   @Override
   public boolean isReadOnly(Call call) {
-    return !revealsBalances(call) || accounts(call).isEmpty() || !(total instanceof Json.Null);
+    return !revealsBalances(call)
+        || balancesAsJson(call).isEmpty()
+        || !(total instanceof Json.Null);
   }
 
   @Override
@@ -66,12 +68,13 @@ record Bank(String name, Json total, boolean overdraft)
   public @Nullable String problem(Call call) {
     return switch (call.f()) {
       case READ ->
-          !revealsBalances(call) || accounts(call).stream().allMatch(Json.Int.class::isInstance)
+          !revealsBalances(call)
+                  || balancesAsJson(call).stream().allMatch(Json.Int.class::isInstance)
               ? null
               : "a read of a bank must return an integer balance for every account, not "
                   + JsonWriter.toString(call.result());
       case TRANSFER -> null;
-      default -> UnsupportedCallException.unknownFunction(name, call);
+      default -> UnsupportedCallException.unknownFunctionMessage(name, call);
     };
   }
 
@@ -87,7 +90,7 @@ record Bank(String name, Json total, boolean overdraft)
       if (after != null) {
         totalRead = totalRead < 0 && !after.equals(knownTotal) ? operation : totalRead;
         knownTotal = after;
-      } else if (!accounts(call).isEmpty()
+      } else if (!balancesAsJson(call).isEmpty()
           || totalRead < 0
           || operations.completion(totalRead) < operations.invocation(operation)) {
         return contradiction(operations, totalRead, operation);
@@ -115,11 +118,13 @@ record Bank(String name, Json total, boolean overdraft)
             ObjectAnomaly.WRONG_TOTAL,
             formatter -> {
               String clause =
-                  formatter.describeAt(invocation, "read balances that sum to " + sum(call));
+                  formatter.describeAt(
+                      invocation, "read balances that sum to " + totalBalance(call));
               if (totalRead < 0) {
                 return clause + ", expected " + JsonWriter.toString(total);
               }
-              String other = "read a total of " + sum(ModelSpace.callOf(operations, totalRead));
+              String other =
+                  "read a total of " + totalBalance(ModelSpace.callOf(operations, totalRead));
               return "%s, but %s; transfers must preserve the total"
                   .formatted(clause, formatter.describeAt(operations.invocation(totalRead), other));
             });
@@ -135,15 +140,15 @@ record Bank(String name, Json total, boolean overdraft)
     return overdraft || balances(read).allMatch(balance -> balance >= 0);
   }
 
-  private static long sum(Call read) {
+  private static long totalBalance(Call read) {
     return balances(read).sum();
   }
 
   private static LongStream balances(Call read) {
-    return accounts(read).stream().mapToLong(balance -> ((Json.Int) balance).value());
+    return balancesAsJson(read).stream().mapToLong(balance -> ((Json.Int) balance).value());
   }
 
-  private static Collection<Json> accounts(Call read) {
+  private static Collection<Json> balancesAsJson(Call read) {
     return switch (read.result()) {
       case Json.Obj(Map<String, Json> accounts) -> accounts.values();
       case Json.Array(List<Json> balances) -> balances;

@@ -16,27 +16,28 @@ final class BlockLayout {
   private final ZoneAlgorithm zones;
   private final RegisterSpace space;
   private final Operations operations;
-  private final int[] starts;
-  private final int[] positions;
+  private final int[] startEventByPosition;
+  private final int[] positionByBlock;
 
   /** Schedules the blocks in the order given by {@code sequence}. */
   BlockLayout(ZoneAlgorithm zones, int[] sequence) {
     this.zones = zones;
     space = zones.space;
     operations = zones.operations;
-    starts = new int[sequence.length];
-    positions = new int[operations.size() + 1];
+    startEventByPosition = new int[sequence.length];
+    positionByBlock = new int[operations.size() + 1];
     int latest = NONE;
     for (int position = 0; position < sequence.length; position++) {
       operations.limits().checkPeriodically(position);
       int block = sequence[position];
       int invoked = block == zones.initialBlock ? NONE : operations.invocation(block);
-      starts[position] = Math.max(latest, invoked);
-      latest = Math.max(starts[position], zones.lastInvocation[block]);
-      positions[block] = position;
+      startEventByPosition[position] = Math.max(latest, invoked);
+      latest = Math.max(startEventByPosition[position], zones.lastInvocationByBlock[block]);
+      positionByBlock[block] = position;
     }
   }
 
+  /** Returns whether this schedule has a linearization point for every refused compare-and-set. */
   boolean refusalsFit() {
     for (int i = 0; i < operations.size(); i++) {
       operations.limits().checkPeriodically(i);
@@ -48,14 +49,16 @@ final class BlockLayout {
     return true;
   }
 
-  private int end(int position) {
-    return position + 1 < starts.length ? starts[position + 1] : Operations.NEVER;
+  private int blockEndEvent(int position) {
+    return position + 1 < startEventByPosition.length
+        ? startEventByPosition[position + 1]
+        : Operations.NEVER;
   }
 
   /** Returns the linearization, omitting the indeterminate writes that did not take effect. */
   int[] order() {
     int[] points = new int[operations.size()];
-    int[] ranks = new int[points.length]; // Breaks ties between equal moments.
+    int[] ranks = new int[points.length]; // Breaks ties between equal linearization points.
     for (int i = 0; i < points.length; i++) {
       operations.limits().checkPeriodically(i);
       int call = operations.call(i);
@@ -63,11 +66,11 @@ final class BlockLayout {
         continue;
       }
       if (space.writes(call) != NONE) {
-        points[i] = starts[positions[i]];
-        ranks[i] = 2 * positions[i];
+        points[i] = startEventByPosition[positionByBlock[i]];
+        ranks[i] = 2 * positionByBlock[i];
       } else if (space.requires(call) != NONE) {
-        int position = positions[zones.blockOf[space.requires(call)]];
-        points[i] = Math.max(starts[position], operations.invocation(i));
+        int position = positionByBlock[zones.blockOf[space.requires(call)]];
+        points[i] = Math.max(startEventByPosition[position], operations.invocation(i));
         ranks[i] = 2 * position + 1;
       } else {
         points[i] = refusalPoint(i, space.excludes(call));
@@ -93,9 +96,11 @@ final class BlockLayout {
     if (block < NONE) {
       return Operations.NEVER;
     }
-    if (block == NONE || !zones.tookEffect[block] || invocation < starts[positions[block]]) {
+    if (block == NONE
+        || !zones.tookEffect[block]
+        || invocation < startEventByPosition[positionByBlock[block]]) {
       return invocation;
     }
-    return Math.max(invocation, end(positions[block]));
+    return Math.max(invocation, blockEndEvent(positionByBlock[block]));
   }
 }

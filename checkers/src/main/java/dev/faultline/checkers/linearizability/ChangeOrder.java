@@ -80,7 +80,7 @@ record ChangeOrder(Function<Call, @Nullable ChangePosition> position) {
 
     private record KnownValue(Json value, long sequenceNumber, int operation) {}
 
-    private final Map<Json, KnownValue> known = new HashMap<>();
+    private final Map<Json, KnownValue> knownValuesByKey = new HashMap<>();
 
     /**
      * Every update since this sequence number is known. Before it, there is an update that no
@@ -89,18 +89,22 @@ record ChangeOrder(Function<Call, @Nullable ChangePosition> position) {
     private long gaplessSince = Long.MIN_VALUE;
 
     private long sequenceNumber = Long.MIN_VALUE;
-    private int updater;
+    private int currentUpdateOperation;
 
+    /**
+     * Returns the indexes of operations that contradict each other, or an empty array if there are
+     * none.
+     */
     int[] contradiction(List<PositionedOperation> positioned) {
       for (PositionedOperation current : positioned) {
         long number = current.position().latest() >> 1;
         boolean isUpdate = current.position().isUpdate();
-        if (isUpdate && number == sequenceNumber && updater >= 0) {
-          return new int[] {updater, current.operation()};
+        if (isUpdate && number == sequenceNumber && currentUpdateOperation >= 0) {
+          return new int[] {currentUpdateOperation, current.operation()};
         }
         if (isUpdate || number > sequenceNumber) {
           gaplessSince = isUpdate && number == sequenceNumber + 1 ? gaplessSince : number;
-          updater = isUpdate ? current.operation() : -1;
+          currentUpdateOperation = isUpdate ? current.operation() : -1;
           sequenceNumber = number;
         }
         int[] found = checkValues(current, isUpdate);
@@ -111,16 +115,20 @@ record ChangeOrder(Function<Call, @Nullable ChangePosition> position) {
       return new int[0];
     }
 
+    /**
+     * Records the values that {@code current} reveals. Returns the operations that conflict over
+     * one, if any.
+     */
     private int[] checkValues(PositionedOperation current, boolean isUpdate) {
       for (Map.Entry<Json, Json> entry : current.position().knownValues().entrySet()) {
-        KnownValue before = known.get(entry.getKey());
+        KnownValue before = knownValuesByKey.get(entry.getKey());
         if (before != null
             && before.sequenceNumber() >= gaplessSince
             && !(isUpdate && before.sequenceNumber() < sequenceNumber)
             && !before.value().equals(entry.getValue())) {
           return witness(before.operation(), current);
         }
-        known.put(
+        knownValuesByKey.put(
             entry.getKey(), new KnownValue(entry.getValue(), sequenceNumber, current.operation()));
       }
       return new int[0];
@@ -130,11 +138,11 @@ record ChangeOrder(Function<Call, @Nullable ChangePosition> position) {
      * Returns the two contradictory operations. If the second could itself have been the update,
      * like a delete of an existing key, also returns the operation known to have made that update.
      */
-    private int[] witness(int before, PositionedOperation current) {
+    private int[] witness(int earlierOperation, PositionedOperation current) {
       boolean mayChange = current.position().earliest() < current.position().latest();
-      return mayChange && updater >= 0 && updater != before
-          ? new int[] {before, updater, current.operation()}
-          : new int[] {before, current.operation()};
+      return mayChange && currentUpdateOperation >= 0 && currentUpdateOperation != earlierOperation
+          ? new int[] {earlierOperation, currentUpdateOperation, current.operation()}
+          : new int[] {earlierOperation, current.operation()};
     }
   }
 }

@@ -23,6 +23,9 @@ record ChangePosition(long earliest, long latest, boolean isUpdate, Map<Json, Js
    */
   private static final long MAX_NUMBER = 1L << 61;
 
+  /**
+   * Returns the position of update {@code number} itself, or null if the number is out of range.
+   */
   public static @Nullable ChangePosition change(long number, Map<Json, Json> knownValues) {
     return of(number, 0, 0, true, knownValues);
   }
@@ -44,9 +47,14 @@ record ChangePosition(long earliest, long latest, boolean isUpdate, Map<Json, Js
   }
 
   private static @Nullable ChangePosition of(
-      long number, int first, int last, boolean isUpdate, Map<Json, Json> knownValues) {
+      long number,
+      int earliestOffset,
+      int latestOffset,
+      boolean isUpdate,
+      Map<Json, Json> knownValues) {
     return number < -MAX_NUMBER || number > MAX_NUMBER
         ? null
-        : new ChangePosition(2 * number + first, 2 * number + last, isUpdate, knownValues);
+        : new ChangePosition(
+            2 * number + earliestOffset, 2 * number + latestOffset, isUpdate, knownValues);
   }
 }

@@ -23,10 +23,10 @@ record Counter(Answer answer) implements BuiltInModel<Long>, ObjectAlgorithm {
     SUM_BEFORE("=before"),
     SUM_AFTER("=after");
 
-    private final String parameter;
+    private final String modelNameSuffix;
 
-    Answer(String parameter) {
-      this.parameter = parameter;
+    Answer(String modelNameSuffix) {
+      this.modelNameSuffix = modelNameSuffix;
     }
   }
 
@@ -41,7 +41,7 @@ record Counter(Answer answer) implements BuiltInModel<Long>, ObjectAlgorithm {
 
   @Override
   public String name() {
-    return "counter" + answer.parameter;
+    return "counter" + answer.modelNameSuffix;
   }
 
   @Override
@@ -121,7 +121,7 @@ record Counter(Answer answer) implements BuiltInModel<Long>, ObjectAlgorithm {
                   + call.f()
                   + " must be an integer, not "
                   + JsonWriter.toString(call.argument());
-      default -> UnsupportedCallException.unknownFunction(name(), call);
+      default -> UnsupportedCallException.unknownFunctionMessage(name(), call);
     };
   }
 }

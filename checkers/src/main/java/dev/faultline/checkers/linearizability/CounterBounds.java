@@ -40,12 +40,12 @@ final class CounterBounds {
 
   private final Counter counter;
   private final Operations operations;
-  private final long[] amounts;
+  private final long[] addedAmounts;
 
   /** The counter value that each operation observed, including its own addition. */
   private final long[] sums;
 
-  private final BitSet hasSum = new BitSet();
+  private final BitSet observingOperations = new BitSet();
 
   /** The completed operations that observed the counter, in order of completion. */
   private final List<Integer> observations = new ArrayList<>();
@@ -53,26 +53,30 @@ final class CounterBounds {
   CounterBounds(Counter counter, Operations operations) {
     this.counter = counter;
     this.operations = operations;
-    amounts = new long[operations.size()];
+    addedAmounts = new long[operations.size()];
     sums = new long[operations.size()];
   }
 
   Conclusion decide() {
-    if (!isBounded()) {
+    if (!tryLoadAmountsAndSums()) {
       return ObjectAlgorithm.UNDECIDED;
     }
     Conclusion bounds = checkBounds();
     return bounds instanceof ObjectAlgorithm.Undecided
-        ? new SumOrder(operations, amounts, sums, hasSum).decide()
+        ? new SumOrder(operations, addedAmounts, sums, observingOperations).decide()
         : bounds;
   }
 
-  private boolean isBounded() {
+  /**
+   * Loads each operation's amount and observed value. Returns false if an amount is negative, a
+   * value is not an integer, or a sum could overflow.
+   */
+  private boolean tryLoadAmountsAndSums() {
     long sum = 0;
-    for (int i = 0; i < amounts.length; i++) {
+    for (int i = 0; i < addedAmounts.length; i++) {
       Call call = ModelSpace.callOf(operations, i);
       if (!counter.isReadOnly(call) && call.argument() instanceof Json.Int(long amount)) {
-        amounts[i] = amount;
+        addedAmounts[i] = amount;
         if (amount < 0 || amount > MAX_SUM - sum) {
           return false;
         }
@@ -84,7 +88,7 @@ final class CounterBounds {
             || value > MAX_SUM) {
           return false;
         }
-        hasSum.set(i);
+        observingOperations.set(i);
         sums[i] = value;
       }
     }
@@ -93,12 +97,12 @@ final class CounterBounds {
 
   /** Returns the counter value that an operation observed, excluding its own addition. */
   private long sumBefore(int operation) {
-    return sums[operation] - amounts[operation];
+    return sums[operation] - addedAmounts[operation];
   }
 
   private Conclusion checkBounds() {
-    long[] lowerBounds = new long[amounts.length];
-    int[] highestAtInvocation = new int[amounts.length];
+    long[] lowerBounds = new long[addedAmounts.length];
+    int[] highestAtInvocation = new int[addedAmounts.length];
     long acknowledgedSum = 0;
     long invokedSum = 0;
     int highest = NONE;
@@ -107,15 +111,15 @@ final class CounterBounds {
       if (!Operations.isCompletion(event)) {
         lowerBounds[i] = acknowledgedSum;
         highestAtInvocation[i] = highest;
-        invokedSum += amounts[i];
+        invokedSum += addedAmounts[i];
         continue;
       }
-      if (hasSum.get(i)) {
+      if (observingOperations.get(i)) {
         if (sumBefore(i) < lowerBounds[i]) {
-          return tooLow(i);
+          return tooLowContradiction(i);
         }
         if (sums[i] > invokedSum) {
-          return tooHigh(i);
+          return tooHighContradiction(i);
         }
         if (highestAtInvocation[i] != NONE && sums[highestAtInvocation[i]] > sumBefore(i)) {
           return contradiction(i, highestAtInvocation[i], new int[0], false);
@@ -123,30 +127,30 @@ final class CounterBounds {
         highest = highest == NONE || sums[i] > sums[highest] ? i : highest;
         observations.add(i);
       }
-      acknowledgedSum += amounts[i];
+      acknowledgedSum += addedAmounts[i];
     }
     return ObjectAlgorithm.UNDECIDED;
   }
 
-  private Contradiction tooLow(int observer) {
+  private Contradiction tooLowContradiction(int observer) {
     for (int baseline : recentObservationsBefore(observer)) {
-      int[] between = additions(i -> precedes(baseline, i) && precedes(i, observer));
-      if (sums[baseline] + sum(between) > sumBefore(observer)) {
+      int[] between = additionsMatching(i -> precedes(baseline, i) && precedes(i, observer));
+      if (sums[baseline] + totalAddedBy(between) > sumBefore(observer)) {
         return contradiction(observer, baseline, between, false);
       }
     }
-    return contradiction(observer, NONE, additions(i -> precedes(i, observer)), false);
+    return contradiction(observer, NONE, additionsMatching(i -> precedes(i, observer)), false);
   }
 
-  private Contradiction tooHigh(int observer) {
+  private Contradiction tooHighContradiction(int observer) {
     for (int baseline : recentObservationsBefore(observer)) {
       int[] since =
-          additions(i -> i != baseline && !precedes(i, baseline) && !precedes(observer, i));
-      if (sums[baseline] + sum(since) < sums[observer]) {
+          additionsMatching(i -> i != baseline && !precedes(i, baseline) && !precedes(observer, i));
+      if (sums[baseline] + totalAddedBy(since) < sums[observer]) {
         return contradiction(observer, baseline, since, true);
       }
     }
-    return contradiction(observer, NONE, additions(i -> !precedes(observer, i)), true);
+    return contradiction(observer, NONE, additionsMatching(i -> !precedes(observer, i)), true);
   }
 
   /**
@@ -161,27 +165,33 @@ final class CounterBounds {
     return Contradiction.of(IntStream.concat(IntStream.of(additions), observers).toArray())
         .describedAs(
             tooHigh ? ObjectAnomaly.COUNT_TOO_HIGH : ObjectAnomaly.COUNT_TOO_LOW,
-            formatter -> sentence(formatter, observer, baseline, sum(additions), tooHigh));
+            formatter ->
+                describeViolation(formatter, observer, baseline, totalAddedBy(additions), tooHigh));
   }
 
-  private String sentence(
-      OperationFormatter formatter, int observer, int baseline, long sum, boolean tooHigh) {
-    String ownAddition = amounts[observer] == 0 ? "" : " after adding " + amounts[observer];
+  private String describeViolation(
+      OperationFormatter formatter,
+      int observer,
+      int baseline,
+      long addedSinceBaseline,
+      boolean tooHigh) {
+    String ownAddition =
+        addedAmounts[observer] == 0 ? "" : " after adding " + addedAmounts[observer];
     String clause =
         formatter.describeAt(
                 operations.invocation(observer), "read " + sums[observer] + ownAddition)
             + ", ";
-    if (baseline == NONE && sum == 0 && !tooHigh) {
+    if (baseline == NONE && addedSinceBaseline == 0 && !tooHigh) {
       return clause + "but the counter starts at 0 and never decreases";
     }
     int earlier = baseline == NONE ? NONE : operations.invocation(baseline);
-    if (sum == 0 && !tooHigh) {
+    if (addedSinceBaseline == 0 && !tooHigh) {
       return clause + "after " + formatter.client(earlier) + " had read " + sums[baseline];
     }
     return clause
         + (tooHigh
-            ? "but at most " + sum + " can have been added"
-            : "but additions totalling " + sum + " had been acknowledged")
+            ? "but at most " + addedSinceBaseline + " can have been added"
+            : "but additions totalling " + addedSinceBaseline + " had been acknowledged")
         + (baseline == NONE
             ? ""
             : " since " + formatter.describeAt(earlier, "read " + sums[baseline]));
@@ -202,11 +212,14 @@ final class CounterBounds {
         .toArray();
   }
 
-  private int[] additions(IntPredicate filter) {
-    return IntStream.range(0, amounts.length).filter(i -> amounts[i] > 0).filter(filter).toArray();
+  private int[] additionsMatching(IntPredicate filter) {
+    return IntStream.range(0, addedAmounts.length)
+        .filter(i -> addedAmounts[i] > 0)
+        .filter(filter)
+        .toArray();
   }
 
-  private long sum(int[] indexes) {
-    return Arrays.stream(indexes).mapToLong(i -> amounts[i]).sum();
+  private long totalAddedBy(int[] indexes) {
+    return Arrays.stream(indexes).mapToLong(i -> addedAmounts[i]).sum();
   }
 }

@@ -40,7 +40,7 @@ record Echo() implements BuiltInModel<Json> {
   @Override
   public @Nullable String problem(Call call) {
     if (!call.f().equals(ECHO)) {
-      return UnsupportedCallException.unknownFunction(name(), call);
+      return UnsupportedCallException.unknownFunctionMessage(name(), call);
     }
     return call.argument() instanceof Json.Null
         ? "echo must be called with a value, not " + JsonWriter.toString(call.argument())

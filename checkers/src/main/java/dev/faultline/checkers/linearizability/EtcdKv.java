@@ -51,7 +51,7 @@ record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
   private static final String ELSE = "else";
   private static final Set<String> KEY_FUNCTIONS =
       Set.of(GET, PUT, DELETE, "if-value", "if-version", "if-mod");
-  private static final int STEP_LENGTH = 3;
+  private static final int FIELDS_PER_STEP = 3;
 
   /** The value and metadata of an existing key. */
   public record Entry(Json value, long version, long modRevision) {}
@@ -67,7 +67,7 @@ record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
       long revision,
       Map<Json, Entry> entries,
       Map<Json, Json> leases,
-      Set<Json> revoked,
+      Set<Json> revokedLeases,
       long compacted,
       @Nullable EtcdUndoLog undoLog) {}
 
@@ -114,8 +114,8 @@ record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
   }
 
   private static @Nullable Store step(Store store, Call call, boolean keepsUndoLog) {
-    List<Step> parts = parts(call);
-    boolean holds = parts.stream().allMatch(part -> holds(store, part));
+    List<Step> parts = parseSteps(call);
+    boolean holds = parts.stream().allMatch(part -> conditionHolds(store, part));
     if (call.answer() == Call.Answer.REFUSED) {
       return holds ? null : store;
     }
@@ -125,8 +125,8 @@ record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
         : !holds && elseIndex(parts) == parts.size()) {
       return null;
     }
-    List<Step> steps = branch(parts, !holds);
-    List<Step> results = branch(responses, !holds);
+    List<Step> steps = stepsOfBranch(parts, !holds);
+    List<Step> results = stepsOfBranch(responses, !holds);
     EtcdTransaction transaction = new EtcdTransaction(store, keepsUndoLog);
     for (int i = 0; i < steps.size(); i++) {
       if (steps.get(i).isOperation()
@@ -155,7 +155,7 @@ record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
     return index < responses.size() && responses.get(index).value().equals(Json.of(true));
   }
 
-  private static List<Step> branch(List<Step> parts, boolean elseBranch) {
+  private static List<Step> stepsOfBranch(List<Step> parts, boolean elseBranch) {
     int index = elseIndex(parts);
     return elseBranch ? parts.subList(index, parts.size()) : parts.subList(0, index);
   }
@@ -164,7 +164,7 @@ record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
   public boolean observesRefusals(Call call) {
     return call.f().equals(TXN)
         && isWellFormed(call.argument())
-        && parts(call).stream().anyMatch(Step::isCondition);
+        && parseSteps(call).stream().anyMatch(Step::isCondition);
   }
 
   @Override
@@ -186,8 +186,8 @@ record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
       return null;
     }
     List<Step> all = responses(call);
-    List<Step> parts = branch(parts(call), tookElse(all));
-    List<Step> responses = branch(all, tookElse(all));
+    List<Step> parts = stepsOfBranch(parseSteps(call), tookElse(all));
+    List<Step> responses = stepsOfBranch(all, tookElse(all));
     Map<Json, Json> knownValues = new HashMap<>();
     for (int i = 0; i < parts.size(); i++) {
       Step part = parts.get(i);
@@ -219,13 +219,13 @@ record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
 
   @Override
   public boolean isReadOnly(Call call) {
-    return parts(call).stream().noneMatch(Step::isUpdate);
+    return parseSteps(call).stream().noneMatch(Step::isUpdate);
   }
 
   @Override
   public @Nullable String problem(Call call) {
     if (!call.f().equals(TXN)) {
-      return UnsupportedCallException.unknownFunction(name(), call);
+      return UnsupportedCallException.unknownFunctionMessage(name(), call);
     }
     if (!isWellFormed(call.argument())) {
       return "the value of a txn must be a list of [\"get\" | \"put\" | \"delete\" | \"if-value\" |"
@@ -236,7 +236,7 @@ record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
       return null;
     }
     Json response = elements(call.result()).get(1);
-    return isWellFormed(response) && matchesRequest(parts(response), parts(call))
+    return isWellFormed(response) && matchesRequest(parseSteps(response), parseSteps(call))
         ? null
         : "a txn must return the list of its operations with their results, not "
             + JsonWriter.toString(response)
@@ -250,7 +250,7 @@ record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
             .allMatch(i ->
                 parts.get(i).function().equals(responses.get(i).function())
                     && parts.get(i).key().equals(responses.get(i).key()))
-        && branch(responses, tookElse(responses)).stream()
+        && stepsOfBranch(responses, tookElse(responses)).stream()
             .allMatch(response ->
                 !response.function().equals(RANGE) || EtcdRange.isResult(response.value()));
   }
@@ -260,7 +260,7 @@ record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
         && parts.stream()
             .allMatch(part ->
                 part instanceof Json.Array(List<Json> fields)
-                    && fields.size() == STEP_LENGTH
+                    && fields.size() == FIELDS_PER_STEP
                     && fields.getFirst() instanceof Json.Text(String function)
                     && switch (function) {
                       case RANGE -> EtcdRange.isQuery(fields.get(1));
@@ -270,7 +270,7 @@ record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
                     });
   }
 
-  private static boolean holds(Store store, Step part) {
+  private static boolean conditionHolds(Store store, Step part) {
     Entry entry = store.entries().get(part.key());
     return switch (part.function()) {
       case "if-value" -> part.value().equals(entry == null ? Json.NULL : entry.value());
@@ -291,8 +291,8 @@ record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
     return call.answer() == Call.Answer.OK ? elements(call.result()).getFirst() : Json.NULL;
   }
 
-  public static List<Step> parts(Call call) {
-    return parts(call.argument());
+  public static List<Step> parseSteps(Call call) {
+    return parseSteps(call.argument());
   }
 
   /**
@@ -300,10 +300,10 @@ record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
    * {@code ok}.
    */
   static List<Step> responses(Call call) {
-    return call.answer() == Call.Answer.OK ? parts(elements(call.result()).get(1)) : List.of();
+    return call.answer() == Call.Answer.OK ? parseSteps(elements(call.result()).get(1)) : List.of();
   }
 
-  private static List<Step> parts(Json value) {
+  private static List<Step> parseSteps(Json value) {
     List<Step> parts = new ArrayList<>();
     for (Json step : elements(value)) {
       List<Json> fields = elements(step);
@@ -315,7 +315,7 @@ record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
   /** Parses the result of a get, or returns null if it has no version and revision. */
   static @Nullable Entry entry(Json readResult) {
     return readResult instanceof Json.Array(List<Json> fields)
-            && fields.size() == STEP_LENGTH
+            && fields.size() == FIELDS_PER_STEP
             && fields.get(1) instanceof Json.Int(long version)
             && fields.get(2) instanceof Json.Int(long modRevision)
         ? new Entry(fields.getFirst(), version, modRevision)
@@ -357,11 +357,11 @@ record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
               .flatMap(call -> responses(call).stream())
               .anyMatch(response -> response.value().equals(EtcdTransaction.COMPACTED));
       Set<Json> writtenValues = new HashSet<>();
-      calls.forEach(call -> parts(call).forEach(part -> writtenValues.add(part.value())));
+      calls.forEach(call -> parseSteps(call).forEach(part -> writtenValues.add(part.value())));
       for (Call call : calls) {
         Json reported = revision(call);
         List<Step> all = responses(call);
-        List<Step> executed = branch(all, tookElse(all));
+        List<Step> executed = stepsOfBranch(all, tookElse(all));
         boolean onlyReads = executed.stream().noneMatch(Step::isUpdate);
         for (Step response : executed) {
           if (response.function().equals(RANGE) && response.value() instanceof Json.Obj) {
@@ -401,7 +401,7 @@ record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
       if (call.answer() != Call.Answer.UNKNOWN) {
         return false;
       }
-      return parts(call).stream()
+      return parseSteps(call).stream()
           .allMatch(part ->
               part.function().equals(REVOKE)
                   || (part.function().equals("compact") && !observesCompaction));

@@ -24,7 +24,7 @@ import java.util.Map;
  * @param watched whether a watch reported this state, so that a later compaction does not hide it
  */
 record EtcdRange(String start, String end, long limit, long revision, boolean watched) {
-  private static final int COLUMNS = 4;
+  private static final int FIELDS_PER_RESULT_ROW = 4;
 
   static EtcdRange of(Json query) {
     return new EtcdRange(
@@ -50,51 +50,51 @@ record EtcdRange(String start, String end, long limit, long revision, boolean wa
   static boolean isResult(Json result) {
     return result instanceof Json.Text
         || (member(result, "kvs") instanceof Json.Array(List<Json> rows)
-            && rows.stream().allMatch(row -> elements(row).size() == COLUMNS));
+            && rows.stream().allMatch(row -> elements(row).size() == FIELDS_PER_RESULT_ROW));
   }
 
   /** Returns whether this query returns {@code result} from a store with the given entries. */
   boolean returns(Map<Json, EtcdKv.Entry> entries, Json result) {
     List<Map.Entry<Json, EtcdKv.Entry>> found = new ArrayList<>();
     for (Map.Entry<Json, EtcdKv.Entry> entry : entries.entrySet()) {
-      if (contains(name(entry.getKey()))) {
+      if (contains(keyText(entry.getKey()))) {
         found.add(entry);
       }
     }
-    found.sort(Comparator.comparing(entry -> name(entry.getKey()), EtcdRange::compare));
+    found.sort(Comparator.comparing(entry -> keyText(entry.getKey()), EtcdRange::compareUtf8Bytes));
     List<Json> rows = elements(result, "kvs");
     if (rows.size() != (limit > 0 ? Math.min(limit, found.size()) : found.size())
-        || !agrees(member(result, "count"), Json.of(found.size()))) {
+        || !isUnrecordedOrEqual(member(result, "count"), Json.of(found.size()))) {
       return false;
     }
     for (int i = 0; i < rows.size(); i++) {
       List<Json> row = elements(rows.get(i));
       EtcdKv.Entry entry = found.get(i).getValue();
-      if (!agrees(row.get(0), found.get(i).getKey())
-          || !agrees(row.get(1), entry.value())
-          || !agrees(row.get(2), Json.of(entry.version()))
-          || !agrees(row.get(3), Json.of(entry.modRevision()))) {
+      if (!isUnrecordedOrEqual(row.get(0), found.get(i).getKey())
+          || !isUnrecordedOrEqual(row.get(1), entry.value())
+          || !isUnrecordedOrEqual(row.get(2), Json.of(entry.version()))
+          || !isUnrecordedOrEqual(row.get(3), Json.of(entry.modRevision()))) {
         return false;
       }
     }
     return true;
   }
 
-  private static boolean agrees(Json recorded, Json actual) {
+  private static boolean isUnrecordedOrEqual(Json recorded, Json actual) {
     return recorded instanceof Json.Null || recorded.equals(actual);
   }
 
   private boolean contains(String key) {
     return end.isEmpty()
         ? key.equals(start)
-        : compare(key, start) >= 0 && (end.equals("\0") || compare(key, end) < 0);
+        : compareUtf8Bytes(key, start) >= 0 && (end.equals("\0") || compareUtf8Bytes(key, end) < 0);
   }
 
-  private static String name(Json key) {
+  private static String keyText(Json key) {
     return key instanceof Json.Text(String name) ? name : JsonWriter.toString(key);
   }
 
-  private static int compare(String first, String second) {
+  private static int compareUtf8Bytes(String first, String second) {
     return Arrays.compareUnsigned(first.getBytes(UTF_8), second.getBytes(UTF_8));
   }
 }

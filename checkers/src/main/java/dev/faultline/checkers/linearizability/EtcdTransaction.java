@@ -18,27 +18,27 @@ final class EtcdTransaction {
   static final Json COMPACTED = Json.of("compacted");
   private static final Json FUTURE = Json.of("future");
 
-  private final Store before;
+  private final Store storeBefore;
   private final boolean keepsUndoLog;
   private Map<Json, Entry> entries;
-  private Map<Json, Json> leases;
-  private Set<Json> revoked;
-  private long compacted;
+  private Map<Json, Json> leaseByKey;
+  private Set<Json> revokedLeases;
+  private long compactedRevision;
   private @Nullable EtcdUndoLog undoLog;
-  private boolean changed;
+  private boolean hasChangedEntries;
 
   /**
    * Begins a transaction. Unless {@code keepsUndoLog} is set, the caller must verify the keys read
    * at old revisions.
    */
-  EtcdTransaction(Store before, boolean keepsUndoLog) {
-    this.before = before;
+  EtcdTransaction(Store storeBefore, boolean keepsUndoLog) {
+    this.storeBefore = storeBefore;
     this.keepsUndoLog = keepsUndoLog;
-    entries = before.entries();
-    leases = before.leases();
-    revoked = before.revoked();
-    compacted = before.compacted();
-    undoLog = before.undoLog();
+    entries = storeBefore.entries();
+    leaseByKey = storeBefore.leases();
+    revokedLeases = storeBefore.revokedLeases();
+    compactedRevision = storeBefore.compacted();
+    undoLog = storeBefore.undoLog();
   }
 
   /**
@@ -53,13 +53,15 @@ final class EtcdTransaction {
         return result == null || EtcdKv.matchesRead(entry, result);
       }
       case EtcdKv.RANGE -> {
-        return result == null || canReturn(EtcdRange.of(key), result);
+        return result == null || isPossibleRangeResult(EtcdRange.of(key), result);
       }
       case EtcdKv.PUT ->
           set(
               key,
               new Entry(
-                  step.value(), entry == null ? 1 : entry.version() + 1, before.revision() + 1));
+                  step.value(),
+                  entry == null ? 1 : entry.version() + 1,
+                  storeBefore.revision() + 1));
       case EtcdKv.DELETE -> {
         if (entry != null) {
           set(key, null);
@@ -69,14 +71,14 @@ final class EtcdTransaction {
             || count == (entry == null ? 0 : 1);
       }
       case "attach" -> {
-        leases = new HashMap<>(leases);
-        leases.put(key, step.value());
-        return entry != null && !revoked.contains(step.value());
+        leaseByKey = new HashMap<>(leaseByKey);
+        leaseByKey.put(key, step.value());
+        return entry != null && !revokedLeases.contains(step.value());
       }
       case "grant" -> {
-        if (revoked.contains(key)) {
-          revoked = new HashSet<>(revoked);
-          revoked.remove(key);
+        if (revokedLeases.contains(key)) {
+          revokedLeases = new HashSet<>(revokedLeases);
+          revokedLeases.remove(key);
         }
       }
       case EtcdKv.REVOKE -> revoke(key);
@@ -90,35 +92,46 @@ final class EtcdTransaction {
 
   Store commit() {
     return new Store(
-        before.revision() + (changed ? 1 : 0), entries, leases, revoked, compacted, undoLog);
+        storeBefore.revision() + (hasChangedEntries ? 1 : 0),
+        entries,
+        leaseByKey,
+        revokedLeases,
+        compactedRevision,
+        undoLog);
   }
 
   private void revoke(Json lease) {
-    revoked = new HashSet<>(revoked);
-    revoked.add(lease);
+    revokedLeases = new HashSet<>(revokedLeases);
+    revokedLeases.add(lease);
     // set() replaces the map of leases instead of modifying it.
-    leases.forEach((key, attached) -> {
+    leaseByKey.forEach((key, attached) -> {
       if (attached.equals(lease)) {
         set(key, null);
       }
     });
   }
 
+  /**
+   * Compacts at {@code revision} if it is available, and returns whether that outcome matches
+   * {@code result}.
+   */
   private boolean compact(long revision, @Nullable Json result) {
     Json expected =
-        revision <= compacted ? COMPACTED : revision > before.revision() ? FUTURE : Json.NULL;
+        revision <= compactedRevision
+            ? COMPACTED
+            : revision > storeBefore.revision() ? FUTURE : Json.NULL;
     if (expected instanceof Json.Null) {
-      compacted = revision;
+      compactedRevision = revision;
     }
     return expected.equals(result == null ? Json.NULL : result);
   }
 
-  private boolean canReturn(EtcdRange range, Json result) {
+  private boolean isPossibleRangeResult(EtcdRange range, Json result) {
     long revision = range.revision();
-    if (revision > before.revision()) {
+    if (revision > storeBefore.revision()) {
       return result.equals(FUTURE);
     }
-    if (revision > 0 && revision < compacted && !range.watched()) {
+    if (revision > 0 && revision < compactedRevision && !range.watched()) {
       return result.equals(COMPACTED);
     }
     if (result instanceof Json.Text) {
@@ -127,22 +140,22 @@ final class EtcdTransaction {
     if (revision <= 1) {
       return range.returns(revision == 1 ? Map.of() : entries, result);
     }
-    return !keepsUndoLog || range.returns(EtcdUndoLog.entriesAt(before, revision), result);
+    return !keepsUndoLog || range.returns(EtcdUndoLog.entriesAt(storeBefore, revision), result);
   }
 
   /** Writes or deletes {@code key}, which also detaches it from its lease. */
   private void set(Json key, @Nullable Entry entry) {
-    if (!changed) {
+    if (!hasChangedEntries) {
       entries = new HashMap<>(entries);
-      changed = true;
+      hasChangedEntries = true;
     }
     Entry old = entry == null ? entries.remove(key) : entries.put(key, entry);
     if (keepsUndoLog) {
-      undoLog = new EtcdUndoLog(before.revision() + 1, key, old, undoLog);
+      undoLog = new EtcdUndoLog(storeBefore.revision() + 1, key, old, undoLog);
     }
-    if (leases.containsKey(key)) {
-      leases = new HashMap<>(leases);
-      leases.remove(key);
+    if (leaseByKey.containsKey(key)) {
+      leaseByKey = new HashMap<>(leaseByKey);
+      leaseByKey.remove(key);
     }
   }
 }

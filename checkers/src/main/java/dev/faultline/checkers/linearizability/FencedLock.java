@@ -79,6 +79,7 @@ record FencedLock() implements Lock<FencedLock.State> {
     return new State(true, state.token() + 1, false);
   }
 
+  /** Returns the state after a release, or null if its token cannot be the holder's. */
   private static @Nullable State afterRelease(State state, Call call) {
     if (!(call.argument() instanceof Json.Int(long token))) {
       return new State(false, state.token(), state.exact());
@@ -108,6 +109,10 @@ record FencedLock() implements Lock<FencedLock.State> {
     return LockViolationText.FENCED.explain(violation);
   }
 
+  /**
+   * Returns the position of {@code call} in token order, or null unless it succeeded and has a
+   * usable token.
+   */
   static @Nullable ChangePosition position(Call call) {
     Json token = call.f().equals(RELEASE) ? call.argument() : call.result();
     if (call.answer() != Call.Answer.OK || !(token instanceof Json.Int(long number))) {

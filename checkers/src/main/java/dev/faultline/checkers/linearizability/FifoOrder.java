@@ -53,7 +53,9 @@ final class FifoOrder {
   private static final int NONE = -1;
 
   private final Operations operations;
-  private final Set<Json> repeated = new HashSet<>();
+
+  /** The enqueued values that are null or are enqueued more than once. */
+  private final Set<Json> ambiguousValues = new HashSet<>();
 
   /** Whether each operation is a put. Cached because it is queried several times per step. */
   private final boolean[] puts;
@@ -62,7 +64,7 @@ final class FifoOrder {
   private final int[] partner;
 
   /**
-   * For each put, the invocation of its take; {@code lastTake} holds the latest possible
+   * For each put, the invocation of its take; {@code latestTakePoint} holds the latest possible
    * linearization point of that take.
    */
   private final int[] earliestTakePoint;
@@ -85,14 +87,15 @@ final class FifoOrder {
     Map<Json, Deque<Integer>> putsByValue = new HashMap<>();
     for (int event : operations.events()) {
       int i = event >> 1;
-      Json value = value(i);
+      Json value = enqueuedOrDequeuedValue(i);
       if (isPut(i) && !Operations.isCompletion(event)) {
         if (value instanceof Json.Null || putsByValue.containsKey(value)) {
-          repeated.add(value); // Null is ambiguous with the result of a take on an empty queue.
+          ambiguousValues.add(
+              value); // Null is ambiguous with the result of a take on an empty queue.
         }
         putsByValue.computeIfAbsent(value, unused -> new ArrayDeque<>()).add(i);
       } else if (!isPut(i) && Operations.isCompletion(event) && !(value instanceof Json.Null)) {
-        pair(
+        pairPutWithTake(
             putsByValue.getOrDefault(value, new ArrayDeque<>()).remove(),
             i,
             operations.completion(i));
@@ -101,23 +104,25 @@ final class FifoOrder {
     }
   }
 
-  private void pair(int put, int take, int last) {
+  private void pairPutWithTake(int put, int take, int takeDeadlineEvent) {
     partner[put] = take;
     partner[take] = put;
     earliestTakePoint[put] = operations.invocation(take);
-    latestTakePoint[put] = last;
+    latestTakePoint[put] = takeDeadlineEvent;
   }
 
   /** Returns all operations except those on values that are enqueued more than once or are null. */
-  int[] withoutRepeated() {
-    return matching(i -> isIndeterminateTake(i) || !repeated.contains(value(i))).toArray();
+  int[] unambiguousOperations() {
+    return operationsMatching(
+            i -> isIndeterminateTake(i) || !ambiguousValues.contains(enqueuedOrDequeuedValue(i)))
+        .toArray();
   }
 
   private boolean isPut(int operation) {
     return puts[operation];
   }
 
-  private Json value(int operation) {
+  private Json enqueuedOrDequeuedValue(int operation) {
     Call call = ModelSpace.callOf(operations, operation);
     return isPut(operation) ? call.argument() : call.result();
   }
@@ -128,7 +133,7 @@ final class FifoOrder {
 
   Conclusion decide() {
     Conclusion failure = hasIndeterminateTake ? assignIndeterminateTakes() : null;
-    return failure == null ? order() : failure;
+    return failure == null ? linearizeGreedily() : failure;
   }
 
   /**
@@ -183,12 +188,12 @@ final class FifoOrder {
           evidence.add(partner[forcingTake]);
         }
         if (takes.isEmpty()) {
-          matching(this::isIndeterminateTake)
+          operationsMatching(this::isIndeterminateTake)
               .filter(take -> operations.invocation(take) < now)
               .forEach(evidence::add);
           return isProof ? tooFewTakes(evidence, value, forcingTake) : ObjectAlgorithm.UNDECIDED;
         }
-        pair(value, takes.remove(), now);
+        pairPutWithTake(value, takes.remove(), now);
       }
     }
     return null;
@@ -213,11 +218,11 @@ final class FifoOrder {
     return partner[take] != NONE;
   }
 
-  private IntStream matching(IntPredicate filter) {
+  private IntStream operationsMatching(IntPredicate filter) {
     return IntStream.range(0, partner.length).filter(filter);
   }
 
-  private Conclusion order() {
+  private Conclusion linearizeGreedily() {
     Deque<Integer> queue = new ArrayDeque<>();
     BitSet dequeued = new BitSet();
     List<Integer> putsInFlight = new ArrayList<>();
@@ -278,14 +283,14 @@ final class FifoOrder {
    * before it.
    */
   private Conclusion outOfOrderWitness(int laterPut) {
-    return matching(this::isPut)
+    return operationsMatching(this::isPut)
         .filter(put -> latestPutPoint(put) < operations.invocation(laterPut))
         .filter(put ->
             earliestTakePoint[put] > latestTakePoint[laterPut]
                 && !isIndeterminateTake(partner[put]))
         .mapToObj(put ->
             (Conclusion)
-                witness(List.of(put, laterPut))
+                contradictionWithPartners(List.of(put, laterPut))
                     .describedAs(
                         ObjectAnomaly.OUT_OF_ORDER_DELIVERY,
                         formatter -> describeOutOfOrder(formatter, put, laterPut)))
@@ -303,7 +308,7 @@ final class FifoOrder {
     while (coveredUntil < operations.completion(take)) {
       int from = coveredUntil;
       int longest =
-          matching(this::isPut)
+          operationsMatching(this::isPut)
               .filter(put -> latestPutPoint(put) < from && earliestTakePoint[put] > from)
               .filter(put ->
                   !hasIndeterminateTake
@@ -319,16 +324,18 @@ final class FifoOrder {
     }
     List<Integer> queued = List.copyOf(cover);
     cover.add(take);
-    return witness(cover)
+    return contradictionWithPartners(cover)
         .describedAs(
             ObjectAnomaly.NOT_EMPTY, formatter -> describeNonEmpty(formatter, take, queued));
   }
 
   /** Describes a {@code take} that found the queue empty although it held a value throughout. */
-  private String describeNonEmpty(OperationFormatter formatter, int take, List<Integer> queued) {
-    String values = queued.stream().sorted().map(this::text).collect(Collectors.joining(", "));
+  private String describeNonEmpty(
+      OperationFormatter formatter, int take, List<Integer> queuedPuts) {
+    String values =
+        queuedPuts.stream().sorted().map(this::valueText).collect(Collectors.joining(", "));
     return formatter.describeAt(operations.invocation(take), "found the queue empty")
-        + (queued.size() == 1
+        + (queuedPuts.size() == 1
             ? ", but it held " + values + " the whole time"
             : ", but it held at least one of " + values + " the whole time");
   }
@@ -341,19 +348,19 @@ final class FifoOrder {
     return "%s, but %s, enqueued %s before %s, was still in the queue"
         .formatted(
             formatter.describeAt(
-                operations.invocation(partner[laterPut]), "dequeued " + text(laterPut)),
-            text(put),
+                operations.invocation(partner[laterPut]), "dequeued " + valueText(laterPut)),
+            valueText(put),
             formatter.timeBetween(operations.completion(put), operations.invocation(laterPut)),
-            text(laterPut));
+            valueText(laterPut));
   }
 
-  private String text(int put) {
-    return OperationFormatter.text(value(put));
+  private String valueText(int put) {
+    return OperationFormatter.abbreviatedJson(enqueuedOrDequeuedValue(put));
   }
 
-  private Contradiction witness(List<Integer> indexes) {
+  private Contradiction contradictionWithPartners(List<Integer> operationIndexes) {
     return Contradiction.of(
-        indexes.stream()
+        operationIndexes.stream()
             .flatMap(one -> partner[one] == NONE ? Stream.of(one) : Stream.of(one, partner[one])));
   }
 }

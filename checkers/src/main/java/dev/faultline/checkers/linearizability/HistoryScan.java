@@ -31,46 +31,49 @@ final class HistoryScan implements HistoryReader.EventVisitor {
   static final int BUCKETS = 1 << 20;
 
   private final Set<String> selectedKeys;
-  final Set<String> absentKeys;
+  final Set<String> unseenSelectedKeys;
   final Set<String> knownKeys = new HashSet<>();
   final Recogniser recogniser = new Recogniser();
   final Observations observations = new Observations();
-  final Map<Integer, Event> faults = new TreeMap<>();
+  final Map<Integer, Event> nemesisEventsByPosition = new TreeMap<>();
 
   /** The number of events in each bucket, counting only the selected keys. */
   final int[] bucketSizes = new int[BUCKETS];
 
   private final Limits limits;
-  long operations;
-  int events;
-  boolean timed;
+  long clientOperationCount;
+  int eventCount;
+  boolean hasTimestamps;
   boolean isTruncated;
+
+  /** The last ambiguity that the reader reported in the file, or null if there was none. */
   @Nullable Doubt doubt;
+
   private @Nullable String lastKey;
 
-  /** Creates a survey of the keys in {@code selectedKeys}, or of all keys if the set is empty. */
+  /** Creates a scan of the keys in {@code selectedKeys}, or of all keys if the set is empty. */
   HistoryScan(Set<String> selectedKeys, Limits limits) {
     this.selectedKeys = selectedKeys;
-    this.absentKeys = new TreeSet<>(selectedKeys);
+    this.unseenSelectedKeys = new TreeSet<>(selectedKeys);
     this.limits = limits;
   }
 
   @Override
   public void event(int position, Event event, @Nullable String key) {
-    limits.checkPeriodically(events++);
-    timed |= event.timeNanos() > 0;
+    limits.checkPeriodically(eventCount++);
+    hasTimestamps |= event.timeNanos() > 0;
     observations.event(position, event, key);
     if (event.isNemesis()) {
-      if (faults.size() < MAX_FAULTS) {
-        faults.put(position, event);
+      if (nemesisEventsByPosition.size() < MAX_FAULTS) {
+        nemesisEventsByPosition.put(position, event);
       }
       return;
     }
     recogniser.observe(event.type(), event.f(), key, event.value());
-    operations += event.type() == EventType.INVOKE ? 1 : 0;
+    clientOperationCount += event.type() == EventType.INVOKE ? 1 : 0;
     if (key != null && !key.equals(lastKey)) {
       lastKey = key;
-      absentKeys.remove(key);
+      unseenSelectedKeys.remove(key);
       if (knownKeys.size() < MAX_KEYS) {
         knownKeys.add(key);
       }

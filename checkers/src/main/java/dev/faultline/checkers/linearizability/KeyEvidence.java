@@ -46,17 +46,18 @@ final class KeyEvidence {
   /** The maximum number of operations in a finding. Larger evidence is too long to be useful. */
   private static final int MAX_OPERATIONS = 1_000;
 
-  private final KeyHistory key;
+  private final KeyHistory keyHistory;
 
-  public KeyEvidence(KeyHistory key) {
-    this.key = key;
+  public KeyEvidence(KeyHistory keyHistory) {
+    this.keyHistory = keyHistory;
   }
 
   /**
    * Returns a finding for the non-linearizable {@code operations}, where {@code completion} is the
    * completion event of the operation that cannot be linearized. The violation is already proven,
    * so this method returns a finding even if the {@code limits} are exhausted or the explanation
-   * fails; it then names only that operation.
+   * fails; it then names only that operation. After shrinking, {@code onShrunk} receives the number
+   * of operations retained and of states explored.
    */
   public Finding ofViolation(
       Operations operations, int completion, Limits limits, BiConsumer<Integer, Long> onShrunk) {
@@ -66,13 +67,13 @@ final class KeyEvidence {
             limits.deadlineNanos() + GRACE.toNanos());
     Limits keyLimits = new Limits(deadlineNanos, limits.memoryBytes(), limits.clock());
     return Explanations.explainOrFallback(
-        () -> explain(operations, completion, keyLimits, onShrunk),
-        failure -> fallbackFinding(completion, failure));
+        () -> explainWithinLimits(operations, completion, keyLimits, onShrunk),
+        explanationFailure -> fallbackFinding(completion, explanationFailure));
   }
 
   /** Returns a finding that needs neither the model nor the operation's values. */
-  private Finding fallbackFinding(int completion, String failure) {
-    History history = key.history();
+  private Finding fallbackFinding(int completion, String explanationFailure) {
+    History history = keyHistory.history();
     FindingFactory findingFactory = new FindingFactory(history);
     int invocation = history.counterpart(completion);
     String sentence =
@@ -81,7 +82,7 @@ final class KeyEvidence {
                 history.f(invocation),
                 findingFactory.client(invocation),
                 findingFactory.timeOf(invocation),
-                failure);
+                explanationFailure);
     return new Finding(
             Finding.Severity.VIOLATION,
             ObjectAnomaly.NOT_LINEARIZABLE,
@@ -92,11 +93,11 @@ final class KeyEvidence {
         .withImpossibleEvent(history.place(completion));
   }
 
-  private Finding explain(
+  private Finding explainWithinLimits(
       Operations operations, int completion, Limits keyLimits, BiConsumer<Integer, Long> onShrunk) {
     try {
       if (!keyLimits.isTimeUp()
-          && key.invocations().length * BYTES_PER_OPERATION <= keyLimits.memoryBytes()) {
+          && keyHistory.invocations().length * BYTES_PER_OPERATION <= keyLimits.memoryBytes()) {
         Finding finding = shrinkAndExplain(operations.withLimits(keyLimits), completion, onShrunk);
         if (finding.events().size() <= 2 * MAX_OPERATIONS) {
           return finding;
@@ -105,7 +106,7 @@ final class KeyEvidence {
     } catch (BudgetExceededException | OutOfMemoryError unused) {
       // Fall back to reporting only the operation that cannot be linearized.
     }
-    Operation blocked = key.operation(key.history().counterpart(completion));
+    Operation blocked = keyHistory.operation(keyHistory.history().counterpart(completion));
     String sentence =
         formatter(operations).describe(blocked)
             + ", which is impossible; give the check more time or memory to see why";
@@ -119,27 +120,28 @@ final class KeyEvidence {
   private Finding shrinkAndExplain(
       Operations operations, int completion, BiConsumer<Integer, Long> onShrunk) {
     Shrinker.Result shrunk = Shrinker.shrink(operations, completion);
-    onShrunk.accept(shrunk.retained().size(), shrunk.states());
-    List<Operation> counterexample = decode(shrunk.retained());
+    onShrunk.accept(shrunk.retained().size(), shrunk.statesExplored());
+    List<Operation> counterexample = toOperationList(shrunk.retained());
     Operation blocked = counterexample.get(shrunk.retained().completedBy(completion));
     OperationFormatter formatter = formatter(operations);
     Violation violation =
-        new Violation(counterexample, blocked, key.all(operations.limits()), formatter);
+        new Violation(counterexample, blocked, keyHistory.all(operations.limits()), formatter);
     boolean isRegister = operations.space() instanceof RegisterSpace;
     Optional<Explanation> specific =
         isRegister
-            ? RegisterAnomalies.find(key.model(), violation)
+            ? RegisterAnomalies.find(keyHistory.model(), violation)
             : shrunk.conclusion() instanceof Contradiction contradiction
                 ? contradiction.explainer().apply(violation)
                 : Optional.empty();
     Explanation explanation =
         specific
             .or(() ->
-                key.model() instanceof ObjectAlgorithm algorithm
+                keyHistory.model() instanceof ObjectAlgorithm algorithm
                     ? algorithm.explain(violation)
                     : Optional.empty())
             .orElseGet(() -> {
-              boolean isRefusal = isRegister && blocked.access(key.model()).refutes() != null;
+              boolean isRefusal =
+                  isRegister && blocked.access(keyHistory.model()).refutes() != null;
               return new Explanation(
                   isRefusal ? ObjectAnomaly.FALSE_REFUSAL : ObjectAnomaly.NOT_LINEARIZABLE,
                   formatter.describeImpossible(blocked, counterexample),
@@ -148,10 +150,10 @@ final class KeyEvidence {
     return finding(counterexample, blocked, explanation, isRegister);
   }
 
-  private List<Operation> decode(Operations counterexample) {
+  private List<Operation> toOperationList(Operations counterexample) {
     return IntStream.range(0, counterexample.size())
         .mapToObj(i -> {
-          Operation recorded = key.operation(counterexample.invocation(i));
+          Operation recorded = keyHistory.operation(counterexample.invocation(i));
           return counterexample.isIndeterminate(i) ? recorded.asIndeterminate() : recorded;
         })
         .toList();
@@ -159,7 +161,7 @@ final class KeyEvidence {
 
   private OperationFormatter formatter(Operations operations) {
     return new OperationFormatter(
-        key.history(), key.model(), operations.space() instanceof RegisterSpace);
+        keyHistory.history(), keyHistory.model(), operations.space() instanceof RegisterSpace);
   }
 
   /**
@@ -176,8 +178,8 @@ final class KeyEvidence {
     List<Operation> evidence =
         Stream.concat(counterexample.stream(), explanation.additionalOperations().stream())
             .toList();
-    History history = key.history();
-    String name = history.key(key.invocations()[0]);
+    History history = keyHistory.history();
+    String name = history.key(keyHistory.invocations()[0]);
     TreeSet<Integer> events = new TreeSet<>();
     for (Operation operation : evidence) {
       int completion = history.counterpart(operation.invocation());
@@ -203,8 +205,8 @@ final class KeyEvidence {
    * Returns the number of redeliveries if the model is a queue that allows them, and 0 otherwise.
    */
   public long redeliveries(Limits limits) {
-    return key.model() instanceof UnorderedQueue queue && queue.redelivers()
-        ? UnorderedQueue.redeliveries(nonFailed(limits))
+    return keyHistory.model() instanceof UnorderedQueue queue && queue.redelivers()
+        ? UnorderedQueue.redeliveries(nonFailedOperations(limits))
         : 0;
   }
 
@@ -214,17 +216,18 @@ final class KeyEvidence {
    */
   public Optional<Finding> ofLoss(Limits limits) {
     boolean isDrained =
-        key.model() instanceof UnorderedQueue
-            && Arrays.stream(key.invocations())
-                .anyMatch(invocation -> UnorderedQueue.isDrain(key.history().f(invocation)));
+        keyHistory.model() instanceof UnorderedQueue
+            && Arrays.stream(keyHistory.invocations())
+                .anyMatch(invocation -> UnorderedQueue.isDrain(keyHistory.history().f(invocation)));
     return isDrained
         ? UnorderedQueue.findLoss(
-                nonFailed(limits), new OperationFormatter(key.history(), key.model(), false))
+                nonFailedOperations(limits),
+                new OperationFormatter(keyHistory.history(), keyHistory.model(), false))
             .map(lost -> finding(List.of(), lost.additionalOperations().getLast(), lost, false))
         : Optional.empty();
   }
 
-  private List<Operation> nonFailed(Limits limits) {
-    return key.all(limits).stream().filter(operation -> !operation.isFailed()).toList();
+  private List<Operation> nonFailedOperations(Limits limits) {
+    return keyHistory.all(limits).stream().filter(operation -> !operation.isFailed()).toList();
   }
 }

@@ -54,10 +54,10 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
    */
   public Operations encode(Limits limits) {
     return OperationEncoder.encode(
-        model, invocations.length, i -> validatedOperation(invocations[i]), limits);
+        model, invocations.length, i -> validatedOperationIfConstraining(invocations[i]), limits);
   }
 
-  private @Nullable Operation validatedOperation(int invocation) {
+  private @Nullable Operation validatedOperationIfConstraining(int invocation) {
     Operation operation = operation(invocation);
     String problem = model.problem(operation.call());
     if (problem != null) {
@@ -122,8 +122,8 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
     return model.isRefused(new Call(function, history.value(invocation), result, Call.Answer.OK));
   }
 
-  private boolean isRefused(int failure) {
-    OperationError error = history.error(failure);
+  private boolean isRefused(int failCompletionEvent) {
+    OperationError error = history.error(failCompletionEvent);
     return error != null && error.code().equals(OperationError.COMPARE_FAILED);
   }
 

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * in-memory check.
  *
  * <pre>{@code
- * LargeHistory history = LargeHistory.survey(file, Set.of(), budget);
+ * LargeHistory history = LargeHistory.scan(file, Set.of(), budget);
  * Model<?> model = Models.named("cas-register").orElseThrow();
  * CheckResult result = history.check(new LinearizabilityChecker(model));
  * }</pre>
@@ -51,7 +51,7 @@ public final class LargeHistory {
   /** A set of hash buckets whose keys are loaded together, and their total number of events. */
   private record Part(BitSet buckets, long size) {
 
-    boolean has(@Nullable String key) {
+    boolean containsKey(@Nullable String key) {
       return buckets.get(HistoryScan.bucket(key));
     }
   }
@@ -62,20 +62,20 @@ public final class LargeHistory {
   private final long startNanos;
   private final long deadlineNanos;
   private final HistoryScan scan;
-  private final Map<Integer, Event> evidenceEvents = new TreeMap<>();
+  private final Map<Integer, Event> evidenceEventsByPosition = new TreeMap<>();
   private @Nullable String timeoutReason;
-  private long eventsLeft;
+  private long uncheckedEventCount;
 
   /** The number of keys in the parts checked so far. Written by several threads. */
   private volatile int keysDone;
 
   private LargeHistory(
-      Path file, Set<String> keys, Duration time, PartSizes sizes, LongSupplier clock) {
+      Path file, Set<String> keys, Duration timeLimit, PartSizes sizes, LongSupplier clock) {
     this.file = file;
     this.sizes = sizes;
     this.clock = clock;
     startNanos = clock.getAsLong();
-    deadlineNanos = startNanos + time.toNanos();
+    deadlineNanos = startNanos + timeLimit.toNanos();
     scan = new HistoryScan(keys, limits());
   }
 
@@ -99,13 +99,13 @@ public final class LargeHistory {
   }
 
   static LargeHistory scan(
-      Path file, Set<String> keys, Duration time, PartSizes sizes, LongSupplier clock)
+      Path file, Set<String> keys, Duration timeLimit, PartSizes sizes, LongSupplier clock)
       throws IOException {
-    LargeHistory history = new LargeHistory(file, keys, time, sizes, clock);
+    LargeHistory history = new LargeHistory(file, keys, timeLimit, sizes, clock);
     try {
       HistoryReader.scan(file, history.scan);
     } catch (BudgetExceededException unused) {
-      int seen = history.scan.events;
+      int seen = history.scan.eventCount;
       history.timeoutReason =
           String.format(
               Locale.ROOT,
@@ -123,12 +123,12 @@ public final class LargeHistory {
 
   /** Returns the number of client invocations, regardless of key and outcome. */
   public long operations() {
-    return scan.operations;
+    return scan.clientOperationCount;
   }
 
   /** Returns the total number of events in the file. */
   public int size() {
-    return scan.events;
+    return scan.eventCount;
   }
 
   /** Returns whether the file {@linkplain History#isCutOff is truncated}. */
@@ -146,7 +146,7 @@ public final class LargeHistory {
    * timed out.
    */
   public Set<String> absentKeys() {
-    return timeoutReason == null ? scan.absentKeys : Set.of();
+    return timeoutReason == null ? scan.unseenSelectedKeys : Set.of();
   }
 
   /**
@@ -169,8 +169,8 @@ public final class LargeHistory {
     if (operations() == 0) {
       return LinearizabilityChecker.unknown(report, LinearizabilityChecker.NO_OPERATION);
     }
-    evidenceEvents.clear();
-    eventsLeft = events();
+    evidenceEventsByPosition.clear();
+    uncheckedEventCount = events();
     keysDone = 0;
     try {
       checkParts(checker, report);
@@ -180,7 +180,7 @@ public final class LargeHistory {
               Locale.ROOT,
               "the check timed out after %s with %,d events unchecked; give the check more time",
               formatElapsed(),
-              eventsLeft));
+              uncheckedEventCount));
     }
     CheckResult result = scan.observations.require(report.result());
     return scan.doubt == null ? result : result.doubted(scan.doubt);
@@ -191,14 +191,14 @@ public final class LargeHistory {
    * refer to.
    */
   public History evidence() {
-    Map<Integer, Event> events = new TreeMap<>(scan.faults);
-    events.putAll(evidenceEvents);
+    Map<Integer, Event> events = new TreeMap<>(scan.nemesisEventsByPosition);
+    events.putAll(evidenceEventsByPosition);
     HistoryBuilder builder = new HistoryBuilder();
     for (Event event : events.values()) {
       int unused = builder.append(event);
     }
     int[] positions = events.keySet().stream().mapToInt(Integer::intValue).toArray();
-    return builder.buildExcerpt(positions, scan.timed);
+    return builder.buildExcerpt(positions, scan.hasTimestamps);
   }
 
   /** Checks the buckets in parts that fit in memory, smallest buckets first. */
@@ -221,7 +221,7 @@ public final class LargeHistory {
       if (!fits) {
         report.addUnknown(tooLargeReason(part));
       }
-      eventsLeft -= part.size();
+      uncheckedEventCount -= part.size();
       next += count;
     }
   }
@@ -264,7 +264,7 @@ public final class LargeHistory {
         for (int position : finding.events()) {
           int index = history.indexOf(position);
           if (index >= 0) { // Otherwise it belongs to another part.
-            evidenceEvents.put(position, history.event(index));
+            evidenceEventsByPosition.put(position, history.event(index));
           }
         }
       }
@@ -283,7 +283,7 @@ public final class LargeHistory {
         file,
         (position, event, key) -> {
           limits.checkPeriodically(position);
-          if (!event.isNemesis() && scan.isSelected(key) && part.has(key)) {
+          if (!event.isNemesis() && scan.isSelected(key) && part.containsKey(key)) {
             if (builder.size() == positions.length) {
               throw new IOException(file + " changed during the check; check a copy of it");
             }
@@ -291,7 +291,7 @@ public final class LargeHistory {
             int unused = builder.append(event);
           }
         });
-    return builder.buildExcerpt(positions, scan.timed);
+    return builder.buildExcerpt(positions, scan.hasTimestamps);
   }
 
   /**
@@ -301,7 +301,7 @@ public final class LargeHistory {
   private Limits limitsFor(long events) {
     long now = clock.getAsLong();
     long left = deadlineNanos - now;
-    long share = Math.max((long) ((double) left * events / eventsLeft), left / 2);
+    long share = Math.max((long) ((double) left * events / uncheckedEventCount), left / 2);
     return new Limits(now + share, sizes.memoryBytes(), clock);
   }
 
@@ -318,7 +318,7 @@ public final class LargeHistory {
         Locale.ROOT,
         "%s: %,d events do not fit in memory; give the JVM more memory (-Xmx), or use fewer operations per key",
         scan.knownKeys.stream()
-            .filter(key -> scan.isSelected(key) && part.has(key))
+            .filter(key -> scan.isSelected(key) && part.containsKey(key))
             .findFirst()
             .orElse("operations without a key"),
         part.size());

@@ -37,7 +37,7 @@ public final class LinearizabilityChecker implements Checker {
   /** Receives progress updates. */
   final CheckProgress progress;
 
-  private final boolean order;
+  private final boolean outputsLinearizations;
   final int threads;
 
   /** A monotonic clock, in nanoseconds. */
@@ -69,7 +69,7 @@ public final class LinearizabilityChecker implements Checker {
     this.model = model;
     this.keys = keys;
     this.progress = progress;
-    this.order = showsOrder;
+    this.outputsLinearizations = showsOrder;
     this.threads = threads;
     this.clock = clock;
   }
@@ -77,12 +77,14 @@ public final class LinearizabilityChecker implements Checker {
   /** Returns a copy of this checker that checks only the given keys. */
   public LinearizabilityChecker onlyKeys(Set<String> selectedKeys) {
     Set<String> wanted = Collections.unmodifiableSet(new LinkedHashSet<>(selectedKeys));
-    return new LinearizabilityChecker(model, wanted, progress, order, threads, clock, classifier);
+    return new LinearizabilityChecker(
+        model, wanted, progress, outputsLinearizations, threads, clock, classifier);
   }
 
   /** Returns a copy of this checker that reports its progress to {@code listener}. */
   public LinearizabilityChecker reportingTo(CheckProgress listener) {
-    return new LinearizabilityChecker(model, keys, listener, order, threads, clock, classifier);
+    return new LinearizabilityChecker(
+        model, keys, listener, outputsLinearizations, threads, clock, classifier);
   }
 
   /**
@@ -104,7 +106,8 @@ public final class LinearizabilityChecker implements Checker {
     if (maxThreads < 1) {
       throw new IllegalArgumentException("threads must be at least 1, not " + maxThreads);
     }
-    return new LinearizabilityChecker(model, keys, progress, order, maxThreads, clock, classifier);
+    return new LinearizabilityChecker(
+        model, keys, progress, outputsLinearizations, maxThreads, clock, classifier);
   }
 
   /**
@@ -118,7 +121,8 @@ public final class LinearizabilityChecker implements Checker {
    * Returns a copy of this checker that implements {@link #classify} with {@code newClassifier}.
    */
   public LinearizabilityChecker classifiedBy(BiFunction<Finding, History, Finding> newClassifier) {
-    return new LinearizabilityChecker(model, keys, progress, order, threads, clock, newClassifier);
+    return new LinearizabilityChecker(
+        model, keys, progress, outputsLinearizations, threads, clock, newClassifier);
   }
 
   @Override
@@ -128,11 +132,12 @@ public final class LinearizabilityChecker implements Checker {
 
   /** Returns whether this checker outputs linearizations. */
   public boolean showsOrder() {
-    return order;
+    return outputsLinearizations;
   }
 
   LinearizabilityChecker withClock(LongSupplier newClock) {
-    return new LinearizabilityChecker(model, keys, progress, order, threads, newClock, classifier);
+    return new LinearizabilityChecker(
+        model, keys, progress, outputsLinearizations, threads, newClock, classifier);
   }
 
   /** Returns the kinds of finding that this checker reports. */
@@ -167,7 +172,7 @@ public final class LinearizabilityChecker implements Checker {
           report,
           "the check ran out of memory before it examined any operation; give the JVM more memory (-Xmx)");
     }
-    if (check.clientOperations() == 0) {
+    if (check.clientOperationCount() == 0) {
       return unknown(report, NO_OPERATION);
     }
     check.check();

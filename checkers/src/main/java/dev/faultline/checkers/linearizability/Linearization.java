@@ -27,15 +27,16 @@ public final class Linearization {
 
   public static SearchResult decide(Operations operations, Limits limits) {
     return switch (decideWithoutSearch(operations)) {
-      case ObjectAlgorithm.Ordered unused -> new SearchResult.Linearizable(0, operations.bytes());
+      case ObjectAlgorithm.Ordered unused ->
+          new SearchResult.Linearizable(0, operations.totalMemoryBytes());
       case ObjectAlgorithm.Contradiction contradiction ->
           new SearchResult.NotLinearizable(
               firstContradiction(
                   operations,
-                  completions(operations, contradiction.operations()).max().orElse(-1),
+                  completionEventsOf(operations, contradiction.operations()).max().orElse(-1),
                   limits),
               0,
-              operations.bytes());
+              operations.totalMemoryBytes());
       case ObjectAlgorithm.Undecided unused -> searchByPartition(operations, limits);
     };
   }
@@ -51,7 +52,7 @@ public final class Linearization {
   }
 
   private static SearchResult searchByPartition(Operations operations, Limits limits) {
-    SearchResult combined = new SearchResult.Linearizable(0, operations.bytes());
+    SearchResult combined = new SearchResult.Linearizable(0, operations.totalMemoryBytes());
     for (int[] partition : partitions(operations)) {
       combined = combined.and(Search.run(operations.subset(partition), limits));
     }
@@ -90,14 +91,14 @@ public final class Linearization {
   private static int firstContradiction(
       Operations operations, int likelyCompletion, Limits limits) {
     int[] completions =
-        completions(operations, IntStream.range(0, operations.size())).sorted().toArray();
+        completionEventsOf(operations, IntStream.range(0, operations.size())).sorted().toArray();
     int low = 0;
     int high = completions.length - 1;
     int guess = Math.min(Arrays.binarySearch(completions, likelyCompletion), high - 1);
     for (int tried = 0; low < high && !limits.isTimeUp(); tried++) {
       boolean guesses = tried < GUESSES && guess - tried >= low;
       int middle = guesses ? guess - tried : (low + high) >>> 1;
-      if (isKnownToContradict(operations.prefixUpTo(completions[middle]), limits)) {
+      if (isKnownNonLinearizable(operations.prefixUpTo(completions[middle]), limits)) {
         high = middle;
       } else {
         low = middle + 1;
@@ -116,11 +117,11 @@ public final class Linearization {
         && !operations.specialized().equals(operations);
   }
 
-  private static IntStream completions(Operations operations, IntStream indexes) {
-    return indexes.filter(i -> !operations.isIndeterminate(i)).map(operations::completion);
+  private static IntStream completionEventsOf(Operations operations, IntStream operationIndexes) {
+    return operationIndexes.filter(i -> !operations.isIndeterminate(i)).map(operations::completion);
   }
 
-  private static boolean isKnownToContradict(Operations operations, Limits limits) {
+  private static boolean isKnownNonLinearizable(Operations operations, Limits limits) {
     try {
       return switch (decideWithoutSearch(operations)) {
         case ObjectAlgorithm.Ordered unused -> false;
@@ -147,7 +148,7 @@ public final class Linearization {
    */
   public static Optional<int[]> order(Operations operations, Limits limits) {
     try {
-      return findOrder(operations, limits)
+      return findUnverifiedLinearization(operations, limits)
           .filter(order -> operations.isLinearization(order, limits))
           .map(order -> Arrays.stream(order).map(operations::invocation).toArray());
     } catch (BudgetExceededException | OutOfMemoryError unused) {
@@ -156,7 +157,7 @@ public final class Linearization {
     }
   }
 
-  private static Optional<int[]> findOrder(Operations operations, Limits limits) {
+  private static Optional<int[]> findUnverifiedLinearization(Operations operations, Limits limits) {
     return switch (decideWithoutSearch(operations)) {
       case ObjectAlgorithm.Ordered ordered -> Optional.of(ordered.order().get());
       case ObjectAlgorithm.Contradiction unused -> Optional.empty();

@@ -30,7 +30,7 @@ interface Lock<S> extends BuiltInModel<S>, ObjectAlgorithm {
   default @Nullable String problem(Call call) {
     return switch (call.f()) {
       case ACQUIRE, RELEASE -> null;
-      default -> UnsupportedCallException.unknownFunction(name(), call);
+      default -> UnsupportedCallException.unknownFunctionMessage(name(), call);
     };
   }
 }

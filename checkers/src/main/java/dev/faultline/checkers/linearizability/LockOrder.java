@@ -32,11 +32,11 @@ final class LockOrder {
   private final int permits;
 
   /** The acquisitions in flight that have not been linearized, in order of completion. */
-  private final NavigableSet<Integer> acquisitions;
+  private final NavigableSet<Integer> pendingAcquisitions;
 
-  private final NavigableSet<Integer> releases;
-  private final List<Integer> order = new ArrayList<>();
-  private int held;
+  private final NavigableSet<Integer> pendingReleases;
+  private final List<Integer> linearization = new ArrayList<>();
+  private int heldPermits;
 
   LockOrder(Operations operations, int permits) {
     this.operations = operations;
@@ -44,19 +44,19 @@ final class LockOrder {
     Comparator<Integer> byCompletion =
         Comparator.<Integer>comparingInt(operations::completion)
             .thenComparing(Comparator.naturalOrder());
-    acquisitions = new TreeSet<>(byCompletion);
-    releases = new TreeSet<>(byCompletion);
+    pendingAcquisitions = new TreeSet<>(byCompletion);
+    pendingReleases = new TreeSet<>(byCompletion);
   }
 
   Conclusion decide() {
     for (int event : operations.events()) {
       int operation = event >> 1;
-      boolean acquires = acquires(operation);
+      boolean isAcquire = isAcquire(operation);
       if (!Operations.isCompletion(event)) {
-        boolean unused = inFlight(acquires).add(operation);
-      } else if (inFlight(acquires).remove(operation)) {
-        if (held == (acquires ? permits : 0)) {
-          Integer other = inFlight(!acquires).pollFirst();
+        boolean unused = pendingOfKind(isAcquire).add(operation);
+      } else if (pendingOfKind(isAcquire).remove(operation)) {
+        if (heldPermits == (isAcquire ? permits : 0)) {
+          Integer other = pendingOfKind(!isAcquire).pollFirst();
           if (other == null) {
             return surplusWitness(operation);
           }
@@ -65,20 +65,20 @@ final class LockOrder {
         linearize(operation);
       }
     }
-    return new Ordered(() -> order.stream().mapToInt(operation -> operation).toArray());
+    return new Ordered(() -> linearization.stream().mapToInt(operation -> operation).toArray());
   }
 
-  private boolean acquires(int operation) {
+  private boolean isAcquire(int operation) {
     return ModelSpace.callOf(operations, operation).f().equals(Lock.ACQUIRE);
   }
 
-  private NavigableSet<Integer> inFlight(boolean acquires) {
-    return acquires ? acquisitions : releases;
+  private NavigableSet<Integer> pendingOfKind(boolean isAcquire) {
+    return isAcquire ? pendingAcquisitions : pendingReleases;
   }
 
   private void linearize(int operation) {
-    held += acquires(operation) ? 1 : -1;
-    order.add(operation);
+    heldPermits += isAcquire(operation) ? 1 : -1;
+    linearization.add(operation);
   }
 
   /**
@@ -91,7 +91,7 @@ final class LockOrder {
     int[] events = operations.events();
     List<Integer> witness = new ArrayList<>();
     for (int i = 0; i < operations.size(); i++) {
-      if (acquires(i) != acquires(blocked)
+      if (isAcquire(i) != isAcquire(blocked)
           && operations.invocation(i) < end
           && operations.completion(i) > end) {
         witness.add(i);
@@ -100,7 +100,7 @@ final class LockOrder {
     int surplus = -witness.size();
     for (int at = events.length - 1; at >= 0 && surplus <= permits; at--) {
       int operation = events[at] >> 1;
-      boolean sameKind = acquires(operation) == acquires(blocked);
+      boolean sameKind = isAcquire(operation) == isAcquire(blocked);
       // Operations of the same kind must be invoked within the interval; the others need only
       // complete in it.
       if (operations.completion(operation) <= end
@@ -110,6 +110,8 @@ final class LockOrder {
       }
     }
     return Contradiction.of(
-        surplus > permits ? witness.stream() : Stream.concat(order.stream(), Stream.of(blocked)));
+        surplus > permits
+            ? witness.stream()
+            : Stream.concat(linearization.stream(), Stream.of(blocked)));
   }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * s while client 2 had held it since 5 s}.
  *
  * <p>The time shown for an acquisition is its completion, and for a release its invocation. The
- * kept operations of a violation are not linearizable, so the named holder cannot have released the
+ * operations of a counterexample are not linearizable, so the named holder cannot have released the
  * lock yet.
  *
  * @param noun the noun for what is acquired and released, such as "the lock"
@@ -120,9 +120,9 @@ record LockViolationText(
             .collect(Collectors.joining(" and "));
   }
 
-  private String describe(Operation operation, String object, OperationFormatter formatter) {
+  private String describe(Operation operation, String nounOrPronoun, OperationFormatter formatter) {
     Long token = token(operation);
-    String phrase = object + (token == null ? "" : " with token " + token);
+    String phrase = nounOrPronoun + (token == null ? "" : " with token " + token);
     if (acquires(operation)) {
       return operation.isIndeterminate()
           ? formatter.describeAt(operation.invocation(), "requested " + phrase)

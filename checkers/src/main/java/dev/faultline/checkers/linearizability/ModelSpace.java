@@ -29,11 +29,15 @@ final class ModelSpace<S> implements StateSpace {
   private final List<S> states = new ArrayList<>();
   private final Map<Call, Integer> callNumbers = new HashMap<>();
   private final List<Call> calls = new ArrayList<>();
+
+  /**
+   * The next state's number, keyed by state number (high 32 bits) and call number (low 32 bits).
+   */
   private final LongTable transitions = new LongTable();
 
   ModelSpace(Model<S> model) {
     this.model = model;
-    int unused = numberOf(model.initial());
+    int unused = internState(model.initial());
   }
 
   /** Returns the number of {@code call}; equivalent calls have the same number. */
@@ -92,8 +96,8 @@ final class ModelSpace<S> implements StateSpace {
       return cached;
     }
     Call decoded = calls.get(call);
-    S next = next(states.get(state), decoded);
-    int target = next == null ? IMPOSSIBLE : numberOf(next);
+    S next = stepModel(states.get(state), decoded);
+    int target = next == null ? IMPOSSIBLE : internState(next);
     if (next != null && decoded.answer() == Call.Answer.REFUSED) {
       target = state; // A refused call never changes the state.
     }
@@ -111,7 +115,7 @@ final class ModelSpace<S> implements StateSpace {
     }
     AtomicReference<S> state = new AtomicReference<>(model.initial());
     return call -> {
-      S next = next(state.get(), calls.get(call));
+      S next = stepModel(state.get(), calls.get(call));
       if (next != null && calls.get(call).answer() != Call.Answer.REFUSED) {
         state.set(next);
       }
@@ -119,7 +123,7 @@ final class ModelSpace<S> implements StateSpace {
     };
   }
 
-  private @Nullable S next(S state, Call call) {
+  private @Nullable S stepModel(S state, Call call) {
     try {
       return model.step(state, call);
     } catch (RuntimeException e) {
@@ -149,11 +153,11 @@ final class ModelSpace<S> implements StateSpace {
   }
 
   @Override
-  public long bytes() {
+  public long memoryBytes() {
     return transitions.sizeBytes() + states.size() * STATE_BYTES;
   }
 
-  private int numberOf(S state) {
+  private int internState(S state) {
     return stateNumbers.computeIfAbsent(
         state,
         added -> {

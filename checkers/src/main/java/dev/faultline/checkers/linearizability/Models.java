@@ -39,17 +39,18 @@ public final class Models {
               "register",
               "read, write v",
               initial -> Optional.of(new Register("register", false, initial))),
-          entry(
+          parameterlessEntry(
               new VersionedRegister(),
               "cas-register whose results include the key's version, as in etcd"),
           new Entry(
               "multi-register",
               "txn [[\"r\", k, null], [\"w\", k, v]] over several registers",
               initial -> Optional.of(new MultiRegister(initial))),
-          entry(new AppendKv(), "get, put s, append s (Porcupine's kv)"),
-          entry(Semaphore.mutex(), "acquire, release; any client may release"),
-          entry(Semaphore.ownedMutex(), "a mutex that only its holder may release"),
-          entry(Semaphore.reentrant(), "an owned mutex that its holder may acquire again"),
+          parameterlessEntry(new AppendKv(), "get, put s, append s (Porcupine's kv)"),
+          parameterlessEntry(Semaphore.mutex(), "acquire, release; any client may release"),
+          parameterlessEntry(Semaphore.ownedMutex(), "a mutex that only its holder may release"),
+          parameterlessEntry(
+              Semaphore.reentrant(), "an owned mutex that its holder may acquire again"),
           new Entry(
               "semaphore",
               "acquire, release by any client; semaphore=3 has 3 permits",
@@ -58,29 +59,30 @@ public final class Models {
               "owned-semaphore",
               "a semaphore whose permits only their holders may release",
               permits -> permits(permits).map(Semaphore::owned)),
-          entry(new FencedLock(), "acquire -> token, release; tokens must increase"),
-          entry(new Counter(), "add n, add-and-get n, read"),
-          entry(
+          parameterlessEntry(new FencedLock(), "acquire -> token, release; tokens must increase"),
+          parameterlessEntry(new Counter(), "add n, add-and-get n, read"),
+          parameterlessEntry(
               new Counter(Counter.Answer.SUM_AFTER),
               "a counter whose add returns the new sum (Redis INCR)"),
-          entry(
+          parameterlessEntry(
               new Counter(Counter.Answer.SUM_BEFORE),
               "a counter whose add returns the old sum (Java's getAndAdd)"),
-          entry(
+          parameterlessEntry(
               new NumberRegister(new Counter()),
               "cas-register and counter operations on one key (Redis)"),
-          entry(
+          parameterlessEntry(
               new NumberRegister(new Counter(Counter.Answer.SUM_AFTER)),
               "a number-register whose add returns the new sum"),
-          entry(new SetOfValues(), "add x, remove x, contains x, read"),
-          entry(Sequence.QUEUE, "enqueue x, dequeue; first in, first out"),
-          entry(new UnorderedQueue(false), "enqueue x, dequeue, drain; any order, no value lost"),
-          entry(
+          parameterlessEntry(new SetOfValues(), "add x, remove x, contains x, read"),
+          parameterlessEntry(Sequence.QUEUE, "enqueue x, dequeue; first in, first out"),
+          parameterlessEntry(
+              new UnorderedQueue(false), "enqueue x, dequeue, drain; any order, no value lost"),
+          parameterlessEntry(
               new UnorderedQueue(true),
               "an unordered queue that may redeliver (Jepsen's total-queue)"),
-          entry(Sequence.STACK, "push x, pop"),
-          entry(new UniqueIds(), "generate -> id; IDs must be unique"),
-          entry(new Echo(), "echo x -> x"),
+          parameterlessEntry(Sequence.STACK, "push x, pop"),
+          parameterlessEntry(new UniqueIds(), "generate -> id; IDs must be unique"),
+          parameterlessEntry(new Echo(), "echo x -> x"),
           new Entry(
               "bank",
               "transfer {from, to, amount}, read -> {account: balance}; bank=100 has a total of 100",
@@ -89,14 +91,15 @@ public final class Models {
               "overdraft-bank",
               "a bank whose balances may be negative",
               total -> bank("overdraft-bank", total)),
-          entry(new EtcdKv(), "txn of get, put, delete and conditions over keys, with revisions"));
+          parameterlessEntry(
+              new EtcdKv(), "txn of get, put, delete and conditions over keys, with revisions"));
 
   private Models() {}
 
-  private static Entry entry(Model<?> model, String operations) {
+  private static Entry parameterlessEntry(Model<?> model, String operationsDescription) {
     return new Entry(
         model.name(),
-        operations,
+        operationsDescription,
         parameter -> parameter instanceof Json.Null ? Optional.of(model) : Optional.empty());
   }
 
@@ -131,14 +134,14 @@ public final class Models {
   public static Optional<Model<?>> named(String name) {
     int equals = name.indexOf('=');
     if (equals < 0 || names().contains(name)) {
-      return model(name, Json.NULL);
+      return createModel(name, Json.NULL);
     }
     if (name.endsWith("=found")) {
-      return model(name.substring(0, equals), Register.INFERRED)
+      return createModel(name.substring(0, equals), Register.INFERRED)
           .filter(model -> model instanceof Register);
     }
     try {
-      return model(name.substring(0, equals), JsonReader.parse(name.substring(equals + 1)));
+      return createModel(name.substring(0, equals), JsonReader.parse(name.substring(equals + 1)));
     } catch (SyntaxException notJson) {
       return Optional.empty();
     }
@@ -189,7 +192,7 @@ public final class Models {
         .orElse("cas-register");
   }
 
-  private static Optional<Model<?>> model(String name, Json parameter) {
+  private static Optional<Model<?>> createModel(String name, Json parameter) {
     return ENTRIES.stream()
         .filter(entry -> entry.name().equals(name))
         .findFirst()

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 record MultiRegister(Json initialValue) implements BuiltInModel<Map<Json, Json>> {
 
   private static final String TXN = "txn";
-  private static final int STEP_LENGTH = 3;
-  private static final Set<String> READS = Set.of("r", "read", "get");
-  private static final Set<String> WRITES = Set.of("w", "write");
+  private static final int FIELDS_PER_STEP = 3;
+  private static final Set<String> READ_FUNCTIONS = Set.of("r", "read", "get");
+  private static final Set<String> WRITE_FUNCTIONS = Set.of("w", "write");
 
   @Override
   public String name() {
@@ -76,7 +76,7 @@ record MultiRegister(Json initialValue) implements BuiltInModel<Map<Json, Json>>
   @Override
   public @Nullable String problem(Call call) {
     if (!call.f().equals(TXN)) {
-      return UnsupportedCallException.unknownFunction(name(), call);
+      return UnsupportedCallException.unknownFunctionMessage(name(), call);
     }
     if (!isWellFormed(call.argument())
         || (call.answer() == Call.Answer.OK && !isWellFormed(call.result()))) {
@@ -92,7 +92,7 @@ record MultiRegister(Json initialValue) implements BuiltInModel<Map<Json, Json>>
         && steps.stream()
             .allMatch(part ->
                 part instanceof Json.Array(List<Json> fields)
-                    && fields.size() == STEP_LENGTH
+                    && fields.size() == FIELDS_PER_STEP
                     && (isWrite(fields.getFirst()) || isRead(fields.getFirst())));
   }
 
@@ -102,11 +102,11 @@ record MultiRegister(Json initialValue) implements BuiltInModel<Map<Json, Json>>
 
   private static boolean isWrite(Json function) {
     return function instanceof Json.Text(String text)
-        && WRITES.contains(EventSyntax.microOperation(text));
+        && WRITE_FUNCTIONS.contains(EventSyntax.microOperation(text));
   }
 
   private static boolean isRead(Json function) {
     return function instanceof Json.Text(String text)
-        && READS.contains(EventSyntax.microOperation(text));
+        && READ_FUNCTIONS.contains(EventSyntax.microOperation(text));
   }
 }

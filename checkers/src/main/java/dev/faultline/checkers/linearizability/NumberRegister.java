@@ -34,16 +34,16 @@ record NumberRegister(Counter counter) implements BuiltInModel<Json> {
     boolean isRead = normalized.f().equals("read");
     return new Call(
         normalized.f(),
-        isRead ? normalized.argument() : toNumber(normalized.argument()),
+        isRead ? normalized.argument() : coerceToNumberIfPossible(normalized.argument()),
         normalized.answer() == Call.Answer.OK
                 && (isRead
                     || (isAddition(normalized) && !(normalized.result() instanceof Json.Null)))
-            ? toNumber(normalized.result())
+            ? coerceToNumberIfPossible(normalized.result())
             : normalized.result(),
         normalized.answer());
   }
 
-  private static Json toNumber(Json value) {
+  private static Json coerceToNumberIfPossible(Json value) {
     return switch (value) {
       case Json.Null unused -> Json.of(0);
       case Json.Text(String text) when text.isEmpty() -> Json.of(0);
@@ -51,7 +51,7 @@ record NumberRegister(Counter counter) implements BuiltInModel<Json> {
           when text.length() <= MAX_DIGITS && text.matches("0|-?[1-9][0-9]*") ->
           Json.of(Long.parseLong(text));
       case Json.Array(List<Json> values) ->
-          new Json.Array(values.stream().map(NumberRegister::toNumber).toList());
+          new Json.Array(values.stream().map(NumberRegister::coerceToNumberIfPossible).toList());
       default -> value;
     };
   }

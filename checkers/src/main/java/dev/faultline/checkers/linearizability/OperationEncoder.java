@@ -55,9 +55,13 @@ public final class OperationEncoder {
         : space.number(access.needs(), access.refutes(), access.leaves());
   }
 
+  /**
+   * Encodes the non-null operations in {@code space}. Returns null if a call is numbered {@code
+   * NO_ACCESS}.
+   */
   private static @Nullable Operations encodeIn(
       StateSpace space,
-      ToIntFunction<Call> numbering,
+      ToIntFunction<Call> callToNumber,
       int count,
       IntFunction<@Nullable Operation> operations,
       Limits limits) {
@@ -71,7 +75,7 @@ public final class OperationEncoder {
       if (operation != null) {
         invocations[size] = operation.invocation();
         completions[size] = operation.completion();
-        calls[size] = numbering.applyAsInt(operation.call());
+        calls[size] = callToNumber.applyAsInt(operation.call());
         if (calls[size++] == NO_ACCESS) {
           return null;
         }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Describes operations, their clients and their times for the headlines of findings. */
 final class OperationFormatter {
 
-  private static final int MAX_CHARACTERS = 120;
+  private static final int MAX_VALUE_CHARACTERS = 120;
 
   /** Up to this many operations are described one by one. */
   private static final int MAX_DESCRIBED = 4;
@@ -22,7 +22,7 @@ final class OperationFormatter {
   private final History history;
   private final Model<?> model;
   private final boolean isRegister;
-  private final boolean timed;
+  private final boolean hasTimestamps;
 
   /**
    * Creates a formatter for operations of {@code history}. If {@code isRegister} is true, it
@@ -32,7 +32,7 @@ final class OperationFormatter {
     this.history = history;
     this.model = model;
     this.isRegister = isRegister;
-    this.timed = history.hasTimes(); // Otherwise show event positions.
+    this.hasTimestamps = history.hasTimes(); // Otherwise show event positions.
   }
 
   /** Returns, for example, {@code client 2 read k1=17 at 12.402 s}. */
@@ -75,7 +75,9 @@ final class OperationFormatter {
     if (value instanceof Json.Null) {
       return "the deletion" + (key == null ? "" : " of " + key);
     }
-    return key == null ? "the write of " + text(value) : key + "=" + text(value);
+    return key == null
+        ? "the write of " + abbreviatedJson(value)
+        : key + "=" + abbreviatedJson(value);
   }
 
   /** Returns the key of {@code operation}, or {@code the register} if it has none. */
@@ -89,7 +91,7 @@ final class OperationFormatter {
 
   /** Formats a register's value for display; null is shown as {@code empty}. */
   public static String formatContent(Json value) {
-    return value instanceof Json.Null ? "empty" : text(value);
+    return value instanceof Json.Null ? "empty" : abbreviatedJson(value);
   }
 
   public History history() {
@@ -100,13 +102,14 @@ final class OperationFormatter {
     return history.clientName(history.process(event));
   }
 
+  /** Formats the time of {@code event}, or its position if the history has no timestamps. */
   public String timeOf(int event) {
-    return timed ? Times.instant(history.timeNanos(event)) : "#" + history.place(event);
+    return hasTimestamps ? Times.instant(history.timeNanos(event)) : "#" + history.place(event);
   }
 
   /** Returns the time from one event to a later one. */
   public String timeBetween(int first, int second) {
-    return timed
+    return hasTimestamps
         ? Times.duration(history.timeNanos(second) - history.timeNanos(first))
         : Plurals.of(history.place(second) - history.place(first), "event");
   }
@@ -119,11 +122,11 @@ final class OperationFormatter {
         + (error == null ? "" : " with error " + error.code());
   }
 
-  public static String text(Json value) {
+  public static String abbreviatedJson(Json value) {
     String text = JsonWriter.toString(value);
-    return text.length() <= MAX_CHARACTERS
+    return text.length() <= MAX_VALUE_CHARACTERS
         ? text
-        : text.substring(0, MAX_CHARACTERS) + "… (" + text.length() + " characters)";
+        : text.substring(0, MAX_VALUE_CHARACTERS) + "… (" + text.length() + " characters)";
   }
 
   private String verbPhrase(Operation operation) {
@@ -159,20 +162,21 @@ final class OperationFormatter {
       return registerName(operation) + " as empty";
     }
     String key = key(operation);
-    return key == null ? text(value) : key + "=" + text(value);
+    return key == null ? abbreviatedJson(value) : key + "=" + abbreviatedJson(value);
   }
 
   private String describeCall(Call call) {
     // If the model depends on the process, the argument only identifies the caller.
     boolean hasNoArgument = call.argument() instanceof Json.Null || model.dependsOnProcess();
     if (hasNoArgument && hasInformativeResult(call) && call.f().equals("read")) {
-      return "read " + text(call.result());
+      return "read " + abbreviatedJson(call.result());
     }
-    String phrase = "called " + call.f() + (hasNoArgument ? "" : " " + text(call.argument()));
+    String phrase =
+        "called " + call.f() + (hasNoArgument ? "" : " " + abbreviatedJson(call.argument()));
     // A refusal has no result to show.
     return call.answer() == Call.Answer.REFUSED
         ? phrase + " and was refused"
-        : phrase + (hasInformativeResult(call) ? " and got " + text(call.result()) : "");
+        : phrase + (hasInformativeResult(call) ? " and got " + abbreviatedJson(call.result()) : "");
   }
 
   private static boolean hasInformativeResult(Call call) {

@@ -40,7 +40,7 @@ final class ParallelKeyCheck {
   private final Report report;
 
   /** The invocations of each key. */
-  private final int[][] keys;
+  private final int[][] invocationsByKey;
 
   private final LinearizabilityChecker checker;
   private final AtomicInteger keysDone = new AtomicInteger();
@@ -54,16 +54,16 @@ final class ParallelKeyCheck {
     this.memoryBytes = Math.min(limits.memoryBytes(), MAX_MEMORY_BYTES);
     this.deadlineNanos = limits.deadlineNanos();
     this.report = report;
-    keys = KeyHistory.invocationsByKey(history, limits);
+    invocationsByKey = KeyHistory.invocationsByKey(history, limits);
   }
 
-  int clientOperations() {
-    return Arrays.stream(keys).mapToInt(key -> key.length).sum();
+  int clientOperationCount() {
+    return Arrays.stream(invocationsByKey).mapToInt(key -> key.length).sum();
   }
 
   void check() {
     int[][] smallFirst =
-        Arrays.stream(keys)
+        Arrays.stream(invocationsByKey)
             .filter(this::isSelected)
             .sorted(Comparator.comparingInt(key -> key.length))
             .toArray(int[][]::new);
@@ -112,7 +112,7 @@ final class ParallelKeyCheck {
     if (threads <= 1) {
       worker.run();
     } else {
-      runAll(worker, threads);
+      runOnEachThreadAndWait(worker, threads);
     }
   }
 
@@ -123,12 +123,12 @@ final class ParallelKeyCheck {
         nanos, new Limits(now + nanos, memoryBytes / threads, checker.clock).until(() -> stopped));
   }
 
-  private boolean isSelected(int[] key) {
-    String name = history.key(key[0]);
+  private boolean isSelected(int[] keyInvocations) {
+    String name = history.key(keyInvocations[0]);
     return checker.keys.isEmpty() || (name != null && checker.keys.contains(name));
   }
 
-  private void runAll(Runnable worker, int threads) {
+  private void runOnEachThreadAndWait(Runnable worker, int threads) {
     try (ExecutorService pool =
         Executors.newFixedThreadPool(threads, Thread.ofPlatform().name("checker-", 0).factory())) {
       try {
@@ -154,26 +154,26 @@ final class ParallelKeyCheck {
     Limits limits = budget.limits();
     try {
       if (key.length * BYTES_PER_OPERATION > limits.memoryBytes()) {
-        report.addResult(budgetExceeded(key, true));
+        report.addResult(budgetExceededResult(key, true));
       } else {
-        search(key, limits, onTimeout);
+        decideAndReportKey(key, limits, onTimeout);
       }
     } catch (UnsupportedCallException e) {
       report.addUnsupportedCall(e);
     } catch (BudgetExceededException unused) {
-      report.addResult(budgetExceeded(key, false));
+      report.addResult(budgetExceededResult(key, false));
     } catch (OutOfMemoryError unused) {
       // The budget exceeded the available heap. This key's memory can now be collected.
-      report.addResult(budgetExceeded(key, true));
+      report.addResult(budgetExceededResult(key, true));
     }
   }
 
-  private KeyResult budgetExceeded(int[] key, boolean outOfMemory) {
+  private KeyResult budgetExceededResult(int[] keyInvocations, boolean outOfMemory) {
     SearchResult result = new SearchResult.BudgetExceeded(outOfMemory, 0, 0, 0);
-    return new KeyResult(history.key(key[0]), key.length, result);
+    return new KeyResult(history.key(keyInvocations[0]), keyInvocations.length, result);
   }
 
-  private void search(int[] invocations, Limits limits, Consumer<KeyResult> onTimeout) {
+  private void decideAndReportKey(int[] invocations, Limits limits, Consumer<KeyResult> onTimeout) {
     String name = history.key(invocations[0]);
     Model<?> model =
         checker.model instanceof Register register
@@ -184,11 +184,11 @@ final class ParallelKeyCheck {
     try {
       operations = recorded.encode(limits);
     } catch (BudgetExceededException unused) {
-      onTimeout.accept(budgetExceeded(invocations, false));
+      onTimeout.accept(budgetExceededResult(invocations, false));
       return;
     }
     if (operations.hasCompletedOperation()) {
-      report.markHasResults();
+      report.markOperationCompleted();
     }
     SearchResult result = Linearization.decide(operations, limits);
     KeyEvidence evidence = new KeyEvidence(recorded);
@@ -205,7 +205,7 @@ final class ParallelKeyCheck {
         if (checker.showsOrder()) {
           Linearization.order(operations, limits)
               .ifPresentOrElse(
-                  order -> report.ordered(name, positions(order)),
+                  order -> report.ordered(name, positionsInFullHistory(order)),
                   () -> report.orderNotFound(name));
         }
       }
@@ -233,7 +233,7 @@ final class ParallelKeyCheck {
     return ((long) invocations.length << Integer.SIZE) + history.place(invocations[0]);
   }
 
-  private int[] positions(int[] events) {
+  private int[] positionsInFullHistory(int[] events) {
     return Arrays.stream(events).map(history::place).toArray();
   }
 }

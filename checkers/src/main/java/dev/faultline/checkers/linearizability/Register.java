@@ -50,9 +50,9 @@ record Register(String name, boolean withCas, Json initial, Json deletedValue)
 
   /**
    * Returns this model specialized to the key whose operations start at {@code invocations}. If the
-   * initial value is {@code FOUND}, it becomes the first value observed such that no write of that
-   * value was invoked before the observation completed, and no write at all completed before the
-   * observation was invoked. Otherwise it becomes null.
+   * initial value is {@code INFERRED}, it becomes the first value observed such that no write of
+   * that value was invoked before the observation completed, and no write at all completed before
+   * the observation was invoked. Otherwise it becomes null.
    *
    * <p>A system may return an explicit initial value, such as an empty string, for an absent key.
    * {@code delete} therefore restores such an initial value, unless some read returned null.
@@ -60,7 +60,7 @@ record Register(String name, boolean withCas, Json initial, Json deletedValue)
   public Register in(History history, int[] invocations) {
     if (!initial.equals(INFERRED)) {
       return initial instanceof Json.Null
-              || !deletes(history, invocations)
+              || !containsDelete(history, invocations)
               || readsNull(history, invocations)
           ? this
           : new Register(name, withCas, initial, initial);
@@ -96,7 +96,7 @@ record Register(String name, boolean withCas, Json initial, Json deletedValue)
     return new Register(name, withCas, Json.NULL);
   }
 
-  private static boolean deletes(History history, int[] invocations) {
+  private static boolean containsDelete(History history, int[] invocations) {
     return Arrays.stream(invocations)
         .anyMatch(invocation -> Synonyms.canonical(history.f(invocation)).equals(DELETE));
   }
@@ -158,14 +158,14 @@ record Register(String name, boolean withCas, Json initial, Json deletedValue)
   public @Nullable String problem(Call call) {
     return switch (call.f()) {
       case READ, WRITE -> null;
-      case CAS -> casProblem(call);
-      default -> UnsupportedCallException.unknownFunction(name, call);
+      case CAS -> casValidationError(call);
+      default -> UnsupportedCallException.unknownFunctionMessage(name, call);
     };
   }
 
-  private @Nullable String casProblem(Call call) {
+  private @Nullable String casValidationError(Call call) {
     if (!withCas) {
-      return UnsupportedCallException.unknownFunction(name, call);
+      return UnsupportedCallException.unknownFunctionMessage(name, call);
     }
     return call.argument() instanceof Json.Array(List<Json> pair) && pair.size() == 2
         ? null

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * lost update.
  *
  * <p>Throughout this class, {@code blocked} is the operation that cannot be linearized and {@code
- * seen} is the value that it observed.
+ * observed} is the value that it observed.
  */
 final class RegisterAnomalies {
 
@@ -29,21 +29,21 @@ final class RegisterAnomalies {
   private static final int MAX_COUNTEREXAMPLE_SIZE = 100;
 
   private final Model<?> model;
-  private final List<Operation> all;
+  private final List<Operation> nonFailedOperations;
   private final Violation violation;
   private final OperationFormatter formatter;
   private final Operation blocked;
   private final Json observed;
-  private final boolean wasInitial;
+  private final boolean observedInitialValue;
 
   private RegisterAnomalies(Model<?> model, Violation violation) {
     this.model = model;
     this.violation = violation;
-    all = violation.nonFailed();
+    nonFailedOperations = violation.nonFailed();
     formatter = violation.formatter();
     blocked = violation.blocked();
     observed = Objects.requireNonNullElse(requiredValue(blocked), Json.NULL);
-    wasInitial = observed.equals(model.initial());
+    observedInitialValue = observed.equals(model.initial());
   }
 
   /**
@@ -59,9 +59,9 @@ final class RegisterAnomalies {
     if (requiredValue(blocked) == null) {
       return lostUpdate();
     }
-    if (!wasInitial && writersBefore().findAny().isEmpty()) {
+    if (!observedInitialValue && possibleSourcesOfObserved().findAny().isEmpty()) {
       return abortedRead()
-          .or(this::futureRead)
+          .or(this::explainFutureRead)
           .or(() ->
               Explanation.of(
                   ObjectAnomaly.GARBAGE_READ,
@@ -81,7 +81,7 @@ final class RegisterAnomalies {
     Set<Integer> counterexample =
         violation.counterexample().stream().map(Operation::invocation).collect(Collectors.toSet());
     Map<Json, List<Operation>> changes = new LinkedHashMap<>();
-    for (Operation operation : all) {
+    for (Operation operation : nonFailedOperations) {
       Json found = requiredValue(operation);
       if (counterexample.contains(operation.invocation())
           && found != null
@@ -99,6 +99,10 @@ final class RegisterAnomalies {
         .findFirst();
   }
 
+  /**
+   * Explains that both operations replaced {@code value}, or returns empty if the register may have
+   * held it twice.
+   */
   private Optional<Explanation> lostUpdate(Json value, Operation first, Operation second) {
     int lastCompletion = Math.max(first.completion(), second.completion());
     List<Operation> writers =
@@ -133,7 +137,7 @@ final class RegisterAnomalies {
                 List.of(failed)));
   }
 
-  private Optional<Explanation> futureRead() {
+  private Optional<Explanation> explainFutureRead() {
     return writers()
         .min(Comparator.comparingInt(Operation::invocation))
         .map(writer ->
@@ -158,9 +162,12 @@ final class RegisterAnomalies {
             .min()
             .orElse(Integer.MAX_VALUE);
     List<Operation> misses =
-        readers(observed).filter(o -> write.precedes(o) && o.completion() < rewritten).toList();
-    boolean wasRead = readers(valueOf(write)).findAny().isPresent();
-    boolean othersMissed = misses.stream().anyMatch(o -> !process(o).equals(process(blocked)));
+        successfulReadersOf(observed)
+            .filter(o -> write.precedes(o) && o.completion() < rewritten)
+            .toList();
+    boolean wasRead = successfulReadersOf(requireWrittenValue(write)).findAny().isPresent();
+    boolean othersMissed =
+        misses.stream().anyMatch(o -> !clientName(o).equals(clientName(blocked)));
     Optional<Operation> nextObservation = observationAfterRevival(write).filter(misses::contains);
     // Earlier releases considered neither nodes nor restarts.
     ObjectAnomaly legacyKind =
@@ -168,19 +175,19 @@ final class RegisterAnomalies {
             ? ObjectAnomaly.LOST_WRITE
             : nextObservation.isPresent() ? ObjectAnomaly.REVIVED_VALUE : ObjectAnomaly.STALE_READ;
 
-    Set<String> nodes = nodesOf(all);
+    Set<String> nodes = nodesOf(nonFailedOperations);
     Set<String> staleNodes = nodesOf(misses);
     // If the history names no nodes, each client may have a replica of its own.
     boolean allMissed =
         nodes.isEmpty() ? othersMissed : misses.size() > 1 && staleNodes.equals(nodes);
-    long restarted = restartedSince(write, nodes);
+    long restarted = countNodesRestartedSince(write, nodes);
     boolean allRestarted = restarted > 0 && restarted == nodes.size();
-    String sentence = describeAfterAck(write);
+    String sentence = describeBlockedAfterAck(write);
     if ((allRestarted || (allMissed && (nextObservation.isEmpty() || restarted > 0)))
         && isNeverObservedAgain(write)) {
       sentence +=
           ", and no client ever read "
-              + OperationFormatter.text(valueOf(write))
+              + OperationFormatter.abbreviatedJson(requireWrittenValue(write))
               + (wasRead ? " again" : "");
       return new Explanation(ObjectAnomaly.LOST_WRITE, sentence, lastWriter(), null, legacyKind);
     }
@@ -204,15 +211,15 @@ final class RegisterAnomalies {
   /** Returns whether nothing that the blocked operation missed was observed from then on. */
   private boolean isNeverObservedAgain(Operation write) {
     Set<Json> missed =
-        all.stream()
+        nonFailedOperations.stream()
             .filter(o ->
                 writtenValue(o) != null
                     && o.invocation() >= write.invocation()
                     && o.precedes(blocked))
-            .map(this::valueOf)
+            .map(this::requireWrittenValue)
             .collect(Collectors.toSet());
     return !alternates(blocked)
-        && all.stream()
+        && nonFailedOperations.stream()
             .filter(o -> !o.precedes(blocked) && o.call().answer() == Call.Answer.OK)
             .noneMatch(o -> observesOtherValue(o) && missed.contains(requiredValue(o)));
   }
@@ -225,7 +232,7 @@ final class RegisterAnomalies {
         .collect(Collectors.toSet());
   }
 
-  private long restartedSince(Operation write, Set<String> nodes) {
+  private long countNodesRestartedSince(Operation write, Set<String> nodes) {
     Disruptions faults = Disruptions.of(formatter.history());
     return nodes.stream()
         .filter(node -> faults.mayHaveRestarted(node, write.completion(), blocked.completion()))
@@ -233,42 +240,43 @@ final class RegisterAnomalies {
   }
 
   /**
-   * Returns the next observation of {@code seen}, if that value came back and stayed after {@code
-   * write} had been observed.
+   * Returns the next observation of {@code observed}, if that value came back and stayed after
+   * {@code write} had been observed.
    */
   private Optional<Operation> observationAfterRevival(Operation write) {
-    if (timesWritten() > 1
-        || readers(valueOf(write)).noneMatch(o -> o.precedes(blocked))
-        || readers(valueOf(write)).anyMatch(blocked::precedes)
+    if (countSourcesOfObserved() > 1
+        || successfulReadersOf(requireWrittenValue(write)).noneMatch(o -> o.precedes(blocked))
+        || successfulReadersOf(requireWrittenValue(write)).anyMatch(blocked::precedes)
         || alternates(blocked)) {
       return Optional.empty();
     }
-    return readers(observed)
+    return successfulReadersOf(observed)
         .filter(blocked::precedes)
         .min(Comparator.comparingInt(Operation::invocation));
   }
 
   /**
-   * Returns whether, after {@code since}, another value was observed and then {@code seen} again.
-   * That suggests that one node still has the old value, not that the register reverted to it.
+   * Returns whether, after {@code since}, another value was observed and then {@code observed}
+   * again. That suggests that one node still has the old value, not that the register reverted to
+   * it.
    */
   private boolean alternates(Operation since) {
     int other =
-        all.stream()
+        nonFailedOperations.stream()
             .filter(o -> since.precedes(o) && o.call().answer() == Call.Answer.OK)
             .filter(this::observesOtherValue)
             .mapToInt(Operation::completion)
             .min()
             .orElse(Integer.MAX_VALUE);
-    return readers(observed).anyMatch(o -> o.invocation() > other);
+    return successfulReadersOf(observed).anyMatch(o -> o.invocation() > other);
   }
 
   /**
-   * Detects a non-monotonic read: a newer value was observed before {@code seen}, which was written
+   * Detects a non-monotonic read: a newer value was read before {@code observed}, which was written
    * only once.
    */
   private Optional<Explanation> nonMonotonicRead() {
-    if (timesWritten() > 1) {
+    if (countSourcesOfObserved() > 1) {
       return Optional.empty();
     }
     return violation.counterexample().stream()
@@ -277,39 +285,43 @@ final class RegisterAnomalies {
         .map(other ->
             new Explanation(
                 ObjectAnomaly.NONMONOTONIC_READ,
-                describeAfter(other, formatter.describe(other)) + ", which is a newer value",
+                describeBlockedAfter(other, formatter.describe(other)) + ", which is a newer value",
                 lastWriter()));
   }
 
-  private String describeAfterAck(Operation write) {
-    return describeAfter(write, formatter.describeWrite(write) + " was acknowledged");
+  private String describeBlockedAfterAck(Operation write) {
+    return describeBlockedAfter(write, formatter.describeWrite(write) + " was acknowledged");
   }
 
-  private String describeAfter(Operation earlier, String clause) {
+  private String describeBlockedAfter(Operation earlier, String earlierDescription) {
     String time = formatter.timeBetween(earlier.completion(), blocked.invocation());
-    return formatter.describe(blocked) + ", " + time + " after " + clause;
+    return formatter.describe(blocked) + ", " + time + " after " + earlierDescription;
   }
 
-  private String process(Operation operation) {
+  private String clientName(Operation operation) {
     return formatter.client(operation.invocation());
   }
 
   /**
-   * Returns the latest acknowledged write of another value that follows the writes of {@code seen}
-   * and precedes the blocked operation.
+   * Returns the latest acknowledged write of another value that follows the writes of {@code
+   * observed} and precedes the blocked operation.
    */
   private Optional<Operation> overwriter() {
     // If the value was written only once, its first observation proves that the write had taken
     // effect, even if that write is indeterminate.
     int firstSeen =
-        timesWritten() > 1
+        countSourcesOfObserved() > 1
             ? Integer.MAX_VALUE
-            : readers(observed).mapToInt(Operation::completion).min().orElse(Integer.MAX_VALUE);
+            : successfulReadersOf(observed)
+                .mapToInt(Operation::completion)
+                .min()
+                .orElse(Integer.MAX_VALUE);
     return violation.counterexample().stream()
         .filter(o -> writtenValue(o) != null && !observed.equals(writtenValue(o)))
         .filter(o -> o.precedes(blocked))
         .filter(o ->
-            firstSeen < o.invocation() || writersBefore().allMatch(writer -> writer.precedes(o)))
+            firstSeen < o.invocation()
+                || possibleSourcesOfObserved().allMatch(writer -> writer.precedes(o)))
         .max(Comparator.comparingInt(Operation::completion));
   }
 
@@ -319,38 +331,42 @@ final class RegisterAnomalies {
   }
 
   /**
-   * Returns whether the register certainly held {@code seen} before {@code other} observed a
+   * Returns whether the register certainly held {@code observed} before {@code other} observed a
    * different value.
    */
   private boolean isOlderThan(Operation other) {
-    return wasInitial
-        || writersBefore().allMatch(writer -> writer.precedes(other))
-        || readers(observed).anyMatch(o -> o.precedes(other));
+    return observedInitialValue
+        || possibleSourcesOfObserved().allMatch(writer -> writer.precedes(other))
+        || successfulReadersOf(observed).anyMatch(o -> o.precedes(other));
   }
 
-  private long timesWritten() {
-    return writersBefore().count() + (wasInitial ? 1 : 0);
+  private long countSourcesOfObserved() {
+    return possibleSourcesOfObserved().count() + (observedInitialValue ? 1 : 0);
   }
 
   /**
-   * Returns the last write of {@code seen}, to show where the value came from, or an empty list if
-   * it is only the initial value.
+   * Returns the last write of {@code observed}, to show where the value came from, or an empty list
+   * if it is only the initial value.
    */
   private List<Operation> lastWriter() {
-    return writersBefore().max(Comparator.comparingInt(Operation::invocation)).stream().toList();
+    return possibleSourcesOfObserved().max(Comparator.comparingInt(Operation::invocation)).stream()
+        .toList();
   }
 
-  private Stream<Operation> writersBefore() {
+  private Stream<Operation> possibleSourcesOfObserved() {
     return writers().filter(o -> o.invocation() < blocked.completion());
   }
 
+  /**
+   * Returns the operations, other than the blocked one, that may have written the observed value.
+   */
   private Stream<Operation> writers() {
     return writers(observed).filter(o -> o.invocation() != blocked.invocation());
   }
 
   private Stream<Operation> writers(Json value) {
     // A compare-and-set from a value to itself does not count as a write.
-    return all.stream()
+    return nonFailedOperations.stream()
         .filter(o -> value.equals(writtenValue(o)) && !value.equals(requiredValue(o)));
   }
 
@@ -362,12 +378,12 @@ final class RegisterAnomalies {
     return operation.access(model).leaves();
   }
 
-  private Stream<Operation> readers(Json value) {
-    return all.stream()
+  private Stream<Operation> successfulReadersOf(Json value) {
+    return nonFailedOperations.stream()
         .filter(o -> value.equals(requiredValue(o)) && o.call().answer() == Call.Answer.OK);
   }
 
-  private Json valueOf(Operation write) {
+  private Json requireWrittenValue(Operation write) {
     return Objects.requireNonNull(writtenValue(write));
   }
 }

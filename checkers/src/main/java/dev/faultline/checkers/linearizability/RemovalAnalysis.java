@@ -21,10 +21,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class RemovalAnalysis {
 
-  private static final int ANY = -1;
+  private static final int ANY_VALUE = -1;
 
   private final Operations operations;
-  private final int[] events;
+
+  /**
+   * Operation indexes in event order, shifted left by one; the low bit distinguishes completions
+   * from invocations.
+   */
+  private final int[] packedEvents;
 
   /**
    * The register's state space, or null if the object is not a register. In that case only
@@ -39,9 +44,9 @@ final class RemovalAnalysis {
   private final int[] hiddenBefore;
 
   /**
-   * For each value, the minimum {@code blindBefore} of the kept operations that could observe the
-   * value and complete after the current position of the backward scan. The entry for {@link #ANY}
-   * covers the operations that observe every value.
+   * For each value, the minimum {@code hiddenBefore} of the kept operations that could observe the
+   * value and complete after the current position of the backward scan. The entry for {@link
+   * #ANY_VALUE} covers the operations that observe every value.
    */
   private final Map<Integer, Integer> observers = new HashMap<>();
 
@@ -51,7 +56,7 @@ final class RemovalAnalysis {
    */
   RemovalAnalysis(Operations operations) {
     this.operations = operations;
-    events = operations.events();
+    packedEvents = operations.events();
     register = operations.space() instanceof RegisterSpace space ? space : null;
     hiddenBefore = new int[operations.size()];
   }
@@ -71,11 +76,11 @@ final class RemovalAnalysis {
         return false;
       }
       before = removed.cardinality();
-      scanRetained(removed);
-      for (int i = events.length - 1; i >= 0; i--) {
-        int operation = events[i] >> 1;
+      prepareBackwardScan(removed);
+      for (int i = packedEvents.length - 1; i >= 0; i--) {
+        int operation = packedEvents[i] >> 1;
         boolean isRetained = !removed.get(operation);
-        if (Operations.isCompletion(events[i])
+        if (Operations.isCompletion(packedEvents[i])
             ? isRetained
             : !isRetained && mayBeObserved(operation)) {
           removed.clear(operation);
@@ -86,10 +91,14 @@ final class RemovalAnalysis {
     return true;
   }
 
-  private void scanRetained(BitSet removed) {
+  /**
+   * Recomputes {@code hiddenBefore}, and resets {@code observers} to the kept indeterminate
+   * operations.
+   */
+  private void prepareBackwardScan(BitSet removed) {
     observers.clear();
     int latest = 0;
-    for (int event : events) {
+    for (int event : packedEvents) {
       int operation = event >> 1;
       if (!Operations.isCompletion(event)) {
         hiddenBefore[operation] = latest;
@@ -107,7 +116,7 @@ final class RemovalAnalysis {
     int call = operations.call(operation);
     if (register != null && !register.isBlind(call)) {
       int observedValue =
-          register.requires(call) == RegisterSpace.NONE ? ANY : register.requires(call);
+          register.requires(call) == RegisterSpace.NONE ? ANY_VALUE : register.requires(call);
       observers.merge(observedValue, hiddenBefore[operation], Math::min);
     }
   }
@@ -117,7 +126,7 @@ final class RemovalAnalysis {
     return !operations.isReadOnly(write)
         && (register == null
             || mayBeObserved(write, register.writes(operations.call(write)))
-            || mayBeObserved(write, ANY));
+            || mayBeObserved(write, ANY_VALUE));
   }
 
   private boolean mayBeObserved(int write, int value) {

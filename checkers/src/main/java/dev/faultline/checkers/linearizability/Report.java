@@ -34,7 +34,7 @@ final class Report {
    */
   private static final int MAX_EXPLAINED_KEYS = 5;
 
-  private final String checker;
+  private final String checkerName;
   private final Model<?> model;
   private final LongSupplier clock;
   private final long startNanos;
@@ -44,23 +44,23 @@ final class Report {
    */
   private final TreeMap<Long, Optional<Finding>> explanations = new TreeMap<>();
 
-  private final List<Finding> losses = new ArrayList<>();
-  private int keys;
-  private long operations;
-  private boolean hasResults;
+  private final List<Finding> lostMessageFindings = new ArrayList<>();
+  private int keyCount;
+  private long operationCount;
+  private boolean anyOperationCompleted;
   private long redeliveries;
-  private int violations;
-  private int unknownKeys;
+  private int violatingKeyCount;
+  private int undecidedKeyCount;
   private @Nullable String firstUnknownReason;
-  private long states;
+  private long totalStatesExplored;
   private long peakBytes;
-  private int retainedOperations;
-  private final Map<String, Json> orders = new TreeMap<>();
-  private final List<Json> withoutOrder = new ArrayList<>();
+  private int counterexampleOperations;
+  private final Map<String, Json> linearizationsByKey = new TreeMap<>();
+  private final List<Json> keysWithoutOrder = new ArrayList<>();
   private @Nullable UnsupportedCallException unsupportedCall;
 
-  Report(String checker, Model<?> model, LongSupplier clock) {
-    this.checker = checker;
+  Report(String checkerName, Model<?> model, LongSupplier clock) {
+    this.checkerName = checkerName;
     this.model = model;
     this.clock = clock;
     startNanos = clock.getAsLong();
@@ -70,24 +70,24 @@ final class Report {
     return startNanos;
   }
 
-  synchronized void markHasResults() {
-    hasResults = true;
+  synchronized void markOperationCompleted() {
+    anyOperationCompleted = true;
   }
 
   synchronized void addResult(KeyResult key) {
-    keys++;
-    operations += key.operations();
-    states += key.result().states();
+    keyCount++;
+    operationCount += key.operationCount();
+    totalStatesExplored += key.result().states();
     peakBytes = Math.max(peakBytes, key.result().peakBytes());
     switch (key.result()) {
       case SearchResult.Linearizable unused -> {}
-      case SearchResult.NotLinearizable unused -> violations++;
-      case SearchResult.BudgetExceeded exceeded -> addUnknown(reason(key, exceeded));
+      case SearchResult.NotLinearizable unused -> violatingKeyCount++;
+      case SearchResult.BudgetExceeded exceeded -> addUnknown(budgetExceededReason(key, exceeded));
     }
   }
 
-  synchronized void addRedeliveries(long values) {
-    redeliveries += values;
+  synchronized void addRedeliveries(long redeliveredCount) {
+    redeliveries += redeliveredCount;
   }
 
   /**
@@ -112,7 +112,8 @@ final class Report {
    * event is earliest.
    */
   synchronized List<Finding> findings() {
-    return Stream.concat(explanations.values().stream().flatMap(Optional::stream), losses.stream())
+    return Stream.concat(
+            explanations.values().stream().flatMap(Optional::stream), lostMessageFindings.stream())
         .sorted(
             Comparator.<Finding>comparingInt(finding -> finding.events().size())
                 .thenComparing(finding -> finding.events().getLast()))
@@ -123,15 +124,15 @@ final class Report {
    * Records a lost message, which is a violation even though the key's operations are linearizable.
    */
   synchronized void lost(Finding finding) {
-    violations++;
-    losses.add(finding);
+    violatingKeyCount++;
+    lostMessageFindings.add(finding);
   }
 
   synchronized void ordered(@Nullable String key, int[] invocations) {
     Json order =
         new Json.Array(
             Arrays.stream(invocations).mapToObj(position -> Json.of((long) position)).toList());
-    orders.put(key == null ? "" : key, order);
+    linearizationsByKey.put(key == null ? "" : key, order);
   }
 
   /**
@@ -139,33 +140,33 @@ final class Report {
    * output.
    */
   synchronized void orderNotFound(@Nullable String key) {
-    withoutOrder.add(Json.of(key == null ? "" : key));
+    keysWithoutOrder.add(Json.of(key == null ? "" : key));
   }
 
-  synchronized void addShrinkStats(int retained, long statesExplored) {
-    retainedOperations += retained;
-    states += statesExplored;
+  synchronized void addShrinkStats(int retainedOperationCount, long statesExplored) {
+    counterexampleOperations += retainedOperationCount;
+    totalStatesExplored += statesExplored;
   }
 
   synchronized void addUnknown(String reason) {
-    unknownKeys++;
+    undecidedKeyCount++;
     if (firstUnknownReason == null) {
       firstUnknownReason = reason;
     }
   }
 
   synchronized void addUnsupportedCall(UnsupportedCallException problem) {
-    if (unsupportedCall == null || problem.position() < unsupportedCall.position()) {
+    if (unsupportedCall == null || problem.eventPosition() < unsupportedCall.eventPosition()) {
       unsupportedCall = problem;
     }
   }
 
   synchronized CheckResult result() {
-    if (violations > 0) {
+    if (violatingKeyCount > 0) {
       String others =
-          violations == 1
+          violatingKeyCount == 1
               ? ""
-              : String.format(Locale.ROOT, "; %d keys have violations", violations);
+              : String.format(Locale.ROOT, "; %d keys have violations", violatingKeyCount);
       String unsupportedNote =
           unsupportedCall == null ? "" : "; also, " + unsupportedCall.getMessage();
       return result(Verdict.invalid(), findings().getFirst().claim() + others + unsupportedNote);
@@ -176,22 +177,22 @@ final class Report {
     }
     if (firstUnknownReason != null) {
       String others =
-          unknownKeys == 1
+          undecidedKeyCount == 1
               ? ""
-              : String.format(Locale.ROOT, " (%d keys are undecided)", unknownKeys);
+              : String.format(Locale.ROOT, " (%d keys are undecided)", undecidedKeyCount);
       return result(Verdict.unknown(firstUnknownReason + others), firstUnknownReason + others);
     }
-    if (!hasResults) {
+    if (!anyOperationCompleted) {
       return result(NOTHING_TESTED, NOTHING_TESTED.reason());
     }
     return result(
         Verdict.valid(),
         "linearizable as "
-            + object()
+            + modelDescription()
             + ": "
-            + Plurals.of(operations, "operation")
+            + Plurals.of(operationCount, "operation")
             + " on "
-            + Plurals.of(keys, "key")
+            + Plurals.of(keyCount, "key")
             + (redeliveries == 0
                 ? ""
                 : "; "
@@ -200,7 +201,7 @@ final class Report {
   }
 
   /** Returns the model's name, followed by its initial value if that is a non-null JSON value. */
-  private String object() {
+  private String modelDescription() {
     return model.initial() instanceof Json initial
             && !(initial instanceof Json.Null)
             && !(model instanceof NumberRegister)
@@ -213,23 +214,23 @@ final class Report {
   synchronized CheckResult result(Verdict verdict, String summary) {
     Map<String, Json> details = new LinkedHashMap<>();
     details.put("model", Json.of(model.name()));
-    details.put("keys", Json.of(keys));
-    details.put("operations", Json.of(operations));
-    details.put("statesExplored", Json.of(states));
-    details.put("invalidKeys", Json.of(violations));
-    details.put("unknownKeys", Json.of(unknownKeys));
-    details.put("keptOperations", Json.of(retainedOperations));
+    details.put("keys", Json.of(keyCount));
+    details.put("operations", Json.of(operationCount));
+    details.put("statesExplored", Json.of(totalStatesExplored));
+    details.put("invalidKeys", Json.of(violatingKeyCount));
+    details.put("unknownKeys", Json.of(undecidedKeyCount));
+    details.put("keptOperations", Json.of(counterexampleOperations));
     if (redeliveries > 0) {
       details.put("redeliveries", Json.of(redeliveries));
     }
-    if (!orders.isEmpty()) {
-      details.put("orders", new Json.Obj(orders));
+    if (!linearizationsByKey.isEmpty()) {
+      details.put("orders", new Json.Obj(linearizationsByKey));
     }
-    if (!withoutOrder.isEmpty()) {
-      details.put("keysWithoutOrder", new Json.Array(List.copyOf(withoutOrder)));
+    if (!keysWithoutOrder.isEmpty()) {
+      details.put("keysWithoutOrder", new Json.Array(List.copyOf(keysWithoutOrder)));
     }
     return new CheckResult(
-        checker,
+        checkerName,
         verdict,
         summary,
         findings(),
@@ -238,7 +239,7 @@ final class Report {
         peakBytes);
   }
 
-  private String reason(KeyResult key, SearchResult.BudgetExceeded result) {
+  private String budgetExceededReason(KeyResult key, SearchResult.BudgetExceeded result) {
     return String.format(
         Locale.ROOT,
         "%sthe search ran out of %s after %s and %,d states, having ordered the first %,d of %,d"
@@ -248,10 +249,10 @@ final class Report {
         Times.duration(clock.getAsLong() - startNanos),
         result.states(),
         result.completionsPassed(),
-        key.operations(),
+        key.operationCount(),
         result.outOfMemory() ? "memory" : "time");
   }
 
   /** The search result for one key. The key is null if the workload does not use keys. */
-  record KeyResult(@Nullable String key, int operations, SearchResult result) {}
+  record KeyResult(@Nullable String key, int operationCount, SearchResult result) {}
 }

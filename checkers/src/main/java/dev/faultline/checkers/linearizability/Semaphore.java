@@ -48,6 +48,7 @@ record Semaphore(String name, boolean dependsOnProcess, int maxOwners, int maxPe
     return new Semaphore("semaphore", false, 1, permits, permits);
   }
 
+  /** Returns a semaphore whose permits only their holders may release. */
   public static Semaphore owned(int permits) {
     return new Semaphore("owned-semaphore", true, UNLIMITED, UNLIMITED, permits);
   }

@@ -33,16 +33,16 @@ record Sequence(String name, String put, String take, boolean isFifo)
   @Override
   public @Nullable List<Json> step(List<Json> state, Call call) {
     Deque<Json> elements = new ArrayDeque<>(state);
-    return tryApply(elements, call) ? List.copyOf(elements) : null;
+    return applyAndCheckResult(elements, call) ? List.copyOf(elements) : null;
   }
 
   @Override
   public Predicate<Call> newReplayer() {
     Deque<Json> elements = new ArrayDeque<>();
-    return call -> tryApply(elements, call);
+    return call -> applyAndCheckResult(elements, call);
   }
 
-  private boolean tryApply(Deque<Json> elements, Call call) {
+  private boolean applyAndCheckResult(Deque<Json> elements, Call call) {
     if (call.f().equals(put)) {
       elements.addLast(call.argument());
       return true;
@@ -72,7 +72,7 @@ record Sequence(String name, String put, String take, boolean isFifo)
     }
     FifoOrder fifo = new FifoOrder(operations, this);
     Conclusion conclusion = fifo.decide();
-    int[] onUniqueValues = fifo.withoutRepeated();
+    int[] onUniqueValues = fifo.unambiguousOperations();
     if (conclusion instanceof Ordered || onUniqueValues.length == operations.size()) {
       return conclusion;
     }
@@ -98,6 +98,6 @@ record Sequence(String name, String put, String take, boolean isFifo)
     }
     return call.f().equals(put) || call.f().equals(take)
         ? null
-        : UnsupportedCallException.unknownFunction(name, call);
+        : UnsupportedCallException.unknownFunctionMessage(name, call);
   }
 }

@@ -113,7 +113,7 @@ record SetOfValues() implements BuiltInModel<Set<Json>>, ObjectAlgorithm {
           call.answer() != Call.Answer.OK || call.result() instanceof Json.Array
               ? null
               : "a read of a set must return an array, not " + JsonWriter.toString(call.result());
-      default -> UnsupportedCallException.unknownFunction(name(), call);
+      default -> UnsupportedCallException.unknownFunctionMessage(name(), call);
     };
   }
 

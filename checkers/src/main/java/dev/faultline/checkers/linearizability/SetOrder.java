@@ -38,10 +38,10 @@ final class SetOrder {
    * The result of a query in flight: either the element that a {@code contains} did not find, or
    * all elements that a read returned.
    */
-  private record Query(int operation, int explainMissed, @Nullable BitSet found, int size) {
+  private record Query(int operation, int missedElement, @Nullable BitSet found, int resultSize) {
 
     boolean misses(int element) {
-      return found == null ? explainMissed == element : !found.get(element);
+      return found == null ? missedElement == element : !found.get(element);
     }
   }
 
@@ -58,7 +58,7 @@ final class SetOrder {
   }
 
   private final Operations operations;
-  private final Map<Json, Integer> numbers = new HashMap<>();
+  private final Map<Json, Integer> idByElement = new HashMap<>();
 
   /**
    * The first addition of each element. {@code causes} records why the element had to be present:
@@ -67,11 +67,11 @@ final class SetOrder {
   private final Map<Integer, Integer> additions = new HashMap<>();
 
   private final Map<Integer, int[]> causes = new HashMap<>();
-  private final BitSet present = new BitSet();
-  private final BitSet linearized = new BitSet();
-  private final List<Query> queries = new ArrayList<>();
+  private final BitSet presentElementIds = new BitSet();
+  private final BitSet linearizedOperations = new BitSet();
+  private final List<Query> queriesInFlight = new ArrayList<>();
   private final List<Integer> order = new ArrayList<>();
-  private int steps;
+  private int deadlinePollCounter;
 
   private SetOrder(Operations operations) {
     this.operations = operations;
@@ -83,7 +83,7 @@ final class SetOrder {
       Call call = ModelSpace.callOf(operations, i);
       boolean isUnsupported = call.answer() == Call.Answer.OK && call.result() instanceof Json.Bool;
       switch (call.f()) {
-        case SetOfValues.ADD -> order.additions.putIfAbsent(order.number(call.argument()), i);
+        case SetOfValues.ADD -> order.additions.putIfAbsent(order.elementId(call.argument()), i);
         case SetOfValues.CONTAINS -> isUnsupported = false;
         case SetOfValues.READ -> {}
         default -> isUnsupported = true;
@@ -94,7 +94,7 @@ final class SetOrder {
     }
     try {
       for (int event : operations.events()) {
-        order.accept(event >> 1, Operations.isCompletion(event));
+        order.processEvent(event >> 1, Operations.isCompletion(event));
       }
     } catch (NoOrderException e) {
       return e.contradiction;
@@ -102,39 +102,40 @@ final class SetOrder {
     return new Ordered(() -> order.order.stream().mapToInt(one -> one).toArray());
   }
 
-  private int number(Json element) {
+  private int elementId(Json element) {
     operations
         .limits()
-        .checkPeriodically(steps++); // A single read can be as large as the whole set.
-    return numbers.computeIfAbsent(element, unused -> numbers.size());
+        .checkPeriodically(
+            deadlinePollCounter++); // A single read can be as large as the whole set.
+    return idByElement.computeIfAbsent(element, unused -> idByElement.size());
   }
 
-  private void accept(int operation, boolean completes) {
+  private void processEvent(int operation, boolean isCompletion) {
     Call call = ModelSpace.callOf(operations, operation);
-    if (!completes) {
+    if (!isCompletion) {
       if (call.f().equals(SetOfValues.READ)
           && call.result() instanceof Json.Array(List<Json> elements)) {
         BitSet found = new BitSet();
-        elements.forEach(element -> found.set(number(element)));
-        queries.add(new Query(operation, -1, found, elements.size()));
+        elements.forEach(element -> found.set(elementId(element)));
+        queriesInFlight.add(new Query(operation, -1, found, elements.size()));
       } else if (call.result().equals(Json.of(false))) {
-        queries.add(new Query(operation, number(call.argument()), null, 0));
+        queriesInFlight.add(new Query(operation, elementId(call.argument()), null, 0));
       }
       return;
     }
-    queries.stream()
+    queriesInFlight.stream()
         .filter(query -> query.operation() == operation)
         .findFirst()
         .ifPresent(query -> linearizeQuery(query, operation));
     if (call.f().equals(SetOfValues.ADD) || call.result().equals(Json.of(true))) {
-      ensureAdded(number(call.argument()), operation, operation);
+      ensureAdded(elementId(call.argument()), operation, operation);
     }
     linearize(operation);
   }
 
   private void linearize(int operation) {
-    if (!linearized.get(operation)) {
-      linearized.set(operation);
+    if (!linearizedOperations.get(operation)) {
+      linearizedOperations.set(operation);
       order.add(operation);
     }
   }
@@ -144,7 +145,7 @@ final class SetOrder {
    * before the operation {@code completing} completes.
    */
   private void ensureAdded(int element, int observer, int completing) {
-    if (present.get(element)) {
+    if (presentElementIds.get(element)) {
       return;
     }
     Integer addition = additions.get(element);
@@ -156,13 +157,13 @@ final class SetOrder {
               .withExplainer(
                   violation -> explainNotAdded(violation, observer, completing, element)));
     }
-    queries.stream()
+    queriesInFlight.stream()
         .filter(query -> query.misses(element))
-        .sorted(Comparator.comparingInt(Query::size))
+        .sorted(Comparator.comparingInt(Query::resultSize))
         .toList()
         .forEach(query -> linearizeQuery(query, completing));
-    if (!present.get(element)) {
-      present.set(element);
+    if (!presentElementIds.get(element)) {
+      presentElementIds.set(element);
       causes.put(element, new int[] {observer, completing});
       linearize(addition);
     }
@@ -173,25 +174,26 @@ final class SetOrder {
    * present.
    */
   private void linearizeQuery(Query query, int completing) {
-    if (!queries.remove(query)) {
+    if (!queriesInFlight.remove(query)) {
       return;
     }
     int operation = query.operation();
     int queryInvocation = operations.invocation(operation);
     BitSet found = query.found();
-    int conflicting = present.get(Math.max(0, query.explainMissed())) ? query.explainMissed() : -1;
+    int conflicting =
+        presentElementIds.get(Math.max(0, query.missedElement())) ? query.missedElement() : -1;
     if (found != null) {
       BitSet toAdd = (BitSet) found.clone();
-      toAdd.andNot(present);
+      toAdd.andNot(presentElementIds);
       // Report errors in the result itself before conflicts with other operations.
       toAdd.stream()
           .filter(element -> !additions.containsKey(element))
           .forEach(element -> ensureAdded(element, operation, completing));
-      if (found.cardinality() < query.size()) {
+      if (found.cardinality() < query.resultSize()) {
         throw new NoOrderException(Contradiction.of(operation)); // A duplicate element.
       }
       toAdd.stream().forEach(element -> ensureAdded(element, operation, completing));
-      BitSet missed = (BitSet) present.clone();
+      BitSet missed = (BitSet) presentElementIds.clone();
       missed.andNot(found);
       // An element observed before the query was invoked makes the clearest witness.
       conflicting =
@@ -220,11 +222,12 @@ final class SetOrder {
   private Optional<Explanation> explainNotAdded(
       Violation violation, int observer, int completing, int element) {
     OperationFormatter formatter = violation.formatter();
-    Json value = value(element);
+    Json value = elementWithId(element);
     int observerCompletion = operations.completion(observer);
     String found =
         formatter.describeAt(
-                operations.invocation(observer), "read element " + OperationFormatter.text(value))
+                operations.invocation(observer),
+                "read element " + OperationFormatter.abbreviatedJson(value))
             + ", ";
     List<Operation> adds =
         violation.nonFailed().stream()
@@ -251,7 +254,7 @@ final class SetOrder {
       OperationFormatter formatter, int observer, int later, int element) {
     int observerInvocation = operations.invocation(observer);
     int queryInvocation = operations.invocation(later);
-    String value = OperationFormatter.text(value(element));
+    String value = OperationFormatter.abbreviatedJson(elementWithId(element));
     if (operations.completion(observer) < queryInvocation) {
       boolean added = ModelSpace.callOf(operations, observer).f().equals(SetOfValues.ADD);
       return Explanation.of(
@@ -269,7 +272,7 @@ final class SetOrder {
     return elements(later).stream()
         .filter(other -> !found.isEmpty() && !found.contains(other))
         .findFirst()
-        .map(OperationFormatter::text)
+        .map(OperationFormatter::abbreviatedJson)
         .flatMap(other -> {
           String first =
               formatter.describeAt(observerInvocation, "saw " + value + " but not " + other);
@@ -289,8 +292,8 @@ final class SetOrder {
         : List.of();
   }
 
-  private Json value(int element) {
-    return numbers.entrySet().stream()
+  private Json elementWithId(int element) {
+    return idByElement.entrySet().stream()
         .filter(entry -> entry.getValue() == element)
         .findFirst()
         .orElseThrow()

@@ -34,7 +34,7 @@ final class Shrinker {
    */
   private BitSet removed = new BitSet();
 
-  private long states;
+  private long statesExplored;
 
   /**
    * Creates a shrinker for {@code window}, in which {@code blocked} is the first operation that
@@ -49,11 +49,11 @@ final class Shrinker {
   /**
    * A minimized non-linearizable set of operations.
    *
-   * @param states the number of configurations explored while shrinking
+   * @param statesExplored the number of configurations explored while shrinking
    * @param conclusion the result of the model's specialized algorithm for these operations, if it
    *     has one
    */
-  record Result(Operations retained, long states, Conclusion conclusion) {}
+  record Result(Operations retained, long statesExplored, Conclusion conclusion) {}
 
   /**
    * Minimizes the non-linearizable {@code operations} as far as their limits allow. {@code
@@ -77,9 +77,10 @@ final class Shrinker {
       return new Result(prefix.subset(witness), 0, conclusion);
     }
     Shrinker first = new Shrinker(relaxed(prefix, prefix.call(blocked)), blocked);
-    if (first.tryKeepSuffix() || first.stillFails(new BitSet())) {
+    if (first.tryKeepSuffix() || first.isNonLinearizableWithout(new BitSet())) {
       Operations retained = prefix.subset(first.shrink());
-      return new Result(retained, first.states, conclusion(retained.withLimits(Limits.NONE)));
+      return new Result(
+          retained, first.statesExplored, conclusion(retained.withLimits(Limits.NONE)));
     }
     // The search used all results, including later ones, so one of those may be part of the
     // evidence.
@@ -88,7 +89,10 @@ final class Shrinker {
     Shrinker second = new Shrinker(withResults, withResults.completedBy(completion));
     boolean unused = second.tryKeepSuffix();
     Operations retained = withResults.subset(second.shrink());
-    return new Result(retained, first.states + second.states, conclusionUpTo(completion, retained));
+    return new Result(
+        retained,
+        first.statesExplored + second.statesExplored,
+        conclusionUpTo(completion, retained));
   }
 
   /**
@@ -177,17 +181,17 @@ final class Shrinker {
    * Runs ddmin and returns a small non-linearizable subset, which always includes {@code blocked}.
    */
   private int[] shrink() {
-    int chunks = 2;
+    int chunkCount = 2;
     while (retainedCount() > 2 && !window.limits().isTimeUp()) {
-      if (tryRemoveChunk(Math.min(chunks, retainedCount()))) {
-        chunks = Math.max(chunks - 1, 2);
-      } else if (chunks >= retainedCount()) {
+      if (tryRemoveChunk(Math.min(chunkCount, retainedCount()))) {
+        chunkCount = Math.max(chunkCount - 1, 2);
+      } else if (chunkCount >= retainedCount()) {
         break;
       } else {
-        chunks *= 2;
+        chunkCount *= 2;
       }
     }
-    return remaining(removed);
+    return operationIndexesExcept(removed);
   }
 
   /**
@@ -208,11 +212,11 @@ final class Shrinker {
     return false;
   }
 
-  private boolean tryRemoveChunk(int chunks) {
-    int[] retained = remaining(removed);
-    for (int chunk = 0; chunk < chunks && !window.limits().isTimeUp(); chunk++) {
-      int from = (int) ((long) retained.length * chunk / chunks);
-      int to = (int) ((long) retained.length * (chunk + 1) / chunks);
+  private boolean tryRemoveChunk(int chunkCount) {
+    int[] retained = operationIndexesExcept(removed);
+    for (int chunk = 0; chunk < chunkCount && !window.limits().isTimeUp(); chunk++) {
+      int from = (int) ((long) retained.length * chunk / chunkCount);
+      int to = (int) ((long) retained.length * (chunk + 1) / chunkCount);
       BitSet candidates = new BitSet(window.size());
       IntStream.range(from, to).forEach(i -> candidates.set(retained[i]));
       if (tryRemove(candidates)) {
@@ -231,28 +235,28 @@ final class Shrinker {
     candidates.clear(blocked);
     if (!removal.restrictToRemovable(candidates)
         || candidates.cardinality() <= removed.cardinality()
-        || !stillFails(candidates)) {
+        || !isNonLinearizableWithout(candidates)) {
       return false;
     }
     removed = candidates;
     return true;
   }
 
-  private boolean stillFails(BitSet excluded) {
+  private boolean isNonLinearizableWithout(BitSet excluded) {
     try {
-      Operations remaining = window.subset(remaining(excluded));
+      Operations remaining = window.subset(operationIndexesExcept(excluded));
       if (Linearization.decideWithoutSearch(remaining) instanceof Contradiction) {
         return true;
       }
       SearchResult result = Search.run(remaining, remaining.limits());
-      states += result.states();
+      statesExplored += result.states();
       return result instanceof SearchResult.NotLinearizable;
     } catch (BudgetExceededException unused) {
       return false;
     }
   }
 
-  private int[] remaining(BitSet excluded) {
+  private int[] operationIndexesExcept(BitSet excluded) {
     return IntStream.range(0, window.size()).filter(i -> !excluded.get(i)).toArray();
   }
 

@@ -35,18 +35,19 @@ import java.util.stream.IntStream;
  * }</pre>
  */
 @SuppressWarnings("ArrayRecordComponent") // It is never compared.
-record SumOrder(Operations operations, long[] amounts, long[] sums, BitSet hasSum) {
+record SumOrder(
+    Operations operations, long[] addedAmounts, long[] observedSums, BitSet observingOperations) {
 
   Conclusion decide() {
     if (!allReturnSums()) {
       return ObjectAlgorithm.UNDECIDED;
     }
     List<Integer> order =
-        hasSum.stream()
+        observingOperations.stream()
             .boxed()
             .sorted(
-                Comparator.<Integer>comparingLong(i -> sums[i])
-                    .thenComparing(i -> amounts[i] == 0)
+                Comparator.<Integer>comparingLong(i -> observedSums[i])
+                    .thenComparing(i -> addedAmounts[i] == 0)
                     .thenComparing(Comparator.naturalOrder()))
             .toList();
     long reached = 0;
@@ -54,10 +55,10 @@ record SumOrder(Operations operations, long[] amounts, long[] sums, BitSet hasSu
     boolean complete = true;
     for (int next : order) {
       if (sumBefore(next) < reached) {
-        return last < 0 ? ObjectAlgorithm.UNDECIDED : overlap(last, next);
+        return last < 0 ? ObjectAlgorithm.UNDECIDED : overlappingSumsContradiction(last, next);
       }
       complete &= sumBefore(next) == reached;
-      reached = sums[next];
+      reached = observedSums[next];
       last = next;
     }
     return complete
@@ -70,16 +71,16 @@ record SumOrder(Operations operations, long[] amounts, long[] sums, BitSet hasSu
    * indeterminate.
    */
   private boolean allReturnSums() {
-    return hasSum.stream().anyMatch(i -> amounts[i] > 0)
+    return observingOperations.stream().anyMatch(i -> addedAmounts[i] > 0)
         && IntStream.range(0, operations.size())
-            .allMatch(i -> hasSum.get(i) || operations.isIndeterminate(i));
+            .allMatch(i -> observingOperations.get(i) || operations.isIndeterminate(i));
   }
 
   private long sumBefore(int operation) {
-    return sums[operation] - amounts[operation];
+    return observedSums[operation] - addedAmounts[operation];
   }
 
-  private Contradiction overlap(int one, int other) {
+  private Contradiction overlappingSumsContradiction(int one, int other) {
     return Contradiction.of(one, other)
         .describedAs(
             ObjectAnomaly.NOT_LINEARIZABLE,
@@ -92,17 +93,19 @@ record SumOrder(Operations operations, long[] amounts, long[] sums, BitSet hasSu
 
   private String describeRead(int operation) {
     return "read "
-        + sums[operation]
-        + (amounts[operation] == 0 ? "" : " after adding " + amounts[operation]);
+        + observedSums[operation]
+        + (addedAmounts[operation] == 0 ? "" : " after adding " + addedAmounts[operation]);
   }
 
   /** Fills the gaps between the observed sums with indeterminate additions. */
   private Conclusion fillGaps(List<Integer> order) {
     int[] indeterminate =
-        IntStream.range(0, amounts.length).filter(i -> !hasSum.get(i) && amounts[i] > 0).toArray();
+        IntStream.range(0, addedAmounts.length)
+            .filter(i -> !observingOperations.get(i) && addedAmounts[i] > 0)
+            .toArray();
     boolean haveEqualAmounts =
-        IntStream.of(indeterminate).mapToLong(i -> amounts[i]).distinct().count() <= 1;
-    AdditionPool pool = new AdditionPool(amounts);
+        IntStream.of(indeterminate).mapToLong(i -> addedAmounts[i]).distinct().count() <= 1;
+    AdditionPool pool = new AdditionPool(addedAmounts);
     List<Integer> all = new ArrayList<>();
     int[] earliestCompletions = earliestCompletions(order);
     int invoked = 0;
@@ -117,7 +120,7 @@ record SumOrder(Operations operations, long[] amounts, long[] sums, BitSet hasSu
         return haveEqualAmounts ? Contradiction.of() : ObjectAlgorithm.UNDECIDED;
       }
       all.add(next);
-      reached = sums[next];
+      reached = observedSums[next];
     }
     return new Ordered(() -> all.stream().mapToInt(Integer::intValue).toArray());
   }
@@ -139,18 +142,20 @@ record SumOrder(Operations operations, long[] amounts, long[] sums, BitSet hasSu
   /** The pool of unused indeterminate additions, grouped by amount, from which gaps are filled. */
   private static final class AdditionPool {
 
-    private static final int MAX_STEPS = 2_000;
+    private static final int MAX_SUBSET_SEARCH_STEPS = 2_000;
 
-    private final long[] amounts;
-    private final Map<Long, Deque<Integer>> unused = new LinkedHashMap<>();
-    private int steps;
+    private final long[] addedAmounts;
+    private final Map<Long, Deque<Integer>> unusedAdditionsByAmount = new LinkedHashMap<>();
+    private int subsetSearchSteps;
 
-    AdditionPool(long[] amounts) {
-      this.amounts = amounts;
+    AdditionPool(long[] addedAmounts) {
+      this.addedAmounts = addedAmounts;
     }
 
     void add(int operation) {
-      unused.computeIfAbsent(amounts[operation], one -> new ArrayDeque<>()).add(operation);
+      unusedAdditionsByAmount
+          .computeIfAbsent(addedAmounts[operation], one -> new ArrayDeque<>())
+          .add(operation);
     }
 
     /**
@@ -162,26 +167,27 @@ record SumOrder(Operations operations, long[] amounts, long[] sums, BitSet hasSu
         return true;
       }
       // Use the most plentiful amounts first, to save the scarce ones.
-      List<Deque<Integer>> groups =
-          unused.values().stream()
+      List<Deque<Integer>> equalAmountGroups =
+          unusedAdditionsByAmount.values().stream()
               .filter(group -> !group.isEmpty())
               .sorted(Comparator.<Deque<Integer>>comparingInt(Deque::size).reversed())
               .toList();
-      steps = 0;
-      return fill(gap, groups, used);
+      subsetSearchSteps = 0;
+      return fill(gap, equalAmountGroups, used);
     }
 
-    private boolean fill(long gap, List<Deque<Integer>> groups, List<Integer> used) {
+    private boolean fill(long gap, List<Deque<Integer>> equalAmountGroups, List<Integer> used) {
       if (gap == 0) {
         return true;
       }
-      if (groups.isEmpty() || ++steps > MAX_STEPS) {
+      if (equalAmountGroups.isEmpty() || ++subsetSearchSteps > MAX_SUBSET_SEARCH_STEPS) {
         return false;
       }
-      Deque<Integer> group = groups.getFirst();
-      long amount = amounts[group.element()];
+      Deque<Integer> group = equalAmountGroups.getFirst();
+      long amount = addedAmounts[group.element()];
       for (long count = Math.min(group.size(), gap / amount); count >= 0; count--) {
-        if (fill(gap - count * amount, groups.subList(1, groups.size()), used)) {
+        if (fill(
+            gap - count * amount, equalAmountGroups.subList(1, equalAmountGroups.size()), used)) {
           for (long i = 0; i < count; i++) {
             used.add(group.remove());
           }

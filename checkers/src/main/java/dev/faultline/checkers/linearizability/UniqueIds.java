@@ -58,7 +58,7 @@ record UniqueIds() implements BuiltInModel<Set<Json>>, ObjectAlgorithm {
   @Override
   public @Nullable String problem(Call call) {
     if (!call.f().equals(GENERATE)) {
-      return UnsupportedCallException.unknownFunction(name(), call);
+      return UnsupportedCallException.unknownFunctionMessage(name(), call);
     }
     return call.answer() == Call.Answer.OK && call.result() instanceof Json.Null
         ? "generate must return an ID"
@@ -97,7 +97,8 @@ record UniqueIds() implements BuiltInModel<Set<Json>>, ObjectAlgorithm {
                             .describeAt(
                                 duplicate.completion(),
                                 "received ID "
-                                    + OperationFormatter.text(duplicate.call().result())),
+                                    + OperationFormatter.abbreviatedJson(
+                                        duplicate.call().result())),
                         violation
                             .formatter()
                             .describeAt(first.completion(), "had already received"))));

@@ -141,7 +141,7 @@ record UnorderedQueue(boolean redelivers)
     return switch (call.f()) {
       case ENQUEUE, DEQUEUE -> null;
       case DRAIN, READ -> validateListResult(call);
-      default -> UnsupportedCallException.unknownFunction(name(), call);
+      default -> UnsupportedCallException.unknownFunctionMessage(name(), call);
     };
   }
 
@@ -183,18 +183,18 @@ record UnorderedQueue(boolean redelivers)
       }
     }
     Map<Json, Integer> unmatchedDequeues = dequeued(operations);
-    List<Operation> lost = new ArrayList<>();
+    List<Operation> lostEnqueues = new ArrayList<>();
     for (Operation put : operations) {
       if (drain != null
           && isEnqueue(put)
           && put.precedes(drain)
           && unmatchedDequeues.merge(put.call().argument(), -1, Integer::sum) < 0) {
-        lost.add(put);
+        lostEnqueues.add(put);
       }
     }
-    return drain == null || lost.size() <= indeterminateDequeues
+    return drain == null || lostEnqueues.size() <= indeterminateDequeues
         ? Optional.empty()
-        : Optional.of(explanation(lost, drain, formatter));
+        : Optional.of(explainLoss(lostEnqueues, drain, formatter));
   }
 
   /** Returns the number of deliveries in excess of one per enqueue. */
@@ -219,16 +219,17 @@ record UnorderedQueue(boolean redelivers)
     return dequeued;
   }
 
-  private static Explanation explanation(
-      List<Operation> lost, Operation drain, OperationFormatter formatter) {
-    Operation first = lost.getFirst();
-    String countSuffix = lost.size() == 1 ? "" : " (" + Plurals.of(lost.size(), "value") + " lost)";
+  private static Explanation explainLoss(
+      List<Operation> lostEnqueues, Operation drain, OperationFormatter formatter) {
+    Operation first = lostEnqueues.getFirst();
+    String countSuffix =
+        lostEnqueues.size() == 1 ? "" : " (" + Plurals.of(lostEnqueues.size(), "value") + " lost)";
     String sentence =
         "%s, but it was never delivered, although %s%s"
             .formatted(
                 formatter.describeAt(
                     first.invocation(),
-                    "enqueued " + OperationFormatter.text(first.call().argument())),
+                    "enqueued " + OperationFormatter.abbreviatedJson(first.call().argument())),
                 formatter.describeAt(drain.invocation(), "drained the queue"),
                 countSuffix);
     return new Explanation(ObjectAnomaly.LOST_MESSAGE, sentence, List.of(first, drain));

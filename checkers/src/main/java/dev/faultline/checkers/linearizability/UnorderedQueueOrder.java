@@ -45,7 +45,7 @@ record UnorderedQueueOrder(String put, boolean redelivers) {
         if (redelivers ? !queued.containsKey(value) : queued.merge(value, -1, Integer::sum) < 0) {
           return Contradiction.of(
                   Arrays.stream(order, 0, i + 1)
-                      .filter(one -> concerns(ModelSpace.callOf(operations, one), value))
+                      .filter(one -> enqueuesOrDequeues(ModelSpace.callOf(operations, one), value))
                       .toArray())
               .withExplainer(violation -> explanation(violation, value));
         }
@@ -58,7 +58,7 @@ record UnorderedQueueOrder(String put, boolean redelivers) {
     return call.f().equals(put);
   }
 
-  private boolean concerns(Call call, Json value) {
+  private boolean enqueuesOrDequeues(Call call, Json value) {
     return isPut(call)
         ? call.argument().equals(value)
         : UnorderedQueue.dequeued(call).contains(value);
@@ -71,7 +71,8 @@ record UnorderedQueueOrder(String put, boolean redelivers) {
     Operation blocked = violation.blocked();
     OperationFormatter formatter = violation.formatter();
     String clause =
-        formatter.describeAt(blocked.invocation(), "removed " + OperationFormatter.text(value))
+        formatter.describeAt(
+                blocked.invocation(), "removed " + OperationFormatter.abbreviatedJson(value))
             + ", ";
     long puts = violation.counterexample().stream().filter(o -> isPut(o.call())).count();
     if (puts > 0) {

@@ -5,18 +5,18 @@ final class UnsupportedCallException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
 
-  private final int position;
+  private final int eventPosition;
 
-  public UnsupportedCallException(int position, String problem) {
-    super(problem + " (event " + position + ")");
-    this.position = position;
+  public UnsupportedCallException(int eventPosition, String problem) {
+    super(problem + " (event " + eventPosition + ")");
+    this.eventPosition = eventPosition;
   }
 
-  public int position() {
-    return position;
+  public int eventPosition() {
+    return eventPosition;
   }
 
-  public static String unknownFunction(String model, Call call) {
+  public static String unknownFunctionMessage(String model, Call call) {
     return "model " + model + " does not support the operation " + call.f();
   }
 }

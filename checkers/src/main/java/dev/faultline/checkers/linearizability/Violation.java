@@ -44,8 +44,8 @@ public record Violation(
    * The explanation of a violation.
    *
    * @param sentence what happened, without the anomaly's title or a final period
-   * @param additionalOperations the operations that the sentence mentions in addition to the kept
-   *     ones
+   * @param additionalOperations the operations that the sentence mentions in addition to those of
+   *     the counterexample
    * @param impossible the operation with the impossible result, or null if it is the blocked one
    * @param legacyKind the kind that earlier releases gave the same violation
    */

@@ -31,7 +31,7 @@ final class ZoneAlgorithm {
       ObjectAlgorithm.Contradiction.of();
 
   private static final int NONE = -1;
-  private static final int SEVERAL = -2;
+  private static final int MULTIPLE_WRITERS = -2;
 
   final RegisterSpace space;
   final Operations operations;
@@ -42,12 +42,12 @@ final class ZoneAlgorithm {
    */
   final int initialBlock;
 
-  /** The block of each value, {@link #NONE} or {@link #SEVERAL}. */
+  /** The block of each value, {@link #NONE} or {@link #MULTIPLE_WRITERS}. */
   final int[] blockOf;
 
   final boolean[] tookEffect;
-  private final int[] firstCompletion;
-  final int[] lastInvocation;
+  private final int[] firstCompletionByBlock;
+  final int[] lastInvocationByBlock;
 
   /** For each block, the block of the compare-and-set that must directly follow it. */
   private final int[] successor;
@@ -59,8 +59,8 @@ final class ZoneAlgorithm {
     initialBlock = operations.size();
     blockOf = new int[space.stateCount()];
     tookEffect = new boolean[initialBlock + 1];
-    firstCompletion = new int[initialBlock + 1];
-    lastInvocation = new int[initialBlock + 1];
+    firstCompletionByBlock = new int[initialBlock + 1];
+    lastInvocationByBlock = new int[initialBlock + 1];
     successor = new int[initialBlock + 1];
     Arrays.fill(blockOf, NONE);
     Arrays.fill(successor, NONE);
@@ -84,11 +84,11 @@ final class ZoneAlgorithm {
     if (!fillBlocks()) {
       return CONTRADICTION;
     }
-    int[] heads = orderChains();
-    if (heads.length == 0) {
+    int[] chainHeads = orderChains();
+    if (chainHeads.length == 0) {
       return CONTRADICTION;
     }
-    BlockLayout layout = new BlockLayout(this, sequence(heads));
+    BlockLayout layout = new BlockLayout(this, blocksInChainOrder(chainHeads));
     return layout.refusalsFit()
         ? new ObjectAlgorithm.Ordered(layout::order)
         : ObjectAlgorithm.UNDECIDED;
@@ -100,7 +100,7 @@ final class ZoneAlgorithm {
       limits.checkPeriodically(i);
       int writtenValue = writtenValue(i);
       if (writtenValue != NONE) {
-        blockOf[writtenValue] = blockOf[writtenValue] == NONE ? i : SEVERAL;
+        blockOf[writtenValue] = blockOf[writtenValue] == NONE ? i : MULTIPLE_WRITERS;
       }
     }
   }
@@ -127,7 +127,7 @@ final class ZoneAlgorithm {
         continue;
       }
       int writer = blockOf[required];
-      if (writer == SEVERAL) {
+      if (writer == MULTIPLE_WRITERS) {
         return false;
       }
       if (writer != NONE && !tookEffect[writer]) {
@@ -143,13 +143,13 @@ final class ZoneAlgorithm {
    * read of an unwritten value.
    */
   private boolean fillBlocks() {
-    firstCompletion[initialBlock] = NONE;
-    lastInvocation[initialBlock] = NONE;
+    firstCompletionByBlock[initialBlock] = NONE;
+    lastInvocationByBlock[initialBlock] = NONE;
     for (int i = 0; i < initialBlock; i++) {
       limits.checkPeriodically(i);
       if (writtenValue(i) != NONE) {
-        firstCompletion[i] = operations.completion(i);
-        lastInvocation[i] = operations.invocation(i);
+        firstCompletionByBlock[i] = operations.completion(i);
+        lastInvocationByBlock[i] = operations.invocation(i);
       }
     }
     for (int i = 0; i < initialBlock; i++) {
@@ -163,6 +163,10 @@ final class ZoneAlgorithm {
     return true;
   }
 
+  /**
+   * Adds a read to {@code block}, or makes a compare-and-set its successor. Returns false on a
+   * contradiction.
+   */
   private boolean tryAddToBlock(int operation, int block) {
     if (block == NONE) {
       return false;
@@ -175,8 +179,10 @@ final class ZoneAlgorithm {
     if (block != initialBlock && operations.completion(operation) < operations.invocation(block)) {
       return false;
     }
-    firstCompletion[block] = Math.min(firstCompletion[block], operations.completion(operation));
-    lastInvocation[block] = Math.max(lastInvocation[block], operations.invocation(operation));
+    firstCompletionByBlock[block] =
+        Math.min(firstCompletionByBlock[block], operations.completion(operation));
+    lastInvocationByBlock[block] =
+        Math.max(lastInvocationByBlock[block], operations.invocation(operation));
     return true;
   }
 
@@ -185,29 +191,29 @@ final class ZoneAlgorithm {
    * order exists.
    */
   private int[] orderChains() {
-    int[] heads =
+    int[] chainHeads =
         IntStream.rangeClosed(0, initialBlock)
-            .filter(i -> i == initialBlock || (isWrite(i) && requiredValue(i) == NONE))
+            .filter(i -> i == initialBlock || (isEffectiveWrite(i) && requiredValue(i) == NONE))
             .toArray();
-    int[] first = new int[heads.length];
-    int[] last = new int[heads.length];
+    int[] first = new int[chainHeads.length];
+    int[] last = new int[chainHeads.length];
     int reached = 0;
-    for (int i = 0; i < heads.length; i++) {
+    for (int i = 0; i < chainHeads.length; i++) {
       first[i] = Operations.NEVER;
       last[i] = NONE;
-      for (int block = heads[i]; block != NONE; block = successor[block]) {
+      for (int block = chainHeads[i]; block != NONE; block = successor[block]) {
         limits.checkPeriodically(reached++);
-        if (firstCompletion[block] < last[i]) {
+        if (firstCompletionByBlock[block] < last[i]) {
           return new int[0];
         }
-        first[i] = Math.min(first[i], firstCompletion[block]);
-        last[i] = Math.max(last[i], lastInvocation[block]);
+        first[i] = Math.min(first[i], firstCompletionByBlock[block]);
+        last[i] = Math.max(last[i], lastInvocationByBlock[block]);
       }
     }
-    if (reached <= IntStream.range(0, initialBlock).filter(this::isWrite).count()) {
+    if (reached <= IntStream.range(0, initialBlock).filter(this::isEffectiveWrite).count()) {
       return new int[0]; // A cycle of compare-and-sets is on no chain.
     }
-    int[] order = Operations.sorted(heads.length, i -> Math.min(first[i], last[i]));
+    int[] order = Operations.sorted(chainHeads.length, i -> Math.min(first[i], last[i]));
     int latest = NONE;
     for (int chain : order) {
       if (first[chain] < latest) {
@@ -215,17 +221,17 @@ final class ZoneAlgorithm {
       }
       latest = Math.max(latest, last[chain]);
     }
-    return IntStream.of(order).map(chain -> heads[chain]).toArray();
+    return IntStream.of(order).map(chain -> chainHeads[chain]).toArray();
   }
 
-  private boolean isWrite(int operation) {
+  private boolean isEffectiveWrite(int operation) {
     return tookEffect[operation] && writtenValue(operation) != NONE;
   }
 
-  private int[] sequence(int[] heads) {
+  private int[] blocksInChainOrder(int[] chainHeads) {
     int[] blocks = new int[initialBlock + 1];
     int count = 0;
-    for (int head : heads) {
+    for (int head : chainHeads) {
       for (int block = head; block != NONE; block = successor[block]) {
         blocks[count++] = block;
       }

@@ -34,7 +34,7 @@ public final class CrashMessage {
   private static final String CAUSED_BY = "Caused by: ";
 
   private static final int TAIL_BYTES = 256 << 10;
-  private static final int MAX_LENGTH = 140;
+  private static final int MAX_MESSAGE_LENGTH = 140;
 
   /** A fatal message that is followed by more lines than this did not end the process. */
   private static final int MAX_LINES_AFTER_FATAL = 50;
@@ -168,7 +168,7 @@ public final class CrashMessage {
 
   /** Identifies an exit by the last of a node's {@code logs}, or by a panic in an earlier one. */
   static Crash ofExit(List<Path> logs, long exitCode) {
-    List<List<String>> tails = logs.reversed().stream().map(CrashMessage::tail).toList();
+    List<List<String>> tails = logs.reversed().stream().map(CrashMessage::readLastLines).toList();
     return identify(
         tails.stream()
             .filter(lines -> panicOrFatal(lines).isPresent())
@@ -189,15 +189,21 @@ public final class CrashMessage {
             .map(ExitCause.MESSAGE::symptom)
             .or(() -> legacySymptom)
             .or(() ->
-                lastLine(lines)
+                lastNonRoutineLine(lines)
                     .filter(line -> !isSudden && ERROR_WORD.matcher(line).find())
-                    .map(line -> ExitCause.MESSAGE.symptom(messageOf(line))))
+                    .map(line -> ExitCause.MESSAGE.symptom(normalizedMessageOf(line))))
             .or(() -> signal.map(ExitSignal::name).map(ExitCause.SIGNAL::symptom))
-            .or(() -> lastLine(lines).map(line -> ExitCause.LAST_LINE.symptom(messageOf(line))))
+            .or(() ->
+                lastNonRoutineLine(lines)
+                    .map(line -> ExitCause.LAST_LINE.symptom(normalizedMessageOf(line))))
             .orElse(ExitCause.EXIT_CODE.symptom(Long.toString(exitCode)));
     return new Crash(symptom, legacySymptom.filter(former -> !former.equals(symptom)));
   }
 
+  /**
+   * Returns the last crash report at or after line {@code from}. Exceptions are ignored if {@code
+   * isSudden}, that is, if a signal other than SIGABRT ended the process.
+   */
   private static Optional<String> lastReport(List<String> lines, int from, boolean isSudden) {
     int messages = 0;
     for (int i = lines.size() - 1; i >= from; i--) {
@@ -214,7 +220,7 @@ public final class CrashMessage {
       if (report.isPresent()) {
         return report.map(text -> normalize(UUID.matcher(text).replaceAll("#")));
       }
-      messages += isMessage(lines.get(i)) ? 1 : 0;
+      messages += isUnindentedLine(lines.get(i)) ? 1 : 0;
       if (messages > MAX_LINES_AFTER_FATAL) {
         break;
       }
@@ -242,7 +248,7 @@ public final class CrashMessage {
     if (lines.getFirst().equals(PYTHON_TRACEBACK)) {
       String function = "";
       for (String line : lines.subList(1, lines.size())) {
-        if (isMessage(line)) {
+        if (isUnindentedLine(line)) {
           return Optional.of(line + function);
         }
         Matcher frame = PYTHON_FRAME.matcher(line);
@@ -268,20 +274,20 @@ public final class CrashMessage {
         .map(cause -> cause.substring(CAUSED_BY.length()));
   }
 
-  private static boolean isMessage(String line) {
+  private static boolean isUnindentedLine(String line) {
     return !line.isEmpty() && !Character.isWhitespace(line.charAt(0));
   }
 
   /** Skips routine messages, because it depends on timing which of them comes last. */
-  private static Optional<String> lastLine(List<String> lines) {
+  private static Optional<String> lastNonRoutineLine(List<String> lines) {
     return lines.reversed().stream()
-        .filter(CrashMessage::isMessage)
+        .filter(CrashMessage::isUnindentedLine)
         .limit(MAX_LAST_MESSAGES)
-        .filter(line -> !ROUTINE_LEVEL.matcher(line).find() && !messageOf(line).isEmpty())
+        .filter(line -> !ROUTINE_LEVEL.matcher(line).find() && !normalizedMessageOf(line).isEmpty())
         .findFirst();
   }
 
-  private static String messageOf(String line) {
+  private static String normalizedMessageOf(String line) {
     Matcher json = JSON_MESSAGE.matcher(line);
     String text = json.find() ? joinGroups(json) : MONTH_OR_DAY.matcher(line).replaceAll("#");
     return normalize(
@@ -294,7 +300,7 @@ public final class CrashMessage {
    * healthy servers log those too.
    */
   public static Optional<String> recentPanicIn(Path log) {
-    List<String> messages = withoutStackFrames(tail(log));
+    List<String> messages = withoutStackFrames(readLastLines(log));
     for (int i = messages.size() - 1;
         i >= Math.max(0, messages.size() - MAX_LINES_AFTER_FATAL);
         i--) {
@@ -309,7 +315,7 @@ public final class CrashMessage {
     return Optional.empty();
   }
 
-  private static List<String> tail(Path log) {
+  private static List<String> readLastLines(Path log) {
     try (InputStream in = Files.newInputStream(log)) {
       in.skipNBytes(Math.max(0, Files.size(log) - TAIL_BYTES));
       return new String(in.readAllBytes(), StandardCharsets.UTF_8)
@@ -325,6 +331,10 @@ public final class CrashMessage {
     return lines.stream().filter(line -> !line.startsWith("\t")).toList();
   }
 
+  /**
+   * Returns the last panic or recent fatal message, or else the cause of an exception logged near
+   * the end.
+   */
   private static Optional<Match> panicOrFatal(List<String> lines) {
     for (int i = lines.size() - 1; i >= 0; i--) {
       Matcher panic = PANIC.matcher(lines.get(i));
@@ -378,6 +388,10 @@ public final class CrashMessage {
     return text.toString();
   }
 
+  /**
+   * Returns " in " and the first function of a Go stack trace outside the runtime, or an empty
+   * string.
+   */
   private static String goFunctionSuffix(List<String> trace) {
     return trace.stream()
         .map(GO_FUNCTION::matcher)
@@ -387,10 +401,13 @@ public final class CrashMessage {
         .orElse("");
   }
 
-  /** Also avoids ", but ", which marks the violation of an invariant. */
+  /**
+   * Masks the parts that vary between runs, and limits the length. Also avoids ", but ", which
+   * marks the violation of an invariant.
+   */
   private static String normalize(String message) {
     String text =
         VARIABLE_PARTS.matcher(message).replaceAll("#").replace(", but ", " but ").strip();
-    return text.substring(0, Math.min(text.length(), MAX_LENGTH));
+    return text.substring(0, Math.min(text.length(), MAX_MESSAGE_LENGTH));
   }
 }

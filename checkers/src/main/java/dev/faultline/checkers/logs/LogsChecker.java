@@ -79,36 +79,37 @@ public final class LogsChecker implements Checker {
   @Override
   public CheckResult check(Recording recording, Budget budget) {
     long startNanos = System.nanoTime();
-    Path logs = recording.logDirectory();
+    Path logDirectory = recording.logDirectory();
     List<Finding> findings = new ArrayList<>();
     List<Phase> exited =
         FaultWindows.of(recording.history()).phases().stream()
             .filter(phase -> phase.name().equals(Phase.EXITED))
             .toList();
-    exited.forEach(phase -> findings.add(exitFinding(phase, logs)));
+    exited.forEach(phase -> findings.add(exitFinding(phase, logDirectory)));
     int exits = findings.size();
     int errors = 0;
     Verdict verdict = exits > 0 ? Verdict.invalid() : Verdict.valid();
-    if (logs != null) {
+    if (logDirectory != null) {
       try {
-        findings.addAll(InternalErrors.find(recording.history(), logs));
+        findings.addAll(InternalErrors.find(recording.history(), logDirectory));
         errors = findings.size() - exits;
         verdict = errors > 0 ? Verdict.invalid() : verdict;
-        addLoggedErrors(logs, findings);
+        addLoggedErrors(logDirectory, findings);
       } catch (IOException e) {
-        verdict = verdict.and(Verdict.unknown("the logs in " + logs + " cannot be read: " + e));
+        verdict =
+            verdict.and(Verdict.unknown("the logs in " + logDirectory + " cannot be read: " + e));
       }
     }
-    int loggedErrors = findings.size() - exits - errors;
+    int loggedErrorCount = findings.size() - exits - errors;
     Json.Obj details =
         new Json.Obj(Map.of("exits", Json.of(exits)))
             .with("internalErrors", Json.of(errors))
-            .with("alarms", Json.of(loggedErrors));
+            .with("alarms", Json.of(loggedErrorCount));
     long invariants = exited.stream().filter(LogsChecker::isInvariantViolation).count();
     return new CheckResult(
         name(),
         verdict,
-        summary(findings, exits + errors, loggedErrors, logs),
+        summary(findings, exits + errors, loggedErrorCount, logDirectory),
         findings,
         invariants == 0
             ? details
@@ -118,26 +119,30 @@ public final class LogsChecker implements Checker {
   }
 
   private static String summary(
-      List<Finding> findings, int violations, int loggedErrors, @Nullable Path logs) {
-    if (violations > 0) {
+      List<Finding> findings,
+      int violationCount,
+      int loggedErrorCount,
+      @Nullable Path logDirectory) {
+    if (violationCount > 0) {
       return findings.getFirst().claim();
     }
-    if (logs == null) {
+    if (logDirectory == null) {
       return "no logs were kept";
     }
-    return loggedErrors == 0
+    return loggedErrorCount == 0
         ? "no panics or stack traces in the logs"
-        : Plurals.of(loggedErrors, "distinct error") + " in the logs";
+        : Plurals.of(loggedErrorCount, "distinct error") + " in the logs";
   }
 
-  private static void addLoggedErrors(Path logs, List<Finding> findings) throws IOException {
-    for (NodeLogScanner node : NodeLogScanner.forAllNodes(logs)) {
+  private static void addLoggedErrors(Path logDirectory, List<Finding> findings)
+      throws IOException {
+    for (NodeLogScanner node : NodeLogScanner.forAllNodes(logDirectory)) {
       for (NodeLogScanner.ErrorGroup group : node.errorGroups()) {
         findings.add(
             new Finding(
                 Finding.Severity.WARNING,
                 LogAnomaly.LOGGED_ERROR,
-                LogAnomaly.LOGGED_ERROR.headline(group.claim()),
+                LogAnomaly.LOGGED_ERROR.headline(group.describe()),
                 null,
                 List.of(),
                 group.lines()));
@@ -150,7 +155,7 @@ public final class LogsChecker implements Checker {
         || LegacyExitReasons.isInvariantViolation(Members.text(exit.value(), "reason"));
   }
 
-  private static Finding exitFinding(Phase phase, @Nullable Path logs) {
+  private static Finding exitFinding(Phase phase, @Nullable Path logDirectory) {
     String recorded = Members.text(phase.value(), "node");
     String node = recorded.isEmpty() ? "?" : recorded;
     Json code = phase.value().members().getOrDefault("code", Json.of("unknown"));
@@ -161,7 +166,7 @@ public final class LogsChecker implements Checker {
       about = about.withWhich(quoted.get());
     } else if (ExitCause.of(reason) == ExitCause.UNRECORDED) {
       CrashMessage.Crash crash =
-          CrashMessage.ofExit(logsOf(logs, node), Members.number(phase.value(), "code"));
+          CrashMessage.ofExit(logsOf(logDirectory, node), Members.number(phase.value(), "code"));
       about =
           about
               .withWhich(crash.symptom())
@@ -193,25 +198,25 @@ public final class LogsChecker implements Checker {
             claim,
             null,
             List.of(phase.event()),
-            lastLines(logs, node))
+            lastLines(logDirectory, node))
         .with(hasDetails ? About.of(Members.member(phase.value(), Phase.SUBJECT)) : about)
         .withImpossibleEvent(phase.event());
   }
 
-  private static List<Path> logsOf(@Nullable Path logs, String node) {
+  private static List<Path> logsOf(@Nullable Path logDirectory, String node) {
     try {
-      return LogFiles.list(logs == null ? null : logs.resolve(node), "*.log");
+      return LogFiles.list(logDirectory == null ? null : logDirectory.resolve(node), "*.log");
     } catch (IOException unused) {
       return List.of(); // The search for logged errors reports unreadable logs.
     }
   }
 
-  private static List<String> lastLines(@Nullable Path logs, String node) {
-    if (logs == null) {
+  private static List<String> lastLines(@Nullable Path logDirectory, String node) {
+    if (logDirectory == null) {
       return List.of();
     }
     try {
-      return new NodeLogScanner(logs, node).lastLines(TAIL_LINES);
+      return new NodeLogScanner(logDirectory, node).lastLines(TAIL_LINES);
     } catch (IOException e) {
       return List.of("the node's log cannot be read: " + e);
     }
@@ -257,7 +262,7 @@ public final class LogsChecker implements Checker {
 
     private InternalErrors() {}
 
-    static List<Finding> find(History history, Path logs) throws IOException {
+    static List<Finding> find(History history, Path logDirectory) throws IOException {
       Map<NodeError, Integer> firstEvents = new LinkedHashMap<>();
       Map<String, Integer> damagedAt = new LinkedHashMap<>(); // Failing on damaged data is allowed.
       FaultWindows.of(history).phases().stream()
@@ -269,7 +274,7 @@ public final class LogsChecker implements Checker {
         String node = history.node(i);
         if (error != null && node != null && i < damagedAt.getOrDefault(node, Integer.MAX_VALUE)) {
           int event = i;
-          programmingError(error.message())
+          extractProgrammingError(error.message())
               .ifPresent(text -> firstEvents.putIfAbsent(new NodeError(node, text), event));
         }
       }
@@ -277,7 +282,7 @@ public final class LogsChecker implements Checker {
       for (Map.Entry<NodeError, Integer> entry : firstEvents.entrySet()) {
         NodeError nodeError = entry.getKey();
         List<String> lines =
-            new NodeLogScanner(logs, nodeError.node()).findWithStackTrace(nodeError.text());
+            new NodeLogScanner(logDirectory, nodeError.node()).findWithStackTrace(nodeError.text());
         if (!lines.isEmpty()) {
           String claim =
               "%s failed a request at %s with %s"
@@ -300,7 +305,7 @@ public final class LogsChecker implements Checker {
       return findings;
     }
 
-    private static Optional<String> programmingError(String message) {
+    private static Optional<String> extractProgrammingError(String message) {
       Matcher matcher = PROGRAMMING_ERROR.matcher(message);
       return matcher.find() && !REFUSAL.matcher(message).find()
           ? Optional.of(

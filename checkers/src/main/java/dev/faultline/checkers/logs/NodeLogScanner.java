@@ -31,7 +31,8 @@ final class NodeLogScanner {
           "(^|\\s|\")(Exception in thread |([\\w$]+\\.)+[A-Z][\\w$]*"
               + "(?<kind>Exception|Error)(:|\\s|$))");
 
-  private static final Pattern ZAP_LEVEL = Pattern.compile("\"level\":\"(panic|dpanic|fatal)\"");
+  private static final Pattern ZAP_PANIC_OR_FATAL_LEVEL =
+      Pattern.compile("\"level\":\"(panic|dpanic|fatal)\"");
 
   /** Matches "fatal" as a log level or message prefix, but not {@code non-fatal}. */
   private static final Pattern FATAL = Pattern.compile("(?<![\\w-])(FATAL|(?i:fatal)(?=[: ]))");
@@ -62,11 +63,11 @@ final class NodeLogScanner {
 
   /** Returns the errors logged before the final shutdown, grouped by similarity, in order. */
   List<ErrorGroup> errorGroups() throws IOException {
-    Map<String, ErrorGroup> groups = new LinkedHashMap<>();
+    Map<String, ErrorGroup> groupsByMaskedLine = new LinkedHashMap<>();
     for (Path file : files) {
-      scan(file, groups);
+      collectErrorGroups(file, groupsByMaskedLine);
     }
-    return List.copyOf(groups.values());
+    return List.copyOf(groupsByMaskedLine.values());
   }
 
   List<String> lastLines(int count) throws IOException {
@@ -107,7 +108,8 @@ final class NodeLogScanner {
     return List.of();
   }
 
-  private void scan(Path file, Map<String, ErrorGroup> groups) throws IOException {
+  private void collectErrorGroups(Path file, Map<String, ErrorGroup> groupsByMaskedLine)
+      throws IOException {
     try (BufferedReader reader =
         reader(
             new LimitedInputStream(Files.newInputStream(file), ShutdownMark.bytesBefore(file)))) {
@@ -124,7 +126,9 @@ final class NodeLogScanner {
               isErrorLine(line) && !(isCause(line) && NON_ERROR_LEVEL.matcher(previous).find());
           previous = line;
           current =
-              isErrorLine ? addToGroup(line, file.getFileName() + ":" + number, groups) : null;
+              isErrorLine
+                  ? addToGroup(line, file.getFileName() + ":" + number, groupsByMaskedLine)
+                  : null;
         } else if (current != null) {
           current.addContinuation(line);
         }
@@ -137,14 +141,14 @@ final class NodeLogScanner {
    * Returns the group, or null if there are too many groups.
    */
   private @Nullable ErrorGroup addToGroup(
-      String line, String location, Map<String, ErrorGroup> groups) {
+      String line, String fileAndLine, Map<String, ErrorGroup> groupsByMaskedLine) {
     String message = CrashMessage.mask(line);
-    ErrorGroup group = groups.get(message);
+    ErrorGroup group = groupsByMaskedLine.get(message);
     if (group != null) {
       group.addOccurrence();
-    } else if (groups.size() < MAX_GROUPS) {
-      group = new ErrorGroup(node, location, line);
-      groups.put(message, group);
+    } else if (groupsByMaskedLine.size() < MAX_GROUPS) {
+      group = new ErrorGroup(node, fileAndLine, line);
+      groupsByMaskedLine.put(message, group);
     }
     return group;
   }
@@ -156,9 +160,9 @@ final class NodeLogScanner {
     return ((line.contains("Exception") || line.contains("Error"))
             && THROWABLE.matcher(line).find())
         || CrashMessage.panicIn(line).isPresent()
-        || (line.contains("panic") && ZAP_LEVEL.matcher(line).find())
+        || (line.contains("panic") && ZAP_PANIC_OR_FATAL_LEVEL.matcher(line).find())
         || (line.toLowerCase(Locale.ROOT).contains("fatal")
-            && (ZAP_LEVEL.matcher(line).find() || FATAL.matcher(line).find()));
+            && (ZAP_PANIC_OR_FATAL_LEVEL.matcher(line).find() || FATAL.matcher(line).find()));
   }
 
   private static boolean isContinuation(String line) {
@@ -219,32 +223,32 @@ final class NodeLogScanner {
     private static final int MAX_LINES = 12;
 
     private final String node;
-    private final String location;
+    private final String fileAndLine;
     private final List<String> lines = new ArrayList<>();
-    private long count = 1;
+    private long occurrenceCount = 1;
 
-    ErrorGroup(String node, String location, String line) {
+    ErrorGroup(String node, String fileAndLine, String line) {
       this.node = node;
-      this.location = location;
+      this.fileAndLine = fileAndLine;
       lines.add(line);
     }
 
     void addOccurrence() {
-      count++;
+      occurrenceCount++;
     }
 
     void addContinuation(String line) {
-      if (count == 1 && lines.size() < MAX_LINES) {
+      if (occurrenceCount == 1 && lines.size() < MAX_LINES) {
         lines.add(line);
       }
     }
 
-    String claim() {
+    String describe() {
       return "%s logged at %s%s: %s"
           .formatted(
               node,
-              location,
-              count == 1 ? "" : " (first of " + count + " similar lines)",
+              fileAndLine,
+              occurrenceCount == 1 ? "" : " (first of " + occurrenceCount + " similar lines)",
               lines.getFirst().strip());
     }
 

@@ -18,7 +18,7 @@ public final class ShutdownMark {
   public static void write(Path logDirectory) throws IOException {
     for (Path node : LogFiles.list(logDirectory, "*")) {
       for (Path log : LogFiles.list(node, "*.log")) {
-        Files.writeString(markOf(log), Files.size(log) + "\n");
+        Files.writeString(markFileOf(log), Files.size(log) + "\n");
       }
     }
   }
@@ -26,13 +26,13 @@ public final class ShutdownMark {
   /** Returns how many bytes of {@code log} precede the shutdown; all of them if it has no mark. */
   static long bytesBefore(Path log) {
     try {
-      return Long.parseLong(Files.readString(markOf(log)).strip());
+      return Long.parseLong(Files.readString(markFileOf(log)).strip());
     } catch (IOException | NumberFormatException unused) {
       return Long.MAX_VALUE;
     }
   }
 
-  private static Path markOf(Path log) {
+  private static Path markFileOf(Path log) {
     return log.resolveSibling(log.getFileName() + ".shutdown");
   }
 }

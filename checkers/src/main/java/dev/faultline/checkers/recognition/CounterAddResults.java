@@ -24,8 +24,8 @@ final class CounterAddResults {
   private static final int MAX_AMOUNTS = 10_000;
 
   private final Set<Json> amounts = new HashSet<>();
-  private boolean anyWithAmount;
-  private boolean returnedOtherValue;
+  private boolean sawExplicitAmount;
+  private boolean resultDifferedFromAmounts;
   private boolean returnedZero;
   private boolean returnedBelowMinAmount;
   private long minAmount = Long.MAX_VALUE;
@@ -37,7 +37,7 @@ final class CounterAddResults {
    * @param argument the event's raw value, which is null if the amount is implicit
    */
   void recordInvocation(Json amount, Json argument) {
-    anyWithAmount |= !(argument instanceof Json.Null);
+    sawExplicitAmount |= !(argument instanceof Json.Null);
     minAmount = amount instanceof Json.Int(long number) ? Math.min(minAmount, number) : minAmount;
     if (amounts.size() < MAX_AMOUNTS) {
       amounts.add(amount);
@@ -46,7 +46,7 @@ final class CounterAddResults {
 
   void recordResult(Json result) {
     if (result instanceof Json.Int(long number) && amounts.size() < MAX_AMOUNTS) {
-      returnedOtherValue |= !anyWithAmount || !amounts.contains(result);
+      resultDifferedFromAmounts |= !sawExplicitAmount || !amounts.contains(result);
       returnedZero |= number == 0 && !amounts.contains(result);
       returnedBelowMinAmount |= 0 < number && number < minAmount;
     }
@@ -58,7 +58,7 @@ final class CounterAddResults {
    */
   List<Candidate> candidates(String model, String reason) {
     List<Candidate> all = new ArrayList<>();
-    if (returnedOtherValue && !returnedBelowMinAmount) {
+    if (resultDifferedFromAmounts && !returnedBelowMinAmount) {
       boolean returnsOldValue = returnedZero && model.equals("counter");
       all.add(
           new Linearizable(

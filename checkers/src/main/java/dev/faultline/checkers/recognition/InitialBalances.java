@@ -22,34 +22,34 @@ final class InitialBalances {
   /** The default total of Jepsen's bank test. */
   static final long JEPSEN_DEFAULT_TOTAL = 100;
 
-  private final Map<String, Long> received = new HashMap<>();
-  private final Map<String, Long> sent = new HashMap<>();
-  private int reads;
+  private final Map<String, Long> incomingTotalByAccount = new HashMap<>();
+  private final Map<String, Long> outgoingTotalByAccount = new HashMap<>();
+  private int readCount;
   private boolean sawTransfer;
   private boolean readBeforeTransfers;
-  private @Nullable Map<String, Long> readBalances;
+  private @Nullable Map<String, Long> balancesOfOnlyRead;
 
   void recordTransfer(Json value) {
     sawTransfer = true;
-    if (reads < 2
+    if (readCount < 2
         && value instanceof Json.Obj(Map<String, Json> members)
         && members.get("amount") instanceof Json.Int(long amount)) {
-      received.merge(account(members.get("to")), amount, Long::sum);
-      sent.merge(account(members.get("from")), amount, Long::sum);
+      incomingTotalByAccount.merge(accountName(members.get("to")), amount, Long::sum);
+      outgoingTotalByAccount.merge(accountName(members.get("from")), amount, Long::sum);
     }
   }
 
-  private static String account(@Nullable Json name) {
+  private static String accountName(@Nullable Json name) {
     return name instanceof Json.Text(String text)
         ? text
         : name == null ? "" : JsonWriter.toString(name);
   }
 
   void recordRead(Json value) {
-    reads++;
+    readCount++;
     readBeforeTransfers |= !sawTransfer;
-    readBalances =
-        reads == 1 && value instanceof Json.Obj(Map<String, Json> members)
+    balancesOfOnlyRead =
+        readCount == 1 && value instanceof Json.Obj(Map<String, Json> members)
             ? parseBalances(members)
             : null;
   }
@@ -67,23 +67,23 @@ final class InitialBalances {
 
   /** Returns whether there is a single read that none of the usual initial states can explain. */
   boolean hasUnexplainedRead() {
-    if (readBalances == null
+    if (balancesOfOnlyRead == null
         || readBeforeTransfers
-        || readBalances.isEmpty()
-        || !areNumbered(readBalances.keySet())) {
+        || balancesOfOnlyRead.isEmpty()
+        || !areNumberedFromZero(balancesOfOnlyRead.keySet())) {
       return false;
     }
-    long total = readBalances.values().stream().mapToLong(Long::longValue).sum();
-    int accounts = readBalances.size();
+    long total = balancesOfOnlyRead.values().stream().mapToLong(Long::longValue).sum();
+    int accounts = balancesOfOnlyRead.size();
     boolean wasEven = total % accounts == 0 && explains(account -> total / accounts);
     return total != JEPSEN_DEFAULT_TOTAL
         && !wasEven
-        && readBalances.keySet().stream()
+        && balancesOfOnlyRead.keySet().stream()
             .noneMatch(
                 fundedAccount -> explains(account -> account.equals(fundedAccount) ? total : 0));
   }
 
-  private static boolean areNumbered(Set<String> accounts) {
+  private static boolean areNumberedFromZero(Set<String> accounts) {
     return IntStream.range(0, accounts.size())
         .mapToObj(String::valueOf)
         .allMatch(accounts::contains);
@@ -94,13 +94,13 @@ final class InitialBalances {
    * the balances that were read.
    */
   private boolean explains(ToLongFunction<String> initialBalance) {
-    return readBalances != null
-        && readBalances.entrySet().stream()
+    return balancesOfOnlyRead != null
+        && balancesOfOnlyRead.entrySet().stream()
             .allMatch(account -> {
               String name = account.getKey();
               long change = account.getValue() - initialBalance.applyAsLong(name);
-              return change <= received.getOrDefault(name, 0L)
-                  && -change <= sent.getOrDefault(name, 0L);
+              return change <= incomingTotalByAccount.getOrDefault(name, 0L)
+                  && -change <= outgoingTotalByAccount.getOrDefault(name, 0L);
             });
   }
 }

@@ -22,23 +22,27 @@ final class InitialValue {
   /** The maximum number of registers that are examined. */
   private static final int MAX_REGISTERS = 50_000;
 
-  private final Set<Object> written = new HashSet<>();
+  private final Set<Object> writtenRegisters = new HashSet<>();
 
   /** The non-empty values that were read from registers before their first write. */
   private final Map<Object, Json> readBeforeWrite = new HashMap<>();
 
+  /** An empty value, such as null or 0, that was read from a register before its first write. */
   private @Nullable Json confirmedEmptyValue;
+
+  /** The first empty value that was read, even after a write. */
   private @Nullable Json possibleEmptyValue;
+
   private boolean hasConflictingReads;
   private boolean nullWasRead;
-  private @Nullable Object lastWritten;
+  private @Nullable Object lastWrittenRegister;
 
   void recordWrite(Object register) {
     if (confirmedEmptyValue == null
-        && !register.equals(lastWritten)
-        && written.size() < MAX_REGISTERS) {
-      lastWritten = register;
-      written.add(register);
+        && !register.equals(lastWrittenRegister)
+        && writtenRegisters.size() < MAX_REGISTERS) {
+      lastWrittenRegister = register;
+      writtenRegisters.add(register);
     }
   }
 
@@ -47,7 +51,7 @@ final class InitialValue {
       return;
     }
     boolean isEmptyValue = isEmptyValue(value);
-    if (written.size() < MAX_REGISTERS && !written.contains(register)) {
+    if (writtenRegisters.size() < MAX_REGISTERS && !writtenRegisters.contains(register)) {
       if (isEmptyValue) {
         confirmedEmptyValue = value;
       } else {
@@ -67,7 +71,7 @@ final class InitialValue {
     return confirmedEmptyValue == null
             && !hasConflictingReads
             && different.size() == 1
-            && !written.isEmpty()
+            && !writtenRegisters.isEmpty()
             && !nullWasRead
         ? List.of(Json.NULL, different.iterator().next())
         : emptyValues();

@@ -20,7 +20,7 @@ final class PreexistingData {
   /** The keys that were changed, or found empty. */
   private final Set<String> classifiedKeys = new HashSet<>();
 
-  private boolean detected;
+  private boolean sawPreexistingData;
 
   /** Records an invocation or, if {@code isResult} is set, an {@code ok} completion. */
   void observe(boolean isResult, String f, String key, Json value) {
@@ -30,13 +30,14 @@ final class PreexistingData {
           default -> false;
         };
     if (isRead == isResult && classifiedKeys.size() < MAX_KEYS && classifiedKeys.add(key)) {
-      detected |= isResult && !InitialValue.isEmptyValue(StructuredValues.unwrapped(value));
+      sawPreexistingData |=
+          isResult && !InitialValue.isEmptyValue(StructuredValues.unwrapped(value));
     }
   }
 
   /** Returns whether {@code candidates} could reject the history merely because of earlier data. */
   boolean mayContradict(List<Candidate> candidates) {
-    return detected
+    return sawPreexistingData
         && candidates.stream()
             .anyMatch(each -> START_EMPTY.contains(each.name().replaceFirst("=.*", "")));
   }

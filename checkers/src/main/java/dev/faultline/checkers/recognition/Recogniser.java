@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Recogniser {
 
-  private static final Set<ValueForm> LISTS = EnumSet.of(VERSIONED, UNVERSIONED, EMPTY, LIST);
+  private static final Set<ValueForm> LIST_FORMS = EnumSet.of(VERSIONED, UNVERSIONED, EMPTY, LIST);
 
   /** The shapes that a register can return only if a compound value was written to it. */
   private static final Set<ValueForm> COMPOUND =
@@ -63,10 +63,10 @@ public final class Recogniser {
   /** The shapes that a read of a versioned register can return. */
   private static final Set<ValueForm> VERSIONS = EnumSet.of(VERSIONED, UNVERSIONED, NULL);
 
-  private static final Candidate UNORDERED =
+  private static final Candidate UNORDERED_QUEUE =
       new Linearizable("unordered-queue", "values are delivered in any order, and none is lost");
 
-  private static final Candidate AT_LEAST_ONCE =
+  private static final Candidate AT_LEAST_ONCE_QUEUE =
       new Linearizable(
           "at-least-once-queue", "values are delivered in any order, possibly more than once");
 
@@ -112,7 +112,7 @@ public final class Recogniser {
   /** The function names as they appear in the history. */
   private final SortedSet<String> functions = new TreeSet<>();
 
-  private record KnownFunction(String canonicalName, ValueForm.FunctionSignature shape) {}
+  private record KnownFunction(String canonicalName, ValueForm.FunctionSignature signatureOf) {}
 
   /** The same functions, for lookup by their names in the history. */
   private final Map<String, KnownFunction> functionsByName = new HashMap<>();
@@ -123,7 +123,7 @@ public final class Recogniser {
   /** The shapes of the results of reads, after removing an object with a single member. */
   private final Set<ValueForm> unwrappedReads = EnumSet.noneOf(ValueForm.class);
 
-  private boolean sendsOrPolls;
+  private boolean sawSendOrPoll;
   private final MicroOperationNames microOperations = new MicroOperationNames();
   private final InitialValue initial = new InitialValue();
   private final PreexistingData preexistingData = new PreexistingData();
@@ -134,7 +134,7 @@ public final class Recogniser {
     if (!history.hasRealTimeOrder()) {
       return Recognition.of(new Transactional(Workload.WR, "sessions of register transactions"));
     }
-    return of(history).recognition();
+    return afterObserving(history).recognition();
   }
 
   /** Returns the kind of transactions in {@code history}, or empty if it has other operations. */
@@ -147,7 +147,7 @@ public final class Recogniser {
         }
       }
     }
-    Recogniser recogniser = of(history);
+    Recogniser recogniser = afterObserving(history);
     MicroOperationNames microOperations = recogniser.microOperations;
     if (!recogniser.hasOnlyTransactions()) {
       return Optional.empty();
@@ -162,7 +162,7 @@ public final class Recogniser {
     return Members.elements(microOperation).indexOf(Json.of("w")) == 0;
   }
 
-  private static Recogniser of(History history) {
+  private static Recogniser afterObserving(History history) {
     Recogniser recogniser = new Recogniser();
     for (int i = 0; i < history.size(); i++) {
       if (history.process(i) != Event.NEMESIS) {
@@ -195,7 +195,7 @@ public final class Recogniser {
         type == EventType.INVOKE && f.equals("add")
             ? Synonyms.argument(functionName, rawValue)
             : rawValue;
-    ValueForm.FunctionSignature shape = function.shape();
+    ValueForm.FunctionSignature shape = function.signatureOf();
     ValueForm form = ValueForm.of(value);
     boolean isResult = type == EventType.OK;
     (isResult ? shape.results : shape.arguments).add(form);
@@ -209,7 +209,7 @@ public final class Recogniser {
     if (form != TRANSACTION) {
       preexistingData.observe(isResult, f, key == null ? "" : key, value);
     }
-    sendsOrPolls |= KafkaChecker.sendsOrPolls(f, value);
+    sawSendOrPoll |= KafkaChecker.sendsOrPolls(f, value);
     if (isResult && f.equals("acquire") && FencingToken.extract(value) != null) {
       shape.results.add(INTEGER);
     }
@@ -225,7 +225,7 @@ public final class Recogniser {
       }
     } else if (!isResult && WRITE_FUNCTIONS.contains(f)) {
       initial.recordWrite(key == null ? "" : key);
-      writtenForms.add(f.equals("cas") ? ValueForm.ofLast(value) : form);
+      writtenForms.add(f.equals("cas") ? ValueForm.ofLastElement(value) : form);
     }
   }
 
@@ -245,7 +245,7 @@ public final class Recogniser {
     boolean isComplete =
         !callsOnly("read", "write", "cas", "delete")
             || !readsRows()
-            || returnsVersions(shape("write"));
+            || returnsVersions(signatureOf("write"));
     List<Candidate> candidates = candidates();
     if (preexistingData.mayContradict(candidates)) {
       isComplete = false;
@@ -262,7 +262,7 @@ public final class Recogniser {
       return List.of(
           new WithChecker(new RevisionChecker(), "watches report changes from a given revision"));
     }
-    if (sendsOrPolls && KafkaChecker.supports(functions)) {
+    if (sawSendOrPoll && KafkaChecker.supports(functions)) {
       return List.of(
           new WithChecker(KafkaChecker.withDefaults(), "messages are sent to logs and polled"));
     }
@@ -273,47 +273,47 @@ public final class Recogniser {
               "every node eventually has every message"));
     }
     if (hasOnlyTransactions()) {
-      return transactions();
+      return transactionCandidates();
     }
-    if (callsOnly("read", "transfer") && !shape("transfer").arguments.isEmpty()) {
-      return bank();
+    if (callsOnly("read", "transfer") && !signatureOf("transfer").arguments.isEmpty()) {
+      return bankCandidates();
     }
     if (shapes.containsKey(LockFunctions.GRANT)) {
       return leaseCandidates();
     }
     if (Set.of("get", "put", "append").containsAll(functions)
         && !functions.equals(Set.of("get"))
-        && !shape("write").takesAny(EnumSet.complementOf(EnumSet.of(TEXT)))) {
+        && !signatureOf("write").takesAny(EnumSet.complementOf(EnumSet.of(TEXT)))) {
       // The model ignores the results of appends, so the history needs other results to check.
-      if (shape("read").results.isEmpty()
-          && shape("append").returnsAny(EnumSet.of(INTEGER, MAP, VERSIONED, LIST))) {
+      if (signatureOf("read").results.isEmpty()
+          && signatureOf("append").returnsAny(EnumSet.of(INTEGER, MAP, VERSIONED, LIST))) {
         return List.of();
       }
       return singleCandidate("append-kv", "get, put and append of strings");
     }
     if (callsOnly("read", "write", "cas", "delete")) {
-      return registers();
+      return registerCandidates();
     }
     if (callsOnly("read", "write", "cas", "delete", "add")
         && (shapes.containsKey("write") || shapes.containsKey("cas"))
-        && !shape("add").takesAny(EnumSet.complementOf(EnumSet.of(INTEGER)))
-        && !shape("read").returnsAny(COMPOUND)) {
+        && !signatureOf("add").takesAny(EnumSet.complementOf(EnumSet.of(INTEGER)))
+        && !signatureOf("read").returnsAny(COMPOUND)) {
       return addResults.candidates("number-register", "a register that is also used as a counter");
     }
     if (callsOnly("add", "remove", "delete", "contains", "read", "add-and-get")
-        && !shape("add").takesAny(EnumSet.of(NULL))) {
-      return collections();
+        && !signatureOf("add").takesAny(EnumSet.of(NULL))) {
+      return setOrCounterCandidates();
     }
     if (callsOnly("enqueue", "dequeue", "drain", "read")
         && EnumSet.of(VERSIONED, UNVERSIONED, EMPTY, LIST, NULL)
-            .containsAll(shape("read").results)) {
-      return queues();
+            .containsAll(signatureOf("read").results)) {
+      return queueCandidates();
     }
     if (callsOnly("acquire", "release")) {
-      return locks();
+      return lockCandidates();
     }
     if (callsOnly("push", "pop")) {
-      return List.of(new Linearizable("stack", "last in, first out"), UNORDERED);
+      return List.of(new Linearizable("stack", "last in, first out"), UNORDERED_QUEUE);
     }
     if (callsOnly("echo")) {
       return singleCandidate("echo", "echo returns its argument");
@@ -327,7 +327,7 @@ public final class Recogniser {
     return List.of(functions).containsAll(shapes.keySet());
   }
 
-  private ValueForm.FunctionSignature shape(String f) {
+  private ValueForm.FunctionSignature signatureOf(String f) {
     return shapes.getOrDefault(f, new ValueForm.FunctionSignature());
   }
 
@@ -349,7 +349,7 @@ public final class Recogniser {
         && EnumSet.of(TRANSACTION, EMPTY).containsAll(shape.arguments);
   }
 
-  private List<Candidate> transactions() {
+  private List<Candidate> transactionCandidates() {
     String reason = "every value is a list of micro-operations";
     if (microOperations.areAmong("r", "append") && !microOperations.hasNonListReads()) {
       return List.of(new Transactional(Workload.APPEND, reason + " over lists"));
@@ -359,7 +359,7 @@ public final class Recogniser {
           .<Candidate>map(value ->
               value instanceof Json.Null
                   ? new Transactional(Workload.WR, reason + " over registers")
-                  : register("multi-register", value, reason))
+                  : registerCandidate("multi-register", value, reason))
           .toList();
     }
     if (microOperations.areAmong(ETCD_STEPS)) {
@@ -369,7 +369,7 @@ public final class Recogniser {
       return List.of(new Transactional(Workload.WR, reason + " over registers"));
     }
     return microOperations.areAmong("r", "w", "read", "write", "get")
-        ? registers("multi-register", reason)
+        ? registerCandidates("multi-register", reason)
         : List.of();
   }
 
@@ -385,21 +385,21 @@ public final class Recogniser {
         : List.of();
   }
 
-  private boolean callsOnlyLeaseFunctions(LockFunctions vocabulary) {
+  private boolean callsOnlyLeaseFunctions(LockFunctions functionNames) {
     return callsOnly(
         LockFunctions.GRANT,
         LockFunctions.RENEW,
-        vocabulary.acquire(),
-        vocabulary.write(),
-        vocabulary.release(),
+        functionNames.acquire(),
+        functionNames.write(),
+        functionNames.release(),
         LockFunctions.READ,
         LockFunctions.OBSERVE,
         LockFunctions.TAKE_OVER);
   }
 
-  private List<Candidate> bank() {
-    if (!shape("read").results.isEmpty()
-        && !shape("read").returnsOnly(EnumSet.of(MAP, LIST, VERSIONED, NULL))) {
+  private List<Candidate> bankCandidates() {
+    if (!signatureOf("read").results.isEmpty()
+        && !signatureOf("read").returnsOnly(EnumSet.of(MAP, LIST, VERSIONED, NULL))) {
       return List.of();
     }
     String reason = "transfers between accounts, and reads of their balances";
@@ -415,16 +415,16 @@ public final class Recogniser {
     return banks;
   }
 
-  private List<Candidate> registers() {
-    ValueForm.FunctionSignature read = shape("read");
-    ValueForm.FunctionSignature write = shape("write");
+  private List<Candidate> registerCandidates() {
+    ValueForm.FunctionSignature read = signatureOf("read");
+    ValueForm.FunctionSignature write = signatureOf("write");
     boolean paired = read.results.isEmpty() || read.returnsOnly(VERSIONS);
     if (paired && (hasVersionPlaceholders() || returnsVersions(write))) {
       return singleCandidate("versioned-register", "values come with versions");
     }
     if (!readsRows()) {
       List<Candidate> registers =
-          new ArrayList<>(registers("cas-register", "reads and writes of single values"));
+          new ArrayList<>(registerCandidates("cas-register", "reads and writes of single values"));
       if (registers.size() == 1 && initial.mayDifferPerRegister()) {
         registers.add(PRELOADED_REGISTER);
       }
@@ -432,7 +432,9 @@ public final class Recogniser {
     }
     if (callsOnly("read") || read.returnsAny(EnumSet.of(MAP))) {
       // Maps can be recognized as balances, but lists that no client wrote could be anything.
-      return callsOnly("read") && read.returnsOnly(EnumSet.of(MAP, NULL)) ? bank() : List.of();
+      return callsOnly("read") && read.returnsOnly(EnumSet.of(MAP, NULL))
+          ? bankCandidates()
+          : List.of();
     }
     List<Candidate> candidates = new ArrayList<>();
     if (paired) {
@@ -451,7 +453,7 @@ public final class Recogniser {
    * every row.
    */
   private boolean readsRows() {
-    return shape("read").returnsAny(COMPOUND)
+    return signatureOf("read").returnsAny(COMPOUND)
         && writtenForms.stream().noneMatch(COMPOUND::contains);
   }
 
@@ -466,26 +468,27 @@ public final class Recogniser {
   }
 
   private static boolean returnsVersions(ValueForm.FunctionSignature write) {
-    return !write.takesAny(LISTS) && write.returnsOnly(EnumSet.of(VERSIONED));
+    return !write.takesAny(LIST_FORMS) && write.returnsOnly(EnumSet.of(VERSIONED));
   }
 
-  private List<Candidate> registers(String model, String reason) {
-    return initial.values().stream().map(value -> register(model, value, reason)).toList();
+  private List<Candidate> registerCandidates(String model, String reason) {
+    return initial.values().stream().map(value -> registerCandidate(model, value, reason)).toList();
   }
 
-  private static Candidate register(String model, Json value, String reason) {
-    String text = JsonWriter.toString(value);
+  private static Candidate registerCandidate(String model, Json initialValue, String reason) {
+    String text = JsonWriter.toString(initialValue);
     return new Linearizable(
-        value instanceof Json.Null ? model : model + "=" + text, reason + ", initially " + text);
+        initialValue instanceof Json.Null ? model : model + "=" + text,
+        reason + ", initially " + text);
   }
 
-  private List<Candidate> collections() {
+  private List<Candidate> setOrCounterCandidates() {
     if (unwrappedReads.contains(MAP)) {
       return List.of();
     }
     boolean returnsMembers =
         shapes.keySet().stream().anyMatch(Set.of("remove", "delete", "contains")::contains)
-            || unwrappedReads.stream().anyMatch(LISTS::contains);
+            || unwrappedReads.stream().anyMatch(LIST_FORMS::contains);
     if (returnsMembers) {
       return shapes.containsKey("add-and-get")
           ? List.of()
@@ -493,7 +496,7 @@ public final class Recogniser {
               singleCandidate("set", "elements are added, and reads return lists"),
               new EventualChecker("g-set", Duration.ZERO));
     }
-    return shape("add").takesAny(EnumSet.complementOf(EnumSet.of(INTEGER)))
+    return signatureOf("add").takesAny(EnumSet.complementOf(EnumSet.of(INTEGER)))
         ? singleCandidate("set", "the added values are not numbers")
         : withEventualModel(
             addResults.candidates("counter", "numbers are added, and reads return numbers"),
@@ -514,16 +517,17 @@ public final class Recogniser {
     return all;
   }
 
-  private List<Candidate> queues() {
+  private List<Candidate> queueCandidates() {
     return shapes.containsKey("drain")
-        ? List.of(UNORDERED, AT_LEAST_ONCE)
-        : List.of(new Linearizable("queue", "first in, first out"), UNORDERED, AT_LEAST_ONCE);
+        ? List.of(UNORDERED_QUEUE, AT_LEAST_ONCE_QUEUE)
+        : List.of(
+            new Linearizable("queue", "first in, first out"), UNORDERED_QUEUE, AT_LEAST_ONCE_QUEUE);
   }
 
-  private List<Candidate> locks() {
+  private List<Candidate> lockCandidates() {
     List<Candidate> locks = new ArrayList<>(LOCKS);
-    if (shape("acquire").returnsAny(EnumSet.of(INTEGER))
-        && !shape("acquire").takesAny(EnumSet.of(INTEGER))) {
+    if (signatureOf("acquire").returnsAny(EnumSet.of(INTEGER))
+        && !signatureOf("acquire").takesAny(EnumSet.of(INTEGER))) {
       locks.addFirst(new Linearizable("fenced-lock", "each acquisition returns a greater token"));
     }
     return locks;

@@ -25,7 +25,7 @@ public record Recognition(
     return new Recognition(List.of(candidate), new TreeSet<>(), true);
   }
 
-  public List<String> names() {
+  public List<String> candidateNames() {
     return candidates.stream().map(Candidate::name).toList();
   }
 }

@@ -47,7 +47,7 @@ enum ValueForm {
     };
   }
 
-  static ValueForm ofLast(Json value) {
+  static ValueForm ofLastElement(Json value) {
     return value instanceof Json.Array(List<Json> values) && !values.isEmpty()
         ? of(values.getLast())
         : of(value);

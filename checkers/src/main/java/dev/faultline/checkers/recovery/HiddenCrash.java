@@ -22,10 +22,10 @@ record HiddenCrash(String node, String message) {
    * @param unmetCondition what the cluster lacked to recover, such as {@code no answer from n1,
    *     n3}. A history records the affected nodes only in this text.
    */
-  static Optional<HiddenCrash> find(@Nullable Path logs, String unmetCondition) {
+  static Optional<HiddenCrash> find(@Nullable Path logDirectory, String unmetCondition) {
     List<String> words = List.of(unmetCondition.split("[\\s,;:()]+"));
     try {
-      for (Path directory : LogFiles.list(logs, "*")) {
+      for (Path directory : LogFiles.list(logDirectory, "*")) {
         String node = directory.getFileName().toString();
         if (!words.contains(node)) {
           continue;

@@ -91,8 +91,8 @@ public final class RecoveryChecker implements Checker {
     Optional<Phase> recovered = faults.phase(Phase.RECOVERED);
     CheckOutcome outcome =
         heal.isPresent() && recovered.isPresent()
-            ? recovered(heal.get(), recovered.get(), availability)
-            : notRecovered(recording, faults);
+            ? recoveredOutcome(heal.get(), recovered.get(), availability)
+            : outcomeWithoutRecovery(recording, faults);
     return outcome
         .with("medianNanosToFirstOk", new Json.Obj(medians))
         .with(
@@ -101,7 +101,7 @@ public final class RecoveryChecker implements Checker {
         .toResult(name(), startNanos);
   }
 
-  private static CheckOutcome recovered(
+  private static CheckOutcome recoveredOutcome(
       Phase heal, Phase recovered, List<Availability> availability) {
     long nanos = recovered.timeNanos() - heal.timeNanos();
     String notServing =
@@ -127,34 +127,35 @@ public final class RecoveryChecker implements Checker {
         .with("recoveryNanos", nanos);
   }
 
-  private static CheckOutcome notRecovered(Recording recording, FaultWindows faults) {
+  private static CheckOutcome outcomeWithoutRecovery(Recording recording, FaultWindows faults) {
     History history = recording.history();
     if (faults.windows().isEmpty() && faults.phases().isEmpty()) {
       return new CheckOutcome(List.of(), "the history records no fault to recover from", null);
     }
     Phase heal = faults.phase(Phase.HEAL).orElse(null);
     if (heal == null) {
-      return unknown("the history ends before the faults were healed");
+      return unknownOutcome("the history ends before the faults were healed");
     }
     if (faults.phase(Phase.EXITED).isPresent()) {
-      return unknown(
+      return unknownOutcome(
           "recovery was not checked, because a node crashed or an invariant was violated");
     }
     if (OutcomeCounts.of(history).ok() == 0) {
-      return unknown("recovery cannot be checked, because no operation ever succeeded");
+      return unknownOutcome("recovery cannot be checked, because no operation ever succeeded");
     }
     OutcomeCounts writes = OutcomeCounts.ofWrites(history, 0, heal.event());
     if (writes.ok() == 0 && writes.total() > 0) {
-      return unknown(
+      return unknownOutcome(
           "recovery cannot be checked, because no write succeeded before the faults were healed");
     }
     return faults.phases().stream()
         .filter(phase -> phase.event() > heal.event() && WAIT_ENDING_PHASES.contains(phase.name()))
         .findFirst()
-        .map(next ->
-            unknownIfExternalFaultActive(history, faults, heal, next)
-                .orElseGet(() -> recoveryTimedOut(heal, next, recording.logDirectory())))
-        .orElseGet(() -> unknown("the history ends before the wait for recovery was over"));
+        .map(waitEndingPhase ->
+            unknownIfExternalFaultActive(history, faults, heal, waitEndingPhase)
+                .orElseGet(
+                    () -> recoveryTimeoutOutcome(heal, waitEndingPhase, recording.logDirectory())))
+        .orElseGet(() -> unknownOutcome("the history ends before the wait for recovery was over"));
   }
 
   /**
@@ -162,34 +163,35 @@ public final class RecoveryChecker implements Checker {
    * because the system cannot be expected to recover then.
    */
   private static Optional<CheckOutcome> unknownIfExternalFaultActive(
-      History history, FaultWindows faults, Phase heal, Phase next) {
+      History history, FaultWindows faults, Phase heal, Phase waitEndingPhase) {
     return faults.windows().stream()
-        .filter(fault -> fault.isActiveBetween(heal.event(), next.event()))
+        .filter(fault -> fault.isActiveBetween(heal.event(), waitEndingPhase.event()))
         .filter(
             fault -> !text(history.value(fault.startEvent()), FaultWindows.REPORTED_BY).isEmpty())
         .findFirst()
         .map(fault ->
-            unknown(
+            unknownOutcome(
                 "the cluster did not recover while another tool's fault (%s) was still active"
                     .formatted(fault.detail())));
   }
 
-  private static CheckOutcome recoveryTimedOut(Phase heal, Phase next, @Nullable Path logs) {
-    String unmetCondition = text(next.value(), Phase.UNMET_CONDITION);
+  private static CheckOutcome recoveryTimeoutOutcome(
+      Phase heal, Phase waitEndingPhase, @Nullable Path logDirectory) {
+    String unmetCondition = text(waitEndingPhase.value(), Phase.UNMET_CONDITION);
     String claim =
         "the cluster did not recover within %s after all faults were healed at %s%s"
             .formatted(
-                Times.duration(next.timeNanos() - heal.timeNanos()),
+                Times.duration(waitEndingPhase.timeNanos() - heal.timeNanos()),
                 Times.instant(heal.timeNanos()),
                 unmetCondition.isEmpty() ? "" : ": " + unmetCondition);
-    String inconclusiveReason = text(next.value(), Phase.INCONCLUSIVE_REASON);
+    String inconclusiveReason = text(waitEndingPhase.value(), Phase.INCONCLUSIVE_REASON);
     if (!inconclusiveReason.isEmpty()) {
-      return unknown(claim + "; this is inconclusive because " + inconclusiveReason);
+      return unknownOutcome(claim + "; this is inconclusive because " + inconclusiveReason);
     }
-    long lateNanos = number(next.value(), Phase.SCHEDULING_DELAY);
-    long tasks = number(next.value(), Phase.TASKS_PER_PROCESSOR);
+    long lateNanos = number(waitEndingPhase.value(), Phase.SCHEDULING_DELAY);
+    long tasks = number(waitEndingPhase.value(), Phase.TASKS_PER_PROCESSOR);
     if (lateNanos >= OVERLOAD_DELAY_NANOS || tasks >= OVERLOAD_TASKS_PER_CPU) {
-      return unknown(
+      return unknownOutcome(
           "%s; this is inconclusive because the test machine was overloaded: %s"
               .formatted(
                   claim,
@@ -198,12 +200,12 @@ public final class RecoveryChecker implements Checker {
                       : tasks + " runnable tasks per CPU"));
     }
     About about = About.NOTHING;
-    HiddenCrash crash = HiddenCrash.find(logs, unmetCondition).orElse(null);
+    HiddenCrash crash = HiddenCrash.find(logDirectory, unmetCondition).orElse(null);
     if (crash != null) {
       about = about.withWhich(ExitCause.MESSAGE.symptom(crash.message())).withNodes(crash.node());
       claim += "; " + crash.node() + " " + about.which();
     }
-    List<Integer> events = List.of(heal.event(), next.event());
+    List<Integer> events = List.of(heal.event(), waitEndingPhase.event());
     Finding finding =
         new Finding(
                 Finding.Severity.VIOLATION,
@@ -213,11 +215,11 @@ public final class RecoveryChecker implements Checker {
                 events,
                 List.of())
             .with(about)
-            .withImpossibleEvent(next.event());
+            .withImpossibleEvent(waitEndingPhase.event());
     return new CheckOutcome(List.of(finding), "", null);
   }
 
-  private static CheckOutcome unknown(String reason) {
+  private static CheckOutcome unknownOutcome(String reason) {
     return new CheckOutcome(List.of(), "", reason);
   }
 

@@ -69,7 +69,7 @@ public final class RevisionOrder {
       int before = highestAtInvocation.getOrDefault(history.process(i), -1);
       if (before >= 0
           && revision < revision(history, before) + (isWrite ? 1 : 0)
-          && !isLocal(history, i)) {
+          && !isServedFromLocalState(history, i)) {
         return Optional.of(new Inversion(before, i));
       }
       Integer duplicate = isWrite ? writes.putIfAbsent(revision, i) : null;
@@ -84,7 +84,7 @@ public final class RevisionOrder {
     return Optional.empty();
   }
 
-  private static boolean isLocal(History history, int event) {
+  private static boolean isServedFromLocalState(History history, int event) {
     Json.Obj meta = history.meta(event);
     return history.f(event).equals("local-read")
         || (meta != null && meta.members().containsKey(LOCAL));

@@ -36,7 +36,9 @@ final class Compactions {
    */
   void recordCancellation(Watch watch, long revision) {
     // A watch from the first retained revision is not cancelled.
-    hasUnrequested |= !isKnown(Math.max(watch.firstRevision() + 1, revision), watch.completion());
+    hasUnrequested |=
+        !hasRecordedCompactionAtOrAbove(
+            Math.max(watch.firstRevision() + 1, revision), watch.completion());
     if (revision > 0) {
       firstEventByRevision.putIfAbsent(revision, 0);
     }
@@ -44,12 +46,14 @@ final class Compactions {
 
   /** Returns whether a compaction at {@code revision} or later may precede {@code event}. */
   boolean mayHaveReached(long revision, int event) {
-    return hasUnrequested || disruptions.mayHaveCompacted(event) || isKnown(revision, event);
+    return hasUnrequested
+        || disruptions.mayHaveCompacted(event)
+        || hasRecordedCompactionAtOrAbove(revision, event);
   }
 
-  private boolean isKnown(long revision, int event) {
+  private boolean hasRecordedCompactionAtOrAbove(long revision, int beforeEvent) {
     return firstEventByRevision.tailMap(revision).values().stream()
-        .anyMatch(since -> since < event);
+        .anyMatch(since -> since < beforeEvent);
   }
 
   /**
@@ -72,6 +76,8 @@ final class Compactions {
 
   /** Returns the symptom if {@code watch} skipped {@code revision}, or null if there is none. */
   @Nullable WatchSymptom gapSymptom(Watch watch, long revision) {
-    return isKnown(revision + 1, watch.completion()) ? WatchSymptom.UNREPORTED_COMPACTION : null;
+    return hasRecordedCompactionAtOrAbove(revision + 1, watch.completion())
+        ? WatchSymptom.UNREPORTED_COMPACTION
+        : null;
   }
 }

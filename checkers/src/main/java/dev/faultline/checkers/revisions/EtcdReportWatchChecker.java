@@ -51,9 +51,9 @@ public final class EtcdReportWatchChecker {
   /** The revision of the first change to a store. */
   private static final long FIRST_CHANGE_REVISION = 2;
 
-  private record Put(Json value, int event) {}
+  private record Put(Json value, int completionEvent) {}
 
-  private final SortedMap<Long, Map<String, Put>> changes = new TreeMap<>();
+  private final SortedMap<Long, Map<String, Put>> putsByRevisionAndKey = new TreeMap<>();
   private final List<Finding> findings = new ArrayList<>();
   private final History history;
 
@@ -67,7 +67,7 @@ public final class EtcdReportWatchChecker {
       if (history.type(i) == EventType.OK
           && meta != null
           && meta.members().get("revision") instanceof Json.Int(long revision)) {
-        addPuts(revision, i);
+        recordPutsAndDeletes(revision, i);
       }
     }
   }
@@ -125,47 +125,47 @@ public final class EtcdReportWatchChecker {
         operations.peakBytes());
   }
 
-  private void addPuts(long revision, int event) {
+  private void recordPutsAndDeletes(long revision, int completionEvent) {
     Map<String, Put> changed = new HashMap<>();
-    for (Json operation : elements(history.value(event))) {
+    for (Json operation : elements(history.value(completionEvent))) {
       List<Json> parts = elements(operation);
       if (parts.size() == MICRO_OPERATION_SIZE && parts.get(1) instanceof Json.Text(String key)) {
         if (parts.getFirst().equals(Json.of("put"))) {
-          changed.put(key, new Put(parts.getLast(), event));
+          changed.put(key, new Put(parts.getLast(), completionEvent));
         } else if (parts.getFirst().equals(Json.of("delete"))) {
           changed.remove(key);
           if (parts.getLast().equals(Json.of(1))) {
-            changed.put(key, new Put(Json.NULL, event));
+            changed.put(key, new Put(Json.NULL, completionEvent));
           }
         }
       }
     }
     if (!changed.isEmpty()) {
-      changes.put(revision, changed);
+      putsByRevisionAndKey.put(revision, changed);
     }
   }
 
-  private void addReads(Json event, Json value, String description) {
-    Json key = Json.of(text(event, "Key"));
-    long revision = number(event, "Revision");
+  private void addImpliedReads(Json watchEvent, Json value, String description) {
+    Json key = Json.of(text(watchEvent, "Key"));
+    long revision = number(watchEvent, "Revision");
     boolean deletes = value instanceof Json.Null;
-    addRead(
+    addImpliedRead(
         key,
         revision,
         deletes ? List.of() : List.of(Json.array(key, value, Json.NULL, Json.of(revision))),
         description);
-    Json creates = member(event, "IsCreate");
+    Json creates = member(watchEvent, "IsCreate");
     if (creates.equals(Json.of(true))) {
-      addRead(key, revision - 1, List.of(), description + " as a new key");
+      addImpliedRead(key, revision - 1, List.of(), description + " as a new key");
     }
-    if (member(event, "PrevValue") instanceof Json.Obj previous) {
-      addRead(
+    if (member(watchEvent, "PrevValue") instanceof Json.Obj previous) {
+      addImpliedRead(
           key,
           revision - 1,
           List.of(EtcdRecord.row(key, previous, /* keysOnly= */ false)),
           description + " with the previous value " + JsonWriter.toString(previous));
     } else if (deletes || creates.equals(Json.of(false))) {
-      addRead(
+      addImpliedRead(
           key,
           revision - 1,
           List.of(Json.array(key, Json.NULL, Json.NULL, Json.NULL)),
@@ -173,13 +173,15 @@ public final class EtcdReportWatchChecker {
     }
   }
 
-  private void addRead(Json key, long revision, List<Json> rows, String description) {
+  private void addImpliedRead(
+      Json key, long revision, List<Json> expectedRows, String description) {
     Json query =
         new Json.Obj(Map.of("start", key))
             .with("revision", Json.of(revision))
             .with("watched", Json.of(true));
     impliedReads.putIfAbsent(
-        Json.array(Json.of("range"), query, new Json.Obj(Map.of("kvs", new Json.Array(rows)))),
+        Json.array(
+            Json.of("range"), query, new Json.Obj(Map.of("kvs", new Json.Array(expectedRows)))),
         description);
   }
 
@@ -256,7 +258,7 @@ public final class EtcdReportWatchChecker {
               About.NOTHING.withRevisions(revision, progress),
               -1);
         }
-        addReads(event, value, delivered);
+        addImpliedReads(event, value, delivered);
         if (reported.computeIfAbsent(revision, unused -> new HashMap<>()).put(key, value) != null) {
           addViolation(
               RevisionAnomaly.REPEATED_CHANGE,
@@ -275,7 +277,7 @@ public final class EtcdReportWatchChecker {
       return;
     }
     // The last revision may continue in a response that was never read.
-    changes
+    putsByRevisionAndKey
         .subMap(from, complete + 1)
         .forEach((revision, changed) ->
             changed.forEach((key, change) -> {
@@ -295,7 +297,7 @@ public final class EtcdReportWatchChecker {
                                 .formatted(
                                     watchName, key, JsonWriter.toString(seen), revision, put),
                     About.NOTHING.withRevisions(revision).withValue(key, change.value()),
-                    change.event());
+                    change.completionEvent());
               }
             }));
   }

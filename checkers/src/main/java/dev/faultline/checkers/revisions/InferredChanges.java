@@ -47,15 +47,16 @@ final class InferredChanges {
         .forEach((key, value) -> {
           Write writer = known.writer(key, value);
           if (writer != null && writer.revision == Write.UNKNOWN) {
-            add(new InferredChange(key, value, writer.revisionAtInvocation), read);
+            recordRevealedChange(new InferredChange(key, value, writer.revisionAtInvocation), read);
           }
         });
     known
         .notFoundBy(read)
-        .forEach((key, before) -> add(new InferredChange(key, Json.NULL, before.revision()), read));
+        .forEach((key, before) ->
+            recordRevealedChange(new InferredChange(key, Json.NULL, before.revision()), read));
   }
 
-  private void add(InferredChange change, Read read) {
+  private void recordRevealedChange(InferredChange change, Read read) {
     if (revealedBy.putIfAbsent(change, read) == null) {
       NavigableMap<Long, InferredChange> ofKey =
           latestByKey.computeIfAbsent(change.key(), unused -> new TreeMap<>());
@@ -87,7 +88,7 @@ final class InferredChanges {
                             other.process(),
                             ReadChecker.describeEntry(key, before.getValue().value()),
                             other.revision()),
-                ReadChecker.aboutRead(read, key, value)
+                ReadChecker.findingDetailsOf(read, key, value)
                     .withRevisions(read.revision(), other.revision()),
                 other.invocation(),
                 read.invocation());
@@ -117,15 +118,15 @@ final class InferredChanges {
         throw new InvariantViolation(
                 RevisionAnomaly.MISSED_CHANGE,
                 claim,
-                ReadChecker.aboutRead(read, change.key(), change.value()),
+                ReadChecker.findingDetailsOf(read, change.key(), change.value()),
                 read.invocation(),
                 watch.invocation())
-            .withSymptom(symptom(watch, change, read, compactions));
+            .withSymptom(missedChangeSymptom(watch, change, read, compactions));
       }
     });
   }
 
-  private static @Nullable WatchSymptom symptom(
+  private static @Nullable WatchSymptom missedChangeSymptom(
       Watch watch, InferredChange missing, Read read, Compactions compactions) {
     if (watch.batches().stream()
         .noneMatch(batch -> batch.revision() >= read.revision() && !batch.changes().isEmpty())) {

@@ -42,7 +42,7 @@ final class InstanceChecker {
    */
   private static final double TRUSTED_TTL_FRACTION = 0.95;
 
-  private static final String NOT_FOUND = "not-found";
+  private static final String NOT_FOUND_ERROR_CODE = "not-found";
 
   private static final long EXPIRY_GRACE_NANOS = TimeUnit.SECONDS.toNanos(4);
 
@@ -58,10 +58,10 @@ final class InstanceChecker {
    */
   private static final class Instance {
     private final String name;
-    private final long revision;
+    private final long registrationRevision;
     private final long ttlNanos;
 
-    private int lastRenewal;
+    private int lastRenewalInvocation;
     private long guaranteedUntilNanos;
 
     /**
@@ -74,15 +74,15 @@ final class InstanceChecker {
     private int leaveInvocation = -1;
     private long leaveRevision = Write.UNKNOWN;
 
-    private Instance(String name, long revision, long ttlNanos) {
+    private Instance(String name, long registrationRevision, long ttlNanos) {
       this.name = name;
-      this.revision = revision;
+      this.registrationRevision = registrationRevision;
       this.ttlNanos = ttlNanos;
     }
 
     private void recordRenewal(int invocation, long sentNanos) {
       if (sentNanos + ttlNanos > guaranteedUntilNanos) {
-        lastRenewal = invocation;
+        lastRenewalInvocation = invocation;
         guaranteedUntilNanos = sentNanos + ttlNanos;
       }
     }
@@ -93,11 +93,11 @@ final class InstanceChecker {
   /** The names that were registered more than once, so that it is unknown which lease applies. */
   private final Set<String> reusedNames = new HashSet<>();
 
-  private final SortedMap<String, Instance> instances = new TreeMap<>();
+  private final SortedMap<String, Instance> instancesByName = new TreeMap<>();
   private final List<InvariantViolation> violations = new ArrayList<>();
   private long stableSinceNanos;
   private long lastResponseNanos;
-  private int activeFaults;
+  private int activeFaultCount;
   private boolean sawClockFault;
 
   private InstanceChecker(RevisionHistory recorded) {
@@ -127,15 +127,15 @@ final class InstanceChecker {
   private void onNemesisEvent(int event) {
     String f = history.f(event);
     stableSinceNanos = history.timeNanos(event);
-    activeFaults += f.equals("start") ? 1 : f.equals("stop") ? -1 : 0;
+    activeFaultCount += f.equals("start") ? 1 : f.equals("stop") ? -1 : 0;
     sawClockFault |=
-        RevisionHistory.members(history.value(event)).get("fault")
+        RevisionHistory.membersOrEmpty(history.value(event)).get("fault")
                 instanceof Json.Text(String fault)
             && fault.startsWith("clock");
   }
 
   private void onInvocation(int event) {
-    Instance instance = instanceOf(event);
+    Instance instance = instanceNamedBy(event);
     if (instance != null) {
       instance.leaveInvocation =
           history.f(event).equals("leave") ? event : instance.leaveInvocation;
@@ -146,10 +146,10 @@ final class InstanceChecker {
   private void onCompletion(int event) {
     String f = history.f(event);
     if (!f.equals("watch")) { // Any node can serve a watch without a leader.
-      updateStability(event);
+      updateStablePeriod(event);
     }
     int invocation = history.counterpart(event);
-    Instance instance = instanceOf(invocation);
+    Instance instance = instanceNamedBy(invocation);
     if (instance != null && f.equals("renew")) {
       recordRenewal(invocation, event, instance);
     }
@@ -164,17 +164,17 @@ final class InstanceChecker {
           members.keySet().stream()
               .filter(name -> !reusedNames.contains(name))
               .forEach(name -> onRegistered(invocation, event, name));
-      case Json.Obj(Map<String, Json> found) when f.equals("read") ->
-          checkRead(invocation, event, found);
+      case Json.Obj(Map<String, Json> listedInstances) when f.equals("read") ->
+          checkRead(invocation, event, listedInstances);
       case Json.Array(List<Json> parts) when f.equals("watch") ->
-          parts.forEach(part -> recordChanges(event, RevisionBatch.of(part)));
+          parts.forEach(batch -> checkWatchedRemovals(event, RevisionBatch.of(batch)));
       default -> {
         // Other operations reveal nothing about current registrations.
       }
     }
   }
 
-  private void updateStability(int event) {
+  private void updateStablePeriod(int event) {
     long nowNanos = history.timeNanos(event);
     boolean isServed = history.type(event) == EventType.OK || isNotFound(event);
     if (!isServed || nowNanos - lastResponseNanos > MAX_RESPONSE_GAP_NANOS) {
@@ -187,63 +187,70 @@ final class InstanceChecker {
 
   private boolean isNotFound(int event) {
     OperationError error = history.error(event);
-    return error != null && error.code().equals(NOT_FOUND);
+    return error != null && error.code().equals(NOT_FOUND_ERROR_CODE);
   }
 
-  private @Nullable Instance instanceOf(int invocation) {
-    return history.value(invocation) instanceof Json.Text(String name) ? instances.get(name) : null;
+  private @Nullable Instance instanceNamedBy(int invocation) {
+    return history.value(invocation) instanceof Json.Text(String name)
+        ? instancesByName.get(name)
+        : null;
   }
 
-  private void onRegistered(int invocation, int event, String name) {
+  private void onRegistered(int invocation, int completion, String name) {
     Instance instance =
         new Instance(
             name,
-            RevisionHistory.number(history, event, RevisionHistory.REVISION),
-            TimeUnit.SECONDS.toNanos(RevisionHistory.number(history, event, "ttlSeconds")));
+            RevisionHistory.number(history, completion, RevisionHistory.REVISION),
+            TimeUnit.SECONDS.toNanos(RevisionHistory.number(history, completion, "ttlSeconds")));
     instance.recordRenewal(invocation, history.timeNanos(invocation));
-    instance.latestRenewalNanos = history.timeNanos(event);
-    instances.put(name, instance);
+    instance.latestRenewalNanos = history.timeNanos(completion);
+    instancesByName.put(name, instance);
   }
 
-  private void recordRenewal(int invocation, int event, Instance instance) {
-    if (isNotFound(event) && isLeaseGuaranteed(instance, event)) {
+  /**
+   * Records the outcome of a renewal, and reports a lease that was gone while it was still
+   * guaranteed.
+   */
+  private void recordRenewal(int invocation, int completion, Instance instance) {
+    if (isNotFound(completion) && isLeaseGuaranteed(instance, completion)) {
       addViolation(
           RevisionAnomaly.LOST_LEASE,
-          event,
+          completion,
           () -> "could not renew %s at %s, " + describeLastRenewal(instance),
           instance);
     }
-    if (history.type(event) == EventType.OK) {
+    if (history.type(completion) == EventType.OK) {
       instance.recordRenewal(invocation, history.timeNanos(invocation));
     }
     instance.isRenewalPending = false;
-    instance.latestRenewalNanos = history.timeNanos(event);
+    instance.latestRenewalNanos = history.timeNanos(completion);
   }
 
-  private void recordChanges(int event, RevisionBatch part) {
-    part.changes()
+  private void checkWatchedRemovals(int watchCompletion, RevisionBatch batch) {
+    batch
+        .changes()
         .forEach((name, value) -> {
-          Instance instance = value.equals(Json.NULL) ? instances.get(name) : null;
+          Instance instance = value.equals(Json.NULL) ? instancesByName.get(name) : null;
           if (instance != null
-              && instance.revision < part.revision()
-              && isLeaseGuaranteed(instance, event)) {
+              && instance.registrationRevision < batch.revision()
+              && isLeaseGuaranteed(instance, watchCompletion)) {
             addViolation(
                 RevisionAnomaly.LOST_LEASE,
-                event,
+                watchCompletion,
                 () -> "saw by %2$s that %1$s was removed, " + describeLastRenewal(instance),
                 instance);
-            instances.remove(name);
+            instancesByName.remove(name);
           }
         });
   }
 
-  private void checkRead(int invocation, int event, Map<String, Json> found) {
-    long revision = RevisionHistory.number(history, event, RevisionHistory.REVISION);
-    for (Instance instance : List.copyOf(instances.values())) {
+  private void checkRead(int invocation, int completion, Map<String, Json> listedInstances) {
+    long revision = RevisionHistory.number(history, completion, RevisionHistory.REVISION);
+    for (Instance instance : List.copyOf(instancesByName.values())) {
       RevisionAnomaly kind = RevisionAnomaly.STALE_REGISTRATION;
       Supplier<String> problem = null;
-      if (!found.containsKey(instance.name)) {
-        if (instance.revision <= revision && isLeaseGuaranteed(instance, event)) {
+      if (!listedInstances.containsKey(instance.name)) {
+        if (instance.registrationRevision <= revision && isLeaseGuaranteed(instance, completion)) {
           kind = RevisionAnomaly.LOST_LEASE;
           problem = () -> "did not find %s at %s, " + describeLastRenewal(instance);
         } else if (!isLeaseGuaranteed(instance, invocation)
@@ -251,7 +258,7 @@ final class InstanceChecker {
                 > 2 * instance.ttlNanos) {
           // No read is required to find it any more. Forget it, so that reads need not examine
           // every past instance.
-          instances.remove(instance.name);
+          instancesByName.remove(instance.name);
         }
       } else if (instance.leaveRevision != Write.UNKNOWN && revision >= instance.leaveRevision) {
         problem =
@@ -267,8 +274,8 @@ final class InstanceChecker {
                         Times.duration(instance.ttlNanos));
       }
       if (problem != null) {
-        addViolation(kind, event, problem, instance);
-        instances.remove(instance.name);
+        addViolation(kind, completion, problem, instance);
+        instancesByName.remove(instance.name);
       }
     }
   }
@@ -288,7 +295,8 @@ final class InstanceChecker {
                 + history.process(event)
                 + " "
                 + format.get().formatted(instance.name, new FindingFactory(history).timeOf(event));
-    int other = instance.leaveInvocation < 0 ? instance.lastRenewal : instance.leaveInvocation;
+    int other =
+        instance.leaveInvocation < 0 ? instance.lastRenewalInvocation : instance.leaveInvocation;
     About about = About.NOTHING.withValue(instance.name, Json.NULL);
     violations.add(new InvariantViolation(kind, claim, about, other, history.counterpart(event)));
   }
@@ -303,7 +311,7 @@ final class InstanceChecker {
 
   private boolean mustHaveExpired(Instance instance, int invocation) {
     return !sawClockFault
-        && activeFaults == 0
+        && activeFaultCount == 0
         && !instance.isRenewalPending
         && history.timeNanos(invocation) - Math.max(stableSinceNanos, instance.latestRenewalNanos)
             > 2 * instance.ttlNanos + EXPIRY_GRACE_NANOS;
@@ -312,8 +320,8 @@ final class InstanceChecker {
   private String describeLastRenewal(Instance instance) {
     return "although client %d had renewed it at %s for %s"
         .formatted(
-            history.process(instance.lastRenewal),
-            new FindingFactory(history).timeOf(instance.lastRenewal),
+            history.process(instance.lastRenewalInvocation),
+            new FindingFactory(history).timeOf(instance.lastRenewalInvocation),
             Times.duration(instance.ttlNanos));
   }
 }

@@ -17,21 +17,22 @@ final class InvariantViolation extends RuntimeException {
   private final RevisionAnomaly kind;
 
   private final About about;
-  private final int[] events;
+  private final int[] evidenceEvents;
 
   /**
    * Creates a violation.
    *
    * @param claim supplies a one-sentence description; if it throws, the finding says so instead
    * @param about the relevant revisions, and the values of keys at those revisions
-   * @param events one event of each operation in the evidence; negative indexes are ignored
+   * @param evidenceEvents one event of each operation in the evidence; negative indexes are ignored
    */
-  InvariantViolation(RevisionAnomaly kind, Supplier<String> claim, About about, int... events) {
+  InvariantViolation(
+      RevisionAnomaly kind, Supplier<String> claim, About about, int... evidenceEvents) {
     super(Explanations.sentence(claim), null, false, false);
     this.kind = kind;
     this.about = about;
 
-    this.events = events;
+    this.evidenceEvents = evidenceEvents;
   }
 
   /** Returns this violation with {@code symptom}, if there is one, in its kind and its claim. */
@@ -39,10 +40,13 @@ final class InvariantViolation extends RuntimeException {
     return symptom == null
         ? this
         : new InvariantViolation(
-            kind, () -> getMessage() + symptom.claimSuffix(), symptom.applyTo(about), events);
+            kind,
+            () -> getMessage() + symptom.claimSuffix(),
+            symptom.applyTo(about),
+            evidenceEvents);
   }
 
-  boolean concernsProgress() {
+  boolean concernsProgressNotification() {
     return kind == RevisionAnomaly.PROGRESS_BEFORE_START
         || WatchSymptom.EARLY_PROGRESS.matches(about);
   }
@@ -54,7 +58,7 @@ final class InvariantViolation extends RuntimeException {
 
   Finding finding(FindingFactory findingFactory) {
     return findingFactory
-        .violation(kind, "", () -> Objects.requireNonNull(getMessage()), events)
+        .violation(kind, "", () -> Objects.requireNonNull(getMessage()), evidenceEvents)
         .with(about);
   }
 }

@@ -34,8 +34,9 @@ final class KnownChanges {
       boolean isWrite,
       boolean mustBeDelivered) {}
 
-  private final NavigableMap<Long, Map<String, Change>> byRevision = new TreeMap<>();
-  private final SortedMap<String, NavigableMap<Long, Change>> byKey = new TreeMap<>();
+  private final NavigableMap<Long, Map<String, Change>> changesByRevisionAndKey = new TreeMap<>();
+  private final SortedMap<String, NavigableMap<Long, Change>> changesByKeyAndRevision =
+      new TreeMap<>();
   private final Map<Long, Write> writesByRevision = new HashMap<>();
 
   /** The write of each key-value pair. */
@@ -127,12 +128,16 @@ final class KnownChanges {
 
   /** Records one change, which may be known only from a watch. */
   void add(String key, Change change) {
-    byRevision.computeIfAbsent(change.revision(), unused -> new TreeMap<>()).put(key, change);
-    byKey.computeIfAbsent(key, unused -> new TreeMap<>()).put(change.revision(), change);
+    changesByRevisionAndKey
+        .computeIfAbsent(change.revision(), unused -> new TreeMap<>())
+        .put(key, change);
+    changesByKeyAndRevision
+        .computeIfAbsent(key, unused -> new TreeMap<>())
+        .put(change.revision(), change);
   }
 
   @Nullable Change at(long revision, String key) {
-    return byRevision.getOrDefault(revision, Map.of()).get(key);
+    return changesByRevisionAndKey.getOrDefault(revision, Map.of()).get(key);
   }
 
   /**
@@ -141,20 +146,22 @@ final class KnownChanges {
    */
   @Nullable Change conflictingChange(Write write, long revision) {
     boolean isTaken = writesByRevision.containsKey(revision);
-    return byRevision.getOrDefault(revision, Map.of()).entrySet().stream()
+    return changesByRevisionAndKey.getOrDefault(revision, Map.of()).entrySet().stream()
         .filter(at -> isTaken || !at.getValue().value().equals(write.changes.get(at.getKey())))
         .map(Map.Entry::getValue)
         .findFirst()
         .orElse(null);
   }
 
-  NavigableMap<Long, Map<String, Change>> between(long from, long through) {
-    return from > through ? new TreeMap<>() : byRevision.subMap(from, true, through, true);
+  NavigableMap<Long, Map<String, Change>> between(long firstRevision, long lastRevision) {
+    return firstRevision > lastRevision
+        ? new TreeMap<>()
+        : changesByRevisionAndKey.subMap(firstRevision, true, lastRevision, true);
   }
 
   /** Returns the last known change of {@code key} up to {@code revision}. */
   @Nullable Change last(String key, long revision) {
-    NavigableMap<Long, Change> changes = byKey.get(key);
+    NavigableMap<Long, Change> changes = changesByKeyAndRevision.get(key);
     Map.Entry<Long, Change> last = changes == null ? null : changes.floorEntry(revision);
     return last == null ? null : last.getValue();
   }
@@ -165,7 +172,7 @@ final class KnownChanges {
    */
   Map<String, Change> notFoundBy(Read read) {
     Map<String, Change> changes = new LinkedHashMap<>();
-    for (String key : byKey.tailMap(read.prefix()).keySet()) {
+    for (String key : changesByKeyAndRevision.tailMap(read.prefix()).keySet()) {
       if (!key.startsWith(read.prefix())) {
         break;
       }

@@ -41,7 +41,7 @@ record ReadChecker(KnownChanges known) {
           () ->
               "client %d read %s, but no client wrote that value"
                   .formatted(read.process(), describeEntry(key, value)),
-          aboutRead(read, key, value),
+          findingDetailsOf(read, key, value),
           read.invocation());
     }
     Write.Contradiction contradiction = writer.contradiction(0, read.revision(), read.completion());
@@ -49,7 +49,7 @@ record ReadChecker(KnownChanges known) {
       throw new InvariantViolation(
           contradiction.kind(),
           () -> describeRead(read, key, value) + contradiction.why(),
-          aboutRead(read, key, value),
+          findingDetailsOf(read, key, value),
           writer.invocation,
           read.invocation());
     }
@@ -124,12 +124,12 @@ record ReadChecker(KnownChanges known) {
                     change,
                     missed.revision(),
                     atomicityClause),
-        aboutRead(read, key, seen).withRevisions(read.revision(), missed.revision()),
+        findingDetailsOf(read, key, seen).withRevisions(read.revision(), missed.revision()),
         missed.invocation(),
         read.invocation());
   }
 
-  static About aboutRead(Read read, String key, Json value) {
+  static About findingDetailsOf(Read read, String key, Json value) {
     return About.NOTHING.withRevisions(read.revision()).withValue(key, value);
   }
 

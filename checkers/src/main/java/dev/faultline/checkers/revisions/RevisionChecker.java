@@ -44,7 +44,7 @@ public final class RevisionChecker implements Checker {
   /** The function name of an operation that returns {@link WatchSegment}s. */
   public static final String POLL_WATCHES = "poll-watches";
 
-  private static final int MAX_REPORTED = 16;
+  private static final int MAX_REPORTED_VIOLATIONS = 16;
 
   private final boolean deletedKeysExist;
 
@@ -106,13 +106,13 @@ public final class RevisionChecker implements Checker {
    */
   private static List<InvariantViolation> selectReported(List<InvariantViolation> violations) {
     List<InvariantViolation> ordered = new ArrayList<>(violations);
-    ordered.sort(Comparator.comparing(InvariantViolation::concernsProgress));
+    ordered.sort(Comparator.comparing(InvariantViolation::concernsProgressNotification));
     Set<Object> kinds = new HashSet<>();
     return Stream.concat(
             ordered.stream().filter(each -> kinds.add(each.deduplicationKey())).toList().stream(),
             ordered.stream())
         .distinct()
-        .limit(MAX_REPORTED)
+        .limit(MAX_REPORTED_VIOLATIONS)
         .toList();
   }
 
@@ -199,6 +199,10 @@ public final class RevisionChecker implements Checker {
     };
   }
 
+  /**
+   * Applies {@code check} to each operation and collects its violations. Returns false if the
+   * deadline passed first.
+   */
   private static <T> boolean checkAll(
       List<T> operations,
       Consumer<T> check,

@@ -34,7 +34,7 @@ final class RevisionHistory {
   final Compactions compactions;
 
   /**
-   * The highest revision returned to any client so far. {@code floors} holds its value at the
+   * The highest revision returned to any client so far. {@code minRevisions} holds its value at the
    * invocation of each read.
    */
   private long highestRevision;
@@ -81,7 +81,7 @@ final class RevisionHistory {
                 prefix,
                 minRevisions.getOrDefault(invocation, 0L),
                 revision(event),
-                members(history.value(event)));
+                membersOrEmpty(history.value(event)));
         if (malformedEvent != event) {
           reads.add(read);
         }
@@ -132,19 +132,24 @@ final class RevisionHistory {
     return watch;
   }
 
+  /**
+   * Returns the revision in the metadata of {@code event}. If there is none, marks the event as
+   * malformed and returns -1.
+   */
   private long revision(int event) {
     long revision = number(history, event, REVISION);
     malformedEvent = revision < 0 ? event : malformedEvent;
     return revision;
   }
 
-  private List<RevisionBatch> batches(Json events, int event) {
-    if (!(events instanceof Json.Array(List<Json> reported))) {
-      malformedEvent = event;
+  /** Parses a watch's events, and marks its completion as malformed if that fails. */
+  private List<RevisionBatch> batches(Json watchEvents, int completion) {
+    if (!(watchEvents instanceof Json.Array(List<Json> reported))) {
+      malformedEvent = completion;
       return List.of();
     }
     List<RevisionBatch> batches = reported.stream().map(RevisionBatch::of).toList();
-    malformedEvent = batches.contains(RevisionBatch.MALFORMED) ? event : malformedEvent;
+    malformedEvent = batches.contains(RevisionBatch.MALFORMED) ? completion : malformedEvent;
     return batches;
   }
 
@@ -154,11 +159,12 @@ final class RevisionHistory {
     return meta == null ? Write.UNKNOWN : number(meta.members().get(member));
   }
 
+  /** Returns the integer in {@code value}, or -1 if it is not one. */
   private static long number(@Nullable Json value) {
     return value instanceof Json.Int(long number) ? number : Write.UNKNOWN;
   }
 
-  static Map<String, Json> members(Json value) {
+  static Map<String, Json> membersOrEmpty(Json value) {
     return value instanceof Json.Obj(Map<String, Json> members) ? members : Map.of();
   }
 
@@ -207,13 +213,14 @@ final class RevisionHistory {
       return "client " + process + "'s watch" + (isLongLived ? " " + segment.id() : "");
     }
 
+    /** Returns the highest revision that the watch received, or 0 if it received nothing. */
     private long highestRevision() {
       return batches.isEmpty() ? 0 : lastRevision();
     }
 
     /**
-     * Returns the highest revision that the watch received, or {@code from - 1} if it received
-     * nothing.
+     * Returns the highest revision that the watch received, or {@code firstRevision() - 1} if it
+     * received nothing.
      */
     long lastRevision() {
       return batches.stream().mapToLong(RevisionBatch::revision).max().orElse(firstRevision() - 1);
@@ -237,7 +244,8 @@ final class RevisionHistory {
               && items.size() >= 2
               && items.get(0) instanceof Json.Int(long revision)
               && items.get(1) instanceof Json.Obj(Map<String, Json> changes)
-          ? new RevisionBatch(revision, changes, items.size() == 2 ? null : members(items.get(2)))
+          ? new RevisionBatch(
+              revision, changes, items.size() == 2 ? null : membersOrEmpty(items.get(2)))
           : MALFORMED;
     }
   }

@@ -60,8 +60,8 @@ final class WatchChecker {
         }
       } else if (revision < segment.start()) {
         boolean wasFuture = segment.createdAt() > 0 && segment.start() > segment.createdAt() + 1;
-        String detail = ", although the watch started at revision " + segment.start();
-        throw violation(watch, batch, RevisionAnomaly.UNREQUESTED_EVENT, detail)
+        String messageSuffix = ", although the watch started at revision " + segment.start();
+        throw violation(watch, batch, RevisionAnomaly.UNREQUESTED_EVENT, messageSuffix)
             .withSymptom(wasFuture ? WatchSymptom.FUTURE_START : null);
       } else if (revision <= last) {
         InvariantViolation violation =
@@ -126,24 +126,28 @@ final class WatchChecker {
           .changes()
           .forEach((key, value) -> {
             if (!value.equals(Json.NULL)) {
-              checkPut(watch, batch.revision(), key, value);
+              checkPutAndInferRevision(watch, batch.revision(), key, value);
             }
           });
       batch
           .changes()
           .forEach((key, value) -> {
             if (value.equals(Json.NULL)) {
-              checkDeletion(watch, batch.revision(), key);
+              checkAndRecordDeletion(watch, batch.revision(), key);
             }
           });
     }
   }
 
-  private void checkPut(Watch watch, long revision, String key, Json value) {
+  private void checkPutAndInferRevision(Watch watch, long revision, String key, Json value) {
     Write writer = known.writer(key, value);
     if (writer == null) {
       throw violation(
-          watch, revision, Map.of(key, value), garbageRead(", but no client wrote that value"), -1);
+          watch,
+          revision,
+          Map.of(key, value),
+          garbageReadContradiction(", but no client wrote that value"),
+          -1);
     }
     Contradiction contradiction = writer.contradiction(revision, revision, watch.completion());
     boolean hasRevision = writer.revision != Write.UNKNOWN;
@@ -164,18 +168,18 @@ final class WatchChecker {
     }
   }
 
-  private void checkDeletion(Watch watch, long revision, String key) {
+  private void checkAndRecordDeletion(Watch watch, long revision, String key) {
     Change atRevision = known.at(revision, key);
     if (atRevision == null || !atRevision.value().equals(Json.NULL)) {
       Write owner = known.writeAt(revision);
       Contradiction contradiction = null;
       if (owner != null) {
         contradiction =
-            garbageRead(
+            garbageReadContradiction(
                 ", but client " + owner.process + "'s write at that revision did not delete it");
       } else if (atRevision != null
           || !known.mayBeDeleted(key, revision, watch.completion(), watch.prefix())) {
-        contradiction = garbageRead(", but no client deleted it");
+        contradiction = garbageReadContradiction(", but no client deleted it");
       } else if (unacknowledgedDeletions.merge(key, 1, Integer::sum)
           > known.maxUnacknowledgedDeletions(key)) {
         contradiction =
@@ -194,8 +198,8 @@ final class WatchChecker {
     }
   }
 
-  private static Contradiction garbageRead(String reason) {
-    return new Contradiction(RevisionAnomaly.GARBAGE_READ, reason);
+  private static Contradiction garbageReadContradiction(String messageSuffix) {
+    return new Contradiction(RevisionAnomaly.GARBAGE_READ, messageSuffix);
   }
 
   /** Checks that {@code watch} skipped no change. */
@@ -223,7 +227,7 @@ final class WatchChecker {
 
   /** Classifies the gap in {@code watch} that begins with {@code first}. */
   private @Nullable WatchSymptom symptom(
-      Watch watch, Change first, Map<Long, Map<String, Json>> reported) {
+      Watch watch, Change first, Map<Long, Map<String, Json>> deliveredByRevision) {
     long revision = first.revision();
     RevisionBatch next =
         watch.batches().stream()
@@ -233,7 +237,7 @@ final class WatchChecker {
     if (next.changes().isEmpty()) {
       return WatchSymptom.EARLY_PROGRESS;
     }
-    Map<String, Json> delivered = reported.getOrDefault(revision, Map.of());
+    Map<String, Json> delivered = deliveredByRevision.getOrDefault(revision, Map.of());
     boolean lacksOnlyDeletions =
         known.between(revision, Math.max(revision, next.revision() - 1)).values().stream()
             .flatMap(changes -> changes.entrySet().stream())
@@ -256,13 +260,13 @@ final class WatchChecker {
       Watch watch,
       String key,
       Change change,
-      Map<String, Json> atRevision,
+      Map<String, Json> deliveredAtRevision,
       @Nullable WatchSymptom symptom) {
     return new InvariantViolation(
-            atRevision.isEmpty() || symptom != null
+            deliveredAtRevision.isEmpty() || symptom != null
                 ? RevisionAnomaly.MISSED_CHANGE
                 : RevisionAnomaly.TORN_WRITE,
-            () -> describeMissedChange(watch, key, change, atRevision),
+            () -> describeMissedChange(watch, key, change, deliveredAtRevision),
             About.NOTHING.withRevisions(change.revision()).withValue(key, change.value()),
             change.invocation(),
             watch.invocation())
@@ -270,17 +274,17 @@ final class WatchChecker {
   }
 
   private static String describeMissedChange(
-      Watch watch, String key, Change change, Map<String, Json> atRevision) {
+      Watch watch, String key, Change change, Map<String, Json> deliveredAtRevision) {
     String sourceClause =
         "which client " + change.process() + (change.isWrite() ? " made" : " saw");
     boolean deliveredLater =
         watch.batches().stream()
             .anyMatch(batch -> batch.revision() > change.revision() && !batch.changes().isEmpty());
     String claim;
-    if (!atRevision.isEmpty()) {
+    if (!deliveredAtRevision.isEmpty()) {
       claim =
           "delivered only part of revision %d: %s without the change to %s, %s"
-              .formatted(change.revision(), text(atRevision), key, sourceClause);
+              .formatted(change.revision(), describe(deliveredAtRevision), key, sourceClause);
     } else if (deliveredLater) {
       claim =
           "from revision %d skipped the change to %s at revision %d, %s"
@@ -337,20 +341,22 @@ final class WatchChecker {
           RevisionAnomaly.WRONG_PREVIOUS_VALUE,
           () ->
               "%s reported that %s was %s before revision %d, but it was %s"
-                  .formatted(watch.name(), key, text(reported), batch.revision(), text(expected)),
+                  .formatted(
+                      watch.name(), key, describe(reported), batch.revision(), describe(expected)),
           About.NOTHING.withRevisions(batch.revision()).withValue(key, reported),
           last == null ? -1 : last.invocation(),
           watch.invocation());
     }
   }
 
-  private static String text(Json value) {
+  private static String describe(Json value) {
     return value.equals(Json.NULL) ? "absent" : JsonWriter.toString(value);
   }
 
   private static InvariantViolation violation(
-      Watch watch, RevisionBatch batch, RevisionAnomaly kind, String detail) {
-    return violation(watch, batch.revision(), batch.changes(), new Contradiction(kind, detail), -1);
+      Watch watch, RevisionBatch batch, RevisionAnomaly kind, String messageSuffix) {
+    return violation(
+        watch, batch.revision(), batch.changes(), new Contradiction(kind, messageSuffix), -1);
   }
 
   private static InvariantViolation violation(
@@ -358,18 +364,18 @@ final class WatchChecker {
       long revision,
       Map<String, Json> changes,
       Contradiction contradiction,
-      int other) {
+      int relatedInvocation) {
     return new InvariantViolation(
         contradiction.kind(),
         () ->
             "%s delivered %s at revision %d%s"
-                .formatted(watch.name(), text(changes), revision, contradiction.why()),
+                .formatted(watch.name(), describe(changes), revision, contradiction.why()),
         About.NOTHING.withRevisions(revision).withValues(changes),
-        other,
+        relatedInvocation,
         watch.invocation());
   }
 
-  private static String text(Map<String, Json> changes) {
+  private static String describe(Map<String, Json> changes) {
     return changes.entrySet().stream()
         .map(change ->
             change.getValue().equals(Json.NULL)

@@ -34,17 +34,17 @@ public record WatchSegment(
   /** Parses the result of {@link #json}. */
   public static WatchSegment of(Json stored) {
     return new WatchSegment(
-        number(stored, "id"),
+        integerMemberOrZero(stored, "id"),
         text(stored, "prefix"),
-        number(stored, "start"),
-        number(stored, "createdAt"),
-        number(stored, "lastEvent"),
-        number(stored, "lastProgress"),
+        integerMemberOrZero(stored, "start"),
+        integerMemberOrZero(stored, "createdAt"),
+        integerMemberOrZero(stored, "lastEvent"),
+        integerMemberOrZero(stored, "lastProgress"),
         member(stored, "events"),
-        number(stored, "compacted"));
+        integerMemberOrZero(stored, "compacted"));
   }
 
-  private static long number(Json stored, String name) {
+  private static long integerMemberOrZero(Json stored, String name) {
     return member(stored, name) instanceof Json.Int(long number) ? number : 0;
   }
 

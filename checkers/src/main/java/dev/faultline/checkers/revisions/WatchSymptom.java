@@ -40,6 +40,7 @@ enum WatchSymptom {
     return claimSuffix;
   }
 
+  /** Returns a finding's details with this symptom's identifier set. */
   About applyTo(About about) {
     return about.withWhich(id);
   }

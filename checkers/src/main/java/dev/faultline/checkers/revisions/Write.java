@@ -34,7 +34,7 @@ final class Write {
   /** The index of its completion, or {@code Integer.MAX_VALUE} if there is none. */
   final int completion;
 
-  private EventType end;
+  private EventType outcome;
   long revision;
 
   /** The deleted keys that may already have been absent, and so may not have changed. */
@@ -45,18 +45,18 @@ final class Write {
     boolean isOk = completionIndex >= 0 && history.type(completionIndex) == EventType.OK;
     this.invocation = invocation;
     this.process = history.process(invocation);
-    this.changes = RevisionHistory.members(history.value(invocation));
+    this.changes = RevisionHistory.membersOrEmpty(history.value(invocation));
     this.revisionAtInvocation = revisionAtInvocation;
     this.isLeased = history.f(invocation).equals(RevisionHistory.LEASED_WRITE);
     this.completion = completionIndex < 0 ? Integer.MAX_VALUE : completionIndex;
     this.revision =
         isOk ? RevisionHistory.number(history, completionIndex, RevisionHistory.REVISION) : UNKNOWN;
     boolean isKnown = completionIndex >= 0 && (!isOk || revision != UNKNOWN);
-    this.end = isKnown ? history.type(completionIndex) : EventType.INFO;
+    this.outcome = isKnown ? history.type(completionIndex) : EventType.INFO;
   }
 
   boolean hasFailed() {
-    return end == EventType.FAIL;
+    return outcome == EventType.FAIL;
   }
 
   /**
@@ -64,7 +64,7 @@ final class Write {
    * or an indeterminate deletion.
    */
   boolean mayDeleteSilently(String key) {
-    return isLeased || (end == EventType.INFO && deletes(key));
+    return isLeased || (outcome == EventType.INFO && deletes(key));
   }
 
   boolean deletes(String key) {
@@ -87,7 +87,7 @@ final class Write {
    * Returns whether this write may have taken effect before {@code event}, at an unknown revision.
    */
   boolean mayHaveAppliedBefore(int event) {
-    return end == EventType.INFO && revision == UNKNOWN && invocation < event;
+    return outcome == EventType.INFO && revision == UNKNOWN && invocation < event;
   }
 
   /** The reason why an observation of a write is impossible. */
@@ -137,7 +137,7 @@ final class Write {
     }
     Map<Write, Set<String>> possiblyAbsentKeys = new HashMap<>();
     byKey.forEach((key, ofKey) -> {
-      NavigableMap<Long, List<Write>> acknowledged =
+      NavigableMap<Long, List<Write>> acknowledgedByRevision =
           ofKey.stream()
               .filter(write -> write.revision != UNKNOWN)
               .collect(
@@ -147,7 +147,8 @@ final class Write {
           ofKey.stream().filter(write -> write.mayDeleteSilently(key)).toList();
       ofKey.stream()
           .filter(write -> write.deletes(key) && !write.hasFailed())
-          .filter(write -> !write.keyDefinitelyExisted(key, acknowledged, possibleDeleters))
+          .filter(
+              write -> !write.keyDefinitelyExisted(key, acknowledgedByRevision, possibleDeleters))
           .forEach(write ->
               possiblyAbsentKeys.computeIfAbsent(write, unused -> new HashSet<>()).add(key));
     });
@@ -156,10 +157,12 @@ final class Write {
   }
 
   private boolean keyDefinitelyExisted(
-      String key, NavigableMap<Long, List<Write>> acknowledged, List<Write> possibleDeleters) {
-    Map.Entry<Long, List<Write>> before = acknowledged.lowerEntry(revision);
+      String key,
+      NavigableMap<Long, List<Write>> acknowledgedByRevision,
+      List<Write> possibleDeleters) {
+    Map.Entry<Long, List<Write>> before = acknowledgedByRevision.lowerEntry(revision);
     return before != null
-        && List.of(this).equals(acknowledged.get(revision))
+        && List.of(this).equals(acknowledgedByRevision.get(revision))
         && before.getValue().stream().noneMatch(last -> last.deletes(key))
         && possibleDeleters.stream()
             .noneMatch(other -> other != this && other.invocation < completion);
@@ -172,7 +175,7 @@ final class Write {
   private void markPossiblyAbsent(Set<String> keys) {
     possiblyAbsentKeys = keys;
     if (keys.equals(changes.keySet())) {
-      end = EventType.INFO;
+      outcome = EventType.INFO;
       revision = UNKNOWN;
     }
   }

@@ -23,30 +23,30 @@ public record Condition(String text) {
    *     a number
    */
   public Condition {
-    Matcher parts = parts(text);
-    if (hasOrderingOperator(parts) && number(parts.group(2)) == null) {
+    Matcher parts = matchOperatorAndOperand(text);
+    if (hasOrderingOperator(parts) && parseNumberOrNull(parts.group(2)) == null) {
       throw new IllegalArgumentException(
           "'" + text + "' needs a number after '" + parts.group(1) + "'");
     }
   }
 
-  private static Matcher parts(String text) {
+  private static Matcher matchOperatorAndOperand(String text) {
     Matcher parts = SYNTAX.matcher(text);
     boolean unused = parts.matches(); // The pattern matches any single line.
     return parts;
   }
 
-  private static boolean hasOrderingOperator(Matcher parts) {
-    return parts.group(1) != null && parts.group(1).matches("[<>]=?");
+  private static boolean hasOrderingOperator(Matcher conditionMatch) {
+    return conditionMatch.group(1) != null && conditionMatch.group(1).matches("[<>]=?");
   }
 
   /** Returns whether {@code result} satisfies this condition. */
   public boolean holdsFor(Json result) {
-    Matcher parts = parts(text);
+    Matcher parts = matchOperatorAndOperand(text);
     String relation = parts.group(1) == null ? "=" : parts.group(1);
     String description = formatResult(result);
-    BigDecimal expected = number(parts.group(2));
-    BigDecimal actual = result instanceof Json.Null ? null : number(description);
+    BigDecimal expected = parseNumberOrNull(parts.group(2));
+    BigDecimal actual = result instanceof Json.Null ? null : parseNumberOrNull(description);
     if (expected == null || actual == null) {
       boolean isSame = description.equals(parts.group(2));
       return relation.equals("!=") ? !isSame : relation.equals("=") && isSame;
@@ -67,7 +67,7 @@ public record Condition(String text) {
     return result instanceof Json.Text(String text) ? text.strip() : JsonWriter.toString(result);
   }
 
-  private static @Nullable BigDecimal number(String text) {
+  private static @Nullable BigDecimal parseNumberOrNull(String text) {
     try {
       return new BigDecimal(text);
     } catch (NumberFormatException unused) {

@@ -31,7 +31,7 @@ final class OccurrenceCheck {
   private static final int MAX_OTHERS_NAMED = 5;
 
   /** A value that a list contains too often or too rarely. */
-  private record Offender(RuleAnomaly kind, String value, int invocation, int count) {}
+  private record Offender(RuleAnomaly kind, String value, int invocation, int occurrenceCount) {}
 
   private final History history;
   private final FindingFactory findingFactory;
@@ -136,11 +136,11 @@ final class OccurrenceCheck {
           case INFO, INVOKE -> "was sent once at " + findingFactory.timeOf(invocation);
         };
     String resultText =
-        switch (first.count()) {
+        switch (first.occurrenceCount()) {
           case 0 -> "did not return it";
           case 1 -> "returned it";
           case 2 -> "returned it twice";
-          default -> "returned it " + first.count() + " times";
+          default -> "returned it " + first.occurrenceCount() + " times";
         };
     String sentence =
         "%s with %s=%s %s, but %s %s at %s (rule %s)"

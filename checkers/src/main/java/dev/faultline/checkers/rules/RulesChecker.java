@@ -37,8 +37,8 @@ public final class RulesChecker implements Checker {
   /** The function name of a rule's query. The operation's key is the name of the rule. */
   public static final String EXPECT = "expect";
 
-  private static final String REQUEST = "request";
-  private static final String FIELD = "field";
+  private static final String REQUEST_META_KEY = "request";
+  private static final String FIELD_META_KEY = "field";
 
   /** The kinds of finding of this checker. */
   public enum RuleAnomaly implements Finding.Kind {
@@ -99,8 +99,8 @@ public final class RulesChecker implements Checker {
    */
   public static String describe(History history, int completion) {
     Json meta = Objects.requireNonNullElse(history.meta(completion), Json.NULL);
-    String field = Members.text(meta, FIELD);
-    Condition condition = condition(history, completion);
+    String field = Members.text(meta, FIELD_META_KEY);
+    Condition condition = conditionOfQuery(history, completion);
     Json result = history.value(completion);
     return "%s returned %s, expected %s"
         .formatted(
@@ -114,11 +114,12 @@ public final class RulesChecker implements Checker {
   /** Returns the request or statement of the query that ended with {@code completion}. */
   static String request(History history, int completion) {
     String request =
-        Members.text(Objects.requireNonNullElse(history.meta(completion), Json.NULL), REQUEST);
+        Members.text(
+            Objects.requireNonNullElse(history.meta(completion), Json.NULL), REQUEST_META_KEY);
     return request.isEmpty() ? "the query" : request;
   }
 
-  private static Condition condition(History history, int completion) {
+  private static Condition conditionOfQuery(History history, int completion) {
     return new Condition(Condition.formatResult(history.value(history.counterpart(completion))));
   }
 
@@ -130,8 +131,11 @@ public final class RulesChecker implements Checker {
    * @param pointer the JSON pointer to the answer within the response; empty for the whole response
    */
   public static Json.Obj meta(String request, String pointer) {
-    Json.Obj meta = new Json.Obj(Map.of(REQUEST, Json.of(request.strip().replaceAll("\\s+", " "))));
-    return pointer.isEmpty() ? meta : meta.with(FIELD, Json.of(pointer.replaceFirst("^/", "")));
+    Json.Obj meta =
+        new Json.Obj(Map.of(REQUEST_META_KEY, Json.of(request.strip().replaceAll("\\s+", " "))));
+    return pointer.isEmpty()
+        ? meta
+        : meta.with(FIELD_META_KEY, Json.of(pointer.replaceFirst("^/", "")));
   }
 
   @Override
@@ -199,12 +203,12 @@ public final class RulesChecker implements Checker {
       this.findingFactory = new FindingFactory(history);
       for (int event = 0; event < history.size(); event++) {
         if (history.process(event) != Event.NEMESIS) {
-          observe(event);
+          evaluateIfRuleQuery(event);
         }
       }
     }
 
-    private void observe(int event) {
+    private void evaluateIfRuleQuery(int event) {
       if (!history.f(event).equals(EXPECT)) {
         return;
       }
@@ -216,7 +220,7 @@ public final class RulesChecker implements Checker {
       }
       if (history.type(event) == EventType.OK && !violations.containsKey(rule)) {
         try {
-          List<Finding> findings = check(rule, condition(history, event), event);
+          List<Finding> findings = check(rule, conditionOfQuery(history, event), event);
           if (!findings.isEmpty()) {
             violations.put(rule, findings);
           }
@@ -235,7 +239,7 @@ public final class RulesChecker implements Checker {
       }
       return condition.holdsFor(history.value(completion))
           ? List.of()
-          : List.of(finding(rule, condition, completion));
+          : List.of(wrongAnswerFinding(rule, condition, completion));
     }
 
     /** Returns why a condition on lists held trivially, or null if none did. */
@@ -248,7 +252,7 @@ public final class RulesChecker implements Checker {
           .orElse(null);
     }
 
-    private Finding finding(String rule, Condition condition, int completion) {
+    private Finding wrongAnswerFinding(String rule, Condition condition, int completion) {
       String sentence =
           "%s (rule %s, %s at %s)"
               .formatted(

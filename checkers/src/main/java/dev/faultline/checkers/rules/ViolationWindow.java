@@ -22,7 +22,7 @@ final class ViolationWindow {
   private static final int MAX_SUSPECTS = 14;
 
   private final History history;
-  private final int violation;
+  private final int violatingCompletion;
 
   /** The invocation of the last query that satisfied the rule, or -1. */
   private final int lastPassingQuery;
@@ -33,12 +33,12 @@ final class ViolationWindow {
   /** The invocations of earlier operations with an unknown outcome, latest first. */
   private final List<Integer> earlierUnknown = new ArrayList<>();
 
-  /** Finds the period that ends with {@code violation}, the rule's first wrong result. */
-  ViolationWindow(History history, int violation) {
+  /** Finds the period that ends with {@code violatingCompletion}, the rule's first wrong result. */
+  ViolationWindow(History history, int violatingCompletion) {
     this.history = history;
-    this.violation = violation;
+    this.violatingCompletion = violatingCompletion;
     this.lastPassingQuery = findLastPassingQuery();
-    for (int event = violation - 1; event >= 0; event--) {
+    for (int event = violatingCompletion - 1; event >= 0; event--) {
       if (history.type(event) == EventType.INVOKE && !isQuery(event)) {
         int end = history.counterpart(event);
         if (end < 0 || end > lastPassingQuery) {
@@ -53,7 +53,7 @@ final class ViolationWindow {
 
   private int findLastPassingQuery() {
     FindingFactory findingFactory = new FindingFactory(history);
-    int queryInvocation = history.counterpart(violation);
+    int queryInvocation = history.counterpart(violatingCompletion);
     for (int event = queryInvocation - 1; event >= 0; event--) {
       int end = history.counterpart(event);
       if (history.type(event) == EventType.INVOKE
@@ -61,7 +61,7 @@ final class ViolationWindow {
           && end >= 0
           && end < queryInvocation
           && history.type(end) == EventType.OK
-          && findingFactory.key(event).equals(findingFactory.key(violation))) {
+          && findingFactory.key(event).equals(findingFactory.key(violatingCompletion))) {
         return event;
       }
     }
@@ -77,7 +77,7 @@ final class ViolationWindow {
     Stream<Integer> suspects = (open.isEmpty() ? earlierUnknown : open).stream();
     return IntStream.concat(
             suspects.limit(MAX_SUSPECTS).mapToInt(Integer::intValue),
-            IntStream.of(lastPassingQuery, violation))
+            IntStream.of(lastPassingQuery, violatingCompletion))
         .toArray();
   }
 
@@ -88,11 +88,11 @@ final class ViolationWindow {
     lines.add(
         lastPassingQuery < 0
             ? "The rule first failed at %s; no earlier query had shown it to hold."
-                .formatted(findingFactory.timeOf(violation))
+                .formatted(findingFactory.timeOf(violatingCompletion))
             : "The rule last held at %s and first failed at %s."
                 .formatted(
                     findingFactory.timeOf(history.counterpart(lastPassingQuery)),
-                    findingFactory.timeOf(violation)));
+                    findingFactory.timeOf(violatingCompletion)));
     String period = lastPassingQuery < 0 ? "until then" : "in between";
     lines.add(
         open.isEmpty()

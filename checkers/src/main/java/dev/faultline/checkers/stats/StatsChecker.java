@@ -75,7 +75,7 @@ public final class StatsChecker implements Checker {
     OutcomeCounts all =
         byFunction.values().stream().reduce(OutcomeCounts.NONE, OutcomeCounts::plus);
     VacuousRunCheck vacuousRunCheck = new VacuousRunCheck(history, FaultWindows.of(history));
-    List<String> reasons = vacuousRunCheck.reasons(requestedFaults);
+    List<String> reasons = vacuousRunCheck.findReasonsNothingWasTested(requestedFaults);
     String reason = String.join("; ", reasons);
     return new CheckResult(
         name(),
@@ -105,12 +105,13 @@ public final class StatsChecker implements Checker {
         .toList();
   }
 
-  private static Json.Obj details(Map<String, OutcomeCounts> byFunction, OutcomeCounts all) {
+  private static Json.Obj details(
+      Map<String, OutcomeCounts> byFunction, OutcomeCounts totalCounts) {
     Map<String, Json> functions = new LinkedHashMap<>();
     byFunction.forEach((f, counts) -> functions.put(f, counts.json()));
     Map<String, Json> details = new LinkedHashMap<>();
-    details.put("operations", Json.of(all.total()));
-    details.put("all", all.json());
+    details.put("operations", Json.of(totalCounts.total()));
+    details.put("all", totalCounts.json());
     details.put("byFunction", new Json.Obj(functions));
     return new Json.Obj(details);
   }
@@ -126,14 +127,14 @@ public final class StatsChecker implements Checker {
       this.faults = faults;
     }
 
-    List<String> reasons(List<String> requestedFaults) {
-      if (!anyOk(0, history.size())) {
+    List<String> findReasonsNothingWasTested(List<String> requestedFaults) {
+      if (!anyOperationSucceededWithin(0, history.size())) {
         reasons.add("no operation succeeded" + frequentErrorSuffix(history.size(), false));
       } else if (!usesTestCommands()) {
         checkSuccessBeforeFaults();
         faults
             .phase(Phase.RECOVERED)
-            .filter(phase -> !anyOk(phase.event(), history.size()))
+            .filter(phase -> !anyOperationSucceededWithin(phase.event(), history.size()))
             .map(phase ->
                 "no operation succeeded after the recovery at " + Times.instant(phase.timeNanos()))
             .ifPresent(reasons::add);
@@ -170,7 +171,7 @@ public final class StatsChecker implements Checker {
     private void checkSuccessBeforeFaults() {
       Optional<FaultWindow> first = faults.windows().stream().findFirst();
       int end = first.map(FaultWindow::startEvent).orElse(history.size());
-      boolean served = anyOk(0, end);
+      boolean served = anyOperationSucceededWithin(0, end);
       OutcomeCounts writes = OutcomeCounts.ofWrites(history, 0, end);
       if (served && (writes.ok() > 0 || (writes.total() == 0 && !wroteOnlyAfterTheFaults()))) {
         return;
@@ -294,11 +295,11 @@ public final class StatsChecker implements Checker {
                   ": %,d ended with %s%s",
                   errors.size(),
                   errors.getFirst().code(),
-                  describeError(errors.getFirst())))
+                  errorMessageSuffix(errors.getFirst())))
           .orElse("");
     }
 
-    private static String describeError(OperationError error) {
+    private static String errorMessageSuffix(OperationError error) {
       // gRPC appends the internal state of its channel.
       String line =
           error
@@ -312,9 +313,9 @@ public final class StatsChecker implements Checker {
           : " (" + line.substring(0, Math.min(line.length(), MAX_MESSAGE_LENGTH)) + ")";
     }
 
-    private boolean anyOk(int from, int to) {
-      for (int i = from; i < to; i++) {
-        if (history.type(i) == EventType.OK && history.counterpart(i) >= from) {
+    private boolean anyOperationSucceededWithin(int fromEvent, int toEvent) {
+      for (int i = fromEvent; i < toEvent; i++) {
+        if (history.type(i) == EventType.OK && history.counterpart(i) >= fromEvent) {
           return true;
         }
       }

@@ -31,16 +31,21 @@ record Access(int transaction, int read, int written) {
     return all;
   }
 
-  private static Access of(int t, int first, Transactions transactions) {
-    int read = transactions.isRead(first) ? transactions.versionRead(first) : NONE;
+  private static Access of(
+      int transactionIndex, int firstMicroOperation, Transactions transactions) {
+    int read =
+        transactions.isRead(firstMicroOperation)
+            ? transactions.versionRead(firstMicroOperation)
+            : NONE;
     int written = NONE;
-    for (int op = first; op < transactions.endOperation(t); op++) {
-      if (transactions.isWrite(op) && transactions.key(op) == transactions.key(first)) {
+    for (int op = firstMicroOperation; op < transactions.endOperation(transactionIndex); op++) {
+      if (transactions.isWrite(op)
+          && transactions.key(op) == transactions.key(firstMicroOperation)) {
         written = transactions.value(op);
       }
     }
     return new Access(
-        t,
+        transactionIndex,
         unlessAmbiguous(read, transactions.versions),
         unlessAmbiguous(written, transactions.versions));
   }
@@ -55,7 +60,7 @@ record Access(int transaction, int read, int written) {
     return read == NONE && written == NONE;
   }
 
-  int finalVersion() {
+  int writtenOrElseReadVersion() {
     return written == NONE ? read : written;
   }
 }

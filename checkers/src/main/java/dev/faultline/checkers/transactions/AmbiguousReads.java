@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the writes that can explain each {@linkplain Transactions#isAmbiguousRead open read}, and
- * reports the reads that none can. Writes are given as micro-operations.
+ * Finds the writes that can explain each {@linkplain Transactions#isAmbiguousRead ambiguous read},
+ * and reports the reads that none can. Writes are given as micro-operations.
  */
 final class AmbiguousReads {
   /** Stands for the initial state among writes. */
@@ -32,7 +32,7 @@ final class AmbiguousReads {
 
   private final Transactions transactions;
   private final List<IntList> writesByKey;
-  private final BitSet overwritten = new BitSet();
+  private final BitSet overwrittenByOwnTransaction = new BitSet();
   private final Map<Result, Sources> sources = new HashMap<>();
 
   /**
@@ -51,7 +51,7 @@ final class AmbiguousReads {
           !writes.isEmpty() && isSameTransaction(writes.last(), op) ? writes.last() : -1;
       if (transactions.isWrite(op)) {
         if (previousWrite[op] >= 0) {
-          overwritten.set(previousWrite[op]);
+          overwrittenByOwnTransaction.set(previousWrite[op]);
         }
         writes.add(op);
       }
@@ -77,17 +77,18 @@ final class AmbiguousReads {
   }
 
   Sources sources(int read) {
-    return sources.computeIfAbsent(result(read), unused -> find(read));
+    return sources.computeIfAbsent(result(read), unused -> findSources(read));
   }
 
-  private Sources find(int read) {
+  private Sources findSources(int read) {
     Sources found = new Sources(new ArrayList<>(), new ArrayList<>());
     if (transactions.explains(transactions.versions.initial(transactions.key(read)), read)) {
       found.installed.add(INITIAL);
     }
     for (int write : writesByKey.get(transactions.key(read)).toArray()) {
       if (transactions.explains(transactions.value(write), read)) {
-        (overwritten.get(write) || hasFailed(write) ? found.dirty : found.installed).add(write);
+        (overwrittenByOwnTransaction.get(write) || hasFailed(write) ? found.dirty : found.installed)
+            .add(write);
       }
     }
     return found;
@@ -121,7 +122,7 @@ final class AmbiguousReads {
       anomalies.add(
           Anomaly.INTERNAL,
           key,
-          unused -> observation(read) + ", which contradicts its own earlier write",
+          unused -> describeRead(read) + ", which contradicts its own earlier write",
           t);
     }
     Sources all = sources(read);
@@ -135,7 +136,7 @@ final class AmbiguousReads {
       anomalies.add(
           Anomaly.PREDICATE_READ_MISS,
           key,
-          name -> observation(read) + ", although every version of " + name + " matches",
+          name -> describeRead(read) + ", although every version of " + name + " matches",
           t);
       return;
     }
@@ -151,7 +152,7 @@ final class AmbiguousReads {
         kinds.size() == 1 ? kinds.getFirst() : Anomaly.G1,
         key,
         unused ->
-            observation(read)
+            describeRead(read)
                 + ", but every write that would explain this "
                 + kinds.stream()
                     .map(AmbiguousReads::describeInvalidWrite)
@@ -161,7 +162,7 @@ final class AmbiguousReads {
             .toArray(Integer[]::new));
   }
 
-  private String observation(int read) {
+  private String describeRead(int read) {
     return TransactionText.describeRead(transactions, read, "T1");
   }
 

@@ -18,8 +18,8 @@ import java.util.Map;
  *
  * <p>An indeterminate transaction is committed if one of its writes was read. Otherwise it is left
  * out. That loses no solution, because an order that explains all reads still does so without a
- * transaction that no one observed. If an open read may have observed it, it is added last. The
- * search can leave it there, where it has no effect.
+ * transaction that no one observed. If an ambiguous read may have observed it, it is added last.
+ * The search can leave it there, where it has no effect.
  */
 final class CommittedTransactions {
 
@@ -45,7 +45,7 @@ final class CommittedTransactions {
     this.isListWorkload = transactions.workload == Workload.APPEND;
     this.history = new CommittedHistory.Builder(isListWorkload, versions.keyCount());
     this.committedIds = new int[transactions.count()];
-    this.writes = new int[versions.count()];
+    this.writes = new int[versions.versionCount()];
     Arrays.fill(writes, NONE);
     this.writesByOperation = new int[transactions.operationCount()];
     Arrays.fill(writesByOperation, NONE);
@@ -56,10 +56,10 @@ final class CommittedTransactions {
   }
 
   private CommittedHistory extract(VersionOrder order) {
-    BitSet observed = observedWriters();
+    BitSet observed = transactionsWhoseWritesWereRead();
     for (int t = 0; t < transactions.count(); t++) {
       if (transactions.get(t).isOk() || observed.get(t)) {
-        addWithWrites(t);
+        addTransactionAndWrites(t);
       }
     }
     IntList ambiguous = new IntList();
@@ -76,7 +76,7 @@ final class CommittedTransactions {
     history.setScans(transactions.scans);
     if (order instanceof ListOrders listOrders) {
       for (int key = 0; key < versions.keyCount(); key++) {
-        addListOrder(key, listOrders);
+        addWriteOrderOfList(key, listOrders);
       }
     } else {
       addRegisterOrders(order);
@@ -100,14 +100,14 @@ final class CommittedTransactions {
   }
 
   /**
-   * Returns the writes that explain the open {@code read}, and adds their transactions if
+   * Returns the writes that explain the ambiguous {@code read}, and adds their transactions if
    * necessary.
    */
   private List<Integer> addSources(int read) {
     List<Integer> sources = new ArrayList<>();
     for (int op : transactions.ambiguousReads().sources(read).installed()) {
       if (op != AmbiguousReads.INITIAL && writesByOperation[op] == NONE) {
-        addWithWrites(transactions.transactionOf(op));
+        addTransactionAndWrites(transactions.transactionOf(op));
       }
       sources.add(op == AmbiguousReads.INITIAL ? transactions.key(read) : writesByOperation[op]);
     }
@@ -115,7 +115,7 @@ final class CommittedTransactions {
     return sources;
   }
 
-  private BitSet observedWriters() {
+  private BitSet transactionsWhoseWritesWereRead() {
     BitSet observed = new BitSet();
     for (int op = 0; !isListWorkload && op < transactions.operationCount(); op++) {
       if (transactions.isRead(op) && versions.isCommitted(transactions.value(op))) {
@@ -123,7 +123,7 @@ final class CommittedTransactions {
       }
     }
     for (int key = 0; isListWorkload && key < versions.keyCount(); key++) {
-      IntList trunk = transactions.lists.get(transactions.lists.trunk(key));
+      IntList trunk = transactions.lists.get(transactions.lists.trunkIndex(key));
       for (int i = 0; i < trunk.size(); i++) {
         if (versions.isCommitted(trunk.get(i))) {
           observed.set(transactions.writer(trunk.get(i)));
@@ -133,18 +133,23 @@ final class CommittedTransactions {
     return observed;
   }
 
-  private void addWithWrites(int t) {
-    Transaction transaction = transactions.get(t);
-    committedIds[t] =
+  private void addTransactionAndWrites(int transactionIndex) {
+    Transaction transaction = transactions.get(transactionIndex);
+    committedIds[transactionIndex] =
         history.addTransaction(
-            t,
+            transactionIndex,
             transaction.process(),
             transaction.invocation(),
             transaction.isOk() ? transaction.completion() : CommittedHistory.NEVER);
     // The writes by key and, within a key, the last one first.
-    long[] sorted = new long[transactions.endOperation(t) - transactions.firstOperation(t)];
+    long[] sorted =
+        new long
+            [transactions.endOperation(transactionIndex)
+                - transactions.firstOperation(transactionIndex)];
     int count = 0;
-    for (int op = transactions.firstOperation(t); op < transactions.endOperation(t); op++) {
+    for (int op = transactions.firstOperation(transactionIndex);
+        op < transactions.endOperation(transactionIndex);
+        op++) {
       if (transactions.isWrite(op)) {
         sorted[count++] = (long) transactions.key(op) << Integer.SIZE | (Integer.MAX_VALUE - op);
       }
@@ -177,8 +182,8 @@ final class CommittedTransactions {
     }
   }
 
-  private boolean isWrittenBy(int t, int version) {
-    return !versions.isGarbage(version) && transactions.writer(version) == t;
+  private boolean isWrittenBy(int transactionIndex, int version) {
+    return !versions.isGarbage(version) && transactions.writer(version) == transactionIndex;
   }
 
   /** Returns the write of {@code version}, or {@link #NONE} if its transaction did not commit. */
@@ -188,9 +193,9 @@ final class CommittedTransactions {
         : writes[version];
   }
 
-  private void addListOrder(int key, ListOrders order) {
+  private void addWriteOrderOfList(int key, ListOrders order) {
     int last = key;
-    for (int version : order.order(key)) {
+    for (int version : order.observedVersionOrder(key)) {
       if (writeOf(version) != last) {
         history.addOrder(last, writeOf(version));
         last = writeOf(version);

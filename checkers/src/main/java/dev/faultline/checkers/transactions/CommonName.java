@@ -32,10 +32,10 @@ record CommonName(CycleExplainer explainer) {
   }
 
   private @Nullable String name() {
-    if (consistsOf(Dependency.WW)) {
+    if (hasOnlyEdgesOfKind(Dependency.WW)) {
       return "Dirty write"; // The first to commit overwrote an uncommitted write.
     }
-    if (consistsOf(Dependency.WR)) {
+    if (hasOnlyEdgesOfKind(Dependency.WR)) {
       return "Dirty read"; // The first to commit read an uncommitted write.
     }
     if (explainer.longFork() != null) {
@@ -44,7 +44,7 @@ record CommonName(CycleExplainer explainer) {
     if (IntStream.range(0, cycle().length())
         .anyMatch(index ->
             cycle().kind(index) == Dependency.RW
-                && transactions().isOmittedByScan(reason(index).fromOperation()))) {
+                && transactions().isOmittedByScan(edgeCause(index).fromOperation()))) {
       return phantomName();
     }
     int rwIndex = cycle().kind(0) == Dependency.RW ? 0 : 1;
@@ -66,31 +66,31 @@ record CommonName(CycleExplainer explainer) {
     };
   }
 
-  private boolean consistsOf(int kind) {
+  private boolean hasOnlyEdgesOfKind(int kind) {
     return IntStream.range(0, cycle().length()).allMatch(index -> cycle().kind(index) == kind);
   }
 
   /** Names a two-transaction cycle whose edge at position {@code rwIndex} is an anti-dependency. */
   private @Nullable String twoCycleName(int rwIndex) {
-    Reason antiDependency = reason(rwIndex);
+    Reason antiDependency = edgeCause(rwIndex);
     int otherIndex = 1 - rwIndex;
     return switch (cycle().kind(otherIndex)) {
       case Dependency.PROCESS, Dependency.REALTIME -> "Stale read";
       case Dependency.WR ->
-          readAnomalyName(antiDependency.fromOperation(), reason(otherIndex).toOperation());
+          readAnomalyName(antiDependency.fromOperation(), edgeCause(otherIndex).toOperation());
       default ->
           isLostUpdate(key(antiDependency.fromOperation()))
               ? "Lost update"
               : cycle().kind(otherIndex) == Dependency.RW
                       && key(antiDependency.fromOperation())
-                          != key(reason(otherIndex).fromOperation())
+                          != key(edgeCause(otherIndex).fromOperation())
                   ? "Write skew"
                   : null;
     };
   }
 
-  private Reason reason(int index) {
-    return Objects.requireNonNull(explainer.reason(index));
+  private Reason edgeCause(int edgeIndex) {
+    return Objects.requireNonNull(explainer.reason(edgeIndex));
   }
 
   private int key(int operation) {

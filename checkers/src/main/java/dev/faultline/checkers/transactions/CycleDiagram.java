@@ -27,7 +27,7 @@ final class CycleDiagram {
   private static final int TOP_GAP = 44;
   private static final int GAP = 40;
   private static final int BOTTOM_MARGIN = 14;
-  private static final int BASELINE = 4;
+  private static final int TEXT_BASELINE_OFFSET = 4;
   private static final int LABEL_GAP = 8;
   private static final int LINE_HEIGHT = 15;
 
@@ -82,7 +82,8 @@ final class CycleDiagram {
         .map(CycleExplainer::cycle)
         .flatMapToInt(cycle -> IntStream.range(0, cycle.length()).map(cycle::kind))
         .distinct()
-        .forEach(kind -> svg.arrowHead(marker(kind), colour(kind)));
+        .forEach(dependencyKind ->
+            svg.defineArrowHead(arrowHeadId(dependencyKind), colour(dependencyKind)));
     double width = 0;
     double bottom = 0;
     for (int i = 0; i < cycles.size(); i++) {
@@ -97,26 +98,26 @@ final class CycleDiagram {
   private void draw(String heading) {
     int length = cycle.length();
     List<DiagramRow> unpositioned =
-        IntStream.range(0, length).mapToObj(index -> row(index, /* top */ 0)).toList();
+        IntStream.range(0, length).mapToObj(index -> layOutRow(index, /* top */ 0)).toList();
     double widest =
         Math.max(
             MIN_WRAP_WIDTH,
-            unpositioned.stream().mapToDouble(DiagramRow::rightEdge).max().orElse(0));
+            unpositioned.stream().mapToDouble(DiagramRow::captionRightEdge).max().orElse(0));
     double top = originY + TOP_GAP;
     for (int index = 0; index < length; index++) {
       double left =
           labelLeft(index, unpositioned.get(index), unpositioned.get((index + 1) % length));
       int maxCharacters =
           Math.max(MIN_LINE_CHARACTERS, (int) ((widest - left) / Svg.CHARACTER_WIDTH));
-      labelLines.add(Svg.wrap(label(index), maxCharacters, MAX_LINES));
-      rows.add(row(index, top));
+      labelLines.add(Svg.wrap(edgeLabel(index), maxCharacters, MAX_LINES));
+      rows.add(layOutRow(index, top));
       top += DiagramRow.HEIGHT + GAP + LINE_HEIGHT * (labelLines.getLast().size() - 1);
     }
     svg.text(LEFT_MARGIN, originY + TITLE_Y, "#000", heading, heading);
     width = LEFT_MARGIN + Svg.width(heading);
     for (DiagramRow row : rows) {
       row.draw(svg);
-      width = Math.max(width, row.rightEdge());
+      width = Math.max(width, row.captionRightEdge());
     }
     for (int index = 0; index < length; index++) {
       width = Math.max(width, drawArrow(index));
@@ -124,7 +125,7 @@ final class CycleDiagram {
     bottom = top + BOTTOM_MARGIN;
   }
 
-  private DiagramRow row(int index, double top) {
+  private DiagramRow layOutRow(int index, double top) {
     return new DiagramRow(
         transactions,
         cycle.node(index),
@@ -154,14 +155,16 @@ final class CycleDiagram {
   private double fromX(int index, DiagramRow from) {
     Dependencies.Reason reason = explainer.reason(index);
     return reason == null
-        ? from.right
-        : from.middle(transactions.scans.statement(reason.fromOperation()));
+        ? from.frameRight
+        : from.boxCenterX(transactions.scans.statement(reason.fromOperation()));
   }
 
   /** Returns the x coordinate at which the arrow at {@code index} enters its target row. */
   private double toX(int index, DiagramRow to) {
     Dependencies.Reason reason = explainer.reason(index);
-    return reason == null ? to.left : to.middle(transactions.scans.statement(reason.toOperation()));
+    return reason == null
+        ? to.left
+        : to.boxCenterX(transactions.scans.statement(reason.toOperation()));
   }
 
   private boolean isClosingEdge(int index) {
@@ -173,7 +176,7 @@ final class CycleDiagram {
         + LABEL_GAP;
   }
 
-  private String label(int index) {
+  private String edgeLabel(int index) {
     return Dependency.label(cycle.kind(index)) + ": " + explainer.explainEdge(index);
   }
 
@@ -181,7 +184,7 @@ final class CycleDiagram {
    * Draws the arrow that leaves the row at {@code index}, and returns the right edge of its label.
    */
   private double drawArrow(int index) {
-    int kind = cycle.kind(index);
+    int dependencyKind = cycle.kind(index);
     DiagramRow from = rows.get(index);
     DiagramRow to = rows.get((index + 1) % cycle.length());
     boolean isDataEdge = explainer.reason(index) != null;
@@ -195,24 +198,27 @@ final class CycleDiagram {
     double[] returnPath = {
       fromX, fromY, fromX, below, RETURN_ARROW_X, below, RETURN_ARROW_X, above, toX, above, toX, toY
     };
-    svg.arrow(colour(kind), marker(kind), isClosingEdge(index) ? returnPath : straight);
+    svg.arrow(
+        colour(dependencyKind),
+        arrowHeadId(dependencyKind),
+        isClosingEdge(index) ? returnPath : straight);
     double left = labelLeft(index, from, to);
     double rightEdge = left;
-    double y = below + BASELINE;
+    double y = below + TEXT_BASELINE_OFFSET;
     for (String line : labelLines.get(index)) {
-      svg.text(left, y, colour(kind), line, label(index));
+      svg.text(left, y, colour(dependencyKind), line, edgeLabel(index));
       rightEdge = Math.max(rightEdge, left + Svg.width(line));
       y += LINE_HEIGHT;
     }
     return rightEdge;
   }
 
-  private static String marker(int kind) {
-    return "arrow-" + Dependency.label(kind);
+  private static String arrowHeadId(int dependencyKind) {
+    return "arrow-" + Dependency.label(dependencyKind);
   }
 
-  private static String colour(int kind) {
-    return switch (kind) {
+  private static String colour(int dependencyKind) {
+    return switch (dependencyKind) {
       case Dependency.WW -> "#b03224";
       case Dependency.WR -> "#1f5f9f";
       case Dependency.RW -> "#7d3c98";
@@ -235,14 +241,14 @@ final class CycleDiagram {
     private static final int BOX_HEIGHT = HEIGHT - 2 * BOX_TOP;
     private static final int GAP = 8;
     private static final int PADDING = 7;
-    private static final int BASELINE = 17;
+    private static final int TEXT_BASELINE_OFFSET = 17;
     private static final int MAX_CHARACTERS = 44;
 
     /** The longer character limit for micro-operations that are endpoints of arrows. */
     private static final int MAX_ENDPOINT_CHARACTERS = 72;
 
-    private static final int MAX_ELEMENTS = 8;
-    private static final int MAX_BOXES = 6;
+    private static final int MAX_LIST_ELEMENTS_SHOWN = 8;
+    private static final int MAX_BOXES_BEFORE_COLLAPSING = 6;
 
     /** One box in a row. {@code operation} is -1 if it represents several micro-operations. */
     private record Box(int operation, double left, double width, String text, String tooltip) {}
@@ -253,7 +259,7 @@ final class CycleDiagram {
     private final String caption;
     final double left;
     final double top;
-    final double right;
+    final double frameRight;
 
     /**
      * Lays out a row.
@@ -278,7 +284,7 @@ final class CycleDiagram {
       int op = transactions.firstOperation(transaction);
       int end = transactions.endOperation(transaction);
       BitSet scanned = transactions.scans.reads(); // A scan and its reads share one box.
-      boolean isLong = end - op - scanned.get(op, end).cardinality() > MAX_BOXES;
+      boolean isLong = end - op - scanned.get(op, end).cardinality() > MAX_BOXES_BEFORE_COLLAPSING;
       double from = this.left + GAP;
       while (op < end) {
         int next = scanned.nextClearBit(op + 1);
@@ -291,7 +297,7 @@ final class CycleDiagram {
         String text =
             isOne
                 ? Svg.shortened(
-                    TransactionText.operation(transactions, op, MAX_ELEMENTS),
+                    TransactionText.operation(transactions, op, MAX_LIST_ELEMENTS_SHOWN),
                     endpoints.contains(op) ? MAX_ENDPOINT_CHARACTERS : MAX_CHARACTERS)
                 : "+" + count;
         double width = Svg.width(text) + 2 * PADDING;
@@ -300,11 +306,11 @@ final class CycleDiagram {
         from += width + GAP;
         op = next;
       }
-      this.right = from;
+      this.frameRight = from;
     }
 
-    double rightEdge() {
-      return right + GAP + Svg.width(caption);
+    double captionRightEdge() {
+      return frameRight + GAP + Svg.width(caption);
     }
 
     double bottom() {
@@ -319,7 +325,7 @@ final class CycleDiagram {
       return top + BOX_TOP + BOX_HEIGHT;
     }
 
-    double middle(int operation) {
+    double boxCenterX(int operation) {
       for (Box box : boxes) {
         if (box.operation() == operation) {
           return box.left() + box.width() / 2;
@@ -329,10 +335,10 @@ final class CycleDiagram {
     }
 
     void draw(Svg svg) {
-      double line = boxTop() + BASELINE;
+      double line = boxTop() + TEXT_BASELINE_OFFSET;
       svg.text(left - NAME_WIDTH, line, "#000", name, name);
-      svg.text(right + GAP, line, "#777", caption, caption);
-      svg.box(left, top, right - left, HEIGHT, "#fafaf7", "#ddd");
+      svg.text(frameRight + GAP, line, "#777", caption, caption);
+      svg.box(left, top, frameRight - left, HEIGHT, "#fafaf7", "#ddd");
       for (Box box : boxes) {
         boolean isEndpoint = endpoints.contains(box.operation());
         svg.box(

@@ -52,11 +52,11 @@ record CycleExplainer(
     return step.fromOperation() < 0 ? null : new Reason(step.fromOperation(), step.toOperation());
   }
 
-  private Reason dataReason(int index) {
+  private Reason requireDataEdgeCause(int index) {
     return Objects.requireNonNull(reason(index));
   }
 
-  private String name(int index) {
+  private String transactionNameAt(int index) {
     return nameOf(cycle.node(index));
   }
 
@@ -67,7 +67,10 @@ record CycleExplainer(
         .mapToObj(index ->
             "%s%s must precede %s, because %s"
                 .formatted(
-                    index == last ? "but " : "", name(index), name(index + 1), explainEdge(index)))
+                    index == last ? "but " : "",
+                    transactionNameAt(index),
+                    transactionNameAt(index + 1),
+                    explainEdge(index)))
         .toList();
   }
 
@@ -106,8 +109,8 @@ record CycleExplainer(
   String explainEdge(int index) {
     Transaction from = transactions().get(cycle.node(index));
     Transaction to = transactions().get(cycle.node(index + 1));
-    String a = name(index);
-    String b = name(index + 1);
+    String a = transactionNameAt(index);
+    String b = transactionNameAt(index + 1);
     return switch (cycle.kind(index)) {
       case Dependency.PROCESS -> "client " + from.process() + " ran " + a + " before " + b;
       case Dependency.REALTIME ->
@@ -122,19 +125,19 @@ record CycleExplainer(
           "%s %s after %s %s%s"
               .formatted(
                   b,
-                  writeClause(dataReason(index).toOperation()),
+                  writeVerbPhrase(requireDataEdgeCause(index).toOperation()),
                   a,
-                  writeClause(dataReason(index).fromOperation()),
+                  writeVerbPhrase(requireDataEdgeCause(index).fromOperation()),
                   versionOrderNote(index));
       case Dependency.WR ->
-          b + " saw " + a + "'s " + describeWrite(dataReason(index).fromOperation());
+          b + " saw " + a + "'s " + describeWrite(requireDataEdgeCause(index).fromOperation());
       default ->
           "%s and missed %s's %s%s"
               .formatted(
                   TransactionText.describeRead(
-                      transactions(), dataReason(index).fromOperation(), a),
+                      transactions(), requireDataEdgeCause(index).fromOperation(), a),
                   b,
-                  describeWrite(dataReason(index).toOperation()),
+                  describeWrite(requireDataEdgeCause(index).toOperation()),
                   versionOrderNote(index));
     };
   }
@@ -144,7 +147,7 @@ record CycleExplainer(
    * none is needed.
    */
   private String versionOrderNote(int index) {
-    Reason reason = dataReason(index);
+    Reason reason = requireDataEdgeCause(index);
     if (transactions().isAmbiguousRead(reason.fromOperation())) {
       return "";
     }
@@ -175,11 +178,11 @@ record CycleExplainer(
     return nanos > 0 ? Times.duration(nanos) + " " : "";
   }
 
-  private String key(int operation) {
+  private String keyName(int operation) {
     return transactions().versions.keyName(transactions().key(operation));
   }
 
-  private String value(int write) {
+  private String writtenValueText(int write) {
     return transactions().versions.text(transactions().value(write));
   }
 
@@ -187,12 +190,12 @@ record CycleExplainer(
     return TransactionText.describeWrite(transactions(), write);
   }
 
-  private String writeClause(int write) {
+  private String writeVerbPhrase(int write) {
     if (transactions().isDelete(write)) {
-      return "deleted " + key(write);
+      return "deleted " + keyName(write);
     }
     String verb = transactions().workload == Workload.APPEND ? "appended " : "wrote ";
-    return verb + value(write) + " to " + key(write);
+    return verb + writtenValueText(write) + " to " + keyName(write);
   }
 
   /**
@@ -215,10 +218,10 @@ record CycleExplainer(
             transactions().get(cycle.node(first + 3)).process());
   }
 
-  private String describeWrittenValue(int index) {
-    int write = dataReason(index).fromOperation();
+  private String describeWrittenValue(int edgeIndex) {
+    int write = requireDataEdgeCause(edgeIndex).fromOperation();
     return transactions().workload == Workload.APPEND
-        ? value(write) + " in " + key(write)
-        : key(write) + "=" + value(write);
+        ? writtenValueText(write) + " in " + keyName(write)
+        : keyName(write) + "=" + writtenValueText(write);
   }
 }

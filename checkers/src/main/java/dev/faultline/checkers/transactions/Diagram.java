@@ -43,14 +43,16 @@ public record Diagram(String name, String anomaly, List<Integer> events, String 
     List<Diagram> diagrams = new ArrayList<>();
     for (String anomalies : List.of(TransactionReport.FORBIDDEN, TransactionReport.ALLOWED)) {
       if (details.members().get(anomalies) instanceof Json.Obj(Map<String, Json> kinds)) {
-        kinds.forEach((anomaly, found) -> add(anomaly, found, diagrams));
+        kinds.forEach(
+            (anomaly, anomalyDetails) -> addExampleDiagrams(anomaly, anomalyDetails, diagrams));
       }
     }
     return List.copyOf(diagrams);
   }
 
-  private static void add(String anomaly, Json found, List<Diagram> diagrams) {
-    if (found instanceof Json.Obj(Map<String, Json> members)
+  private static void addExampleDiagrams(
+      String anomaly, Json anomalyDetails, List<Diagram> diagrams) {
+    if (anomalyDetails instanceof Json.Obj(Map<String, Json> members)
         && members.get("examples") instanceof Json.Array(List<Json> examples)) {
       int number = 0;
       for (Json example : examples) {

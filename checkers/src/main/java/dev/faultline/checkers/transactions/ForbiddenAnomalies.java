@@ -22,23 +22,23 @@ final class ForbiddenAnomalies {
       EnumSet.range(Anomaly.G0_PROCESS, Anomaly.G2_ITEM_PROCESS);
 
   private final Set<ConsistencyModel> models;
-  private final Set<Anomaly> named;
-  private final Set<Anomaly> all;
+  private final Set<Anomaly> forbiddenByName;
+  private final Set<Anomaly> allForbidden;
 
-  ForbiddenAnomalies(Set<ConsistencyModel> models, Set<Anomaly> named) {
+  ForbiddenAnomalies(Set<ConsistencyModel> models, Set<Anomaly> forbiddenByName) {
     this.models = models;
-    this.named = named;
-    this.all = ModelLattice.withSpecialCases(named);
-    models.forEach(model -> all.addAll(ModelLattice.prohibited(model)));
+    this.forbiddenByName = forbiddenByName;
+    this.allForbidden = ModelLattice.withSpecialCases(forbiddenByName);
+    models.forEach(model -> allForbidden.addAll(ModelLattice.prohibited(model)));
   }
 
   /** Forbids {@code anomaly} too, which must not be a cycle. */
   void add(Anomaly anomaly) {
-    all.add(anomaly);
+    allForbidden.add(anomaly);
   }
 
   boolean contains(Anomaly anomaly) {
-    return all.contains(anomaly);
+    return allForbidden.contains(anomaly);
   }
 
   /**
@@ -46,7 +46,7 @@ final class ForbiddenAnomalies {
    * the forbidden anomalies, as a bit mask.
    */
   int orderMask() {
-    return (all.stream().anyMatch(REALTIME_ANOMALIES::contains) ? Dependency.REALTIME : 0)
+    return (allForbidden.stream().anyMatch(REALTIME_ANOMALIES::contains) ? Dependency.REALTIME : 0)
         | (needsProcessOrder() ? Dependency.PROCESS : 0);
   }
 
@@ -56,12 +56,12 @@ final class ForbiddenAnomalies {
    * process order.
    */
   private boolean needsProcessOrder() {
-    return all.stream()
+    return allForbidden.stream()
         .filter(PROCESS_ANOMALIES::contains)
         .anyMatch(anomaly ->
             ModelLattice.implied(anomaly).stream()
                 .filter(REALTIME_ANOMALIES::contains)
-                .noneMatch(all::contains));
+                .noneMatch(allForbidden::contains));
   }
 
   /**
@@ -74,7 +74,7 @@ final class ForbiddenAnomalies {
                 .filter(
                     model -> ModelLattice.prohibited(model).stream().noneMatch(Anomaly::isFound))
                 .map(ConsistencyModel::word),
-            named.stream()
+            forbiddenByName.stream()
                 .filter(each ->
                     ModelLattice.withSpecialCases(Set.of(each)).stream()
                         .noneMatch(Anomaly::isFound))

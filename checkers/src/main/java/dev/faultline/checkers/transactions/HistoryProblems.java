@@ -33,8 +33,8 @@ final class HistoryProblems {
   record Problem(int event, int operation, String text) {}
 
   private final List<Problem> reported = new ArrayList<>();
-  private final Map<Problem, Integer> columns = new HashMap<>();
-  private int count;
+  private final Map<Problem, Integer> fileColumnByProblem = new HashMap<>();
+  private int totalCount;
   private boolean hasUnknownWrites;
 
   /** Records a transaction that cannot be parsed. The set of known writes is then incomplete. */
@@ -64,7 +64,7 @@ final class HistoryProblems {
   }
 
   void add(int event, int operation, String text) {
-    count++;
+    totalCount++;
     if (reported.size() < MAX_REPORTED) {
       reported.add(new Problem(event, operation, text));
     }
@@ -78,8 +78,8 @@ final class HistoryProblems {
     return hasUnknownWrites;
   }
 
-  int count() {
-    return count;
+  int totalCount() {
+    return totalCount;
   }
 
   /** Finds the column of each displayed problem in {@code file}, which has one event per line. */
@@ -90,7 +90,7 @@ final class HistoryProblems {
       for (int event = 0; event <= last && lines.next(); event++) {
         for (Problem problem : reported) {
           if (problem.event() == event) {
-            columns.put(problem, columnOf(problem.operation(), lines));
+            fileColumnByProblem.put(problem, columnOf(problem.operation(), lines));
           }
         }
       }
@@ -103,12 +103,12 @@ final class HistoryProblems {
     return json.positionOf("value", operation).column();
   }
 
-  List<String> lines() {
-    return reported.stream().map(this::line).toList();
+  List<String> formatReportedProblems() {
+    return reported.stream().map(this::formatProblem).toList();
   }
 
-  private String line(Problem problem) {
-    Integer column = columns.get(problem);
+  private String formatProblem(Problem problem) {
+    Integer column = fileColumnByProblem.get(problem);
     String location =
         column == null
             ? "event #" + problem.event()

@@ -30,24 +30,24 @@ public final class InitialState {
   static final InitialState UNCONSTRAINED = new InitialState(Source.UNCONSTRAINED, Map.of());
 
   final Source source;
-  final Map<String, Json> rows;
+  final Map<String, Json> valuesByKey;
 
-  private InitialState(Source source, Map<String, Json> rows) {
+  private InitialState(Source source, Map<String, Json> valuesByKey) {
     this.source = source;
-    this.rows = rows;
+    this.valuesByKey = valuesByKey;
   }
 
   /**
-   * Returns the state in which exactly the keys of {@code rows} exist. The values of lists are
-   * arrays.
+   * Returns the state in which exactly the keys of {@code valuesByKey} exist. The values of lists
+   * are arrays.
    */
-  public static InitialState of(Json.Obj rows) {
-    return EMPTY.with(rows);
+  public static InitialState of(Json.Obj valuesByKey) {
+    return EMPTY.with(valuesByKey);
   }
 
-  InitialState with(Json.Obj more) {
-    Map<String, Json> all = new LinkedHashMap<>(rows);
-    all.putAll(more.members());
+  InitialState with(Json.Obj additionalRows) {
+    Map<String, Json> all = new LinkedHashMap<>(valuesByKey);
+    all.putAll(additionalRows.members());
     return new InitialState(source == Source.GUESSED ? Source.DECLARED : source, all);
   }
 }

@@ -38,7 +38,7 @@ final class InitialStateResolver {
   private final Transactions transactions;
   private final VersionTable versions;
   private final InitialState initial;
-  private final Map<Integer, Json> declared = new LinkedHashMap<>();
+  private final Map<Integer, Json> initialValueByKey = new LinkedHashMap<>();
 
   InitialStateResolver(Transactions transactions, InitialState initial) {
     this.transactions = transactions;
@@ -48,49 +48,54 @@ final class InitialStateResolver {
 
   /** Registers the declared keys, which scans must return too. */
   void addDeclaredKeys(ScanExpander expander) {
-    initial.rows.forEach((name, value) -> declared.put(expander.key(name), value));
+    initial.valuesByKey.forEach((name, value) -> initialValueByKey.put(expander.key(name), value));
   }
 
   /** Records the initial contents of all keys, once the history is complete. */
   void apply() {
     BitSet deleted = new BitSet();
-    BitSet foundEmpty = new BitSet();
+    BitSet keysReadAsEmpty = new BitSet();
     for (int op = 0; op < transactions.operationCount(); op++) {
       if (transactions.isDelete(op)) {
         deleted.set(transactions.key(op));
       } else if (transactions.isRead(op) && transactions.length(op) == 0) {
-        foundEmpty.set(transactions.key(op));
+        keysReadAsEmpty.set(transactions.key(op));
       }
     }
-    foundEmpty.andNot(deleted);
+    keysReadAsEmpty.andNot(deleted);
     if (initial.source != Source.DECLARED) {
-      infer(foundEmpty);
+      inferPreloadedValues(keysReadAsEmpty);
       if (!transactions.hasOnlySessionOrder
           && (initial.source != Source.GUESSED || !transactions.hasUncertainOrder)) {
-        earlyVersions(foundEmpty).forEach(this::recordEarlyVersion);
+        earlyVersions(keysReadAsEmpty).forEach(this::recordVersionReadBeforeWrite);
       }
     }
     if (transactions.workload == Workload.APPEND) {
       declareLists();
       return;
     }
-    declared.forEach((key, value) -> versions.setInitialValue(key, versions.values.encode(value)));
+    initialValueByKey.forEach(
+        (key, value) -> versions.setInitialValue(key, versions.values.encode(value)));
     for (int key = 0; initial.source == Source.UNCONSTRAINED && key < versions.keyCount(); key++) {
-      transactions.unknownInitially.set(key, !foundEmpty.get(key) && !declared.containsKey(key));
+      transactions.unknownInitially.set(
+          key, !keysReadAsEmpty.get(key) && !initialValueByKey.containsKey(key));
     }
-    if (!deleted.isEmpty() || !declared.isEmpty() || initial.source == Source.UNCONSTRAINED) {
+    if (!deleted.isEmpty()
+        || !initialValueByKey.isEmpty()
+        || initial.source == Source.UNCONSTRAINED) {
       compareWithInitialValues();
     }
   }
 
-  private void infer(BitSet foundEmpty) {
+  private void inferPreloadedValues(BitSet keysReadAsEmpty) {
     boolean isList = transactions.workload == Workload.APPEND;
     Set<Integer> unwritten =
-        IntStream.range(0, versions.count()).noneMatch(this::isUnwritten)
+        IntStream.range(0, versions.versionCount()).noneMatch(this::isUnwritten)
             ? new HashSet<>()
             : isList ? listPrefixes() : firstUnwritten();
     unwritten.removeIf(version ->
-        foundEmpty.get(versions.keyOf(version)) || declared.containsKey(versions.keyOf(version)));
+        keysReadAsEmpty.get(versions.keyOf(version))
+            || initialValueByKey.containsKey(versions.keyOf(version)));
     Set<Integer> plausible = unwritten.isEmpty() ? Set.of() : plausiblyPreloaded(unwritten);
     boolean isGuess = initial.source == Source.GUESSED;
     transactions.preloadEvidence =
@@ -98,11 +103,12 @@ final class InitialStateResolver {
             ? Evidence.STRONG
             : unwritten.isEmpty() ? Evidence.NONE : Evidence.WEAK;
     for (int version :
-        !isGuess ? unwritten : foundEmpty.isEmpty() ? plausible : Set.<Integer>of()) {
+        !isGuess ? unwritten : keysReadAsEmpty.isEmpty() ? plausible : Set.<Integer>of()) {
       if (isList) {
         versions.markPreloaded(version);
       } else {
-        declared.put(versions.keyOf(version), versions.values.decode(versions.code(version)));
+        initialValueByKey.put(
+            versions.keyOf(version), versions.values.decode(versions.code(version)));
       }
     }
   }
@@ -111,20 +117,20 @@ final class InitialStateResolver {
    * Returns, by key, a written version that may be initial because it was read before any write of
    * it began.
    */
-  private Map<Integer, Integer> earlyVersions(BitSet foundEmpty) {
-    int[] firstWrite = new int[versions.count()];
+  private Map<Integer, Integer> earlyVersions(BitSet keysReadAsEmpty) {
+    int[] firstWrite = new int[versions.versionCount()];
     Arrays.setAll(firstWrite, versions::writeOf);
     for (int op = 0; op < transactions.operationCount(); op++) {
       if (transactions.isWrite(op)) {
         int version = transactions.value(op);
-        if (owner(op).invocation() < owner(firstWrite[version]).invocation()) {
+        if (transactionOf(op).invocation() < transactionOf(firstWrite[version]).invocation()) {
           firstWrite[version] = op;
         }
       }
     }
     Map<Integer, Integer> early = new LinkedHashMap<>();
     transactions.forEachRead(read -> {
-      if (transactions.length(read) > 0 && !foundEmpty.get(transactions.key(read))) {
+      if (transactions.length(read) > 0 && !keysReadAsEmpty.get(transactions.key(read))) {
         int version = transactions.versionRead(read, 0);
         if (!versions.isGarbage(version) && precedes(read, firstWrite[version])) {
           early.putIfAbsent(transactions.key(read), version);
@@ -134,30 +140,30 @@ final class InitialStateResolver {
     if (transactions.workload == Workload.APPEND) {
       // A preloaded element that is appended again occurs twice. Otherwise elements are taken to be
       // unique.
-      early.values().removeIf(version -> !occursTwice(version));
+      early.values().removeIf(version -> !occursTwiceInItsList(version));
     }
     return early;
   }
 
-  private boolean occursTwice(int element) {
-    IntList trunk = transactions.lists.get(transactions.lists.trunk(versions.keyOf(element)));
+  private boolean occursTwiceInItsList(int element) {
+    IntList trunk = transactions.lists.get(transactions.lists.trunkIndex(versions.keyOf(element)));
     return IntStream.of(trunk.toArray()).filter(each -> each == element).count() > 1;
   }
 
   private boolean precedes(int read, int write) {
     return transactions.transactionOf(read) == transactions.transactionOf(write)
         ? read < write
-        : owner(read).completion() < owner(write).invocation();
+        : transactionOf(read).completion() < transactionOf(write).invocation();
   }
 
-  private Transaction owner(int operation) {
+  private Transaction transactionOf(int operation) {
     return transactions.get(transactions.transactionOf(operation));
   }
 
-  private void recordEarlyVersion(int key, int version) {
+  private void recordVersionReadBeforeWrite(int key, int version) {
     transactions.preloadEvidence = Evidence.STRONG;
     if (transactions.workload == Workload.WR && initial.source == Source.INFERRED) {
-      declared.putIfAbsent(key, versions.values.decode(versions.code(version)));
+      initialValueByKey.putIfAbsent(key, versions.values.decode(versions.code(version)));
     } else if (transactions.workload == Workload.APPEND && initial.source == Source.UNCONSTRAINED) {
       transactions.ignoredKeys.set(key); // Its elements no longer identify their appends.
     }
@@ -174,7 +180,7 @@ final class InitialStateResolver {
         read -> shortest.merge(transactions.key(read), transactions.length(read), Math::min));
     Set<Integer> preloaded = new HashSet<>();
     shortest.forEach((key, length) -> {
-      IntList trunk = transactions.lists.get(transactions.lists.trunk(key));
+      IntList trunk = transactions.lists.get(transactions.lists.trunkIndex(key));
       for (int i = 0; i < length && versions.isGarbage(trunk.get(i)); i++) {
         preloaded.add(trunk.get(i));
       }
@@ -199,7 +205,7 @@ final class InitialStateResolver {
     Map<Integer, Integer> firstWritten = new HashMap<>();
     for (int op = 0; op < transactions.operationCount(); op++) {
       if (transactions.isWrite(op)) {
-        Transaction writer = owner(op);
+        Transaction writer = transactionOf(op);
         written.add(versions.code(transactions.value(op)));
         firstWritten.merge(
             transactions.key(op),
@@ -210,7 +216,7 @@ final class InitialStateResolver {
     Set<Integer> plausible = new HashSet<>();
     if (transactions.workload == Workload.WR) {
       transactions.forEachRead(read -> {
-        int invokedAt = owner(read).invocation();
+        int invokedAt = transactionOf(read).invocation();
         if (unwritten.contains(transactions.value(read))
             && invokedAt < firstWritten.getOrDefault(transactions.key(read), Transaction.NEVER)) {
           plausible.add(transactions.value(read));
@@ -226,7 +232,7 @@ final class InitialStateResolver {
   /** Records the declared elements of lists, and the reads that lack them. */
   private void declareLists() {
     Map<Integer, int[]> prefixes = new HashMap<>();
-    declared.forEach((key, value) -> {
+    initialValueByKey.forEach((key, value) -> {
       int[] elements =
           Members.elements(value).stream()
               .mapToInt(each -> versions.version(key, versions.values.encode(each)))

@@ -45,21 +45,22 @@ enum KeyConsistency {
       EnumSet.of(VersionSource.WFR_KEYS));
 
   private final String label;
-  private final ConsistencyModel weakestModel;
+  private final ConsistencyModel weakestImplyingModel;
 
   @SuppressWarnings("ImmutableEnumChecker") // Never modified.
-  private final Set<VersionSource> sources;
+  private final Set<VersionSource> versionOrderSources;
 
-  KeyConsistency(String label, ConsistencyModel weakestModel, Set<VersionSource> sources) {
+  KeyConsistency(
+      String label, ConsistencyModel weakestImplyingModel, Set<VersionSource> versionOrderSources) {
     this.label = label;
-    this.weakestModel = weakestModel;
-    this.sources = sources;
+    this.weakestImplyingModel = weakestImplyingModel;
+    this.versionOrderSources = versionOrderSources;
   }
 
   /** Returns the strongest guarantee that {@code model} implies, if any. */
   static Optional<KeyConsistency> of(ConsistencyModel model) {
     return Arrays.stream(values())
-        .filter(guarantee -> ModelLattice.implies(model, guarantee.weakestModel))
+        .filter(guarantee -> ModelLattice.implies(model, guarantee.weakestImplyingModel))
         .findFirst();
   }
 
@@ -67,11 +68,11 @@ enum KeyConsistency {
     return label;
   }
 
-  ConsistencyModel weakestModel() {
-    return weakestModel;
+  ConsistencyModel weakestImplyingModel() {
+    return weakestImplyingModel;
   }
 
-  Set<VersionSource> sources() {
-    return sources;
+  Set<VersionSource> versionOrderSources() {
+    return versionOrderSources;
   }
 }

@@ -37,7 +37,7 @@ final class ListAnomalies {
     this.anomalies = anomalies;
     firstRepeated =
         IntStream.range(0, versions.keyCount())
-            .map(transactions.lists::trunk)
+            .map(transactions.lists::trunkIndex)
             .map(this::firstRepeated)
             .toArray();
     longestConsistentRead = new int[versions.keyCount()];
@@ -57,7 +57,7 @@ final class ListAnomalies {
                       .formatted(key, TransactionText.readResult(transactions, read)),
               transactions.transactionOf(read));
         }
-        checkPrefix(read);
+        classifyAgainstLongestList(read);
       }
     });
     incompatible.stream().forEach(this::reportIncompatible);
@@ -98,7 +98,11 @@ final class ListAnomalies {
     return position;
   }
 
-  private void checkPrefix(int read) {
+  /**
+   * Marks {@code read} as incompatible unless it is a prefix of its key's longest list, and tracks
+   * the longest read that is.
+   */
+  private void classifyAgainstLongestList(int read) {
     int key = transactions.key(read);
     if (!orders.isPrefixOfLongest(read)) {
       incompatible.set(read);
@@ -130,7 +134,7 @@ final class ListAnomalies {
       Transactions transactions, ListOrders orders, AnomalyCollector anomalies) {
     VersionTable versions = transactions.versions;
     for (int key = 0; key < versions.keyCount(); key++) {
-      int[] order = orders.order(key);
+      int[] order = orders.observedVersionOrder(key);
       for (int i = 0; i < order.length && !orders.isUnreliable(key); i++) {
         int earlier = versions.isCommitted(order[i]) ? previousAppend(transactions, order[i]) : -1;
         if (earlier >= 0 && (i == 0 || order[i - 1] != earlier)) {
@@ -155,12 +159,16 @@ final class ListAnomalies {
   }
 
   private static void reportReordered(
-      Transactions transactions, int earlier, int version, int index, AnomalyCollector anomalies) {
+      Transactions transactions,
+      int expectedPredecessor,
+      int version,
+      int listPosition,
+      AnomalyCollector anomalies) {
     VersionTable versions = transactions.versions;
     int read =
         IntStream.range(0, transactions.operationCount())
             .filter(op -> transactions.key(op) == versions.keyOf(version))
-            .filter(op -> transactions.isRead(op) && transactions.length(op) > index)
+            .filter(op -> transactions.isRead(op) && transactions.length(op) > listPosition)
             .findFirst()
             .orElseThrow();
     int reader = transactions.transactionOf(read);
@@ -175,13 +183,13 @@ final class ListAnomalies {
                     TransactionText.readResult(transactions, read),
                     reader == writer ? "T1" : "T2",
                     versions.text(version),
-                    versions.text(earlier)),
+                    versions.text(expectedPredecessor)),
         IntStream.of(reader, writer).distinct().boxed().toArray(Integer[]::new));
   }
 
   private void findDirtyUpdates(int key) {
     int aborted = -1;
-    for (int version : orders.order(key)) {
+    for (int version : orders.observedVersionOrder(key)) {
       if (versions.isAborted(version)) {
         aborted = version;
       } else if (aborted >= 0

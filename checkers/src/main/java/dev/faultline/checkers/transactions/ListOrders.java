@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  */
 final class ListOrders implements VersionOrder {
 
-  private static final int[] NONE = {};
+  private static final int[] NO_VERSIONS = {};
 
   private final Transactions transactions;
   private final VersionTable versions;
@@ -27,13 +27,14 @@ final class ListOrders implements VersionOrder {
 
   /**
    * For each key, the longest list that was read. {@code orders} holds its versions, and {@code
-   * unseen} the other appended versions.
+   * unobserved} the other appended versions.
    */
   private final int[] longest;
 
   private final int[][] orders;
   private final List<IntList> unobserved;
 
+  /** For each version, the installed versions that directly follow it. */
   private final int[][] next;
 
   ListOrders(Transactions transactions) {
@@ -41,14 +42,14 @@ final class ListOrders implements VersionOrder {
     this.versions = transactions.versions;
     versions.ambiguousWrites().keySet().forEach(version -> excluded.set(versions.keyOf(version)));
     excluded.or(transactions.ignoredKeys);
-    longest = longest(transactions.lists);
+    longest = findLongestListsAndMarkDiverged(transactions.lists);
     BitSet seen = new BitSet();
     orders = new int[versions.keyCount()][];
-    Arrays.setAll(orders, key -> distinct(transactions.lists.get(longest[key]), seen));
+    Arrays.setAll(orders, key -> takeUnseenVersions(transactions.lists.get(longest[key]), seen));
     unobserved = Stream.generate(IntList::new).limit(versions.keyCount()).toList();
-    next = new int[versions.count()][];
+    next = new int[versions.versionCount()][];
     for (int version = 0; version < next.length; version++) {
-      next[version] = NONE;
+      next[version] = NO_VERSIONS;
       if (!seen.get(version) && versions.isCommitted(version)) {
         unobserved.get(versions.keyOf(version)).add(version);
       }
@@ -56,12 +57,12 @@ final class ListOrders implements VersionOrder {
     IntStream.range(0, versions.keyCount()).filter(key -> !isExcluded(key)).forEach(this::link);
   }
 
-  private int[] longest(ListStore lists) {
-    int[] found = IntStream.range(0, versions.keyCount()).map(lists::trunk).toArray();
+  private int[] findLongestListsAndMarkDiverged(ListStore lists) {
+    int[] found = IntStream.range(0, versions.keyCount()).map(lists::trunkIndex).toArray();
     for (int list = 0; list < lists.count(); list++) {
       int length = lists.get(list).size();
       int key = length == 0 ? -1 : versions.keyOf(lists.get(list).get(0));
-      if (key >= 0 && list != lists.trunk(key)) {
+      if (key >= 0 && list != lists.trunkIndex(key)) {
         diverged.set(key);
         found[key] = length > lists.get(found[key]).size() ? list : found[key];
       }
@@ -69,7 +70,7 @@ final class ListOrders implements VersionOrder {
     return found;
   }
 
-  private static int[] distinct(IntList list, BitSet seen) {
+  private static int[] takeUnseenVersions(IntList list, BitSet seen) {
     return IntStream.of(list.toArray())
         .filter(version -> !seen.get(version))
         .peek(seen::set)
@@ -103,7 +104,7 @@ final class ListOrders implements VersionOrder {
     return excluded.get(key) || diverged.get(key);
   }
 
-  int[] order(int key) {
+  int[] observedVersionOrder(int key) {
     return orders[key];
   }
 

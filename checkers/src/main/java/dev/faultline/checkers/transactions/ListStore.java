@@ -33,7 +33,7 @@ final class ListStore {
    * prefix.
    */
   int add(int key, List<Json> elements) {
-    IntList trunk = get(trunk(key));
+    IntList trunk = get(trunkIndex(key));
     for (int i = 0; i < elements.size(); i++) {
       long code = versions.values.encode(elements.get(i));
       if (i == trunk.size()) {
@@ -46,13 +46,13 @@ final class ListStore {
         return lists.size() - 1;
       }
     }
-    return trunk(key);
+    return trunkIndex(key);
   }
 
   /** Does the same for a list of versions. */
   int add(int key, int[] elements) {
-    IntList trunk = get(trunk(key));
-    int list = trunk(key);
+    IntList trunk = get(trunkIndex(key));
+    int list = trunkIndex(key);
     if (IntStream.range(0, Math.min(trunk.size(), elements.length))
         .anyMatch(i -> trunk.get(i) != elements[i])) {
       list = lists.size();
@@ -62,7 +62,7 @@ final class ListStore {
     return list;
   }
 
-  int trunk(int key) {
+  int trunkIndex(int key) {
     while (trunks.size() <= key) {
       trunks.add(lists.size());
       lists.add(new IntList());
@@ -70,8 +70,8 @@ final class ListStore {
     return trunks.get(key);
   }
 
-  IntList get(int list) {
-    return lists.get(list);
+  IntList get(int listIndex) {
+    return lists.get(listIndex);
   }
 
   int count() {

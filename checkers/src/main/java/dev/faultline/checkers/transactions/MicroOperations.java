@@ -33,16 +33,16 @@ final class MicroOperations {
 
   /** Gives the reads and deletes of a transaction a third part if they have none. */
   static Json padded(Json value) {
-    return withPaddedDeletes(EventSyntax.padShortReads(value));
+    return withNullValueAddedToDeletes(EventSyntax.padShortReads(value));
   }
 
-  static Json withPaddedDeletes(Json value) {
+  static Json withNullValueAddedToDeletes(Json value) {
     List<Json> steps = Members.elements(value);
     List<Json> result = null;
     for (int i = 0; i < steps.size(); i++) {
       if (steps.get(i) instanceof Json.Array(List<Json> parts)
           && parts.size() == 2
-          && function(parts).equals(DELETE)) {
+          && functionName(parts).equals(DELETE)) {
         result = result == null ? new ArrayList<>(steps) : result;
         result.set(i, Json.array(parts.getFirst(), parts.getLast(), Json.NULL));
       }
@@ -108,10 +108,10 @@ final class MicroOperations {
     return workload == Workload.APPEND && !isList ? "a read whose result is not a list" : null;
   }
 
-  @Nullable ValidationError findMismatch(Json invoked, Json completed) {
+  @Nullable ValidationError findMismatch(Json invocationValue, Json completionValue) {
     List<Json> first =
-        invoked instanceof Json.Array(List<Json> operations) ? operations : List.of();
-    List<Json> second = ((Json.Array) completed).values();
+        invocationValue instanceof Json.Array(List<Json> operations) ? operations : List.of();
+    List<Json> second = ((Json.Array) completionValue).values();
     int matched = 0;
     while (matched < Math.min(first.size(), second.size())
         && matchesInvocation(first.get(matched), ((Json.Array) second.get(matched)).values())) {
@@ -120,7 +120,7 @@ final class MicroOperations {
     if (matched == first.size() && matched == second.size()) {
       return null;
     }
-    ValidationError invocationError = validate(invoked);
+    ValidationError invocationError = validate(invocationValue);
     if (invocationError != null) {
       return new ValidationError(
           HistoryProblems.ENTIRE_TRANSACTION, "malformed invocation: " + invocationError.text());
@@ -135,14 +135,14 @@ final class MicroOperations {
                 + JsonWriter.toString(first.get(matched)));
   }
 
-  private boolean matchesInvocation(Json invoked, List<Json> completed) {
-    return invoked instanceof Json.Array(List<Json> parts)
+  private boolean matchesInvocation(Json invocationValue, List<Json> completionValue) {
+    return invocationValue instanceof Json.Array(List<Json> parts)
         && parts.size() == MICRO_OPERATION_SIZE
-        && parts.get(0).equals(completed.get(0))
-        && parts.get(1).equals(completed.get(1))
+        && parts.get(0).equals(completionValue.get(0))
+        && parts.get(1).equals(completionValue.get(1))
         && (isReadOnly(parts)
-            ? parts.get(2) instanceof Json.Null || validateOperation(invoked) == null
-            : parts.get(2).equals(completed.get(2)));
+            ? parts.get(2) instanceof Json.Null || validateOperation(invocationValue) == null
+            : parts.get(2).equals(completionValue.get(2)));
   }
 
   /** Registers the keys of a transaction that is added later. */
@@ -152,16 +152,20 @@ final class MicroOperations {
       if (!isScan(parts)) {
         int unused = transactions.versions.key(parts.get(1));
       } else if (outcome == EventType.OK) {
-        scans.registerKeys(selection(parts), parts.get(2));
+        scans.registerKeys(parseScanSelection(parts), parts.get(2));
       }
     }
   }
 
+  /**
+   * Adds one transaction's micro-operations. {@code revisions} has the revision of each; a write
+   * beyond its end gets {@code headerRevision}, the revision of the whole response.
+   */
   void addAll(List<Json> operations, EventType outcome, List<Json> revisions, long headerRevision) {
     for (int i = 0; i < operations.size(); i++) {
       List<Json> parts = ((Json.Array) operations.get(i)).values();
       if (isScan(parts)) {
-        scans.add(selection(parts), parts.get(2), i);
+        scans.add(parseScanSelection(parts), parts.get(2), i);
         continue;
       }
       int key = transactions.versions.key(parts.get(1));
@@ -183,11 +187,11 @@ final class MicroOperations {
   }
 
   private static boolean isRead(List<Json> parts) {
-    return function(parts).equals(READ);
+    return functionName(parts).equals(READ);
   }
 
   private static boolean isScan(List<Json> parts) {
-    String f = function(parts);
+    String f = functionName(parts);
     return f.equals("scan") || f.equals("rp");
   }
 
@@ -195,11 +199,11 @@ final class MicroOperations {
     return isRead(parts) || isScan(parts);
   }
 
-  private static Selection selection(List<Json> parts) {
-    return Objects.requireNonNull(Selection.parse(function(parts), parts.get(1)));
+  private static Selection parseScanSelection(List<Json> parts) {
+    return Objects.requireNonNull(Selection.parse(functionName(parts), parts.get(1)));
   }
 
-  private static String function(List<Json> parts) {
+  private static String functionName(List<Json> parts) {
     return !parts.isEmpty() && parts.getFirst() instanceof Json.Text(String f)
         ? EventSyntax.microOperation(f)
         : "";

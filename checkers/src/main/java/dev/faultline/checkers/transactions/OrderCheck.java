@@ -78,37 +78,48 @@ final class OrderCheck {
       if (model == ConsistencyModel.REPEATABLE_READ
           && !analysis.transactions.scans.omitted().isEmpty()) {
         boolean unused =
-            holds(Level.MONOTONIC_ATOMIC_VIEW) && holdsWithPhantoms(Level.SERIALIZABLE);
+            holds(Level.MONOTONIC_ATOMIC_VIEW) && holdsIfPhantomsAllowed(Level.SERIALIZABLE);
       } else if (level.isPresent()) {
         boolean unused = holds(level.get());
       } else if (ModelLattice.implies(model, ConsistencyModel.READ_COMMITTED)) {
         decideByAdjacentLevels(model);
       }
     }
-    Set<Anomaly> named = ModelLattice.withSpecialCases(options.anomalies());
-    named.removeIf(anomaly -> !anomaly.isFound());
+    Set<Anomaly> forbiddenAnomalies = ModelLattice.withSpecialCases(options.anomalies());
+    forbiddenAnomalies.removeIf(anomaly -> !anomaly.isFound());
     // Only anti-dependencies depend on write orders that the fast pass cannot see. Any anomaly can
-    // depend on the source of an open read.
-    if ((named.contains(Anomaly.G_SINGLE_ITEM)
-            || (!named.isEmpty() && analysis.hasAmbiguousReads() && !isExcludedByWeakLevel(named)))
-        && !holdsAtStrongerLevel(level -> ModelLattice.prohibited(level.model()).containsAll(named))
+    // depend on the source of an ambiguous read.
+    if ((forbiddenAnomalies.contains(Anomaly.G_SINGLE_ITEM)
+            || (!forbiddenAnomalies.isEmpty()
+                && analysis.hasAmbiguousReads()
+                && !isExcludedByWeakLevel(forbiddenAnomalies)))
+        && !holdsAtStrongerLevel(
+            level -> ModelLattice.prohibited(level.model()).containsAll(forbiddenAnomalies))
         && !(isSearchable(Level.READ_COMMITTED) && history().isWriteOrderKnown())) {
-      leaveUndecided(
+      recordFirstUndecidedReason(
           "no forbidden anomaly was found, but the order of some writes is unknown, and the history"
               + " satisfies no model that excludes these anomalies");
     }
   }
 
-  private boolean isExcludedByWeakLevel(Set<Anomaly> named) {
+  /**
+   * Returns whether the history satisfies the first level below snapshot isolation that prohibits
+   * all these anomalies.
+   */
+  private boolean isExcludedByWeakLevel(Set<Anomaly> forbiddenAnomalies) {
     return Stream.of(Level.values())
         .filter(Level::isWeak)
-        .filter(level -> ModelLattice.prohibited(level.model()).containsAll(named))
+        .filter(level -> ModelLattice.prohibited(level.model()).containsAll(forbiddenAnomalies))
         .findFirst()
         .filter(this::isSearchable)
         .filter(this::holds)
         .isPresent();
   }
 
+  /**
+   * Decides a model that has no search of its own, by trying a stronger level and then a weaker
+   * one.
+   */
   private void decideByAdjacentLevels(ConsistencyModel model) {
     if (holdsAtStrongerLevel(level -> ModelLattice.implies(level.model(), model))) {
       return;
@@ -120,11 +131,12 @@ final class OrderCheck {
             .orElse(Level.READ_COMMITTED);
     if (holds(weakerLevel)
         && !(DECIDED_BY_KNOWN_ORDER.contains(model) && history().isWriteOrderKnown())) {
-      leaveUndecided(
+      recordFirstUndecidedReason(
           "the history is %s but not %s, and this checker cannot decide %s, which lies between them"
               .formatted(
                   weakerLevel.model().word(),
-                  weakest(level -> ModelLattice.implies(level.model(), model))
+                  weakestFromSnapshotIsolationUp(
+                          level -> ModelLattice.implies(level.model(), model))
                       .orElseThrow()
                       .model()
                       .word(),
@@ -132,13 +144,16 @@ final class OrderCheck {
     }
   }
 
-  private static Optional<Level> weakest(Predicate<Level> suffices) {
+  private static Optional<Level> weakestFromSnapshotIsolationUp(Predicate<Level> suffices) {
     return Stream.of(Level.values()).filter(level -> !level.isWeak()).filter(suffices).findFirst();
   }
 
   /** Returns whether the weakest level from snapshot isolation upwards that suffices holds. */
   private boolean holdsAtStrongerLevel(Predicate<Level> suffices) {
-    return weakest(suffices).filter(this::isSearchable).filter(this::holds).isPresent();
+    return weakestFromSnapshotIsolationUp(suffices)
+        .filter(this::isSearchable)
+        .filter(this::holds)
+        .isPresent();
   }
 
   /** Returns whether the fast pass found nothing that {@code level} forbids. */
@@ -150,14 +165,20 @@ final class OrderCheck {
   /** Decides {@code level}, and records the evidence. Does nothing once a violation is known. */
   private boolean holds(Level level) {
     return refutation == null
-        && accept(level, outcomes.computeIfAbsent(level, unused -> decide(history(), level)));
+        && recordOutcome(
+            level,
+            outcomes.computeIfAbsent(level, unused -> searchAndVerifyByReplay(history(), level)));
   }
 
-  private boolean holdsWithPhantoms(Level level) {
-    return accept(level, decide(history().allowingPhantoms(), level));
+  private boolean holdsIfPhantomsAllowed(Level level) {
+    return recordOutcome(level, searchAndVerifyByReplay(history().allowingPhantoms(), level));
   }
 
-  private boolean accept(Level level, Outcome outcome) {
+  /**
+   * Stores the witness, refutation or reason in {@code outcome}, and returns whether {@code level}
+   * holds.
+   */
+  private boolean recordOutcome(Level level, Outcome outcome) {
     switch (outcome) {
       case Schedule schedule -> {
         if (witness == null || witness.level().compareTo(level) <= 0) {
@@ -166,16 +187,16 @@ final class OrderCheck {
         return true;
       }
       case Refutation found -> refutation = analysis.forbids(found.anomaly()) ? found : null;
-      case Outcome.Undecided(String reason) -> leaveUndecided(reason);
+      case Outcome.Undecided(String reason) -> recordFirstUndecidedReason(reason);
     }
     return false;
   }
 
-  private void leaveUndecided(String reason) {
+  private void recordFirstUndecidedReason(String reason) {
     undecidedReason = undecidedReason == null ? reason : undecidedReason;
   }
 
-  private Outcome decide(CommittedHistory committed, Level level) {
+  private Outcome searchAndVerifyByReplay(CommittedHistory committed, Level level) {
     Outcome outcome = OrderSearch.decide(committed, level, deadline, memoryBytes);
     if (!(outcome instanceof Schedule schedule)) {
       return outcome;

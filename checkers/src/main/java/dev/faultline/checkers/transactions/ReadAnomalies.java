@@ -31,14 +31,14 @@ final class ReadAnomalies {
     this.transactions = transactions;
     this.versions = transactions.versions;
     this.anomalies = anomalies;
-    firstAborted = firstInTrunks(versions::isAborted);
-    firstGarbage = firstInTrunks(this::isGarbage);
+    firstAborted = firstMatchingListIndexByKey(versions::isAborted);
+    firstGarbage = firstMatchingListIndexByKey(this::isGarbage);
   }
 
-  private int[] firstInTrunks(IntPredicate predicate) {
+  private int[] firstMatchingListIndexByKey(IntPredicate predicate) {
     ListStore lists = transactions.lists;
     return IntStream.range(0, versions.keyCount())
-        .mapToObj(key -> lists.get(lists.trunk(key)))
+        .mapToObj(key -> lists.get(lists.trunkIndex(key)))
         .mapToInt(trunk -> firstIndex(trunk.size(), index -> predicate.test(trunk.get(index))))
         .toArray();
   }
@@ -58,7 +58,7 @@ final class ReadAnomalies {
   void find(IntPredicate excluded) {
     transactions.forEachRead(read -> {
       int t = transactions.transactionOf(read);
-      if (!excluded.test(transactions.key(read)) && !readsInstalledRegister(read)) {
+      if (!excluded.test(transactions.key(read)) && !readsFinalCommittedRegisterWrite(read)) {
         checkAbortedRead(t, read);
         checkGarbageRead(t, read);
         checkIntermediateRead(t, read);
@@ -93,17 +93,19 @@ final class ReadAnomalies {
         transactions.ambiguousReads().check(op, anomalies);
       }
     }
-    transactions.scans.reads().stream().filter(transactions::isRead).forEach(this::checkScannedRow);
+    transactions.scans.reads().stream()
+        .filter(transactions::isRead)
+        .forEach(this::checkRowMatchesScanPredicate);
   }
 
-  private boolean readsInstalledRegister(int read) {
+  private boolean readsFinalCommittedRegisterWrite(int read) {
     int version = transactions.value(read);
     return transactions.workload == Workload.WR
         && versions.isCommitted(version)
         && !versions.isIntermediate(version);
   }
 
-  private void checkScannedRow(int read) {
+  private void checkRowMatchesScanPredicate(int read) {
     Selection selection = Objects.requireNonNull(transactions.selection(read));
     int version = transactions.value(read);
     if (!selection.matches(versions.values.decode(versions.code(version)))) {
@@ -121,7 +123,7 @@ final class ReadAnomalies {
     return transactions.workload == Workload.APPEND ? forLists : forRegisters;
   }
 
-  private void checkAbortedRead(int t, int read) {
+  private void checkAbortedRead(int readingTransaction, int read) {
     int aborted = firstIndex(read, firstAborted, versions::isAborted);
     if (aborted < transactions.length(read)) {
       int version = transactions.versionRead(read, aborted);
@@ -131,12 +133,12 @@ final class ReadAnomalies {
           key ->
               "T1 saw T2's %s of %s to %s, but T2 failed"
                   .formatted(byWorkload("append", "write"), versions.text(version), key),
-          t,
+          readingTransaction,
           transactions.writer(version));
     }
   }
 
-  private void checkGarbageRead(int t, int read) {
+  private void checkGarbageRead(int readingTransaction, int read) {
     int garbage = firstIndex(read, firstGarbage, this::isGarbage);
     if (garbage < transactions.length(read) && !transactions.problems.mayLackWrites()) {
       int version = transactions.versionRead(read, garbage);
@@ -146,7 +148,7 @@ final class ReadAnomalies {
           key ->
               "T1 saw %s in %s, but no transaction %s it"
                   .formatted(versions.text(version), key, byWorkload("appended", "wrote")),
-          t);
+          readingTransaction);
     }
   }
 
@@ -158,26 +160,30 @@ final class ReadAnomalies {
     return versions.isGarbage(version) && !versions.isPreloaded(version);
   }
 
-  private int firstIndex(int read, int[] inTrunk, IntPredicate predicate) {
+  /**
+   * Returns the index of the first matching version that {@code read} returned, or at least its
+   * length if none matches.
+   */
+  private int firstIndex(int read, int[] firstMatchInTrunkByKey, IntPredicate predicate) {
     return transactions.isTrunkPrefix(read)
-        ? inTrunk[transactions.key(read)]
+        ? firstMatchInTrunkByKey[transactions.key(read)]
         : firstIndex(
             transactions.length(read),
             index -> predicate.test(transactions.versionRead(read, index)));
   }
 
-  private void checkIntermediateRead(int t, int read) {
+  private void checkIntermediateRead(int readingTransaction, int read) {
     int last = transactions.versionRead(read);
     if (versions.isIntermediate(last)
         && versions.isCommitted(last)
-        && transactions.writer(last) != t) {
+        && transactions.writer(last) != readingTransaction) {
       anomalies.add(
           Anomaly.G1B,
           transactions.key(read),
           key ->
               "T1 read an intermediate state of %s, between T2's %s of %s and T2's next change to that key"
                   .formatted(key, byWorkload("append", "write"), versions.text(last)),
-          t,
+          readingTransaction,
           transactions.writer(last));
     }
   }
@@ -207,24 +213,24 @@ final class ReadAnomalies {
     return false;
   }
 
-  private boolean sharePrefix(int one, int other, int length) {
-    if (transactions.value(one) == transactions.value(other)) {
+  private boolean sharePrefix(int firstRead, int secondRead, int length) {
+    if (transactions.value(firstRead) == transactions.value(secondRead)) {
       return true; // Both are prefixes of the same stored list.
     }
     for (int i = 0; i < length; i++) {
-      if (transactions.versionRead(one, i) != transactions.versionRead(other, i)) {
+      if (transactions.versionRead(firstRead, i) != transactions.versionRead(secondRead, i)) {
         return false;
       }
     }
     return true;
   }
 
-  private void checkFutureRead(int t, int read) {
-    for (int op = read + 1; op < transactions.endOperation(t); op++) {
+  private void checkFutureRead(int readingTransaction, int read) {
+    for (int op = read + 1; op < transactions.endOperation(readingTransaction); op++) {
       if (transactions.isWrite(op)
           && transactions.key(op) == transactions.key(read)
           && !versions.isAmbiguous(transactions.value(op))
-          && contains(read, transactions.value(op))) {
+          && readReturnedVersion(read, transactions.value(op))) {
         int written = transactions.value(op);
         anomalies.add(
             Anomaly.FUTURE_READ,
@@ -232,12 +238,12 @@ final class ReadAnomalies {
             key ->
                 "T1 saw %s in %s before T1 itself %s it"
                     .formatted(versions.text(written), key, byWorkload("appended", "wrote")),
-            t);
+            readingTransaction);
       }
     }
   }
 
-  private boolean contains(int read, int version) {
+  private boolean readReturnedVersion(int read, int version) {
     for (int i = transactions.length(read) - 1; i >= 0; i--) {
       if (transactions.versionRead(read, i) == version) {
         return true;
@@ -254,7 +260,7 @@ final class ReadAnomalies {
    * different write of it.
    */
   void findLostUpdates() {
-    int[] firstUpdater = new int[versions.count()];
+    int[] firstUpdater = new int[versions.versionCount()];
     Arrays.fill(firstUpdater, NONE);
     transactions.forEachReadOfSharedKey(read -> {
       int t = transactions.transactionOf(read);

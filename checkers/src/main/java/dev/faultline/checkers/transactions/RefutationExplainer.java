@@ -17,15 +17,15 @@ import org.jspecify.annotations.Nullable;
  */
 record RefutationExplainer(Dependencies dependencies, Refutation refutation) {
 
-  private static final int MAX_CASES = 16;
-  private static final int MAX_KEYS = 4;
+  private static final int MAX_CASES_SHOWN = 16;
+  private static final int MAX_KEYS_LISTED = 4;
 
   private Transactions transactions() {
     return dependencies.transactions();
   }
 
   private List<Case> displayedCases() {
-    return refutation.cases().subList(0, Math.min(MAX_CASES, refutation.cases().size()));
+    return refutation.cases().subList(0, Math.min(MAX_CASES_SHOWN, refutation.cases().size()));
   }
 
   private CycleExplainer explainer(Case proofCase) {
@@ -77,41 +77,49 @@ record RefutationExplainer(Dependencies dependencies, Refutation refutation) {
     }
     if (cases.size() == 2 && cases.getFirst().assumptions().size() == 1) {
       Assumption only = cases.getFirst().assumptions().getFirst();
-      int one = transactions().transactionOf(Math.min(only.earlierWrite(), only.laterWrite()));
-      int other = transactions().transactionOf(Math.max(only.earlierWrite(), only.laterWrite()));
+      int firstTransaction =
+          transactions().transactionOf(Math.min(only.earlierWrite(), only.laterWrite()));
+      int secondTransaction =
+          transactions().transactionOf(Math.max(only.earlierWrite(), only.laterWrite()));
       return "%s and %s both wrote %s, and either order creates a cycle"
-          .formatted(name(one), name(other), commonKeys(one, other));
+          .formatted(
+              transactionName(firstTransaction),
+              transactionName(secondTransaction),
+              describeKeysWrittenByBoth(firstTransaction, secondTransaction));
     }
     return "every order of the writes to %s creates a cycle among %d transactions"
         .formatted(
-            keys(
+            formatKeyNames(
                 cases.stream()
                     .flatMap(each -> each.assumptions().stream())
                     .mapToInt(assumption -> transactions().key(assumption.earlierWrite()))),
             refutation.members().size());
   }
 
-  private String commonKeys(int one, int other) {
-    return keys(writtenKeys(one).filter(key -> writtenKeys(other).anyMatch(each -> each == key)));
+  private String describeKeysWrittenByBoth(int firstTransaction, int secondTransaction) {
+    return formatKeyNames(
+        writtenKeys(firstTransaction)
+            .filter(key -> writtenKeys(secondTransaction).anyMatch(each -> each == key)));
   }
 
-  private IntStream writtenKeys(int t) {
-    return IntStream.range(transactions().firstOperation(t), transactions().endOperation(t))
+  private IntStream writtenKeys(int transaction) {
+    return IntStream.range(
+            transactions().firstOperation(transaction), transactions().endOperation(transaction))
         .filter(transactions()::isWrite)
         .map(transactions()::key);
   }
 
-  private String keys(IntStream keys) {
+  private String formatKeyNames(IntStream keys) {
     List<String> names =
         keys.sorted().distinct().mapToObj(transactions().versions::keyName).toList();
-    int listed = names.size() > MAX_KEYS ? MAX_KEYS - 1 : names.size() - 1;
+    int listed = names.size() > MAX_KEYS_LISTED ? MAX_KEYS_LISTED - 1 : names.size() - 1;
     String last =
-        names.size() > MAX_KEYS ? (names.size() - listed) + " more keys" : names.getLast();
+        names.size() > MAX_KEYS_LISTED ? (names.size() - listed) + " more keys" : names.getLast();
     return listed == 0 ? last : String.join(", ", names.subList(0, listed)) + " and " + last;
   }
 
-  private String name(int t) {
-    return "T" + (refutation.members().indexOf(t) + 1);
+  private String transactionName(int transaction) {
+    return "T" + (refutation.members().indexOf(transaction) + 1);
   }
 
   /** Returns the lines of the proof. */
@@ -121,11 +129,11 @@ record RefutationExplainer(Dependencies dependencies, Refutation refutation) {
       if (each.isUnconditional()) {
         lines.addAll(explainer(each).proof());
       } else {
-        lines.add(condition(each) + ":");
+        lines.add(describeAssumption(each) + ":");
         explainer(each).proof().forEach(line -> lines.add("  " + line));
       }
     }
-    int more = refutation.cases().size() - MAX_CASES;
+    int more = refutation.cases().size() - MAX_CASES_SHOWN;
     if (more > 0) {
       lines.add("… and %d more cases, each of which closes a cycle".formatted(more));
     }
@@ -141,9 +149,9 @@ record RefutationExplainer(Dependencies dependencies, Refutation refutation) {
     return lines;
   }
 
-  private String condition(Case proofCase) {
+  private String describeAssumption(Case proofCase) {
     return Stream.concat(
-            proofCase.sources().stream().map(this::condition),
+            proofCase.sources().stream().map(this::describeAssumption),
             proofCase.assumptions().stream()
                 .map(order ->
                     transactionNameOf(order.earlierWrite())
@@ -152,7 +160,7 @@ record RefutationExplainer(Dependencies dependencies, Refutation refutation) {
         .collect(Collectors.joining(" and ", "if ", ""));
   }
 
-  private String condition(Refutation.Source source) {
+  private String describeAssumption(Refutation.Source source) {
     return transactionNameOf(source.read())
         + " saw "
         + (source.write() < 0
@@ -164,7 +172,7 @@ record RefutationExplainer(Dependencies dependencies, Refutation refutation) {
   }
 
   private String transactionNameOf(int operation) {
-    return name(transactions().transactionOf(operation));
+    return transactionName(transactions().transactionOf(operation));
   }
 
   /** Draws the cycles one below the other, or returns null if there are none. */
@@ -176,7 +184,7 @@ record RefutationExplainer(Dependencies dependencies, Refutation refutation) {
         title,
         displayedCases().stream().map(this::explainer).toList(),
         displayedCases().stream()
-            .map(each -> each.isUnconditional() ? title : title + ", " + condition(each))
+            .map(each -> each.isUnconditional() ? title : title + ", " + describeAssumption(each))
             .toList());
   }
 

@@ -32,7 +32,7 @@ final class RegisterOrders implements VersionOrder {
   private final Transactions transactions;
   private final VersionTable versions;
   private final VersionEdges sources;
-  private final Set<VersionSource> assumed;
+  private final Set<VersionSource> assumedGuarantees;
   private final AnomalyCollector anomalies;
   private final VersionGraph knownOrder;
 
@@ -42,29 +42,30 @@ final class RegisterOrders implements VersionOrder {
   /**
    * Infers the version order.
    *
-   * @param assumed the guarantees that are assumed to hold for all registers
+   * @param assumedGuarantees the guarantees that are assumed to hold for all registers
    * @throws OutOfTimeException if the deadline of {@code sources} passes
    */
-  RegisterOrders(VersionEdges sources, Set<VersionSource> assumed, AnomalyCollector anomalies) {
+  RegisterOrders(
+      VersionEdges sources, Set<VersionSource> assumedGuarantees, AnomalyCollector anomalies) {
     this.transactions = sources.transactions();
     this.versions = transactions.versions;
     this.sources = sources;
-    this.assumed = assumed;
+    this.assumedGuarantees = assumedGuarantees;
     this.anomalies = anomalies;
     List<Edge> steps = new ArrayList<>();
     // These sources give each version a fixed position, so they cannot create a cycle, alone or
     // together.
     for (VersionSource source : EnumSet.range(VersionSource.INITIAL_STATE, VersionSource.LISTS)) {
-      steps.addAll(sources.of(source));
+      steps.addAll(sources.edgesFrom(source));
     }
-    for (VersionSource source : assumed.stream().sorted().toList()) {
+    for (VersionSource source : assumedGuarantees.stream().sorted().toList()) {
       List<Edge> combined = new ArrayList<>(steps);
-      combined.addAll(sources.of(source));
+      combined.addAll(sources.edgesFrom(source));
       steps = isConsistent(combined) ? combined : steps;
     }
-    knownOrder = new VersionGraph(versions.count(), withoutRedundantInitialEdges(steps));
-    next = new int[versions.count()][];
-    int[] reachedFrom = new int[versions.count()];
+    knownOrder = new VersionGraph(versions.versionCount(), withoutRedundantInitialEdges(steps));
+    next = new int[versions.versionCount()][];
+    int[] reachedFrom = new int[versions.versionCount()];
     Arrays.fill(reachedFrom, -1);
     Arrays.setAll(next, version -> nextInstalled(version, reachedFrom));
   }
@@ -117,15 +118,16 @@ final class RegisterOrders implements VersionOrder {
             direct.isEmpty() ? knownOrder.shortestPath(before, after, version -> true) : direct);
   }
 
+  /** Infers the version order again, with {@code guaranteed} as additional assumptions. */
   RegisterOrders assuming(Set<VersionSource> guaranteed) {
     Set<VersionSource> all = EnumSet.copyOf(guaranteed);
-    all.addAll(assumed);
+    all.addAll(assumedGuarantees);
     return new RegisterOrders(sources, all, anomalies);
   }
 
   /** Returns whether the system reported a revision for every ordered version. */
   boolean hasAllRevisions() {
-    return knownOrder.all().stream()
+    return knownOrder.allEdges().stream()
         .allMatch(step -> sources.revisions().of(step.after()) != Revisions.UNKNOWN);
   }
 
@@ -135,13 +137,13 @@ final class RegisterOrders implements VersionOrder {
    */
   private boolean isConsistent(List<Edge> steps) {
     DependencyGraph.Builder graph =
-        new DependencyGraph.Builder(versions.count(), sources.deadline());
+        new DependencyGraph.Builder(versions.versionCount(), sources.deadline());
     steps.forEach(step -> graph.add(step.before(), step.after(), Dependency.WW));
     List<int[]> components = graph.build().components(sources.deadline());
     if (components.isEmpty()) {
       return true;
     }
-    VersionGraph combined = new VersionGraph(versions.count(), steps);
+    VersionGraph combined = new VersionGraph(versions.versionCount(), steps);
     components.stream()
         .sorted(Comparator.comparingInt(cycle -> versions.keyOf(cycle[0])))
         .forEach(members -> {

@@ -35,20 +35,21 @@ final class RepeatedElements {
   private record Choice(List<Integer> appends, int occurrence) {}
 
   private final List<Choice> choices = new ArrayList<>();
-  private final Set<ConsistencyModel> ruledOut = EnumSet.allOf(ConsistencyModel.class);
-  private @Nullable TransactionAnalysis leastSevere;
+  private final Set<ConsistencyModel> ruledOutByAllMatchings =
+      EnumSet.allOf(ConsistencyModel.class);
+  private @Nullable TransactionAnalysis leastSevereInvalidAnalysis;
 
   private RepeatedElements(Transactions original) {
     this.original = original;
     this.versions = original.versions;
     for (int op = 0; op < original.operationCount(); op++) {
-      if (isRepeated(op)) {
+      if (isNonFailedAppendOfRepeatedElement(op)) {
         appends.computeIfAbsent(original.value(op), unused -> new ArrayList<>()).add(op);
       }
     }
-    int[] occurrences = new int[versions.count()];
+    int[] occurrences = new int[versions.versionCount()];
     for (int key = 0; key < versions.keyCount(); key++) {
-      for (int version : original.lists.get(original.lists.trunk(key)).toArray()) {
+      for (int version : original.lists.get(original.lists.trunkIndex(key)).toArray()) {
         List<Integer> all = appends.getOrDefault(version, List.of());
         if (occurrences[version] < all.size() - 1) {
           choices.add(new Choice(all, occurrences[version]++));
@@ -57,7 +58,7 @@ final class RepeatedElements {
     }
   }
 
-  private boolean isRepeated(int op) {
+  private boolean isNonFailedAppendOfRepeatedElement(int op) {
     return original.isWrite(op)
         && versions.isAmbiguous(original.value(op))
         && !original.get(original.transactionOf(op)).isFailed();
@@ -80,10 +81,15 @@ final class RepeatedElements {
     if (unrefuted != null) {
       return unrefuted;
     }
-    Objects.requireNonNull(search.leastSevere).markAllMatchingsInvalid(search.ruledOut);
-    return search.leastSevere;
+    Objects.requireNonNull(search.leastSevereInvalidAnalysis)
+        .markAllMatchingsInvalid(search.ruledOutByAllMatchings);
+    return search.leastSevereInvalidAnalysis;
   }
 
+  /**
+   * Tries all matchings from choice {@code index} on. Returns the first analysis without a
+   * violation, or null.
+   */
   private @Nullable TransactionAnalysis firstUnrefuted(
       int index, Function<Transactions, TransactionAnalysis> analyse) {
     if (index == choices.size()) {
@@ -91,10 +97,10 @@ final class RepeatedElements {
       if (analysis.violations().isEmpty()) {
         return analysis;
       }
-      ruledOut.retainAll(modelsRuledOut(analysis));
-      if (leastSevere == null
-          || modelsRuledOut(analysis).size() < modelsRuledOut(leastSevere).size()) {
-        leastSevere = analysis;
+      ruledOutByAllMatchings.retainAll(modelsRuledOut(analysis));
+      if (leastSevereInvalidAnalysis == null
+          || modelsRuledOut(analysis).size() < modelsRuledOut(leastSevereInvalidAnalysis).size()) {
+        leastSevereInvalidAnalysis = analysis;
       }
       return null;
     }
@@ -132,20 +138,30 @@ final class RepeatedElements {
     if (cutOff != null) {
       copy.cutOffAfter(cutOff);
     }
-    int[] renamed =
-        IntStream.range(0, versions.count()).map(version -> addTo(copy, version)).toArray();
-    int[] written =
+    int[] newVersionByOldVersion =
+        IntStream.range(0, versions.versionCount())
+            .map(version -> copyVersionInto(copy, version))
+            .toArray();
+    int[] newVersionByAppend =
         IntStream.range(0, original.operationCount())
-            .map(op -> isRepeated(op) ? addTo(copy, original.value(op)) : -1)
+            .map(op ->
+                isNonFailedAppendOfRepeatedElement(op)
+                    ? copyVersionInto(copy, original.value(op))
+                    : -1)
             .toArray();
     for (int t = 0; t < original.count(); t++) {
       copy.begin(original.get(t));
       for (int op = original.firstOperation(t); op < original.endOperation(t); op++) {
         if (original.isWrite(op)) {
           copy.addWrite(
-              original.key(op), isRepeated(op) ? written[op] : renamed[original.value(op)]);
+              original.key(op),
+              isNonFailedAppendOfRepeatedElement(op)
+                  ? newVersionByAppend[op]
+                  : newVersionByOldVersion[original.value(op)]);
         } else if (original.isRead(op)) {
-          copy.addListRead(original.key(op), elements(op, renamed, written));
+          copy.addListRead(
+              original.key(op),
+              readResultAsNewVersions(op, newVersionByOldVersion, newVersionByAppend));
         } else {
           copy.addUnknownRead(original.key(op));
         }
@@ -154,7 +170,7 @@ final class RepeatedElements {
     return copy;
   }
 
-  private int addTo(Transactions copy, int version) {
+  private int copyVersionInto(Transactions copy, int version) {
     int added =
         copy.versions.add(
             versions.keyOf(version),
@@ -165,7 +181,8 @@ final class RepeatedElements {
     return added;
   }
 
-  private int[] elements(int read, int[] renamed, int[] written) {
+  private int[] readResultAsNewVersions(
+      int read, int[] newVersionByOldVersion, int[] newVersionByAppend) {
     Map<Integer, Integer> occurrences = new HashMap<>();
     int[] elements = new int[original.length(read)];
     for (int i = 0; i < elements.length; i++) {
@@ -174,8 +191,8 @@ final class RepeatedElements {
       // An occurrence too many becomes a duplicate of the last append.
       elements[i] =
           all == null
-              ? renamed[version]
-              : written[
+              ? newVersionByOldVersion[version]
+              : newVersionByAppend[
                   all.get(Math.min(occurrences.merge(version, 1, Integer::sum), all.size()) - 1)];
     }
     return elements;

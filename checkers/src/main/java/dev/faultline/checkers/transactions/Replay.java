@@ -45,6 +45,7 @@ final class Replay {
   /** For each transaction, the last read for which it was found to be visible. */
   private final int[] visibleTo;
 
+  /** The transactions found so far to be visible to the read that is being checked. */
   private final IntList visible = new IntList();
 
   private Replay(
@@ -83,7 +84,10 @@ final class Replay {
     return t == NONE ? null : transactions.get(t);
   }
 
-  /** Builds the logs. Every acknowledged transaction must commit once, and no failed one. */
+  /**
+   * Builds the logs. Every acknowledged transaction must commit once, and no failed one. Returns
+   * the first offending transaction, or {@code NONE}.
+   */
   private int applyWrites() {
     for (int index = 0; index < schedule.size(); index++) {
       int t = schedule.transaction(index);
@@ -97,8 +101,8 @@ final class Replay {
         if (transactions.isWrite(op)) {
           IntList log = logs.get(transactions.key(op));
           if (!log.isEmpty()
-              && positionOf(log.last()) >= snapshot
-              && positionOf(log.last()) < index) {
+              && schedulePositionOfOwner(log.last()) >= snapshot
+              && schedulePositionOfOwner(log.last()) < index) {
             return t; // The first committer wins.
           }
           log.add(op);
@@ -114,11 +118,14 @@ final class Replay {
     return NONE;
   }
 
-  private int positionOf(int operation) {
+  private int schedulePositionOfOwner(int operation) {
     return position[transactions.transactionOf(operation)];
   }
 
-  /** Checks that each snapshot includes the transactions that precede it in time or its session. */
+  /**
+   * Checks that each snapshot includes the transactions that precede it in time or its session.
+   * Returns the first offending transaction, or {@code NONE}.
+   */
   private int checkPrecedence() {
     if (!level.hasRealTimeOrder() && !level.hasSessionOrder()) {
       return NONE;
@@ -151,12 +158,13 @@ final class Replay {
     return level.hasRealTimeOrder() ? 0 : transactions.get(t).process();
   }
 
-  private int lastCompletedBefore(int t, IntList session) {
+  private int lastCompletedBefore(int transaction, IntList session) {
     int low = 0;
     int high = session.size();
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (transactions.get(session.get(middle)).completion() < transactions.get(t).invocation()) {
+      if (transactions.get(session.get(middle)).completion()
+          < transactions.get(transaction).invocation()) {
         low = middle + 1;
       } else {
         high = middle;
@@ -165,14 +173,17 @@ final class Replay {
     return low == 0 ? NONE : session.get(low - 1);
   }
 
-  /** Finds the state of its key's log that each read returned. */
+  /**
+   * Finds the state of its key's log that each read returned. Returns the first transaction with a
+   * read that matches no state, or {@code NONE}.
+   */
   private int locateReads() {
     VersionTable versions = transactions.versions;
     // Each list read is a prefix of its trunk, so each trunk is compared with its log only once.
     int[] preloadedCount = new int[logs.size()];
     int[] matching = new int[logs.size()];
     for (int key = 0; key < logs.size() && transactions.workload == Workload.APPEND; key++) {
-      IntList trunk = transactions.lists.get(transactions.lists.trunk(key));
+      IntList trunk = transactions.lists.get(transactions.lists.trunkIndex(key));
       IntList log = logs.get(key);
       while (preloadedCount[key] < trunk.size()
           && versions.isPreloaded(trunk.get(preloadedCount[key]))) {
@@ -185,7 +196,7 @@ final class Replay {
       }
     }
     for (int read = 0; read < logLength.length; read++) {
-      if (!hasResult(read)) {
+      if (!isReadOrScanOmission(read)) {
         continue;
       }
       int key = transactions.key(read);
@@ -207,13 +218,13 @@ final class Replay {
     return NONE;
   }
 
-  private boolean hasResult(int operation) {
+  private boolean isReadOrScanOmission(int operation) {
     return transactions.isRead(operation) || transactions.isOmittedByScan(operation);
   }
 
   /**
-   * Returns the state that the schedule assigns to an open read, or {@code NONE} if it has another
-   * result.
+   * Returns the state that the schedule assigns to an ambiguous read, or {@code NONE} if it has
+   * another result.
    */
   private int locateAmbiguousRead(int read) {
     int own = transactions.ambiguousReads().ownSource(read);
@@ -226,6 +237,7 @@ final class Replay {
     return write < 0 ? 0 : logLength[write];
   }
 
+  /** Returns the first transaction with a read that the level forbids, or {@code NONE}. */
   private int checkReads() {
     // For each key, the last write so far. Transactions are visited one after another.
     int[] lastWrite = arrayOfNone(logs.size());
@@ -235,7 +247,7 @@ final class Replay {
       int key = transactions.key(op);
       if (transactions.isWrite(op)) {
         lastWrite[key] = op;
-      } else if (hasResult(op)
+      } else if (isReadOrScanOmission(op)
           && !isAllowed(
               t, op, lastWrite[key] >= transactions.firstOperation(t) ? lastWrite[key] : NONE)) {
         return t;
@@ -262,16 +274,17 @@ final class Replay {
     }
     int snapshot = schedule.snapshot(position[t]);
     if (seen != NONE
-        && (positionOf(seen) >= snapshot
-            || (missed != NONE && positionOf(missed) == positionOf(seen)))) {
+        && (schedulePositionOfOwner(seen) >= snapshot
+            || (missed != NONE
+                && schedulePositionOfOwner(missed) == schedulePositionOfOwner(seen)))) {
       return false; // Not committed yet, or overwritten by its own transaction.
     }
-    if (missed == NONE || positionOf(missed) >= snapshot) {
+    if (missed == NONE || schedulePositionOfOwner(missed) >= snapshot) {
       return true; // The latest committed state.
     }
     return level.reads() == Reads.COMMITTED
         || scans.mayBeStale(read)
-        || (level.isWeak() && !seesWriter(t, read, positionOf(missed)));
+        || (level.isWeak() && !seesWriter(t, read, schedulePositionOfOwner(missed)));
   }
 
   /**
@@ -303,28 +316,32 @@ final class Replay {
   }
 
   /** Makes visible what {@code t} observed before the micro-operation {@code end}. */
-  private void addObserved(int t, int end, int read, int from) {
+  private void addObserved(int t, int end, int read, int minSchedulePosition) {
     for (int op = transactions.firstOperation(t); op < end; op++) {
       IntList log = logs.get(transactions.key(op));
-      int length = hasResult(op) ? logLength[op] : 0;
+      int length = isReadOrScanOmission(op) ? logLength[op] : 0;
       int oldest = transactions.workload == Workload.APPEND ? 0 : Math.max(0, length - 1);
-      for (int i = length - 1; i >= oldest && positionOf(log.get(i)) >= from; i--) {
-        addVisible(transactions.transactionOf(log.get(i)), read);
+      for (int i = length - 1;
+          i >= oldest && schedulePositionOfOwner(log.get(i)) >= minSchedulePosition;
+          i--) {
+        markVisibleToRead(transactions.transactionOf(log.get(i)), read);
       }
     }
     int before = level.reads() == Reads.MONOTONIC ? NONE : sessionPredecessor[t];
-    for (; before != NONE && position[before] >= from; before = sessionPredecessor[before]) {
-      addVisible(before, read);
+    for (;
+        before != NONE && position[before] >= minSchedulePosition;
+        before = sessionPredecessor[before]) {
+      markVisibleToRead(before, read);
       if (level.reads() == Reads.CAUSAL) {
         break; // The rest of the session follows by transitivity.
       }
     }
   }
 
-  private void addVisible(int t, int read) {
-    if (visibleTo[t] != read) {
-      visibleTo[t] = read;
-      visible.add(t);
+  private void markVisibleToRead(int transaction, int read) {
+    if (visibleTo[transaction] != read) {
+      visibleTo[transaction] = read;
+      visible.add(transaction);
     }
   }
 }

@@ -18,18 +18,18 @@ final class Revisions {
 
   private final Transactions transactions;
   private final VersionTable versions;
-  private final long[] revisions;
+  private final long[] revisionByVersion;
 
   /** For each version, the first transaction that reported its revision. */
   private final int[] reporters;
 
   private boolean oneRevisionPerTransaction = true;
 
-  private Revisions(Transactions transactions, int count) {
+  private Revisions(Transactions transactions, int versionCount) {
     this.transactions = transactions;
     this.versions = transactions.versions;
-    this.revisions = new long[count];
-    this.reporters = new int[count];
+    this.revisionByVersion = new long[versionCount];
+    this.reporters = new int[versionCount];
   }
 
   /** Returns an instance in which all revisions are unknown. */
@@ -44,9 +44,9 @@ final class Revisions {
   static Revisions of(Transactions transactions, AnomalyCollector anomalies) {
     boolean hasRevisions = transactions.hasRevisions();
     Revisions revisions =
-        new Revisions(transactions, hasRevisions ? transactions.versions.count() : 0);
+        new Revisions(transactions, hasRevisions ? transactions.versions.versionCount() : 0);
     if (hasRevisions) {
-      revisions.collect(anomalies);
+      revisions.collectReportedRevisions(anomalies);
       for (int t = 0; t < transactions.count() && revisions.oneRevisionPerTransaction; t++) {
         revisions.oneRevisionPerTransaction = revisions.ofTransaction(t) >= UNKNOWN;
       }
@@ -58,15 +58,16 @@ final class Revisions {
     return revisions;
   }
 
+  /** Returns the revision at which {@code version} was written, or {@code UNKNOWN}. */
   long of(int version) {
-    return revisions.length == 0 ? UNKNOWN : revisions[version];
+    return revisionByVersion.length == 0 ? UNKNOWN : revisionByVersion[version];
   }
 
   boolean isEmpty() {
-    return revisions.length == 0;
+    return revisionByVersion.length == 0;
   }
 
-  private void collect(AnomalyCollector anomalies) {
+  private void collectReportedRevisions(AnomalyCollector anomalies) {
     for (int op = 0; op < transactions.operationCount(); op++) {
       if (transactions.revision(op) > UNKNOWN && isUniqueFinalVersion(transactions.value(op))) {
         recordRevisionOf(op, anomalies);
@@ -84,9 +85,9 @@ final class Revisions {
     int t = transactions.transactionOf(op);
     int version = transactions.value(op);
     long revision = transactions.revision(op);
-    long known = revisions[version];
+    long known = revisionByVersion[version];
     if (known == UNKNOWN) {
-      revisions[version] = revision;
+      revisionByVersion[version] = revision;
       reporters[version] = t;
     } else if (known != revision) {
       anomalies.add(
@@ -111,11 +112,12 @@ final class Revisions {
    */
   private void findDuplicates(AnomalyCollector anomalies) {
     Map<KeyRevision, Integer> versionsByRevision = new HashMap<>();
-    for (int version = 0; version < revisions.length; version++) {
-      if (revisions[version] != UNKNOWN && versions.isCommitted(version)) {
+    for (int version = 0; version < revisionByVersion.length; version++) {
+      if (revisionByVersion[version] != UNKNOWN && versions.isCommitted(version)) {
         int key = oneRevisionPerTransaction ? 0 : versions.keyOf(version);
         Integer other =
-            versionsByRevision.putIfAbsent(new KeyRevision(key, revisions[version]), version);
+            versionsByRevision.putIfAbsent(
+                new KeyRevision(key, revisionByVersion[version]), version);
         if (other != null && transactions.writer(other) != transactions.writer(version)) {
           reportDuplicate(other, version, anomalies);
         }
@@ -123,20 +125,20 @@ final class Revisions {
     }
   }
 
-  private void reportDuplicate(int one, int other, AnomalyCollector anomalies) {
+  private void reportDuplicate(int firstVersion, int secondVersion, AnomalyCollector anomalies) {
     anomalies.add(
         Anomaly.CYCLIC_VERSIONS,
-        versions.keyOf(other),
+        versions.keyOf(secondVersion),
         key ->
             "two transactions share mod revision %s: T1 wrote %s to %s and T2 wrote %s to %s"
                 .formatted(
-                    revisions[one],
-                    versions.text(one),
-                    versions.keyName(versions.keyOf(one)),
-                    versions.text(other),
+                    revisionByVersion[firstVersion],
+                    versions.text(firstVersion),
+                    versions.keyName(versions.keyOf(firstVersion)),
+                    versions.text(secondVersion),
                     key),
-        transactions.writer(one),
-        transactions.writer(other));
+        transactions.writer(firstVersion),
+        transactions.writer(secondVersion));
   }
 
   /**
@@ -146,8 +148,8 @@ final class Revisions {
   private long ofTransaction(int t) {
     long common = UNKNOWN;
     for (int op = transactions.firstOperation(t); op < transactions.endOperation(t); op++) {
-      if (installsVersion(op)) {
-        long revision = revisions[transactions.value(op)];
+      if (writesUniqueFinalVersion(op)) {
+        long revision = revisionByVersion[transactions.value(op)];
         if (revision != UNKNOWN && common != UNKNOWN && revision != common) {
           return UNKNOWN - 1;
         }
@@ -157,15 +159,17 @@ final class Revisions {
     return common;
   }
 
-  private void assignToWrites(int t, long revision) {
-    for (int op = transactions.firstOperation(t); op < transactions.endOperation(t); op++) {
-      if (installsVersion(op)) {
-        revisions[transactions.value(op)] = revision;
+  private void assignToWrites(int transaction, long revision) {
+    for (int op = transactions.firstOperation(transaction);
+        op < transactions.endOperation(transaction);
+        op++) {
+      if (writesUniqueFinalVersion(op)) {
+        revisionByVersion[transactions.value(op)] = revision;
       }
     }
   }
 
-  private boolean installsVersion(int op) {
+  private boolean writesUniqueFinalVersion(int op) {
     // The revision of a retried value belongs to the attempt that did not fail.
     return transactions.isWrite(op)
         && isUniqueFinalVersion(transactions.value(op))

@@ -34,11 +34,11 @@ final class ScanExpander {
   /** The keys that occur as names of JSON members, which do not tell integers from strings. */
   private final Set<String> names = new LinkedHashSet<>();
 
-  private final NavigableMap<Json, Integer> sortedKeys = new TreeMap<>(Selection.KEY_ORDER);
-  private @Nullable List<Integer> allKeys;
+  private final NavigableMap<Json, Integer> keyIdsInKeyOrder = new TreeMap<>(Selection.KEY_ORDER);
+  private @Nullable List<Integer> allKeyIds;
   private boolean hasIntegerRanges;
   private boolean hasTextRanges;
-  private boolean hasRemainders;
+  private boolean hasModuloPredicates;
 
   /**
    * Whether a row outside its range has shown that the system orders or bounds keys differently.
@@ -74,7 +74,7 @@ final class ScanExpander {
             && (from instanceof Json.Int || to instanceof Json.Int);
     hasIntegerRanges |= hasIntegerBounds;
     hasTextRanges |= selection instanceof Selection.Range && !hasIntegerBounds;
-    hasRemainders |= selection instanceof Selection.Remainder;
+    hasModuloPredicates |= selection instanceof Selection.Remainder;
     List<Json> keys = new ArrayList<>();
     if (rows instanceof Json.Obj(Map<String, Json> members)) {
       names.addAll(members.keySet());
@@ -121,23 +121,23 @@ final class ScanExpander {
     return text;
   }
 
-  private Collection<Integer> covered(Selection selection) {
-    if (allKeys == null) {
+  private Collection<Integer> coveredKeys(Selection selection) {
+    if (allKeyIds == null) {
       names.forEach(this::key);
-      allKeys = IntStream.range(0, versions.keyCount()).boxed().toList();
-      allKeys.stream()
+      allKeyIds = IntStream.range(0, versions.keyCount()).boxed().toList();
+      allKeyIds.stream()
           .filter(key -> Selection.isOrdered(versions.name(key)))
-          .forEach(key -> sortedKeys.put(versions.name(key), key));
+          .forEach(key -> keyIdsInKeyOrder.put(versions.name(key), key));
     }
     if (selection instanceof Selection.Range range) {
-      return rangesAreUnreliable ? List.of() : range.of(sortedKeys);
+      return rangesAreUnreliable ? List.of() : range.valuesInRange(keyIdsInKeyOrder);
     }
-    return allKeys;
+    return allKeyIds;
   }
 
   /** Adds a scan, which is micro-operation {@code index} of the latest transaction. */
   void add(Selection selection, Json result, int index) {
-    Collection<Integer> covered = covered(selection);
+    Collection<Integer> covered = coveredKeys(selection);
     transactions.addScan(selection);
     Transaction transaction = transactions.get(transactions.count() - 1);
     if (!transaction.isOk()) {
@@ -152,7 +152,7 @@ final class ScanExpander {
       return;
     }
     Set<Integer> returned = new HashSet<>();
-    for (Map.Entry<Integer, Json> row : rows(result)) {
+    for (Map.Entry<Integer, Json> row : parseRows(result)) {
       int key = row.getKey();
       if (selection instanceof Selection.Range range && !range.contains(versions.name(key))) {
         problem.accept(
@@ -183,14 +183,16 @@ final class ScanExpander {
   void reportIncomparable() {
     Consumer<String> problem =
         text -> transactions.problems.add(0, HistoryProblems.ENTIRE_TRANSACTION, text);
-    if (!sortedKeys.isEmpty()
-        && ((hasIntegerRanges && sortedKeys.firstKey() instanceof Json.Text)
-            || (hasTextRanges && sortedKeys.lastKey() instanceof Json.Int))) {
+    if (!keyIdsInKeyOrder.isEmpty()
+        && ((hasIntegerRanges && keyIdsInKeyOrder.firstKey() instanceof Json.Text)
+            || (hasTextRanges && keyIdsInKeyOrder.lastKey() instanceof Json.Int))) {
       problem.accept(
           "the bounds of a scan and the keys differ in type; use integers or strings for both");
     }
     boolean hasRanges = hasIntegerRanges || hasTextRanges;
-    for (int op = 0; (hasRanges || hasRemainders) && op < transactions.operationCount(); op++) {
+    for (int op = 0;
+        (hasRanges || hasModuloPredicates) && op < transactions.operationCount();
+        op++) {
       int key = transactions.key(op);
       if ((!transactions.isWrite(op) && !transactions.isRead(op))
           || transactions.ignoredKeys.get(key)) {
@@ -202,7 +204,7 @@ final class ScanExpander {
                 + versions.keyName(key)
                 + "; use strings or 64-bit integers");
         transactions.ignoredKeys.set(key);
-      } else if (hasRemainders
+      } else if (hasModuloPredicates
           && transactions.workload == Workload.WR
           && !isIntegerOrAbsent(transactions.value(op))) {
         problem.accept(
@@ -219,7 +221,7 @@ final class ScanExpander {
     return code == VersionTable.ABSENT || versions.values.decode(code) instanceof Json.Int;
   }
 
-  private List<Map.Entry<Integer, Json>> rows(Json result) {
+  private List<Map.Entry<Integer, Json>> parseRows(Json result) {
     List<Map.Entry<Integer, Json>> rows = new ArrayList<>();
     if (result instanceof Json.Obj(Map<String, Json> members)) {
       members.forEach((name, value) -> rows.add(Map.entry(key(name), value)));

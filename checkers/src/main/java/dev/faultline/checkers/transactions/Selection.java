@@ -34,7 +34,7 @@ sealed interface Selection {
           && (to instanceof Json.Null || KEY_ORDER.compare(key, to) < 0);
     }
 
-    <V> Collection<V> of(NavigableMap<Json, V> keys) {
+    <V> Collection<V> valuesInRange(NavigableMap<Json, V> keys) {
       NavigableMap<Json, V> tail = from instanceof Json.Null ? keys : keys.tailMap(from, true);
       return (to instanceof Json.Null ? tail : tail.headMap(to)).values();
     }
@@ -56,7 +56,7 @@ sealed interface Selection {
   static @Nullable Selection parse(String f, Json argument) {
     List<Json> parts = Members.elements(argument);
     if (f.equals("scan")) {
-      return parts.size() == 2 ? range(parts.getFirst(), parts.getLast()) : null;
+      return parts.size() == 2 ? rangeIfValid(parts.getFirst(), parts.getLast()) : null;
     }
     if (argument.equals(Json.of(true)) || isKeyword(argument, "true")) {
       return new All();
@@ -73,7 +73,7 @@ sealed interface Selection {
         : null;
   }
 
-  private static @Nullable Selection range(Json from, Json to) {
+  private static @Nullable Selection rangeIfValid(Json from, Json to) {
     List<Json> bounds = Stream.of(from, to).filter(bound -> !(bound instanceof Json.Null)).toList();
     if (bounds.isEmpty()) {
       return new All();
@@ -109,14 +109,14 @@ sealed interface Selection {
   /** Describes the rows, to follow the word "scan". */
   default String text() {
     return switch (this) {
-      case Range(Json from, Json to) -> bound(from) + ".." + bound(to);
+      case Range(Json from, Json to) -> formatBound(from) + ".." + formatBound(to);
       case All unused -> "all rows";
       case Equal(Json value) -> "value = " + JsonWriter.toString(value);
       case Remainder(long modulus, long remainder) -> "value % " + modulus + " = " + remainder;
     };
   }
 
-  private static String bound(Json key) {
+  private static String formatBound(Json key) {
     return key instanceof Json.Null ? "" : VersionTable.memberName(key);
   }
 }

@@ -47,23 +47,23 @@ final class Svg {
    * Draws an arrow with rounded bends through {@code corners}, a list of alternating x and y
    * coordinates.
    */
-  void arrow(String colour, String marker, double... corners) {
+  void arrow(String colour, String markerId, double... corners) {
     out.format("<path d=\"M%.1f %.1f", corners[0], corners[1]);
     for (int i = 2; i + 3 < corners.length; i += 2) {
-      bend(corners, i);
+      appendRoundedCorner(corners, i);
     }
     int last = corners.length - 2;
     out.format(
         "L%.1f %.1f\" fill=\"none\" stroke=\"%s\" stroke-width=\"1.6\""
             + " marker-end=\"url(#%s)\"/>",
-        corners[last], corners[last + 1], colour, marker);
+        corners[last], corners[last + 1], colour, markerId);
   }
 
-  private void bend(double[] corners, int at) {
-    double x = corners[at];
-    double y = corners[at + 1];
-    double[] before = towards(x, y, corners[at - 2], corners[at - 1]);
-    double[] after = towards(x, y, corners[at + 2], corners[at + 3]);
+  private void appendRoundedCorner(double[] corners, int xIndex) {
+    double x = corners[xIndex];
+    double y = corners[xIndex + 1];
+    double[] before = towards(x, y, corners[xIndex - 2], corners[xIndex - 1]);
+    double[] after = towards(x, y, corners[xIndex + 2], corners[xIndex + 3]);
     out.format("L%.1f %.1fQ%.1f %.1f %.1f %.1f", before[0], before[1], x, y, after[0], after[1]);
   }
 
@@ -76,12 +76,12 @@ final class Svg {
     return new double[] {x + (toX - x) * part, y + (toY - y) * part};
   }
 
-  void arrowHead(String marker, String colour) {
+  void defineArrowHead(String markerId, String colour) {
     out.format(
         "<marker id=\"%s\" markerWidth=\"9\" markerHeight=\"8\" refX=\"8\" refY=\"4\""
             + " orient=\"auto\" markerUnits=\"userSpaceOnUse\"><path d=\"M0 0L9 4L0 8z\""
             + " fill=\"%s\"/></marker>",
-        marker, colour);
+        markerId, colour);
   }
 
   String document(double width, double height, String title) {

@@ -64,7 +64,7 @@ final class TransactionAnalysis {
 
   private final Map<Anomaly, List<Cycle>> cycles = new EnumMap<>(Anomaly.class);
   final DependencyGraph graph;
-  private int components;
+  private int cyclicComponentCount;
   private @Nullable OrderCheck orderCheck;
   private boolean isSearchSkipped;
 
@@ -110,7 +110,7 @@ final class TransactionAnalysis {
     searchCycles();
     if (Collections.disjoint(counts.keySet(), READ_SKEWS)) {
       reads.findNonRepeatableReads();
-      countInstances();
+      mergeCollectorCounts();
     }
     unconditional.addAll(counts.keySet());
   }
@@ -133,7 +133,7 @@ final class TransactionAnalysis {
     this.unconditional = before.unconditional;
     this.dependencies =
         new Dependencies(
-            transactions, nullOnTimeout(() -> registers.assuming(guarantee.sources())));
+            transactions, nullOnTimeout(() -> registers.assuming(guarantee.versionOrderSources())));
     this.graph = buildGraph();
     searchCycles();
   }
@@ -145,16 +145,16 @@ final class TransactionAnalysis {
    */
   static TransactionAnalysis of(
       Transactions transactions, TransactionOptions options, Deadline deadline) {
-    return withKeyGuarantees(new TransactionAnalysis(transactions, options, deadline));
+    return reanalyseAssumingKeyGuarantees(new TransactionAnalysis(transactions, options, deadline));
   }
 
   /** Runs the fast pass and, unless it finds a violation, the search for an order. */
   static TransactionAnalysis complete(
       Transactions transactions, TransactionOptions options, Deadline deadline, long memoryBytes) {
-    boolean isWellFormed = transactions.problems.count() == 0;
+    boolean isWellFormed = transactions.problems.totalCount() == 0;
     TransactionAnalysis first = new TransactionAnalysis(transactions, options, deadline);
     if (isWellFormed
-        && transactions.problems.count() > 0
+        && transactions.problems.totalCount() > 0
         && first.violations().isEmpty()
         && first.forbids(Anomaly.G1)) {
       // The only problems that an analysis adds are repeated list elements.
@@ -168,7 +168,7 @@ final class TransactionAnalysis {
     if (first.findsOrderQuickly(memoryBytes)) {
       return first;
     }
-    TransactionAnalysis analysis = withKeyGuarantees(first);
+    TransactionAnalysis analysis = reanalyseAssumingKeyGuarantees(first);
     if (analysis.hasInferredWriteCycles()) {
       first.searchOrders(memoryBytes);
       Refutation refutation = first.refutation();
@@ -201,7 +201,7 @@ final class TransactionAnalysis {
    * that half usually costs more than the search, and is needless if an order exists.
    */
   private boolean findsOrderQuickly(long memoryBytes) {
-    if (!isSearchable()
+    if (!canSearchForOrder()
         || transactions.workload != Workload.WR
         || counts.containsKey(Anomaly.INTERNAL)) {
       return false;
@@ -214,19 +214,22 @@ final class TransactionAnalysis {
     return orderCheck != null;
   }
 
-  private boolean isSearchable() {
-    return violations().isEmpty() && transactions.problems.count() == 0 && !deadline.workTimedOut();
+  private boolean canSearchForOrder() {
+    return violations().isEmpty()
+        && transactions.problems.totalCount() == 0
+        && !deadline.workTimedOut();
   }
 
-  private static TransactionAnalysis withKeyGuarantees(TransactionAnalysis first) {
-    if (!first.violations().isEmpty()
-        || !(first.dependencies.order() instanceof RegisterOrders registers)
+  private static TransactionAnalysis reanalyseAssumingKeyGuarantees(
+      TransactionAnalysis baseAnalysis) {
+    if (!baseAnalysis.violations().isEmpty()
+        || !(baseAnalysis.dependencies.order() instanceof RegisterOrders registers)
         || registers.hasAllRevisions()) {
-      return first;
+      return baseAnalysis;
     }
     Map<KeyConsistency, Set<ConsistencyModel>> modelsByGuarantee =
         new EnumMap<>(KeyConsistency.class);
-    for (ConsistencyModel model : first.options.models()) {
+    for (ConsistencyModel model : baseAnalysis.options.models()) {
       KeyConsistency.of(model)
           .ifPresent(guarantee ->
               modelsByGuarantee
@@ -234,12 +237,16 @@ final class TransactionAnalysis {
                   .add(model));
     }
     return modelsByGuarantee.entrySet().stream()
-        .map(entry -> new TransactionAnalysis(first, registers, entry.getKey(), entry.getValue()))
+        .map(entry ->
+            new TransactionAnalysis(baseAnalysis, registers, entry.getKey(), entry.getValue()))
         .filter(analysis -> !analysis.violations().isEmpty())
         .findFirst()
-        .orElse(first);
+        .orElse(baseAnalysis);
   }
 
+  /**
+   * Reports the anomalies of lists that need no dependency graph, and returns the version order.
+   */
   private VersionOrder analyseLists(ReadAnomalies reads) {
     ListOrders listOrders = new ListOrders(transactions);
     transactions.problems.addRepeated(transactions);
@@ -257,9 +264,14 @@ final class TransactionAnalysis {
     return listOrders;
   }
 
+  /**
+   * Reports the anomalies of registers that need no dependency graph, and returns the version
+   * order.
+   */
   private VersionOrder analyseRegisters(ReadAnomalies reads) {
     reads.find(unused -> false);
-    return inferVersionOrder(null, options.assumedSources(), Revisions.of(transactions, collector));
+    return inferVersionOrder(
+        null, options.assumedVersionOrderSources(), Revisions.of(transactions, collector));
   }
 
   private VersionOrder inferVersionOrder(
@@ -295,14 +307,14 @@ final class TransactionAnalysis {
     return builder.build();
   }
 
-  private void countInstances() {
+  private void mergeCollectorCounts() {
     collector
         .kinds()
         .forEach(anomaly -> counts.merge(anomaly, collector.count(anomaly), Math::max));
   }
 
   private void searchCycles() {
-    countInstances();
+    mergeCollectorCounts();
     CycleSearch search = new CycleSearch(graph, forbidden.orderMask(), deadline);
     WriteCycleClassifier classifier =
         new WriteCycleClassifier(dependencies, forbidden.orderMask(), deadline);
@@ -311,7 +323,7 @@ final class TransactionAnalysis {
       if (deadline.isExpired()) {
         return;
       }
-      components++;
+      cyclicComponentCount++;
       for (Cycle each : classifier.reclassify(search.search(component), component)) {
         Cycle cycle = dependencies.classify(each);
         counts.merge(cycle.anomaly(), 1, Integer::sum);
@@ -328,12 +340,12 @@ final class TransactionAnalysis {
    * interpret the history.
    */
   private void searchOrders(long memoryBytes) {
-    if (!isSearchable()) {
+    if (!canSearchForOrder()) {
       return;
     }
     if (dependencies.order() instanceof ListOrders lists) {
       ListAnomalies.findReorderedAppends(transactions, lists, collector);
-      countInstances();
+      mergeCollectorCounts();
     }
     if (options.models().contains(ConsistencyModel.REPEATABLE_READ)) {
       // Adya's levels presuppose that a transaction reads its own writes.
@@ -398,12 +410,12 @@ final class TransactionAnalysis {
       return Verdict.invalid();
     }
     HistoryProblems problems = transactions.problems;
-    if (problems.count() > 0) {
+    if (problems.totalCount() > 0) {
       return Verdict.unknown(
           "the history has "
-              + Plurals.of(problems.count(), "problem")
+              + Plurals.of(problems.totalCount(), "problem")
               + "; the first: "
-              + problems.lines().getFirst());
+              + problems.formatReportedProblems().getFirst());
     }
     String undecided = orderCheck == null ? null : orderCheck.undecidedReason();
     if (undecided != null) {
@@ -435,7 +447,7 @@ final class TransactionAnalysis {
     return violations;
   }
 
-  List<AnomalyCollector.Instance> instances() {
+  List<AnomalyCollector.Instance> nonCycleAnomalyExamples() {
     return collector.instances();
   }
 
@@ -455,14 +467,15 @@ final class TransactionAnalysis {
       return ModelLattice.partitionWeakest(ruledOutByAll);
     }
     if (guarantee != null) {
-      return ModelLattice.ruledOutBy(unconditional, counts.keySet(), guarantee.weakestModel());
+      return ModelLattice.ruledOutBy(
+          unconditional, counts.keySet(), guarantee.weakestImplyingModel());
     }
     return transactions.versions.hasResolvedRetries()
         ? ModelLattice.ruledOutBy(Set.of(), unconditional, ConsistencyModel.READ_COMMITTED)
         : ModelLattice.ruledOutBy(unconditional);
   }
 
-  int components() {
-    return components;
+  int cyclicComponentCount() {
+    return cyclicComponentCount;
   }
 }

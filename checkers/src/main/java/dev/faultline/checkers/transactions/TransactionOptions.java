@@ -75,7 +75,7 @@ public record TransactionOptions(
         all, anomalies, linearizableKeys, sequentialKeys, wfrKeys, examples);
   }
 
-  Set<VersionSource> assumedSources() {
+  Set<VersionSource> assumedVersionOrderSources() {
     Set<VersionSource> sources = EnumSet.noneOf(VersionSource.class);
     if (wfrKeys) {
       sources.add(VersionSource.WFR_KEYS);

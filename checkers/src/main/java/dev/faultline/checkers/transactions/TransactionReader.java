@@ -32,9 +32,9 @@ final class TransactionReader implements HistoryReader.EventVisitor {
   private record Invocation(int index, Event event) {}
 
   private final Transactions transactions;
-  private final MicroOperations operations;
+  private final MicroOperations microOperationParser;
 
-  private final Map<Integer, Invocation> pending = new HashMap<>();
+  private final Map<Integer, Invocation> pendingByProcess = new HashMap<>();
 
   private InitialState initial;
 
@@ -47,13 +47,13 @@ final class TransactionReader implements HistoryReader.EventVisitor {
   /** Whether an operation that was left out may have changed any key. */
   private boolean ignoresAllKeys;
 
-  private int events;
+  private int eventCount;
   private @Nullable Observations observations;
 
   private TransactionReader(Workload workload, InitialState initial) {
     this.initial = initial;
     this.transactions = new Transactions(workload);
-    this.operations = new MicroOperations(transactions);
+    this.microOperationParser = new MicroOperations(transactions);
   }
 
   static Transactions read(History history, Workload workload) {
@@ -91,29 +91,30 @@ final class TransactionReader implements HistoryReader.EventVisitor {
 
   @Override
   public void event(int index, Event event, @Nullable String key) {
-    events++;
+    eventCount++;
     if (observations != null) {
       observations.event(index, event, key);
     }
     if (event.type() == EventType.INVOKE) {
-      pending.put(event.process(), new Invocation(index, event));
+      pendingByProcess.put(event.process(), new Invocation(index, event));
     } else if (!event.isNemesis()) {
-      Invocation invocation = pending.remove(event.process());
+      Invocation invocation = pendingByProcess.remove(event.process());
       if (invocation != null) {
-        add(invocation, index, event);
+        parseAndAddTransaction(invocation, index, event);
       }
     }
   }
 
   @Override
   public void onTruncated() {
-    transactions.cutOffAfter(events - 1);
+    transactions.cutOffAfter(eventCount - 1);
   }
 
   private Transactions finish(boolean hasRealTimeOrder) {
-    pending.values().stream()
+    pendingByProcess.values().stream()
         .sorted(Comparator.comparingInt(Invocation::index))
-        .forEach(invocation -> add(invocation, Transaction.NEVER, invocation.event()));
+        .forEach(invocation ->
+            parseAndAddTransaction(invocation, Transaction.NEVER, invocation.event()));
     // The formats without real-time order define the initial state to be empty.
     InitialStateResolver resolver =
         new InitialStateResolver(
@@ -121,9 +122,9 @@ final class TransactionReader implements HistoryReader.EventVisitor {
             !hasRealTimeOrder && initial.equals(InitialState.UNDECLARED)
                 ? InitialState.EMPTY
                 : initial);
-    resolver.addDeclaredKeys(operations.scans);
+    resolver.addDeclaredKeys(microOperationParser.scans);
     deferred.forEach(Runnable::run);
-    operations.scans.reportIncomparable();
+    microOperationParser.scans.reportIncomparable();
     if (ignoresAllKeys) {
       transactions.ignoredKeys.set(0, transactions.versions.keyCount());
     }
@@ -132,19 +133,19 @@ final class TransactionReader implements HistoryReader.EventVisitor {
     return transactions;
   }
 
-  private void add(Invocation invocation, int completion, Event lastEvent) {
+  private void parseAndAddTransaction(Invocation invocation, int completion, Event lastEvent) {
     int last = completion == Transaction.NEVER ? invocation.index() : completion;
     if (lastEvent.f().equals("init")
         && lastEvent.type() == EventType.OK
         && transactions.count() == 0
         && deferred.isEmpty()
-        && pending.isEmpty()
+        && pendingByProcess.isEmpty()
         && invocation.event().value() instanceof Json.Obj rows) {
       initial = initial.with(rows); // Elle's predicate tests begin with this operation.
       return;
     }
     Json invoked = MicroOperations.padded(invocation.event().value());
-    if (!lastEvent.f().equals(TXN) && operations.validate(invoked) != null) {
+    if (!lastEvent.f().equals(TXN) && microOperationParser.validate(invoked) != null) {
       skipUnparsable(
           invoked,
           lastEvent,
@@ -156,13 +157,13 @@ final class TransactionReader implements HistoryReader.EventVisitor {
       return;
     }
     EventType outcome = lastEvent.type() == EventType.INVOKE ? EventType.INFO : lastEvent.type();
-    Json value = MicroOperations.withPaddedDeletes(lastEvent.value());
+    Json value = MicroOperations.withNullValueAddedToDeletes(lastEvent.value());
     if (outcome != EventType.OK) {
       value = value instanceof Json.Array ? MicroOperations.padded(value) : invoked;
     }
-    MicroOperations.ValidationError problem = operations.validate(value);
+    MicroOperations.ValidationError problem = microOperationParser.validate(value);
     if (problem == null && !value.equals(invoked)) {
-      problem = operations.findMismatch(invoked, value);
+      problem = microOperationParser.findMismatch(invoked, value);
     }
     if (problem != null) {
       skipUnparsable(
@@ -182,8 +183,8 @@ final class TransactionReader implements HistoryReader.EventVisitor {
             invocation.event().timeNanos(),
             lastEvent.timeNanos());
     List<Json> steps = ((Json.Array) value).values();
-    if (operations.hasSeenScan()) {
-      operations.addKeys(steps, outcome);
+    if (microOperationParser.hasSeenScan()) {
+      microOperationParser.addKeys(steps, outcome);
       deferred.add(() -> store(transaction, steps, lastEvent));
     } else {
       store(transaction, steps, lastEvent);
@@ -218,7 +219,7 @@ final class TransactionReader implements HistoryReader.EventVisitor {
 
   private void store(Transaction transaction, List<Json> steps, Event lastEvent) {
     transactions.begin(transaction);
-    operations.addAll(
+    microOperationParser.addAll(
         steps,
         transaction.outcome(),
         lastEvent.meta() != null

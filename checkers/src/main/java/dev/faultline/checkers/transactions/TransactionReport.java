@@ -61,36 +61,36 @@ final class TransactionReport {
   private final Set<Anomaly> violations;
   private final Map<Anomaly, List<Finding>> findings = new LinkedHashMap<>();
 
-  private final Map<Finding, String> diagrams = new HashMap<>();
+  private final Map<Finding, String> svgByFinding = new HashMap<>();
 
   TransactionReport(TransactionAnalysis analysis, TransactionOptions options) {
     this.analysis = analysis;
     this.options = options;
     this.formatter = new TransactionText(analysis.transactions);
     this.violations = analysis.violations();
-    explainInstances();
-    explainCycles();
-    explainRefutation();
+    addNonCycleFindings();
+    addCycleFindings();
+    addRefutationFinding();
   }
 
-  private void explainInstances() {
-    for (AnomalyCollector.Instance each : analysis.instances()) {
-      add(
+  private void addNonCycleFindings() {
+    for (AnomalyCollector.Instance each : analysis.nonCycleAnomalyExamples()) {
+      addFinding(
           each.anomaly(),
           headline(each.anomaly(), each.commonName(), each.text()),
           each.key(),
           each.transactions(),
           List.of(),
-          culprit(each));
+          offendingTransaction(each));
     }
   }
 
-  private void explainCycles() {
+  private void addCycleFindings() {
     List<Cycle> cycles = new ArrayList<>();
     analysis.counts.keySet().forEach(anomaly -> cycles.addAll(analysis.cycles(anomaly)));
     for (Cycle cycle : cycles) {
       CycleExplainer explainer = new CycleExplainer(analysis.dependencies, cycle);
-      addExplained(
+      addFindingWithEvidence(
           cycle.anomaly(),
           explainer.members(),
           () ->
@@ -102,14 +102,14 @@ final class TransactionReport {
     }
   }
 
-  private void explainRefutation() {
+  private void addRefutationFinding() {
     Refutation refutation = analysis.refutation();
     if (refutation == null) {
       return;
     }
     Anomaly anomaly = refutation.anomaly();
     RefutationExplainer explainer = new RefutationExplainer(analysis.dependencies, refutation);
-    addExplained(
+    addFindingWithEvidence(
         anomaly,
         refutation.members(),
         () -> {
@@ -123,27 +123,38 @@ final class TransactionReport {
   }
 
   private record Evidence(
-      String claim, List<String> proof, @Nullable Integer culprit, @Nullable String diagram) {}
+      String claim,
+      List<String> proof,
+      @Nullable Integer offendingTransaction,
+      @Nullable String diagram) {}
 
-  private void addExplained(
-      Anomaly anomaly, List<Integer> members, Supplier<Evidence> explanation) {
+  private void addFindingWithEvidence(
+      Anomaly anomaly, List<Integer> involvedTransactions, Supplier<Evidence> explanation) {
     Evidence evidence =
         Explanations.explainOrFallback(
             explanation, failure -> new Evidence(anomaly.headline(failure), List.of(), null, null));
-    Finding finding = add(anomaly, evidence.claim, null, members, evidence.proof, evidence.culprit);
+    Finding finding =
+        addFinding(
+            anomaly,
+            evidence.claim,
+            null,
+            involvedTransactions,
+            evidence.proof,
+            evidence.offendingTransaction);
     if (evidence.diagram != null) {
-      diagrams.put(finding, evidence.diagram);
+      svgByFinding.put(finding, evidence.diagram);
     }
   }
 
-  private Finding add(
+  private Finding addFinding(
       Anomaly anomaly,
       String claim,
       @Nullable String key,
-      List<Integer> members,
+      List<Integer> involvedTransactions,
       List<String> proof,
-      @Nullable Integer culprit) {
-    List<String> lines = new ArrayList<>(Explanations.lines(() -> formatter.legend(members)));
+      @Nullable Integer offendingTransaction) {
+    List<String> lines =
+        new ArrayList<>(Explanations.lines(() -> formatter.legend(involvedTransactions)));
     lines.addAll(proof);
     lines.addAll(guaranteeNote());
     if (analysis.isOneOfSeveralMatchings()) {
@@ -158,10 +169,12 @@ final class TransactionReport {
                 anomaly,
                 claim,
                 key,
-                formatter.events(members),
+                formatter.sortedEventIndexesOf(involvedTransactions),
                 lines)
             .withImpossibleEvent(
-                culprit == null ? null : formatter.events(List.of(culprit)).getLast());
+                offendingTransaction == null
+                    ? null
+                    : formatter.sortedEventIndexesOf(List.of(offendingTransaction)).getLast());
     findings.computeIfAbsent(anomaly, unused -> new ArrayList<>()).add(finding);
     return finding;
   }
@@ -173,7 +186,7 @@ final class TransactionReport {
   }
 
   /** Returns the transaction with the impossible result, or null if no single one has it. */
-  private static @Nullable Integer culprit(AnomalyCollector.Instance found) {
+  private static @Nullable Integer offendingTransaction(AnomalyCollector.Instance found) {
     if (found.anomaly() == Anomaly.LOST_UPDATE || found.anomaly() == Anomaly.DIRTY_UPDATE) {
       return found.transactions().getLast();
     }
@@ -191,17 +204,17 @@ final class TransactionReport {
         ? List.of()
         : List.of(
             "the version order follows from %s and stronger models, under which each register is %s"
-                .formatted(guarantee.weakestModel().word(), guarantee.label()));
+                .formatted(guarantee.weakestImplyingModel().word(), guarantee.label()));
   }
 
-  CheckResult result(String checker, long startNanos) {
-    return result(checker, startNanos, /* showsOrder= */ false);
+  CheckResult result(String checkerName, long startNanos) {
+    return result(checkerName, startNanos, /* showsOrder= */ false);
   }
 
-  CheckResult result(String checker, long startNanos, boolean showsOrder) {
+  CheckResult result(String checkerName, long startNanos, boolean showsOrder) {
     Verdict verdict = analysis.verdict();
     return new CheckResult(
-        checker,
+        checkerName,
         verdict,
         summary(verdict),
         sortedFindings(),
@@ -229,7 +242,7 @@ final class TransactionReport {
                   violations.stream()
                       .map(each -> each.word() + " × " + analysis.counts.get(each))
                       .collect(Collectors.joining(", ")),
-                  ruledOutNote());
+                  ruledOutModelsSuffix());
       case Verdict.Unknown(String reason) -> reason;
       case Verdict.Valid() ->
           String.format(
@@ -243,7 +256,7 @@ final class TransactionReport {
     };
   }
 
-  private String ruledOutNote() {
+  private String ruledOutModelsSuffix() {
     List<ConsistencyModel> models = analysis.ruledOutModels().weakest();
     return models.isEmpty() ? "" : ", which rules out " + joinNames(models);
   }
@@ -286,7 +299,7 @@ final class TransactionReport {
     if (schedule.size() <= MAX_ORDER_LINES) {
       details.put(
           TransactionChecker.ORDER_LINES,
-          mapSchedule(schedule, index -> Json.of(orderLine(schedule, index))));
+          mapSchedule(schedule, index -> Json.of(describeScheduledTransaction(schedule, index))));
     }
   }
 
@@ -298,7 +311,7 @@ final class TransactionReport {
     return analysis.transactions.get(schedule.transaction(index)).invocation();
   }
 
-  private String orderLine(Schedule schedule, int index) {
+  private String describeScheduledTransaction(Schedule schedule, int index) {
     int snapshot = schedule.snapshot(index);
     String line = formatter.describe(schedule.transaction(index));
     if (snapshot == index) {
@@ -320,19 +333,20 @@ final class TransactionReport {
   private Json.Obj details(Verdict verdict, boolean showsOrder) {
     Map<String, Json> details = new LinkedHashMap<>();
     details.put("workload", Json.of(analysis.transactions.workload.word()));
-    details.put("models", names(options.models().stream().sorted().toList()));
+    details.put("models", modelNamesJson(options.models().stream().sorted().toList()));
     details.put("transactions", Json.of(analysis.transactions.count()));
     details.put("dependencies", Json.of(analysis.graph.edges()));
-    details.put("components", Json.of(analysis.components()));
-    details.put(FORBIDDEN, anomalies(true));
-    details.put(ALLOWED, anomalies(false));
+    details.put("components", Json.of(analysis.cyclicComponentCount()));
+    details.put(FORBIDDEN, anomaliesJson(true));
+    details.put(ALLOWED, anomaliesJson(false));
     ModelLattice.RuledOut excluded =
         verdict instanceof Verdict.Valid
             ? new ModelLattice.RuledOut(List.of(), List.of())
             : analysis.ruledOutModels();
-    details.put("not", names(excluded.weakest()));
-    details.put("alsoNot", names(excluded.stronger()));
-    details.put("problems", texts(analysis.transactions.problems.lines()));
+    details.put("not", modelNamesJson(excluded.weakest()));
+    details.put("alsoNot", modelNamesJson(excluded.stronger()));
+    details.put(
+        "problems", stringArrayJson(analysis.transactions.problems.formatReportedProblems()));
     Integer cutOffAfter = analysis.transactions.cutOffAfter();
     if (cutOffAfter != null) {
       details.put(TransactionChecker.CUT_OFF_AFTER, Json.of(cutOffAfter));
@@ -343,7 +357,7 @@ final class TransactionReport {
     return new Json.Obj(details);
   }
 
-  private Json anomalies(boolean forbidden) {
+  private Json anomaliesJson(boolean forbidden) {
     Map<String, Json> members = new LinkedHashMap<>();
     analysis.counts.forEach((anomaly, count) -> {
       if (violations.contains(anomaly) == forbidden) {
@@ -352,32 +366,34 @@ final class TransactionReport {
         each.put(
             "examples",
             new Json.Array(
-                findings.getOrDefault(anomaly, List.of()).stream().map(this::example).toList()));
+                findings.getOrDefault(anomaly, List.of()).stream()
+                    .map(this::findingJson)
+                    .toList()));
         members.put(anomaly.word(), new Json.Obj(each));
       }
     });
     return new Json.Obj(members);
   }
 
-  private Json example(Finding finding) {
+  private Json findingJson(Finding finding) {
     Map<String, Json> members = new LinkedHashMap<>();
     members.put(
         "events",
         new Json.Array(finding.events().stream().<Json>map(e -> Json.of((long) e)).toList()));
     members.put("claim", Json.of(finding.claim()));
-    members.put("lines", texts(finding.lines()));
-    String diagram = diagrams.get(finding);
+    members.put("lines", stringArrayJson(finding.lines()));
+    String diagram = svgByFinding.get(finding);
     if (diagram != null) {
       members.put("svg", Json.of(diagram));
     }
     return new Json.Obj(members);
   }
 
-  private static Json names(List<ConsistencyModel> models) {
-    return texts(models.stream().map(ConsistencyModel::word).toList());
+  private static Json modelNamesJson(List<ConsistencyModel> models) {
+    return stringArrayJson(models.stream().map(ConsistencyModel::word).toList());
   }
 
-  private static Json texts(List<String> strings) {
+  private static Json stringArrayJson(List<String> strings) {
     return new Json.Array(strings.stream().<Json>map(Json::of).toList());
   }
 }

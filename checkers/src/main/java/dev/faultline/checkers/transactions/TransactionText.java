@@ -12,20 +12,25 @@ import java.util.stream.Stream;
  */
 record TransactionText(Transactions transactions) {
 
-  private static final int MAX_ELEMENTS = 24;
+  private static final int MAX_LIST_ELEMENTS_SHOWN = 24;
 
-  List<String> legend(List<Integer> members) {
-    return IntStream.range(0, members.size())
-        .mapToObj(i -> "T" + (i + 1) + " = " + describe(members.get(i)))
+  /** Returns one line per transaction, of the form {@code T1 = description}. */
+  List<String> legend(List<Integer> transactionIndexes) {
+    return IntStream.range(0, transactionIndexes.size())
+        .mapToObj(i -> "T" + (i + 1) + " = " + describe(transactionIndexes.get(i)))
         .toList();
   }
 
-  String describe(int t) {
-    return clientAndTimes(t) + ": " + transaction(transactions, t) + " " + outcomeLabel(t);
+  String describe(int transactionIndex) {
+    return clientAndTimes(transactionIndex)
+        + ": "
+        + transaction(transactions, transactionIndex)
+        + " "
+        + outcomeLabel(transactionIndex);
   }
 
-  String clientAndTimes(int member) {
-    Transaction t = transactions.get(member);
+  String clientAndTimes(int transactionIndex) {
+    Transaction t = transactions.get(transactionIndex);
     String client = "client " + t.process() + ", #" + t.invocation();
     if (!transactions.hasTimes()) {
       return client;
@@ -36,8 +41,8 @@ record TransactionText(Transactions transactions) {
         + (t.hasCompleted() ? " – " + Times.instant(t.completionNanos()) : "");
   }
 
-  private String outcomeLabel(int member) {
-    Transaction t = transactions.get(member);
+  private String outcomeLabel(int transactionIndex) {
+    Transaction t = transactions.get(transactionIndex);
     return switch (t.outcome()) {
       case OK -> "ok";
       case INFO, INVOKE -> t.hasCompleted() ? "unknown" : "never completed";
@@ -45,8 +50,8 @@ record TransactionText(Transactions transactions) {
     };
   }
 
-  List<Integer> events(List<Integer> members) {
-    return members.stream()
+  List<Integer> sortedEventIndexesOf(List<Integer> transactionIndexes) {
+    return transactionIndexes.stream()
         .map(transactions::get)
         .flatMap(t -> Stream.of(t.invocation(), t.completion()))
         .filter(event -> event != Transaction.NEVER)
@@ -75,7 +80,7 @@ record TransactionText(Transactions transactions) {
   }
 
   static String operation(Transactions transactions, int op) {
-    return operation(transactions, op, MAX_ELEMENTS);
+    return operation(transactions, op, MAX_LIST_ELEMENTS_SHOWN);
   }
 
   /**
@@ -84,7 +89,11 @@ record TransactionText(Transactions transactions) {
   static String operation(Transactions transactions, int op, int maxElements) {
     Selection selection = transactions.selection(op);
     if (selection != null) {
-      return "[scan " + selection.text() + " " + rows(transactions, op, maxElements) + "]";
+      return "[scan "
+          + selection.text()
+          + " "
+          + formatScanResult(transactions, op, maxElements)
+          + "]";
     }
     String key = transactions.versions.keyName(transactions.key(op));
     if (transactions.isDelete(op)) {
@@ -103,7 +112,7 @@ record TransactionText(Transactions transactions) {
    * elements.
    */
   static String readResult(Transactions transactions, int read) {
-    return readResult(transactions, read, MAX_ELEMENTS);
+    return readResult(transactions, read, MAX_LIST_ELEMENTS_SHOWN);
   }
 
   private static String readResult(Transactions transactions, int read, int maxElements) {
@@ -120,7 +129,7 @@ record TransactionText(Transactions transactions) {
     return out.append(']').toString();
   }
 
-  private static String rows(Transactions transactions, int scan, int maxRows) {
+  private static String formatScanResult(Transactions transactions, int scan, int maxRows) {
     if (!transactions.get(transactions.transactionOf(scan)).isOk()) {
       return "?";
     }

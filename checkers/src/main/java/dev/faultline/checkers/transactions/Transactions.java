@@ -60,26 +60,31 @@ final class Transactions {
   /** What the history suggests about its undeclared initial state. */
   InitialStateResolver.Evidence preloadEvidence = InitialStateResolver.Evidence.NONE;
 
-  private final Map<Integer, Selection> selections = new HashMap<>();
+  private final Map<Integer, Selection> selectionByScanOperation = new HashMap<>();
   private @Nullable AmbiguousReads ambiguousReads;
 
   private final List<Transaction> all = new ArrayList<>();
 
   /**
-   * The index of each transaction's first micro-operation. {@code owners} maps each micro-operation
-   * to its transaction.
+   * The index of each transaction's first micro-operation. {@code transactionByOperation} maps each
+   * micro-operation to its transaction.
    */
   private final IntList firstOperations = new IntList();
 
   private final IntList transactionByOperation = new IntList();
-  private final IntList keys = new IntList();
-  private final IntList values = new IntList();
+  private final IntList keyByOperation = new IntList();
+  private final IntList versionOrListByOperation = new IntList();
+
+  /**
+   * For each micro-operation, the number of versions that it read, or {@code WRITE} or {@code
+   * UNKNOWN_READ}.
+   */
   private final IntList lengths = new IntList();
 
   /** The latest micro-operation on each key, or -1. */
   private final IntList latestByKey = new IntList();
 
-  private final BitSet sharedKeys = new BitSet();
+  private final BitSet operationsSharingKey = new BitSet();
 
   /**
    * The revision reported for each micro-operation, or 0 if none. The array may be shorter than the
@@ -107,7 +112,7 @@ final class Transactions {
   void begin(Transaction transaction) {
     all.add(transaction);
     hasTimes |= transaction.completionNanos() >= TimeUnit.MILLISECONDS.toNanos(1);
-    firstOperations.add(keys.size());
+    firstOperations.add(keyByOperation.size());
   }
 
   /** Adds a write. A delete is a write of null. */
@@ -121,12 +126,12 @@ final class Transactions {
         versions.markIntermediate(before, value(before));
       }
     }
-    versions.recordWrite(keys.size(), version, all.getLast().isFailed());
-    add(key, version, WRITE);
+    versions.recordWrite(keyByOperation.size(), version, all.getLast().isFailed());
+    addMicroOperation(key, version, WRITE);
   }
 
   void addUnknownRead(int key) {
-    add(key, versions.initial(key), UNKNOWN_READ);
+    addMicroOperation(key, versions.initial(key), UNKNOWN_READ);
   }
 
   /**
@@ -136,21 +141,21 @@ final class Transactions {
   void addRead(int key, Json result) {
     if (workload == Workload.APPEND) {
       List<Json> elements = result instanceof Json.Array(List<Json> items) ? items : List.of();
-      add(key, lists.add(key, elements), elements.size());
+      addMicroOperation(key, lists.add(key, elements), elements.size());
     } else if (result instanceof Json.Null) {
-      add(key, versions.initial(key), 0);
+      addMicroOperation(key, versions.initial(key), 0);
     } else {
-      add(key, versions.version(key, versions.values.encode(result)), 1);
+      addMicroOperation(key, versions.version(key, versions.values.encode(result)), 1);
     }
   }
 
   void addListRead(int key, int[] elements) {
-    add(key, lists.add(key, elements), elements.length);
+    addMicroOperation(key, lists.add(key, elements), elements.length);
   }
 
   /** Adds a scan. It accesses no key itself; {@link #addScanned} adds its reads. */
   void addScan(Selection selection) {
-    selections.put(operationCount(), selection);
+    selectionByScanOperation.put(operationCount(), selection);
     addUnknownRead(versions.key(NO_KEY));
   }
 
@@ -167,7 +172,7 @@ final class Transactions {
 
   /** Changes the version that the read of a register observed. */
   void setVersionRead(int read, int version) {
-    values.set(read, version);
+    versionOrListByOperation.set(read, version);
     lengths.set(read, versions.isInitial(version) ? 0 : 1);
   }
 
@@ -175,7 +180,7 @@ final class Transactions {
   void forgetIgnoredReads() {
     for (int op = 0; !ignoredKeys.isEmpty() && op < operationCount(); op++) {
       if (!isWrite(op) && ignoredKeys.get(key(op))) {
-        values.set(op, versions.initial(key(op)));
+        versionOrListByOperation.set(op, versions.initial(key(op)));
         lengths.set(op, UNKNOWN_READ);
         scans.omitted().clear(op);
       }
@@ -189,25 +194,26 @@ final class Transactions {
     return latestByKey.get(key);
   }
 
-  private void add(int key, int value, int length) {
+  private void addMicroOperation(int key, int versionOrListIndex, int readLengthOrSentinel) {
     int previous = latestOperation(key);
     if (previous >= firstOperations.last()) {
-      sharedKeys.set(previous);
-      sharedKeys.set(keys.size());
+      operationsSharingKey.set(previous);
+      operationsSharingKey.set(keyByOperation.size());
     }
-    latestByKey.set(key, keys.size());
+    latestByKey.set(key, keyByOperation.size());
     transactionByOperation.add(count() - 1);
-    keys.add(key);
-    values.add(value);
-    lengths.add(length);
+    keyByOperation.add(key);
+    versionOrListByOperation.add(versionOrListIndex);
+    lengths.add(readLengthOrSentinel);
   }
 
   /** Records the revision reported for the most recently added micro-operation. */
   void recordRevision(long revision) {
-    if (revisions.length < keys.size()) {
-      revisions = Arrays.copyOf(revisions, Math.addExact(keys.size(), keys.size()));
+    if (revisions.length < keyByOperation.size()) {
+      revisions =
+          Arrays.copyOf(revisions, Math.addExact(keyByOperation.size(), keyByOperation.size()));
     }
-    revisions[keys.size() - 1] = revision;
+    revisions[keyByOperation.size() - 1] = revision;
   }
 
   /**
@@ -233,15 +239,16 @@ final class Transactions {
 
   /** Returns the total number of micro-operations. */
   int operationCount() {
-    return keys.size();
+    return keyByOperation.size();
   }
 
   int firstOperation(int transaction) {
     return firstOperations.get(transaction);
   }
 
+  /** Returns the index just past the last micro-operation of {@code transaction}. */
   int endOperation(int transaction) {
-    return transaction + 1 < count() ? firstOperations.get(transaction + 1) : keys.size();
+    return transaction + 1 < count() ? firstOperations.get(transaction + 1) : keyByOperation.size();
   }
 
   int transactionOf(int operation) {
@@ -273,12 +280,12 @@ final class Transactions {
    * operation}.
    */
   boolean sharesKey(int operation) {
-    return sharedKeys.get(operation);
+    return operationsSharingKey.get(operation);
   }
 
   /** Visits the reads that {@linkplain #sharesKey share their key}. */
   void forEachReadOfSharedKey(IntConsumer visitor) {
-    sharedKeys.stream().filter(this::isRead).forEach(visitor);
+    operationsSharingKey.stream().filter(this::isRead).forEach(visitor);
   }
 
   /** Visits the reads of committed transactions, the only reads whose results are known. */
@@ -314,7 +321,9 @@ final class Transactions {
         || (workload == Workload.WR && isRead(operation) && versions.isAmbiguous(value(operation)));
   }
 
-  /** Returns whether the open {@code read} has the result that observing {@code version} gives. */
+  /**
+   * Returns whether the ambiguous {@code read} has the result that observing {@code version} gives.
+   */
   boolean explains(int version, int read) {
     if (versions.isInitial(version) && unknownInitially.get(key(read))) {
       return true;
@@ -327,10 +336,10 @@ final class Transactions {
 
   /** Returns what the scan of {@code operation} selects, or null if it is not part of a scan. */
   @Nullable Selection selection(int operation) {
-    return selections.get(scans.statement(operation));
+    return selectionByScanOperation.get(scans.statement(operation));
   }
 
-  /** Returns the possible sources of the open reads. The history must be complete. */
+  /** Returns the possible sources of the ambiguous reads. The history must be complete. */
   AmbiguousReads ambiguousReads() {
     if (ambiguousReads == null) {
       ambiguousReads = new AmbiguousReads(this);
@@ -339,7 +348,7 @@ final class Transactions {
   }
 
   int key(int operation) {
-    return keys.get(operation);
+    return keyByOperation.get(operation);
   }
 
   /**
@@ -347,7 +356,7 @@ final class Transactions {
    * returns the index of its list in {@link ListStore}.
    */
   int value(int operation) {
-    return values.get(operation);
+    return versionOrListByOperation.get(operation);
   }
 
   /**
@@ -373,7 +382,7 @@ final class Transactions {
 
   /** Returns whether {@code read} returned a prefix of its key's trunk. */
   boolean isTrunkPrefix(int read) {
-    return workload == Workload.APPEND && value(read) == lists.trunk(key(read));
+    return workload == Workload.APPEND && value(read) == lists.trunkIndex(key(read));
   }
 
   /**
@@ -389,13 +398,17 @@ final class Transactions {
     return length(read) == 0 ? versions.initial(key(read)) : versionRead(read, length(read) - 1);
   }
 
+  /**
+   * Returns the last event of a truncated file (-1 if it has none), or null if the file is
+   * complete.
+   */
   @Nullable Integer cutOffAfter() {
     return cutOffAfter;
   }
 
   long sizeBytes() {
     return TRANSACTION_BYTES * count()
-        + 4 * keys.sizeBytes()
+        + 4 * keyByOperation.sizeBytes()
         + (long) revisions.length * Long.BYTES
         + versions.sizeBytes()
         + lists.sizeBytes();

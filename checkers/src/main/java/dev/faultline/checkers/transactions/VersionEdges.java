@@ -61,36 +61,38 @@ final class VersionEdges {
     return accessesByKey.get(key);
   }
 
-  List<Edge> of(VersionSource source) {
+  List<Edge> edgesFrom(VersionSource source) {
     List<Edge> edges = new ArrayList<>();
     switch (source) {
-      case INITIAL_STATE -> afterInitialState(edges);
-      case MOD_REVISIONS -> forEachKey(key -> byRevision(key, edges));
+      case INITIAL_STATE -> addInitialStateEdges(edges);
+      case MOD_REVISIONS -> forEachKey(key -> addRevisionEdges(key, edges));
       case LISTS -> {
         ListOrders orders = lists;
         if (orders != null) {
-          forEachKey(key -> byList(orders, key, edges));
+          forEachKey(key -> addListEdges(orders, key, edges));
         }
       }
-      case WFR_KEYS -> forEachKey(key -> writesFollowReads(key, edges));
-      case SEQUENTIAL_KEYS -> forEachKey(key -> sequential(key, edges));
-      case LINEARIZABLE_KEYS -> forEachKey(key -> linearizable(key, edges));
+      case WFR_KEYS -> forEachKey(key -> addWritesFollowReadsEdges(key, edges));
+      case SEQUENTIAL_KEYS -> forEachKey(key -> addProcessOrderEdges(key, edges));
+      case LINEARIZABLE_KEYS -> forEachKey(key -> addRealTimeEdges(key, edges));
     }
     return edges;
   }
 
   private void forEachKey(IntConsumer action) {
-    IntStream.range(0, transactions.versions.keyCount()).filter(this::isReliable).forEach(action);
+    IntStream.range(0, transactions.versions.keyCount())
+        .filter(this::hasReliableVersionOrder)
+        .forEach(action);
   }
 
-  private boolean isReliable(int key) {
+  private boolean hasReliableVersionOrder(int key) {
     return lists == null || !lists.isUnreliable(key);
   }
 
   /** Orders each version that was read or written externally after the initial state of its key. */
-  private void afterInitialState(List<Edge> edges) {
+  private void addInitialStateEdges(List<Edge> edges) {
     VersionTable versions = transactions.versions;
-    boolean[] isRead = new boolean[versions.count()];
+    boolean[] isRead = new boolean[versions.versionCount()];
     transactions.forEachRead(
         read -> isRead[transactions.versionRead(read)] |= transactions.isFirstAccess(read));
     for (int version = 0; version < isRead.length; version++) {
@@ -99,8 +101,9 @@ final class VersionEdges {
           isRead[version]
               ? !versions.isAmbiguous(version)
               : versions.isCommitted(version) && !versions.isIntermediate(version);
-      if (isExternal && isReliable(key)) {
-        add(edges, versions.initial(key), version, VersionSource.INITIAL_STATE);
+      if (isExternal && hasReliableVersionOrder(key)) {
+        addEdgeIfDistinctAndKnown(
+            edges, versions.initial(key), version, VersionSource.INITIAL_STATE);
       }
     }
   }
@@ -153,18 +156,18 @@ final class VersionEdges {
     return distinct.toArray();
   }
 
-  private void byList(ListOrders orders, int key, List<Edge> edges) {
+  private void addListEdges(ListOrders orders, int key, List<Edge> edges) {
     int[] versions = versions(key);
     int last = transactions.versions.initial(key);
-    for (int version : orders.order(key)) {
+    for (int version : orders.observedVersionOrder(key)) {
       if (Arrays.binarySearch(versions, version) >= 0) {
-        add(edges, last, version, VersionSource.LISTS);
+        addEdgeIfDistinctAndKnown(edges, last, version, VersionSource.LISTS);
         last = version;
       }
     }
     for (int version : orders.unobserved(key)) {
       if (Arrays.binarySearch(versions, version) >= 0) {
-        add(edges, last, version, VersionSource.LISTS);
+        addEdgeIfDistinctAndKnown(edges, last, version, VersionSource.LISTS);
       }
     }
   }
@@ -173,7 +176,7 @@ final class VersionEdges {
    * Orders the versions of {@code key} by revision. Versions that share a revision, which is an
    * anomaly, are left unordered.
    */
-  private void byRevision(int key, List<Edge> edges) {
+  private void addRevisionEdges(int key, List<Edge> edges) {
     Map<Long, List<Integer>> byRevision = new TreeMap<>();
     for (int version : revisions.isEmpty() ? new int[0] : versions(key)) {
       byRevision.computeIfAbsent(revisions.of(version), unused -> new ArrayList<>()).add(version);
@@ -182,19 +185,20 @@ final class VersionEdges {
     int last = Access.NONE;
     for (List<Integer> versions : byRevision.values()) {
       if (versions.size() == 1) {
-        add(edges, last, versions.getFirst(), VersionSource.MOD_REVISIONS);
+        addEdgeIfDistinctAndKnown(edges, last, versions.getFirst(), VersionSource.MOD_REVISIONS);
         last = versions.getFirst();
       }
     }
   }
 
-  private void writesFollowReads(int key, List<Edge> edges) {
+  private void addWritesFollowReadsEdges(int key, List<Edge> edges) {
     for (Access access : knownAccesses(key)) {
-      add(edges, access.read(), access.written(), VersionSource.WFR_KEYS, access, access);
+      addEdgeIfDistinctAndKnown(
+          edges, access.read(), access.written(), VersionSource.WFR_KEYS, access, access);
     }
   }
 
-  private void sequential(int key, List<Edge> edges) {
+  private void addProcessOrderEdges(int key, List<Edge> edges) {
     Map<Integer, Access> last = new HashMap<>();
     for (Access access : knownAccesses(key)) {
       Access before = last.put(transaction(access).process(), access);
@@ -208,12 +212,12 @@ final class VersionEdges {
    * Orders each access after those that completed before it was invoked, omitting edges implied by
    * transitivity.
    */
-  private void linearizable(int key, List<Edge> edges) {
-    List<Access> byEnd = sorted(key, Transaction::completion);
+  private void addRealTimeEdges(int key, List<Edge> edges) {
+    List<Access> byEnd = knownAccessesSortedBy(key, Transaction::completion);
     Map<Access, List<Access>> predecessors = new HashMap<>();
     Set<Access> latest = new LinkedHashSet<>();
     int completedCount = 0;
-    for (Access next : sorted(key, Transaction::invocation)) {
+    for (Access next : knownAccessesSortedBy(key, Transaction::invocation)) {
       while (transaction(byEnd.get(completedCount)).completion() < transaction(next).invocation()) {
         Access ended = byEnd.get(completedCount++);
         predecessors.getOrDefault(ended, List.of()).forEach(latest::remove);
@@ -224,9 +228,9 @@ final class VersionEdges {
     }
   }
 
-  private List<Access> sorted(int key, ToIntFunction<Transaction> event) {
+  private List<Access> knownAccessesSortedBy(int key, ToIntFunction<Transaction> eventIndexOf) {
     return knownAccesses(key).stream()
-        .sorted(Comparator.comparingInt(access -> event.applyAsInt(transaction(access))))
+        .sorted(Comparator.comparingInt(access -> eventIndexOf.applyAsInt(transaction(access))))
         .toList();
   }
 
@@ -245,7 +249,8 @@ final class VersionEdges {
   }
 
   private void addAccessEdge(List<Edge> edges, Access first, Access second, VersionSource source) {
-    add(edges, first.finalVersion(), positioningVersion(second), source, first, second);
+    addEdgeIfDistinctAndKnown(
+        edges, first.writtenOrElseReadVersion(), positioningVersion(second), source, first, second);
   }
 
   /**
@@ -263,11 +268,17 @@ final class VersionEdges {
     return isPlacedByRead ? access.read() : access.written();
   }
 
-  private void add(
-      List<Edge> edges, int before, int after, VersionSource source, Access... accesses) {
+  private void addEdgeIfDistinctAndKnown(
+      List<Edge> edges,
+      int earlierVersion,
+      int laterVersion,
+      VersionSource source,
+      Access... accesses) {
     deadline.check();
-    if (before != after && before != Access.NONE && after != Access.NONE) {
-      edges.add(new Edge(before, after, source, List.of(accesses)));
+    if (earlierVersion != laterVersion
+        && earlierVersion != Access.NONE
+        && laterVersion != Access.NONE) {
+      edges.add(new Edge(earlierVersion, laterVersion, source, List.of(accesses)));
     }
   }
 }

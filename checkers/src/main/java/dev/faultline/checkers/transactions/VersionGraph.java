@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.function.IntPredicate;
 
 /**
- * The known version order of all registers, as a directed graph whose edges, called steps, are
- * indexed by source version.
+ * The known version order of all registers, as a directed graph whose edges are indexed by source
+ * version.
  */
 final class VersionGraph {
 
@@ -23,11 +23,11 @@ final class VersionGraph {
    */
   record Edge(int before, int after, VersionSource source, List<Access> accesses) {
 
-    Access first() {
+    Access earlierAccess() {
       return accesses.getFirst();
     }
 
-    Access second() {
+    Access laterAccess() {
       return accesses.getLast();
     }
   }
@@ -46,7 +46,7 @@ final class VersionGraph {
   /** For each version, the index of its first outgoing edge. */
   private final int[] starts;
 
-  private int traversals;
+  private int traversedEdgeCount;
 
   VersionGraph(int versions, List<Edge> edges) {
     starts = new int[versions + 1];
@@ -60,7 +60,7 @@ final class VersionGraph {
     this.edges = Arrays.asList(sorted);
   }
 
-  List<Edge> all() {
+  List<Edge> allEdges() {
     return edges;
   }
 
@@ -81,7 +81,7 @@ final class VersionGraph {
     Deque<Integer> queue = new ArrayDeque<>(List.of(before));
     while (!queue.isEmpty() && !reachedBy.containsKey(after)) {
       for (Edge edge : edgesFrom(queue.remove())) {
-        traversals++;
+        traversedEdgeCount++;
         int to = edge.after();
         if ((to == after || mayTraverse.test(to)) && reachedBy.putIfAbsent(to, edge) == null) {
           queue.add(to);
@@ -100,9 +100,9 @@ final class VersionGraph {
   /** Returns a short cycle within {@code versions}, which must be sorted. */
   List<Edge> shortCycle(int[] versions) {
     List<Edge> best = List.of();
-    traversals = 0;
+    traversedEdgeCount = 0;
     for (int version : versions) {
-      if (best.size() == MIN_CYCLE_LENGTH || traversals >= MAX_SHORTENING_STEPS) {
+      if (best.size() == MIN_CYCLE_LENGTH || traversedEdgeCount >= MAX_SHORTENING_STEPS) {
         break;
       }
       List<Edge> found =

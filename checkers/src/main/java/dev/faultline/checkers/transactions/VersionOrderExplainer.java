@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * @param names returns the display name of a transaction
  */
 record VersionOrderExplainer(
-    VersionEdges sources, IntPredicate isDescribed, IntFunction<String> names) {
+    VersionEdges versionEdges, IntPredicate isDescribed, IntFunction<String> names) {
 
   /**
    * Explains why {@code before} precedes {@code after}, given the path {@code path} between them.
@@ -23,51 +23,54 @@ record VersionOrderExplainer(
   String explain(int before, int after, List<Edge> path) {
     if (path.size() == 1) {
       boolean isInitial = path.getFirst().source() == VersionSource.INITIAL_STATE;
-      return isInitial ? "" : reason(path.getFirst());
+      return isInitial ? "" : explainEdge(path.getFirst());
     }
-    Revisions revisions = sources.revisions();
+    Revisions revisions = versionEdges.revisions();
     boolean isOrderedByRevision =
         revisions.of(before) != Revisions.UNKNOWN && revisions.of(before) < revisions.of(after);
-    return isOrderedByRevision ? byRevision(before, after) : describePath(path);
+    return isOrderedByRevision ? describeRevisionOrder(before, after) : describePath(path);
   }
 
   String describePath(List<Edge> path) {
     return path.stream()
         .map(edge ->
-            "%s before %s (%s)".formatted(text(edge.before()), text(edge.after()), reason(edge)))
+            "%s before %s (%s)"
+                .formatted(valueText(edge.before()), valueText(edge.after()), explainEdge(edge)))
         .collect(Collectors.joining(", "));
   }
 
-  private String reason(Edge edge) {
+  private String explainEdge(Edge edge) {
     return switch (edge.source()) {
       case INITIAL_STATE -> "the initial state comes first";
-      case MOD_REVISIONS -> byRevision(edge.before(), edge.after());
+      case MOD_REVISIONS -> describeRevisionOrder(edge.before(), edge.after());
       case LISTS -> "the order in the lists that were read";
       case WFR_KEYS ->
           "writes follow reads: %s read %s before it wrote %s"
               .formatted(
-                  names.apply(edge.first().transaction()), text(edge.before()), text(edge.after()));
+                  names.apply(edge.earlierAccess().transaction()),
+                  valueText(edge.before()),
+                  valueText(edge.after()));
       case SEQUENTIAL_KEYS ->
           "sequential keys: client %s ran %s before %s"
               .formatted(
-                  transaction(edge.first()).process(),
-                  describeAccess(edge.first(), edge.before(), ","),
-                  describeAccess(edge.second(), edge.after(), ""));
+                  transaction(edge.earlierAccess()).process(),
+                  describeAccess(edge.earlierAccess(), edge.before(), ","),
+                  describeAccess(edge.laterAccess(), edge.after(), ""));
       case LINEARIZABLE_KEYS -> {
         long nanos =
-            transaction(edge.second()).invocationNanos()
-                - transaction(edge.first()).completionNanos();
+            transaction(edge.laterAccess()).invocationNanos()
+                - transaction(edge.earlierAccess()).completionNanos();
         yield "linearizable keys: %s completed %sbefore %s began"
             .formatted(
-                describeAccess(edge.first(), edge.before(), ","),
+                describeAccess(edge.earlierAccess(), edge.before(), ","),
                 nanos > 0 ? Times.duration(nanos) + " " : "",
-                describeAccess(edge.second(), edge.after(), ","));
+                describeAccess(edge.laterAccess(), edge.after(), ","));
       }
     };
   }
 
   private Transaction transaction(Access access) {
-    return sources.transactions().get(access.transaction());
+    return versionEdges.transactions().get(access.transaction());
   }
 
   /**
@@ -79,15 +82,15 @@ record VersionOrderExplainer(
     String verb = access.written() == version ? "wrote " : "read ";
     return isDescribed.test(t)
         ? names.apply(t)
-        : names.apply(t) + ", which " + verb + text(version) + suffix;
+        : names.apply(t) + ", which " + verb + valueText(version) + suffix;
   }
 
-  private String byRevision(int before, int after) {
-    Revisions revisions = sources.revisions();
+  private String describeRevisionOrder(int before, int after) {
+    Revisions revisions = versionEdges.revisions();
     return "mod revision " + revisions.of(before) + " < " + revisions.of(after);
   }
 
-  private String text(int version) {
-    return sources.transactions().versions.text(version);
+  private String valueText(int version) {
+    return versionEdges.transactions().versions.text(version);
   }
 }

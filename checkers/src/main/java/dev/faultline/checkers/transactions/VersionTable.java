@@ -34,26 +34,30 @@ final class VersionTable {
   /** The code of null, which is the value of a key that does not exist. */
   static final long ABSENT = 0;
 
-  private final Map<Json, Integer> keys = new HashMap<>();
-  private final List<Json> names = new ArrayList<>();
+  private final Map<Json, Integer> keyIdByName = new HashMap<>();
+  private final List<Json> keyNames = new ArrayList<>();
 
   /** The JSON text of each key that is not a string. */
   private final Set<String> nonStringKeyNames = new HashSet<>();
 
+  /** The initial version of each key. */
   private final IntList initial = new IntList();
 
   /** The versions that existed before the history began. */
   private final BitSet preloaded = new BitSet();
 
-  private final List<LongTable> byCode = new ArrayList<>();
+  private final List<LongTable> versionsByKeyAndCode = new ArrayList<>();
   final ValuePool values = new ValuePool();
 
   private final IntList keyOf = new IntList();
-  private long[] codes = new long[1024];
-  private final IntList writes = new IntList();
 
-  private final BitSet failed = new BitSet();
-  private final BitSet intermediate = new BitSet();
+  /** The value of each version, as encoded by {@code values}. */
+  private long[] codes = new long[1024];
+
+  private final IntList writeOperationByVersion = new IntList();
+
+  private final BitSet writtenOnlyByFailed = new BitSet();
+  private final BitSet overwrittenByOwnTransaction = new BitSet();
 
   /** For each version that was written more than once, the second write. */
   private final NavigableMap<Integer, Integer> duplicateWrites = new TreeMap<>();
@@ -64,27 +68,29 @@ final class VersionTable {
   /** The written versions that a read cannot tell from the initial state of their key. */
   private final BitSet sameAsInitial = new BitSet();
 
+  /** Whether a value that a failed transaction also wrote is attributed to its other writer. */
   private boolean resolvesRetries = true;
 
   /** How the value of a key that does not exist is displayed. */
   String absentText = "nil";
 
   int keyCount() {
-    return names.size();
+    return keyNames.size();
   }
 
+  /** Returns the ID of the key {@code name}, registering the key if it is new. */
   int key(Json name) {
-    Integer known = keys.get(name);
+    Integer known = keyIdByName.get(name);
     if (known != null) {
       return known;
     }
-    int key = names.size();
-    keys.put(name, key);
-    names.add(name);
+    int key = keyNames.size();
+    keyIdByName.put(name, key);
+    keyNames.add(name);
     if (!(name instanceof Json.Text)) {
       nonStringKeyNames.add(JsonWriter.toString(name));
     }
-    byCode.add(new LongTable());
+    versionsByKeyAndCode.add(new LongTable());
     initial.add(add(key, ABSENT));
     return key;
   }
@@ -94,15 +100,15 @@ final class VersionTable {
    * is quoted if a non-string key has the same spelling, or if it starts with a quotation mark.
    */
   String keyName(int key) {
-    return names.get(key) instanceof Json.Text(String text)
+    return keyNames.get(key) instanceof Json.Text(String text)
             && !text.startsWith("\"")
             && !nonStringKeyNames.contains(text)
         ? text
-        : JsonWriter.toString(names.get(key));
+        : JsonWriter.toString(keyNames.get(key));
   }
 
   Json name(int key) {
-    return names.get(key);
+    return keyNames.get(key);
   }
 
   /** Returns {@code key} as it is written as the name of a member of a JSON object. */
@@ -118,10 +124,10 @@ final class VersionTable {
     if (!nonStringKeyNames.contains(name)) {
       return Json.of(name);
     }
-    return keys.containsKey(Json.of(name)) ? null : JsonReader.parse(name);
+    return keyIdByName.containsKey(Json.of(name)) ? null : JsonReader.parse(name);
   }
 
-  int count() {
+  int versionCount() {
     return keyOf.size();
   }
 
@@ -164,8 +170,11 @@ final class VersionTable {
     return initial.get(keyOf.get(version)) == version;
   }
 
+  /**
+   * Returns the version of {@code key} whose encoded value is {@code code}, adding it if it is new.
+   */
   int version(int key, long code) {
-    LongTable known = byCode.get(key);
+    LongTable known = versionsByKeyAndCode.get(key);
     int version = known.get(code);
     if (version == LongTable.NONE) {
       version = add(key, code);
@@ -182,22 +191,22 @@ final class VersionTable {
     }
     codes[version] = code;
     keyOf.add(key);
-    writes.add(NONE);
+    writeOperationByVersion.add(NONE);
     return version;
   }
 
   /** Records that {@code operation} wrote {@code version}. */
   void recordWrite(int operation, int version, boolean hasFailed) {
     if (isGarbage(version)) {
-      writes.set(version, operation);
-      failed.set(version, hasFailed);
+      writeOperationByVersion.set(version, operation);
+      writtenOnlyByFailed.set(version, hasFailed);
     } else if (hasFailed) {
       retried.putIfAbsent(version, operation);
-    } else if (failed.get(version)) {
-      retried.putIfAbsent(version, writes.get(version));
-      writes.set(version, operation);
-      failed.clear(version);
-      intermediate.clear(version);
+    } else if (writtenOnlyByFailed.get(version)) {
+      retried.putIfAbsent(version, writeOperationByVersion.get(version));
+      writeOperationByVersion.set(version, operation);
+      writtenOnlyByFailed.clear(version);
+      overwrittenByOwnTransaction.clear(version);
     } else {
       duplicateWrites.putIfAbsent(version, operation);
     }
@@ -217,14 +226,14 @@ final class VersionTable {
 
   /** Records that the transaction of {@code operation}, a write, wrote the same key again. */
   void markIntermediate(int operation, int version) {
-    if (writes.get(version) == operation) {
-      intermediate.set(version);
+    if (writeOperationByVersion.get(version) == operation) {
+      overwrittenByOwnTransaction.set(version);
     }
   }
 
   /** Returns the write of {@code version}: the first that did not fail, or else the first. */
   int writeOf(int version) {
-    return writes.get(version);
+    return writeOperationByVersion.get(version);
   }
 
   /** Returns the ambiguous versions, each with a write other than {@link #writeOf}. */
@@ -236,6 +245,10 @@ final class VersionTable {
     return all;
   }
 
+  /**
+   * Returns whether a read of {@code version} has several possible sources, counting the initial
+   * state.
+   */
   boolean isAmbiguous(int version) {
     return sameAsInitial.get(version)
         || (!duplicateWrites.isEmpty() && duplicateWrites.containsKey(version))
@@ -243,26 +256,31 @@ final class VersionTable {
   }
 
   boolean isIntermediate(int version) {
-    return intermediate.get(version);
+    return overwrittenByOwnTransaction.get(version);
   }
 
   /** Returns whether {@code version} has exactly one writer that may have committed. */
   boolean isCommitted(int version) {
-    return !isGarbage(version) && !failed.get(version) && !isAmbiguous(version);
+    return !isGarbage(version) && !writtenOnlyByFailed.get(version) && !isAmbiguous(version);
   }
 
   boolean isAborted(int version) {
-    return failed.get(version) && !isAmbiguous(version);
+    return writtenOnlyByFailed.get(version) && !isAmbiguous(version);
   }
 
+  /**
+   * Returns whether no transaction wrote {@code version}, which includes initial and preloaded
+   * versions.
+   */
   boolean isGarbage(int version) {
-    return writes.get(version) == NONE;
+    return writeOperationByVersion.get(version) == NONE;
   }
 
   int keyOf(int version) {
     return keyOf.get(version);
   }
 
+  /** Returns the value of {@code version}, as encoded by {@code values}. */
   long code(int version) {
     return codes[version];
   }
@@ -279,6 +297,6 @@ final class VersionTable {
     // version.
     return (long) codes.length * Long.BYTES
         + 2 * keyOf.sizeBytes()
-        + 3L * count() * (Long.BYTES + Integer.BYTES);
+        + 3L * versionCount() * (Long.BYTES + Integer.BYTES);
   }
 }

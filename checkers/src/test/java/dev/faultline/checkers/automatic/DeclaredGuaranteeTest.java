@@ -45,9 +45,9 @@ class DeclaredGuaranteeTest {
   void anEventuallyConsistentWorkloadSelectsItsModel() {
     History history = new Script().did(0, "add", "1").did(1, "read", "null", "[1]").history();
     List<String> unknownModel = List.of("no-such-model");
-    assertThat(new DeclaredGuarantee("g-set", unknownModel).recognise(history).names())
+    assertThat(new DeclaredGuarantee("g-set", unknownModel).recognise(history).candidateNames())
         .containsExactly("g-set");
-    assertThat(new DeclaredGuarantee("set", List.of()).recognise(history).names())
+    assertThat(new DeclaredGuarantee("set", List.of()).recognise(history).candidateNames())
         .containsExactly("set", "g-set");
   }
 

@@ -21,11 +21,11 @@ class HistoryScanTest {
     Script script = new Script().nemesis("start", "1").key("a").did(0, "write", "1");
     assertThat(seen(survey, script.key(null).did(0, "write", "2").nemesis("stop", "1")))
         .isEqualTo(4);
-    assertThat(survey.faults).hasSize(2);
-    assertThat(survey.operations).isEqualTo(2);
-    assertThat(survey.events).isEqualTo(6);
+    assertThat(survey.nemesisEventsByPosition).hasSize(2);
+    assertThat(survey.clientOperationCount).isEqualTo(2);
+    assertThat(survey.eventCount).isEqualTo(6);
     assertThat(survey.estimateKeyCount()).isEqualTo(2);
-    assertThat(survey.timed).isTrue();
+    assertThat(survey.hasTimestamps).isTrue();
   }
 
   @Test
@@ -33,10 +33,10 @@ class HistoryScanTest {
     HistoryScan survey = new HistoryScan(Set.of("a", "c", "d"), Limits.NONE);
     Script script = new Script().key("b").did(0, "write", "1").key("a").did(0, "write", "1");
     assertThat(seen(survey, script.key(null).did(0, "write", "2"))).isEqualTo(2);
-    assertThat(survey.absentKeys).containsExactly("c", "d");
+    assertThat(survey.unseenSelectedKeys).containsExactly("c", "d");
     assertThat(survey.knownKeys).containsExactlyInAnyOrder("a", "b");
     assertThat(survey.estimateKeyCount()).isEqualTo(1);
-    assertThat(survey.operations).isEqualTo(3);
+    assertThat(survey.clientOperationCount).isEqualTo(3);
   }
 
   @Test
@@ -57,7 +57,7 @@ class HistoryScanTest {
     HistoryScan survey = new HistoryScan(Set.of(), Limits.NONE);
     Script script = new Script().at(0).invoke(0, "write", "1");
     assertThat(seen(survey, script)).isEqualTo(1);
-    assertThat(survey.timed).isFalse();
+    assertThat(survey.hasTimestamps).isFalse();
   }
 
   @Test
@@ -71,7 +71,7 @@ class HistoryScanTest {
               }
             })
         .isInstanceOf(BudgetExceededException.class);
-    assertThat(survey.events).isEqualTo(2_048);
+    assertThat(survey.eventCount).isEqualTo(2_048);
   }
 
   /** Returns how many events are looked at. */

@@ -232,7 +232,7 @@ class LocksAndCollectionsTest {
     @Override
     public @Nullable String problem(Call call) {
       return call.f().equals("spend")
-          ? UnsupportedCallException.unknownFunction(name(), call)
+          ? UnsupportedCallException.unknownFunctionMessage(name(), call)
           : null;
     }
   }

@@ -156,7 +156,7 @@ public final class LongHistories {
   private static Json txn(Call asked, EtcdKv.Store store) {
     EtcdKv.Store after =
         Objects.requireNonNull(new EtcdKv().step(store, Operation.asIndeterminate(asked)));
-    EtcdKv.Step part = EtcdKv.parts(asked).getFirst();
+    EtcdKv.Step part = EtcdKv.parseSteps(asked).getFirst();
     EtcdKv.Entry entry = store.entries().get(part.key());
     Json seen =
         entry == null || !part.function().equals("get")

@@ -48,7 +48,7 @@ class LostTransactionsTest {
               : null;
       if (found != null) {
         Json seen = Json.array(found.value(), Json.of(honest.size()), Json.of(found.modRevision()));
-        EtcdKv.Step part = EtcdKv.parts(call).getFirst();
+        EtcdKv.Step part = EtcdKv.parseSteps(call).getFirst();
         Json answer = Json.array(Json.array(Json.of(part.function()), part.key(), seen));
         Json result = Json.array(EtcdKv.revision(call), answer);
         spoilt.set(

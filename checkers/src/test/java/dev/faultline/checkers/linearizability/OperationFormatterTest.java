@@ -46,9 +46,9 @@ class OperationFormatterTest {
   @Test
   void longValuesAreCutShort() {
     String hundredAndEighteen = "x".repeat(118);
-    assertThat(OperationFormatter.text(Json.of(hundredAndEighteen)))
+    assertThat(OperationFormatter.abbreviatedJson(Json.of(hundredAndEighteen)))
         .isEqualTo("\"" + hundredAndEighteen + "\"");
-    assertThat(OperationFormatter.text(Json.of(hundredAndEighteen + "y")))
+    assertThat(OperationFormatter.abbreviatedJson(Json.of(hundredAndEighteen + "y")))
         .isEqualTo("\"" + hundredAndEighteen + "y… (121 characters)");
   }
 

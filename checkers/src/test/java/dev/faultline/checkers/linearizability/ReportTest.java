@@ -50,7 +50,7 @@ class ReportTest {
 
   @Test
   void oneKeyIsNotSeveral() {
-    report.markHasResults();
+    report.markOperationCompleted();
     report.addResult(key(null, 1, new SearchResult.Linearizable(0, 0)));
     assertThat(report.result().verdict()).isEqualTo(Verdict.valid());
     assertThat(report.result().summary())

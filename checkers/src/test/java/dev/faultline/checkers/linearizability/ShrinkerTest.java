@@ -315,7 +315,7 @@ class ShrinkerTest {
               return kept.isIndeterminate(i) ? whole.asIndeterminate() : whole;
             })
             .toList();
-    return new Left(left, shrunk.states());
+    return new Left(left, shrunk.statesExplored());
   }
 
   private static Operation invokedAt(int event, List<Operation> operations) {

@@ -129,7 +129,7 @@ class SpacesTest {
         .isEqualTo(space.excludes(refused));
     assertThat(space.partition(write)).isNull();
     // Three values and room for 16 calls, at the least.
-    assertThat(space.bytes()).isBetween(3 * 80L + 3 * 16 * 4, 10_000L);
+    assertThat(space.memoryBytes()).isBetween(3 * 80L + 3 * 16 * 4, 10_000L);
   }
 
   @Test
@@ -157,14 +157,14 @@ class SpacesTest {
   void aSpaceOfStatesGrows() {
     ModelSpace<?> space = new ModelSpace<>(OneKey.model("counter"));
     int add = number(space, Told.call("add 1"));
-    assertThat(space.bytes()).isEqualTo(16 * 12 + 200);
+    assertThat(space.memoryBytes()).isEqualTo(16 * 12 + 200);
     int state = StateSpace.INITIAL;
     for (int i = 1; i <= 1_000; i++) {
       int next = space.step(state, add);
       assertThat(next).isEqualTo(i);
       state = next;
     }
-    assertThat(space.bytes()).isEqualTo(2_048 * 12 + 1_001 * 200);
+    assertThat(space.memoryBytes()).isEqualTo(2_048 * 12 + 1_001 * 200);
     assertThat(space.step(500, add)).isEqualTo(501);
     assertThat(space.step(500, number(space, Told.call("read -> 500")))).isEqualTo(500);
     assertThat(space.step(500, number(space, Told.call("read -> 499"))))

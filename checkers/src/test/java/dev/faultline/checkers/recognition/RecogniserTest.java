@@ -79,7 +79,7 @@ class RecogniserTest {
       String[] call = parts[0].split(" ", -1);
       script.invoke(0, call[0], call[1]).ok(0, parts[1]);
     }
-    assertThat(String.join(", ", Recogniser.recognise(script.history()).names()))
+    assertThat(String.join(", ", Recogniser.recognise(script.history()).candidateNames()))
         .isEqualTo(expected);
   }
 
@@ -101,8 +101,8 @@ class RecogniserTest {
         new Script()
             .did(0, "transfer", "{\"from\":0,\"to\":1,\"amount\":5}")
             .did(1, "read", balances);
-    assertThat(Recogniser.recognise(script.history()).names()).startsWith(expected);
-    assertThat(Recogniser.recognise(script.did(1, "read", balances).history()).names())
+    assertThat(Recogniser.recognise(script.history()).candidateNames()).startsWith(expected);
+    assertThat(Recogniser.recognise(script.did(1, "read", balances).history()).candidateNames())
         .startsWith("bank");
   }
 }

@@ -128,7 +128,7 @@ class CyclesTest {
         new TransactionOptions(Set.of(SERIALIZABLE), Set.of(), false, false, false, 1);
     assertThat(txns.anomalies(one)).isEqualTo(Map.of("G1c", 2));
     assertThat(txns.check(one).cycles(Anomaly.G1C)).hasSize(1);
-    assertThat(txns.check(one).components()).isEqualTo(2);
+    assertThat(txns.check(one).cyclicComponentCount()).isEqualTo(2);
     assertThat(shown(txns, Anomaly.G1C)).hasSize(2);
   }
 

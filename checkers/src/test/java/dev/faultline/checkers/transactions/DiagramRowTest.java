@@ -54,7 +54,7 @@ class DiagramRowTest {
     assertThat(name.left()).isEqualTo(LEFT, ROUNDING);
     assertThat(name.right()).isLessThan(frame.left());
     assertThat(circumstances.left()).isEqualTo(frame.right() + 8, ROUNDING);
-    assertThat(circumstances.right()).isEqualTo(row.rightEdge(), ROUNDING);
+    assertThat(circumstances.right()).isEqualTo(row.captionRightEdge(), ROUNDING);
     assertThat(drawing.texts()).extracting(ParsedSvg.Text::line).containsOnly(TOP + 6 + 17);
   }
 

@@ -108,7 +108,7 @@ final class GoldenComparison {
     if (!broken().isEmpty()) {
       return "false";
     }
-    if (ours.transactions.problems.count() > 0) {
+    if (ours.transactions.problems.totalCount() > 0) {
       return "error";
     }
     return ours.graph.isEmpty() ? "unknown" : "true";

@@ -336,7 +336,7 @@ class IsolationOracleTest {
       tally.unknowable++;
     } else if (trial.isAmbiguous() && transactions.hasRevisions()) {
       tally.unknowable++; // The checker ignores the revision of a value that was written twice.
-    } else if (transactions.problems.count() > 0) {
+    } else if (transactions.problems.totalCount() > 0) {
       assertThat(trial.isAmbiguous() || level == Level.READ_UNCOMMITTED).as(what).isTrue();
       tally.unknowable++;
     } else {

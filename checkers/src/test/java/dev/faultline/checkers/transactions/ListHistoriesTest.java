@@ -193,7 +193,9 @@ class ListHistoriesTest {
             "5 ok r x [1,3]",
             "6 ok r x [1,2]");
     assertThat(txns.dependencies()).contains("T2 ww T3 by 0, 0").doesNotContain("T2 ww T4 by 0, 0");
-    assertThat(txns.check(TransactionOptions.of(ConsistencyModel.SERIALIZABLE)).instances())
+    assertThat(
+            txns.check(TransactionOptions.of(ConsistencyModel.SERIALIZABLE))
+                .nonCycleAnomalyExamples())
         .singleElement()
         .satisfies(instance -> {
           assertThat(instance.text()).startsWith("T1 read x as [1 3] and T2 read it as [1 2],");
@@ -237,7 +239,7 @@ class ListHistoriesTest {
     assertThat(txns.dependencies()).containsExactly("T0 wr T2 by 1, 1");
     TransactionAnalysis analysis =
         txns.check(TransactionOptions.of(ConsistencyModel.READ_UNCOMMITTED));
-    assertThat(analysis.transactions.problems.lines().getFirst())
+    assertThat(analysis.transactions.problems.formatReportedProblems().getFirst())
         .contains("value 1 of key x is written more than once");
   }
 

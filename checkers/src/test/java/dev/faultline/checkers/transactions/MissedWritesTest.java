@@ -70,7 +70,7 @@ class MissedWritesTest {
       transactions.addWrite(key, Json.of(i));
     }
     TransactionAnalysis analysis = analyse(transactions);
-    assertThat(analysis.components()).isEqualTo(lost);
+    assertThat(analysis.cyclicComponentCount()).isEqualTo(lost);
     assertThat(analysis.counts.containsKey(Anomaly.G2_ITEM)).isEqualTo(lost == 1);
     assertThat(analysis.counts.getOrDefault(Anomaly.LOST_UPDATE, 0)).isEqualTo(lost);
   }

@@ -195,7 +195,7 @@ class OrderSearchTest {
         boolean isRefuted = !check(transactions, level).violations().isEmpty();
         refuted += isRefuted ? 1 : 0;
         for (int attempt = 0;
-            isRefuted && transactions.problems.count() == 0 && attempt < 50;
+            isRefuted && transactions.problems.totalCount() == 0 && attempt < 50;
             attempt++) {
           Collections.shuffle(order, random);
           int[] snapshots =
@@ -237,7 +237,7 @@ class OrderSearchTest {
       Transactions transactions = shuffled(seed, 30, 0.2);
       for (Level level : List.of(Level.CAUSAL, Level.SNAPSHOT_ISOLATION, Level.SERIALIZABLE)) {
         TransactionAnalysis analysis = check(transactions, level);
-        if (transactions.problems.count() == 0) {
+        if (transactions.problems.totalCount() == 0) {
           assertThat(analysis.verdict())
               .as(level + " seed " + seed)
               .isNotInstanceOf(Verdict.Unknown.class);

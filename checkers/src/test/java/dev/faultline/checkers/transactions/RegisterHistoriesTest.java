@@ -159,7 +159,7 @@ class RegisterHistoriesTest {
         .containsExactly("T0 wr T1 by 0, 0", "T0 ww T1 by 0, 1", "T1 wr T2 by 1, 0");
     Txns circle = Txns.registers("0 ok r x 2; w x 1", "1 ok r x 1; w x 2");
     assertThat(circle.anomalies(known(false, false, true))).containsEntry("cyclic-versions", 1);
-    assertThat(circle.check(known(false, false, true)).instances().getFirst().text())
+    assertThat(circle.check(known(false, false, true)).nonCycleAnomalyExamples().getFirst().text())
         .isEqualTo(
             "the versions of x form a cycle: 2 before 1 (writes follow reads: T1 read 2 before it"
                 + " wrote 1), 1 before 2 (writes follow reads: T2 read 1 before it wrote 2)");
@@ -228,7 +228,7 @@ class RegisterHistoriesTest {
   void onlyThoseAreNamedWhoShowIt() {
     Txns txns =
         Txns.registers("0 ok w x 7", "1 ok r x 2; w x 1", "2 ok r x 1; w x 2", "3 ok r y null");
-    assertThat(txns.check(known(false, false, true)).instances())
+    assertThat(txns.check(known(false, false, true)).nonCycleAnomalyExamples())
         .singleElement()
         .satisfies(instance -> assertThat(instance.transactions()).containsExactly(1, 2));
   }
@@ -240,7 +240,7 @@ class RegisterHistoriesTest {
 
   private static int problems(Txns txns) {
     TransactionAnalysis analysis = txns.check(TransactionOptions.of(ConsistencyModel.SERIALIZABLE));
-    return analysis.transactions.problems.lines().size();
+    return analysis.transactions.problems.formatReportedProblems().size();
   }
 
   private static void assertInternal(String txn, boolean expected) {

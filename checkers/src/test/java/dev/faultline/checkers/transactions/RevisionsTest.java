@@ -86,7 +86,7 @@ class RevisionsTest {
     List<AnomalyCollector.Instance> instances =
         Txns.registers("0 ok w y 9", "1 ok w x 1 @5", "2 ok r x 1 @5", "3 ok r x 1 @6")
             .check(TransactionOptions.standard())
-            .instances();
+            .nonCycleAnomalyExamples();
     assertThat(instances)
         .singleElement()
         .satisfies(instance -> assertThat(instance.transactions()).containsExactly(1, 3));

@@ -51,7 +51,7 @@ class SmallStructuresTest {
       assertThat(version).as("after both initial states").isEqualTo(2 + i);
     }
     assertThat(versions.version(x, versions.values.encode(Json.of(500)))).isEqualTo(1_002);
-    assertThat(versions.count()).isEqualTo(2_002);
+    assertThat(versions.versionCount()).isEqualTo(2_002);
     assertThat(versions.keyOf(1_003)).isEqualTo(y);
     assertThat(versions.code(1_003)).isEqualTo(versions.values.encode(Json.of(500)));
     assertThat(versions.text(1_003)).isEqualTo("500");
@@ -79,20 +79,20 @@ class SmallStructuresTest {
     int x = versions.key(Json.of("x"));
     int y = versions.key(Json.of("y"));
     ListStore lists = new ListStore(versions);
-    assertThat(lists.get(lists.trunk(x)).size()).isZero();
-    assertThat(read(lists, y, 5, 6)).isEqualTo(lists.trunk(y));
-    assertThat(read(lists, x, 1, 2)).isEqualTo(lists.trunk(x));
-    assertThat(read(lists, x)).isEqualTo(lists.trunk(x));
-    assertThat(read(lists, x, 1, 2, 3, 4, 5, 6)).isEqualTo(lists.trunk(x));
-    assertThat(read(lists, x, 1, 2, 3)).isEqualTo(lists.trunk(x));
+    assertThat(lists.get(lists.trunkIndex(x)).size()).isZero();
+    assertThat(read(lists, y, 5, 6)).isEqualTo(lists.trunkIndex(y));
+    assertThat(read(lists, x, 1, 2)).isEqualTo(lists.trunkIndex(x));
+    assertThat(read(lists, x)).isEqualTo(lists.trunkIndex(x));
+    assertThat(read(lists, x, 1, 2, 3, 4, 5, 6)).isEqualTo(lists.trunkIndex(x));
+    assertThat(read(lists, x, 1, 2, 3)).isEqualTo(lists.trunkIndex(x));
     int branch = read(lists, x, 1, 7, 3);
     int other = read(lists, x, 9);
     assertThat(lists.count()).isEqualTo(4);
-    assertThat(text(versions, lists.get(lists.trunk(x)))).isEqualTo("1 2 3 4 5 6");
-    assertThat(text(versions, lists.get(lists.trunk(y)))).isEqualTo("5 6");
+    assertThat(text(versions, lists.get(lists.trunkIndex(x)))).isEqualTo("1 2 3 4 5 6");
+    assertThat(text(versions, lists.get(lists.trunkIndex(y)))).isEqualTo("5 6");
     assertThat(text(versions, lists.get(branch))).isEqualTo("1 7 3");
     assertThat(text(versions, lists.get(other))).isEqualTo("9");
-    assertThat(lists.get(branch).get(0)).isEqualTo(lists.get(lists.trunk(x)).get(0));
+    assertThat(lists.get(branch).get(0)).isEqualTo(lists.get(lists.trunkIndex(x)).get(0));
   }
 
   private static String text(VersionTable versions, IntList list) {

@@ -95,7 +95,9 @@ final class Txns {
 
   /** Returns what the instances say that are no cycles. */
   List<String> texts() {
-    return check(TransactionOptions.of(ConsistencyModel.SERIALIZABLE)).instances().stream()
+    return check(TransactionOptions.of(ConsistencyModel.SERIALIZABLE))
+        .nonCycleAnomalyExamples()
+        .stream()
         .map(AnomalyCollector.Instance::text)
         .toList();
   }

@@ -100,7 +100,7 @@ final class ChaosInvocation
     if (cluster == null) {
       runLock.lock();
       try {
-        report.complete(executeRun(context));
+        report.complete(runAndRequireValidVerdict(context));
       } finally {
         runLock.unlock();
       }
@@ -112,7 +112,7 @@ final class ChaosInvocation
     return ChaosTestExtension.scenario(test).seed(seed.toString());
   }
 
-  private Report executeRun(ExtensionContext context) {
+  private Report runAndRequireValidVerdict(ExtensionContext context) {
     Report result =
         Faultline.run(
             scenario(),
@@ -186,6 +186,7 @@ final class ChaosInvocation
     return parameterValue(parameter.getParameter().getType());
   }
 
+  /** Returns the argument for a test parameter of this type, or null if there is none. */
   private @Nullable Object parameterValue(Class<?> type) {
     if (type == Report.class) {
       return cluster == null ? new Report(() -> report.join().run()) : null;
@@ -236,7 +237,7 @@ final class ChaosInvocation
    * 5.12 and later moved its media type class. With older versions, the file is only in the run
    * directory.
    */
-  private static void publishFile(ExtensionContext context, Path file, String type) {
+  private static void publishFile(ExtensionContext context, Path file, String mimeType) {
     Optional<Method> publishFile =
         Stream.of(ExtensionContext.class.getMethods())
             .filter(method -> method.getName().equals("publishFile"))
@@ -247,7 +248,7 @@ final class ChaosInvocation
     ThrowingConsumer<Path> copy = to -> Files.copy(file, to, StandardCopyOption.REPLACE_EXISTING);
     try {
       Class<?> mediaType = publishFile.get().getParameterTypes()[1];
-      Object media = mediaType.getMethod("parse", String.class).invoke(null, type);
+      Object media = mediaType.getMethod("parse", String.class).invoke(null, mimeType);
       publishFile.get().invoke(context, String.valueOf(file.getFileName()), media, copy);
     } catch (ReflectiveOperationException e) { // Must not hide the verdict.
       context.publishReportEntry("faultline.not-published", String.valueOf(e.getCause()));

@@ -32,7 +32,7 @@ final class ChaosTestExtension
   /** The system property, or JUnit configuration parameter, that selects a single seed to rerun. */
   static final String SEED_PROPERTY = "faultline.seed";
 
-  private static final ExtensionContext.Namespace STORE =
+  private static final ExtensionContext.Namespace STORE_NAMESPACE =
       ExtensionContext.Namespace.create(ChaosTestExtension.class);
 
   private static final String MISSING_REQUIREMENT_KEY = "missing";
@@ -40,7 +40,7 @@ final class ChaosTestExtension
   /** Checks the requirements once per test method, and caches the result for its invocations. */
   @Override
   public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-    ExtensionContext.Store store = context.getStore(STORE);
+    ExtensionContext.Store store = context.getStore(STORE_NAMESPACE);
     String missing = store.get(MISSING_REQUIREMENT_KEY, String.class);
     if (missing == null) {
       missing = annotation(context).map(ChaosTestExtension::missingRequirement).orElse("");
@@ -67,9 +67,11 @@ final class ChaosTestExtension
         case PROCESS -> RunSetup.querySystem(scenario, system -> missingProgram(system, scenario));
       };
     } catch (EnvironmentException e) {
-      return text(e);
+      return describeWithRemedy(e);
     } catch (UserError e) {
-      return e.getCause() instanceof EnvironmentException missing ? text(missing) : "";
+      return e.getCause() instanceof EnvironmentException missing
+          ? describeWithRemedy(missing)
+          : "";
     } catch (IllegalArgumentException unused) {
       return ""; // A misconfigured test must fail, not be skipped.
     }
@@ -89,11 +91,11 @@ final class ChaosTestExtension
           NodeProvisioning.placeholderAddresses(system, cluster.nodeNames()), cluster.options());
       return "";
     } catch (EnvironmentException e) {
-      return text(e);
+      return describeWithRemedy(e);
     }
   }
 
-  private static String text(EnvironmentException missing) {
+  private static String describeWithRemedy(EnvironmentException missing) {
     return (missing.what() + ". " + missing.remedy()).strip();
   }
 

@@ -68,7 +68,7 @@ public final class Cluster implements AutoCloseable {
       RecordedHistory history = new RecordedHistory();
       InteractiveCluster cluster = InteractiveCluster.start(setup.request(), history::add);
       history.setFailureFooter(
-          repeat(setup.request())
+          reproduceLine(setup.request())
               + "\n"
               + ResultScreen.label("report")
               + cluster.directory().reportHtml());
@@ -82,7 +82,7 @@ public final class Cluster implements AutoCloseable {
   /**
    * Returns the line with the reproduction command or seed that is appended to assertion failures.
    */
-  private static String repeat(RunRequest run) {
+  private static String reproduceLine(RunRequest run) {
     return run.reproduceCommands().isEmpty()
         ? ResultScreen.label("seed") + run.scenario().seed()
         : ResultScreen.label("reproduce") + run.reproduceCommands().getFirst();
@@ -167,7 +167,7 @@ public final class Cluster implements AutoCloseable {
     }
     if (!problems.isEmpty()) {
       throw new AssertionError(
-          "the cluster did not recover: " + String.join("; ", problems) + logs());
+          "the cluster did not recover: " + String.join("; ", problems) + logDirectoryLine());
     }
   }
 
@@ -233,10 +233,10 @@ public final class Cluster implements AutoCloseable {
         : exits.stream()
                 .map(exit -> exit.node() + " exited unexpectedly with code " + exit.exitCode())
                 .collect(Collectors.joining("; "))
-            + logs();
+            + logDirectoryLine();
   }
 
-  private String logs() {
+  private String logDirectoryLine() {
     return "\n  logs     " + cluster.directory().logs();
   }
 }

@@ -37,13 +37,13 @@ record ClusterReport(
 
   void write() throws IOException {
     History history = recorded.history();
-    List<CheckResult> results = recorded.results();
-    RunSummary summary = summary(history, verdict(results));
+    List<CheckResult> results = recorded.checkResults();
+    RunSummary summary = summary(history, overallVerdict(results));
     RunPage.write(
         directory.reportHtml(), new FinishedRun(summary, history, results, directory.path()));
   }
 
-  private Verdict verdict(List<CheckResult> results) {
+  private Verdict overallVerdict(List<CheckResult> results) {
     if (!exits.isEmpty()) {
       return Verdict.invalid();
     }
@@ -52,7 +52,7 @@ record ClusterReport(
         : results.stream().map(CheckResult::verdict).reduce(Verdict.valid(), Verdict::and);
   }
 
-  private @Nullable String reason(Verdict verdict) {
+  private @Nullable String verdictReason(Verdict verdict) {
     return verdict instanceof Verdict.Unknown(String reason)
         ? reason
         : exits.isEmpty() ? null : exits;
@@ -67,8 +67,8 @@ record ClusterReport(
         scenario.name(),
         scenario.seed().toString(),
         RunMetadata.VERSION,
-        recorded.begun(),
-        Duration.between(recorded.begun(), Instant.now()).toNanos(),
+        recorded.startTime(),
+        Duration.between(recorded.startTime(), Instant.now()).toNanos(),
         new RunSummary.Deployment(
             request.system().name(),
             null,
@@ -79,14 +79,14 @@ record ClusterReport(
         "clients of a test",
         faults.stream().map(FaultAvailability::fault).toList(),
         verdict.word(),
-        reason(verdict),
+        verdictReason(verdict),
         ExitCode.of(verdict).status(),
         new RunSummary.Measurements(OutcomeCounts.of(history), history.keyCount() - 1L, null, null),
         new RunSummary.HarnessHealth(0, 0, 0),
         request.reproduceCommands(),
         ShellCommand.of(List.of("check", ShellCommand.portablePath(directory.historyNdjson()))),
         faults,
-        new WallClockAnchor(recorded.begun(), 0),
+        new WallClockAnchor(recorded.startTime(), 0),
         null);
   }
 }

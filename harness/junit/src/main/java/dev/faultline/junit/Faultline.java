@@ -93,7 +93,8 @@ public final class Faultline {
     while (true) {
       Scenario scenario = builder.build();
       RunReport report =
-          execute(builder.explicitOptions(), scenario, reproduceCommands.apply(scenario.seed()));
+          executeOnce(
+              builder.explicitOptions(), scenario, reproduceCommands.apply(scenario.seed()));
       Optional<Seed> next =
           RunSeries.replacementSeed(scenario.seed(), report.exitCode(), replaced.size());
       if (!retriesInconclusive || next.isEmpty()) {
@@ -106,15 +107,15 @@ public final class Faultline {
                         + " got another seed; the first: "
                         + replaced.getFirst()));
       }
-      replaced.add(report.finished().headline());
+      replaced.add(report.toFinishedRun().headline());
       builder.seed(next.get().toString());
     }
   }
 
-  private static RunReport execute(
-      GivenOptions given, Scenario scenario, List<String> reproduceCommands) {
+  private static RunReport executeOnce(
+      GivenOptions explicitOptions, Scenario scenario, List<String> reproduceCommands) {
     try (RunSetup setup = RunSetup.of(scenario, runs(), reproduceCommands)) {
-      List<String> warnings = IgnoredOptions.check(given, setup.request());
+      List<String> warnings = IgnoredOptions.check(explicitOptions, setup.request());
       RunReport report = await(new Run(setup.request(), RunListener.SILENT));
       return warnings.isEmpty()
           ? report

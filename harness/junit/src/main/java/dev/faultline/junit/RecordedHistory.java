@@ -56,17 +56,17 @@ import org.jspecify.annotations.Nullable;
 public final class RecordedHistory {
 
   private final long startNanos = System.nanoTime();
-  private final Instant begun = Instant.now();
+  private final Instant startTime = Instant.now();
   private final List<Event> events = new ArrayList<>();
 
   /**
    * The logical processes that have no pending operation, by thread id. A lock must be released by
    * the process that acquired it, so a thread reuses the same process whenever possible.
    */
-  private final Map<Long, Deque<Integer>> idle = new HashMap<>();
+  private final Map<Long, Deque<Integer>> idleProcessesByThread = new HashMap<>();
 
-  private int processes;
-  private final List<CheckResult> results = new ArrayList<>();
+  private int processCount;
+  private final List<CheckResult> checkResults = new ArrayList<>();
   private final Client defaultClient = new Client(null);
 
   /** Appended to every assertion failure message. */
@@ -163,14 +163,16 @@ public final class RecordedHistory {
     /** Like {@link RecordedHistory#invoke}, for this client's node. */
     public Call invoke(String f, @Nullable String key, @Nullable Object argument) {
       Json value = JsonValues.of(argument);
-      long thread = Thread.currentThread().threadId();
+      long threadId = Thread.currentThread().threadId();
       synchronized (RecordedHistory.this) {
         Integer idleProcess =
-            idle.computeIfAbsent(thread, unused -> new ArrayDeque<>()).pollFirst();
-        int process = idleProcess == null ? processes++ : idleProcess;
+            idleProcessesByThread
+                .computeIfAbsent(threadId, unused -> new ArrayDeque<>())
+                .pollFirst();
+        int process = idleProcess == null ? processCount++ : idleProcess;
         Event invocation = new Event(0, process, EventType.INVOKE, f, key, value, node, null, null);
         add(invocation);
-        return new Call(invocation, thread);
+        return new Call(invocation, threadId);
       }
     }
   }
@@ -179,12 +181,12 @@ public final class RecordedHistory {
   public final class Call {
 
     private final Event invocation;
-    private final long thread;
-    private boolean over;
+    private final long threadId;
+    private boolean isCompleted;
 
-    private Call(Event invocation, long thread) {
+    private Call(Event invocation, long threadId) {
       this.invocation = invocation;
-      this.thread = thread;
+      this.threadId = threadId;
     }
 
     /** Records that the operation succeeded without a result. */
@@ -229,16 +231,18 @@ public final class RecordedHistory {
 
     private void complete(Event completion) {
       synchronized (RecordedHistory.this) {
-        if (over) {
+        if (isCompleted) {
           throw new IllegalStateException(
               "this "
                   + invocation.f()
                   + " was already completed; an operation can be completed only once");
         }
-        over = true;
+        isCompleted = true;
         add(completion);
         if (completion.type() != EventType.INFO) { // After INFO it may still be running.
-          idle.computeIfAbsent(thread, unused -> new ArrayDeque<>()).addFirst(invocation.process());
+          idleProcessesByThread
+              .computeIfAbsent(threadId, unused -> new ArrayDeque<>())
+              .addFirst(invocation.process());
         }
       }
     }
@@ -256,13 +260,13 @@ public final class RecordedHistory {
     return builder.build();
   }
 
-  synchronized List<CheckResult> results() {
-    return List.copyOf(results);
+  synchronized List<CheckResult> checkResults() {
+    return List.copyOf(checkResults);
   }
 
   /** Returns the wall-clock time that corresponds to time zero of the history. */
-  Instant begun() {
-    return begun;
+  Instant startTime() {
+    return startTime;
   }
 
   /**
@@ -303,20 +307,20 @@ public final class RecordedHistory {
     History history = history();
     CheckResult result = checker.check(new Recording(history, null), Budget.standard());
     synchronized (this) {
-      results.add(result);
+      checkResults.add(result);
     }
     if (!(result.verdict() instanceof Verdict.Invalid) && OutcomeCounts.of(history).ok() == 0) {
       // A store that never responds violates nothing, but must not pass the test.
-      throw failure(
+      throw assertionErrorWithFooter(
           "UNKNOWN  no operation is known to have taken effect, so nothing was tested"
-              + lastError(history));
+              + lastErrorSuffix(history));
     }
     if (!(result.verdict() instanceof Verdict.Valid)) {
-      throw failure(CheckText.of(result, history));
+      throw assertionErrorWithFooter(CheckText.of(result, history));
     }
   }
 
-  private static String lastError(History history) {
+  private static String lastErrorSuffix(History history) {
     for (int i = history.size() - 1; i >= 0; i--) {
       OperationError error = history.error(i);
       if (error != null && history.process(i) >= 0) {
@@ -326,7 +330,7 @@ public final class RecordedHistory {
     return "";
   }
 
-  private AssertionError failure(String message) {
+  private AssertionError assertionErrorWithFooter(String message) {
     return new AssertionError(footer.isEmpty() ? message : message + "\n" + footer);
   }
 

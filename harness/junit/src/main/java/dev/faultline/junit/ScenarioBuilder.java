@@ -36,7 +36,7 @@ public final class ScenarioBuilder {
    * @throws IllegalArgumentException if there is no such file
    */
   public ScenarioBuilder file(String name) {
-    file = find(name);
+    file = findFileOrResource(name);
     return this;
   }
 
@@ -94,11 +94,11 @@ public final class ScenarioBuilder {
    */
   public ScenarioBuilder option(String key, String value) {
     boolean isFile = key.equals(ClusterSettings.SYSTEM.word()) && SystemFile.isFilePath(value);
-    options.put(Scenario.keyNamed(key), isFile ? find(value).toString() : value);
+    options.put(Scenario.keyNamed(key), isFile ? findFileOrResource(value).toString() : value);
     return this;
   }
 
-  private static Path find(String name) {
+  private static Path findFileOrResource(String name) {
     Path path = Path.of(name);
     if (Files.exists(path)) {
       return path;

@@ -50,7 +50,10 @@ final class CheckBenchmark extends LabCommand {
       "  ops procs object                    info made  verdict read ms   check  CPU ms    MB B/op";
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int MAX_WARM_UP_OPERATIONS = 200_000;
+
+  /** This and the next constant are positions of a wrong response, as a fraction of the history. */
   private static final double NO_VIOLATION = -1;
+
   private static final double VIOLATION_IN_MIDDLE = 0.5;
 
   /**
@@ -88,7 +91,7 @@ final class CheckBenchmark extends LabCommand {
   }
 
   private void benchmarkGenerated() throws IOException {
-    out().printf(Locale.ROOT, "seed %d, heap %,d MB%n", seed, heapBytes() >> 20);
+    out().printf(Locale.ROOT, "seed %d, heap %,d MB%n", seed, maxHeapBytes() >> 20);
     out().println(HEADER);
     for (int operations = 10_000; operations <= 10_000_000; operations *= 10) {
       measureRegisters(operations, 10, 1, 0, 0.01, NO_VIOLATION);
@@ -105,30 +108,45 @@ final class CheckBenchmark extends LabCommand {
     }
     for (double violationAt : new double[] {NO_VIOLATION, VIOLATION_IN_MIDDLE}) {
       for (int operations = 100_000; operations <= maxOperations; operations *= 10) {
-        measure(
+        measureAndPrintRow(
             "queue", "queue", new Settings(Queue::new, operations, 16, 0.01, violationAt, seed));
       }
     }
     for (double violationAt : new double[] {NO_VIOLATION, VIOLATION_IN_MIDDLE}) {
       for (int operations = 100_000; operations <= MAX_SET_OPERATIONS; operations *= 10) {
-        measure(
+        measureAndPrintRow(
             "set", "set", new Settings(GrowingSet::new, operations, 16, 0.01, violationAt, seed));
       }
     }
   }
 
+  /**
+   * With 0 distinct values, every written value is unique. A negative stale read position means
+   * none.
+   */
   private void measureRegisters(
-      int operations, int processes, int keys, int values, double infoFraction, double staleAt)
+      int operations,
+      int processes,
+      int keys,
+      int distinctValues,
+      double unknownOutcomeFraction,
+      double staleReadAtFraction)
       throws IOException {
-    measure(
+    measureAndPrintRow(
         "cas-register",
         (keys == 1 ? "register" : keys + " registers")
-            + (values == 0 ? "" : " of 0-" + (values - 1)),
+            + (distinctValues == 0 ? "" : " of 0-" + (distinctValues - 1)),
         new Settings(
-            () -> new Registers(keys, values), operations, processes, infoFraction, staleAt, seed));
+            () -> new Registers(keys, distinctValues),
+            operations,
+            processes,
+            unknownOutcomeFraction,
+            staleReadAtFraction,
+            seed));
   }
 
-  private void measure(String model, String object, Settings settings) throws IOException {
+  private void measureAndPrintRow(String model, String objectLabel, Settings settings)
+      throws IOException {
     if (settings.operations() > maxOperations) {
       return;
     }
@@ -151,7 +169,7 @@ final class CheckBenchmark extends LabCommand {
               "%5s %5d %-24s %4.1f%% %-5s %-7s %,7d %,7d %,7d %,5d %4d%n",
               abbreviate(settings.operations()),
               settings.processes(),
-              object,
+              objectLabel,
               settings.infoFraction() * 100,
               settings.violationAt() >= 0 ? "wrong" : "valid",
               result.verdict().word(),
@@ -166,7 +184,7 @@ final class CheckBenchmark extends LabCommand {
   }
 
   private static CheckResult check(String model, History history) {
-    return checker(model).check(history, new Budget(TIMEOUT, heapBytes() / 2));
+    return checker(model).check(history, new Budget(TIMEOUT, maxHeapBytes() / 2));
   }
 
   private static LinearizabilityChecker checker(String model) {
@@ -189,7 +207,7 @@ final class CheckBenchmark extends LabCommand {
     return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime();
   }
 
-  private static long heapBytes() {
+  private static long maxHeapBytes() {
     return Runtime.getRuntime().maxMemory();
   }
 
@@ -234,6 +252,7 @@ final class CheckBenchmark extends LabCommand {
             files.get(slowest));
   }
 
+  /** Checks {@code history}, and returns the elapsed time in nanoseconds. */
   private static long check(History history) {
     return checker(Models.suggestedFor(history)).check(history, Budget.standard()).elapsedNanos();
   }

@@ -86,13 +86,14 @@ final class CommandBenchmark extends LabCommand {
     return 0;
   }
 
-  private static Usage measure(List<String> command, String argument) throws IOException {
+  private static Usage measure(List<String> command, String lastArgument) throws IOException {
     List<String> arguments = new ArrayList<>(List.of("time", "-f", "\\n%e %U %S %M"));
     arguments.addAll(command);
-    arguments.add(argument);
+    arguments.add(lastArgument);
     ExternalCommand.Result result = new ExternalCommand(arguments, TIMEOUT).run();
     if (result.exitCode() != 0) {
-      throw new IOException(command.getFirst() + " failed on " + argument + ": " + result.output());
+      throw new IOException(
+          command.getFirst() + " failed on " + lastArgument + ": " + result.output());
     }
     double[] numbers =
         Arrays.stream(result.output().strip().lines().toList().getLast().split(" "))

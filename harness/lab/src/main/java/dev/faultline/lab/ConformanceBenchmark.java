@@ -32,13 +32,13 @@ import picocli.CommandLine.Parameters;
     })
 public final class ConformanceBenchmark extends LabCommand {
 
-  private static final String PYTHON_PREFIX = "test_";
-  private static final String RUNNER = "run_suite.py";
-  private static final int NOBODY = 65534;
+  private static final String PYTHON_SUITE_PREFIX = "test_";
+  private static final String RUNNER_SCRIPT = "run_suite.py";
+  private static final int NOBODY_UID = 65534;
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   /** Runs a command as the simulator's user, in namespaces that have only a loopback interface. */
-  private static final List<String> ISOLATE =
+  private static final List<String> ISOLATION_COMMAND =
       List.of(
           "unshare",
           "--map-root-user",
@@ -51,8 +51,8 @@ public final class ConformanceBenchmark extends LabCommand {
           "ip link set lo up && unshare --map-user=1000 --map-group=1000 \"$@\"; exit",
           "sh");
 
-  private static final List<String> LEAVE_ROOT =
-      List.of("setpriv", "--reuid=" + NOBODY, "--regid=" + NOBODY, "--clear-groups");
+  private static final List<String> DROP_ROOT_COMMAND =
+      List.of("setpriv", "--reuid=" + NOBODY_UID, "--regid=" + NOBODY_UID, "--clear-groups");
 
   @Parameters(
       paramLabel = "SUITE",
@@ -96,20 +96,25 @@ public final class ConformanceBenchmark extends LabCommand {
   @Override
   public Integer call() throws IOException {
     // The names are short, because tests bind Unix sockets below these directories.
-    Path folder = Files.createTempDirectory("suites");
+    Path scratchDirectory = Files.createTempDirectory("suites");
     try (InputStream runner =
-        Objects.requireNonNull(ConformanceBenchmark.class.getResourceAsStream(RUNNER))) {
-      Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
-      Files.copy(runner, folder.resolve(RUNNER));
+        Objects.requireNonNull(ConformanceBenchmark.class.getResourceAsStream(RUNNER_SCRIPT))) {
+      Files.setPosixFilePermissions(scratchDirectory, PosixFilePermissions.fromString("rwxr-xr-x"));
+      Files.copy(runner, scratchDirectory.resolve(RUNNER_SCRIPT));
       out().println("suite             native  simulated    ratio");
       int total = 0;
       int failed = 0;
       for (String suite : suites) {
-        List<String> goPaths =
-            suite.startsWith(PYTHON_PREFIX) ? List.of() : compileGo(suite, folder);
-        SuiteResults real = runNatively(command(folder, suite, 0, goPaths), folder);
+        List<String> goBinaryAndDirectory =
+            suite.startsWith(PYTHON_SUITE_PREFIX) ? List.of() : compileGo(suite, scratchDirectory);
+        SuiteResults real =
+            runNatively(
+                suiteCommand(scratchDirectory, suite, 0, goBinaryAndDirectory), scratchDirectory);
         SuiteResults simulated = new SuiteResults();
-        while (simulated.add(simulate(command(folder, suite, simulated.size(), goPaths), folder))) {
+        while (simulated.add(
+            simulate(
+                suiteCommand(scratchDirectory, suite, simulated.size(), goBinaryAndDirectory),
+                scratchDirectory))) {
           out().println("the simulator hung or failed; continuing with the next test");
         }
         List<String> regressions = simulated.regressionsFrom(real);
@@ -121,32 +126,34 @@ public final class ConformanceBenchmark extends LabCommand {
       printRow("all", total, failed);
       return 0;
     } finally {
-      FileTree.delete(folder);
+      FileTree.delete(scratchDirectory);
     }
   }
 
-  private void printRow(String suite, int tests, int failed) {
+  private void printRow(String suite, int passedNatively, int failedInSimulator) {
     out()
         .printf(
             Locale.ROOT,
             "%-16s %7d %10d %7.1f%%%n",
             suite,
-            tests,
-            tests - failed,
-            100.0 * (tests - failed) / tests);
+            passedNatively,
+            passedNatively - failedInSimulator,
+            100.0 * (passedNatively - failedInSimulator) / passedNatively);
   }
 
   /** Returns the test binary of a Go package, and the directory in which it must run. */
-  private List<String> compileGo(String goPackage, Path folder) throws IOException {
-    String binary = folder.resolve(goPackage.replace('/', '-') + ".test").toString();
-    execute(
+  private List<String> compileGo(String goPackage, Path scratchDirectory) throws IOException {
+    String binary = scratchDirectory.resolve(goPackage.replace('/', '-') + ".test").toString();
+    runForOutput(
         List.of("env", "CGO_ENABLED=0", "go", "test", "-vet=off", "-c", "-o", binary, goPackage),
-        folder);
+        scratchDirectory);
     return List.of(
-        binary, execute(List.of("go", "list", "-f", "{{.Dir}}", goPackage), folder).strip());
+        binary,
+        runForOutput(List.of("go", "list", "-f", "{{.Dir}}", goPackage), scratchDirectory).strip());
   }
 
-  private List<String> command(Path folder, String suite, int firstTest, List<String> goPaths) {
+  private List<String> suiteCommand(
+      Path scratchDirectory, String suite, int firstTestIndex, List<String> goBinaryAndDirectory) {
     List<String> command =
         new ArrayList<>(List.of("/usr/bin/env", "-i", "PATH=/usr/bin:/bin", "LANG=C.UTF-8"));
     if (pythonPath != null) {
@@ -156,29 +163,29 @@ public final class ConformanceBenchmark extends LabCommand {
         List.of(
             "python3",
             "-B",
-            folder.resolve(RUNNER).toString(),
+            scratchDirectory.resolve(RUNNER_SCRIPT).toString(),
             suite,
             pattern,
-            Integer.toString(firstTest)));
-    command.addAll(goPaths);
+            Integer.toString(firstTestIndex)));
+    command.addAll(goBinaryAndDirectory);
     return command;
   }
 
-  private SuiteResults runNatively(List<String> command, Path folder) throws IOException {
-    Path work = Files.createTempDirectory(folder, "n");
+  private SuiteResults runNatively(List<String> command, Path scratchDirectory) throws IOException {
+    Path work = Files.createTempDirectory(scratchDirectory, "n");
     List<String> isolated = new ArrayList<>();
     if ((int) Files.getAttribute(work, "unix:uid") == 0) {
-      Files.setAttribute(work, "unix:uid", NOBODY);
-      isolated.addAll(LEAVE_ROOT);
+      Files.setAttribute(work, "unix:uid", NOBODY_UID);
+      isolated.addAll(DROP_ROOT_COMMAND);
     }
-    isolated.addAll(ISOLATE);
+    isolated.addAll(ISOLATION_COMMAND);
     isolated.addAll(command);
     SuiteResults results = new SuiteResults();
-    results.add(execute(isolated, work));
+    results.add(runForOutput(isolated, work));
     return results;
   }
 
-  private String execute(List<String> command, Path directory) throws IOException {
+  private String runForOutput(List<String> command, Path directory) throws IOException {
     ExternalCommand.Result result =
         new ExternalCommand(command, TIMEOUT).directory(directory).run();
     require(result.exitCode() == 0, String.join(" ", command) + " failed:\n" + result.output());
@@ -188,8 +195,8 @@ public final class ConformanceBenchmark extends LabCommand {
   /**
    * Returns the output of a simulated command. A child JVM runs it, in case the simulator hangs.
    */
-  private String simulate(List<String> command, Path folder) throws IOException {
-    Path log = Files.createFile(Files.createTempDirectory(folder, "s").resolve("log"));
+  private String simulate(List<String> command, Path scratchDirectory) throws IOException {
+    Path log = Files.createFile(Files.createTempDirectory(scratchDirectory, "s").resolve("log"));
     List<String> java =
         new ArrayList<>(
             List.of(

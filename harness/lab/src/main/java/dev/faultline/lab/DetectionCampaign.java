@@ -114,7 +114,7 @@ final class DetectionCampaign extends EvidenceCampaign {
         return status;
       }
       List<FinishedRun> caught =
-          detectingRuns(CampaignDirectory.open(out.resolve(RunDirectory.LATEST)));
+          readFailedRuns(CampaignDirectory.open(out.resolve(RunDirectory.LATEST)));
       found += caught.size() >= MIN_DETECTION_RATE * seeds ? 1 : 0;
       LongSummaryStatistics nanos =
           caught.stream().flatMapToLong(run -> nanosToDetection(run).stream()).summaryStatistics();
@@ -162,7 +162,7 @@ final class DetectionCampaign extends EvidenceCampaign {
     return all;
   }
 
-  private static List<FinishedRun> detectingRuns(StoredCampaign stored) throws IOException {
+  private static List<FinishedRun> readFailedRuns(StoredCampaign stored) throws IOException {
     List<FinishedRun> caught = new ArrayList<>();
     for (RunOutcome outcome : stored.campaign().outcomes()) {
       if (outcome.failed() && outcome.directory() != null) {

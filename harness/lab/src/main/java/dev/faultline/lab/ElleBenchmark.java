@@ -72,7 +72,7 @@ final class ElleBenchmark extends LabCommand {
   /** Prints the results of several rounds, the first of which is a warm-up. */
   @Override
   public Integer call() throws IOException {
-    List<ConsistencyModel> chosen = models.stream().map(ElleBenchmark::model).toList();
+    List<ConsistencyModel> chosen = models.stream().map(ElleBenchmark::parseModel).toList();
     if (isolation == Isolation.TORN && workload != Workload.WR) {
       throw new UserError("--isolation", "torn requires --workload wr");
     }
@@ -107,7 +107,7 @@ final class ElleBenchmark extends LabCommand {
     return 0;
   }
 
-  private static ConsistencyModel model(String name) {
+  private static ConsistencyModel parseModel(String name) {
     return ConsistencyModel.named(name)
         .orElseThrow(() -> new UserError("--consistency-model", "there is no model " + name));
   }
@@ -115,7 +115,7 @@ final class ElleBenchmark extends LabCommand {
   private void measureRound(Path file, TransactionChecker checker) throws IOException {
     Budget budget = new Budget(Duration.ofMinutes(10), Budget.standard().memoryBytes());
     long readStartNanos = CheckBenchmark.cpuNanos();
-    readLines(file);
+    readAndDiscardLines(file);
     long baseline = CheckBenchmark.cpuNanos() - readStartNanos;
     heapPools().forEach(MemoryPoolMXBean::resetPeakUsage);
     long wallStartNanos = System.nanoTime();
@@ -149,7 +149,7 @@ final class ElleBenchmark extends LabCommand {
     }
   }
 
-  private static void readLines(Path file) throws IOException {
+  private static void readAndDiscardLines(Path file) throws IOException {
     try (Stream<String> lines = Files.lines(file)) {
       if (lines.mapToLong(String::length).sum() == 0) {
         throw new IOException(file + " is empty");

@@ -49,8 +49,8 @@ final class EnduranceBenchmark extends LabCommand {
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   private static final int KEYS = 1_000;
-  private static final int WRITES = 20;
-  private static final long TTL_SECONDS = 5;
+  private static final int WRITES_PER_SESSION = 20;
+  private static final long LEASE_TTL_SECONDS = 5;
 
   @Option(names = "--minutes", description = "duration in minutes. Default: 60")
   int minutes = 60;
@@ -97,7 +97,7 @@ final class EnduranceBenchmark extends LabCommand {
                 sample * intervalSeconds / 60.0,
                 successes * 1e9 / (System.nanoTime() - start),
                 usage.heapBytes() / 1e6,
-                usage.memoryBytes() / 1e6,
+                usage.residentBytes() / 1e6,
                 usage.descriptors(),
                 usage.files(),
                 usage.dataBytes() / 1e6);
@@ -117,28 +117,28 @@ final class EnduranceBenchmark extends LabCommand {
    *
    * @return the number of operations that succeeded
    */
-  private static int runClientSession(ClientFactory clients, String node, int number) {
+  private static int runClientSession(ClientFactory clients, String node, int sessionNumber) {
     Client client = clients.open(node).toCompletableFuture().join();
     try {
       int successes = 0;
       long revision = 0;
-      for (int i = 0; i < WRITES; i++) {
-        String key = "k" + (number * WRITES + i) % KEYS;
-        Outcome written = invoke(client, new Operation.Write(key, number));
+      for (int i = 0; i < WRITES_PER_SESSION; i++) {
+        String key = "k" + (sessionNumber * WRITES_PER_SESSION + i) % KEYS;
+        Outcome written = invoke(client, new Operation.Write(key, sessionNumber));
         revision = Math.max(revision, RevisionOperation.revision(written));
-        successes += countIfOk(written) + countIfOk(invoke(client, new Operation.Read(key)));
+        successes += oneIfOk(written) + oneIfOk(invoke(client, new Operation.Read(key)));
       }
-      String instance = "instance" + number;
+      String instance = "instance" + sessionNumber;
       Outcome registered =
-          invoke(client, new RevisionOperation.Register(instance, number, TTL_SECONDS));
-      successes += countIfOk(registered);
+          invoke(
+              client, new RevisionOperation.Register(instance, sessionNumber, LEASE_TTL_SECONDS));
+      successes += oneIfOk(registered);
       if (revision > 0) {
-        successes +=
-            countIfOk(invoke(client, new TimedWatch("k", revision, true, 1, TIMEOUT, true)));
+        successes += oneIfOk(invoke(client, new TimedWatch("k", revision, true, 1, TIMEOUT, true)));
       }
       long lease = RevisionOperation.metaLong(registered, RevisionOperation.LEASE);
-      if (number % 2 == 0 && lease != 0) {
-        successes += countIfOk(invoke(client, new RevisionOperation.Leave(instance, lease)));
+      if (sessionNumber % 2 == 0 && lease != 0) {
+        successes += oneIfOk(invoke(client, new RevisionOperation.Leave(instance, lease)));
       }
       return successes;
     } finally {
@@ -150,7 +150,7 @@ final class EnduranceBenchmark extends LabCommand {
     return client.invoke(operation).toCompletableFuture().join();
   }
 
-  private static int countIfOk(Outcome outcome) {
+  private static int oneIfOk(Outcome outcome) {
     return outcome instanceof Outcome.Ok ? 1 : 0;
   }
 
@@ -174,9 +174,9 @@ final class EnduranceBenchmark extends LabCommand {
 
   /** The resource usage of one node, or the maximum over several. */
   private record ResourceUsage(
-      long heapBytes, long memoryBytes, long descriptors, long files, long dataBytes) {
+      long heapBytes, long residentBytes, long descriptors, long files, long dataBytes) {
 
-    static ResourceUsage of(ProcessHandle node, Path data) throws IOException {
+    static ResourceUsage of(ProcessHandle node, Path dataDirectory) throws IOException {
       long descriptors = Objects.requireNonNull(files(node).resolve("fd").toFile().list()).length;
       long heapBytes = heapBytes(node);
       long memoryKib =
@@ -184,13 +184,14 @@ final class EnduranceBenchmark extends LabCommand {
               .filter(line -> line.startsWith("VmRSS:"))
               .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
               .sum();
-      try (Stream<Path> tree = Files.walk(data)) {
+      try (Stream<Path> tree = Files.walk(dataDirectory)) {
         List<File> files = tree.map(Path::toFile).filter(File::isFile).toList();
         long dataBytes = files.stream().mapToLong(File::length).sum();
         return new ResourceUsage(heapBytes, memoryKib * 1024, descriptors, files.size(), dataBytes);
       }
     }
 
+    /** Returns the node's directory in {@code /proc}. */
     private static Path files(ProcessHandle node) {
       return Path.of("/proc", Long.toString(node.pid()));
     }
@@ -215,7 +216,7 @@ final class EnduranceBenchmark extends LabCommand {
     ResourceUsage max(ResourceUsage other) {
       return new ResourceUsage(
           Math.max(heapBytes, other.heapBytes),
-          Math.max(memoryBytes, other.memoryBytes),
+          Math.max(residentBytes, other.residentBytes),
           Math.max(descriptors, other.descriptors),
           Math.max(files, other.files),
           Math.max(dataBytes, other.dataBytes));

@@ -28,7 +28,7 @@ record EtcdBug(
 
   /** Returns all bugs in {@code etcd-bugs.yaml}, in file order. */
   static List<EtcdBug> all() throws IOException {
-    return YamlNode.read(PlantedBug.checkout().resolve(BUGS_FILE))
+    return YamlNode.read(PlantedBug.checkoutDirectory().resolve(BUGS_FILE))
         .mapping(BUGS_FILE, List.of())
         .entries()
         .entrySet()
@@ -59,12 +59,12 @@ record EtcdBug(
   }
 
   private static boolean isSameSeriesAndNotOlder(String version, String other) {
-    int[] parts = numbers(version);
-    int[] otherParts = numbers(other);
+    int[] parts = parseVersion(version);
+    int[] otherParts = parseVersion(other);
     return Arrays.equals(parts, 0, 2, otherParts, 0, 2) && Arrays.compare(parts, otherParts) >= 0;
   }
 
-  private static int[] numbers(String version) {
+  private static int[] parseVersion(String version) {
     return Arrays.stream(version.split("\\.", -1)).mapToInt(Integer::parseInt).toArray();
   }
 }

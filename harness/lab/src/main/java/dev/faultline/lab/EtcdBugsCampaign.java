@@ -103,14 +103,14 @@ final class EtcdBugsCampaign extends LabCommand {
             fixedVersion.filter(later -> !bug.affects(later)).isPresent()
                 ? runOnFixedRelease(finding.get(), directory)
                 : new FixedReleaseResult(false, "not tested");
-        row.add(withFix.recurs() ? "no, another cause" : "yes");
-        row.add(Long.toString(firstRun(finding.get())));
+        row.add(withFix.findingRecurs() ? "no, another cause" : "yes");
+        row.add(Long.toString(firstRunNumber(finding.get())));
         row.add(
             hunt.cpuTimeToFinding().getOrDefault(finding.get().kind(), hunt.cpuTime()).toSeconds()
                 + " s");
-        row.add(withFix.text());
-        found += withFix.recurs() ? 0 : 1;
-        unexplained.removeIf(one -> !withFix.recurs() && bug.hasSymptom(one.kind()));
+        row.add(withFix.tableCell());
+        found += withFix.findingRecurs() ? 0 : 1;
+        unexplained.removeIf(one -> !withFix.findingRecurs() && bug.hasSymptom(one.kind()));
       }
       out().print(MarkdownDocument.row(row));
       out().flush();
@@ -121,13 +121,13 @@ final class EtcdBugsCampaign extends LabCommand {
             "%n%d of the %d bugs of etcd %s found in %d runs and %d s of processor time%n",
             found, present, version, hunt.record().totals().runs(), hunt.cpuTime().toSeconds());
     unexplained.forEach(
-        one -> out().printf("other finding, run %d: %s%n", firstRun(one), one.kind()));
+        one -> out().printf("other finding, run %d: %s%n", firstRunNumber(one), one.kind()));
     out().flush();
     return (found == present ? ExitCode.VALID : ExitCode.INVALID).status();
   }
 
   /** The result of running a finding's scenario on the fixed release. */
-  private record FixedReleaseResult(boolean recurs, String text) {}
+  private record FixedReleaseResult(boolean findingRecurs, String tableCell) {}
 
   private FixedReleaseResult runOnFixedRelease(HuntFinding finding, Path directory)
       throws IOException, InterruptedException {
@@ -160,7 +160,7 @@ final class EtcdBugsCampaign extends LabCommand {
                 result.at("/oldBuild/runs").asInt()));
   }
 
-  private static long firstRun(HuntFinding finding) {
+  private static long firstRunNumber(HuntFinding finding) {
     return finding.otherRuns().stream()
         .mapToLong(OtherRun::number)
         .reduce(finding.number(), Math::min);

@@ -72,7 +72,7 @@ public final class HuntBenchmark extends LabCommand {
       addRow("baseline", baseline, Collections.max(workers), rows);
     }
     for (int count : workers) {
-      addRow("this", PlantedBug.checkout(), count, rows);
+      addRow("this", PlantedBug.checkoutDirectory(), count, rows);
     }
     return 0;
   }

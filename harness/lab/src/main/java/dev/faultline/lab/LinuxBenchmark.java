@@ -119,13 +119,13 @@ public final class LinuxBenchmark extends LabCommand {
             cost.virtualNanos() / 1e9 / totalSeconds,
             1e3 * totalSeconds / cost.operations());
         System.out.println(
-            arguments[3].isEmpty() ? "" : "   beside: " + measureBaseline(arguments[3]));
+            arguments[3].isEmpty() ? "" : "   beside: " + runAndFormatCpuTime(arguments[3]));
       }
     }
     System.exit(0); // A system's client may have left threads running.
   }
 
-  private static String measureBaseline(String command) throws IOException {
+  private static String runAndFormatCpuTime(String command) throws IOException {
     long before = childCpuNanos();
     var unused = new ExternalCommand(List.of("sh", "-c", command), Duration.ofHours(1)).run();
     return "%.2f s".formatted((childCpuNanos() - before) / 1e9);

@@ -76,7 +76,7 @@ record MeteredHunt(HuntRecord record, Duration cpuTime, Map<String, Duration> cp
   static Process start(Path directory, Map<String, String> environment, List<String> arguments)
       throws IOException {
     List<String> command = new ArrayList<>();
-    command.add(PlantedBug.checkout().resolve("faultline").toString());
+    command.add(PlantedBug.checkoutDirectory().resolve("faultline").toString());
     command.addAll(arguments);
     command.add("--out=" + directory);
     ProcessBuilder launcher = new ProcessBuilder(command);

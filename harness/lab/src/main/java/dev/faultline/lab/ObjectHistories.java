@@ -58,7 +58,7 @@ final class ObjectHistories {
       new OperationError("timeout", "no answer", false);
   private static final OperationError PRECONDITION_ERROR =
       new OperationError("precondition", "another value was there", true);
-  private static final int MEAN_NANOS = 50_000;
+  private static final int MEAN_STEP_INTERVAL_NANOS = 50_000;
 
   /** An operation in flight. */
   private static final class Pending {
@@ -83,7 +83,7 @@ final class ObjectHistories {
   /** A client. It gets a new process number whenever one of its responses is lost. */
   private static final class Client {
     int process;
-    long dueNanos;
+    long nextStepNanos;
     @Nullable Pending pending;
   }
 
@@ -92,8 +92,11 @@ final class ObjectHistories {
   private final SplittableRandom random;
   private final SimulatedObject object;
   private final Queue<Client> clients =
-      new PriorityQueue<>(Comparator.comparingLong(client -> client.dueNanos));
+      new PriorityQueue<>(Comparator.comparingLong(client -> client.nextStepNanos));
+
+  /** Operations that timed out and may still take effect. */
   private final List<Pending> lost = new ArrayList<>();
+
   private int invokedCount;
   private boolean hasViolation;
 
@@ -106,7 +109,7 @@ final class ObjectHistories {
 
   static History generate(Settings settings) {
     HistoryBuilder builder = new HistoryBuilder();
-    new ObjectHistories(settings, builder::append).run();
+    new ObjectHistories(settings, builder::append).emitAllEvents();
     return builder.build();
   }
 
@@ -133,18 +136,18 @@ final class ObjectHistories {
               throw new UncheckedIOException(e);
             }
           };
-      new ObjectHistories(settings, writer).run();
+      new ObjectHistories(settings, writer).emitAllEvents();
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
     return count[0];
   }
 
-  private void run() {
+  private void emitAllEvents() {
     for (int i = 0; i < settings.processes(); i++) {
       Client client = new Client();
       client.process = i;
-      client.dueNanos = random.nextInt(MEAN_NANOS);
+      client.nextStepNanos = random.nextInt(MEAN_STEP_INTERVAL_NANOS);
       clients.add(client);
     }
     while (!clients.isEmpty()) {
@@ -152,11 +155,11 @@ final class ObjectHistories {
       if (client.pending != null) {
         advance(client, client.pending);
       } else if (invokedCount < settings.operations()) {
-        client.pending = invoke(client);
+        client.pending = invokeNextOperation(client);
       } else {
         continue; // This client is finished.
       }
-      client.dueNanos += 1 + random.nextInt(2 * MEAN_NANOS);
+      client.nextStepNanos += 1 + random.nextInt(2 * MEAN_STEP_INTERVAL_NANOS);
       clients.add(client);
       if (!lost.isEmpty() && random.nextInt(20) == 0) {
         Pending late = lost.remove(random.nextInt(lost.size()));
@@ -167,20 +170,21 @@ final class ObjectHistories {
     }
   }
 
-  private Pending invoke(Client client) {
+  private Pending invokeNextOperation(Client client) {
     invokedCount++;
     Request request = object.next(random);
     Event event = Event.invoke(client.process, request.f(), request.key(), request.argument());
-    sink.accept(event.at(client.dueNanos));
+    sink.accept(event.at(client.nextStepNanos));
     return new Pending(event, request);
   }
 
+  /** Performs the operation's next step: it takes effect, times out or completes. */
   private void advance(Client client, Pending current) {
     if (current.hasTakenEffect) {
-      sink.accept(complete(current).at(client.dueNanos));
+      sink.accept(complete(current).at(client.nextStepNanos));
       client.pending = null;
     } else if (random.nextDouble() < settings.infoFraction() && object.mayBeLost(current.request)) {
-      sink.accept(current.invocation.info(TIMEOUT_ERROR).at(client.dueNanos));
+      sink.accept(current.invocation.info(TIMEOUT_ERROR).at(client.nextStepNanos));
       lost.add(current);
       client.process += settings.processes();
       client.pending = null;
@@ -189,6 +193,7 @@ final class ObjectHistories {
     }
   }
 
+  /** Returns the completion event, with a wrong response if the history's one violation is due. */
   private Event complete(Pending operation) {
     Json response = operation.response;
     if (response == null) {

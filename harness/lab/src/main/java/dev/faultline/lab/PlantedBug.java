@@ -27,13 +27,13 @@ record PlantedBug(
   private static final String BUGS_FILE = "harness/lab/planted.yaml";
   private static final String SOURCES = "docker/raft-server/src/main/java/dev/faultline/raft";
 
-  static Path checkout() {
+  static Path checkoutDirectory() {
     return Path.of(System.getProperty("faultline.home", "."));
   }
 
   /** Returns all bugs in {@code planted.yaml} by name, in file order. */
   static SequencedMap<String, PlantedBug> all() throws IOException {
-    Path checkout = checkout();
+    Path checkout = checkoutDirectory();
     SequencedMap<String, PlantedBug> bugs = new LinkedHashMap<>();
     YamlNode.Mapping file =
         YamlNode.read(checkout.resolve(BUGS_FILE)).mapping(BUGS_FILE, List.of());
@@ -61,12 +61,12 @@ record PlantedBug(
    *
    * @throws UserError if the text to replace does not occur exactly once
    */
-  String patchedSource(String name) throws IOException {
+  String patchedSource(String bugName) throws IOException {
     String original = Files.readString(file);
     int index = original.indexOf(text);
     if (index < 0 || original.indexOf(text, index + 1) >= 0) {
       throw new UserError(
-          name,
+          bugName,
           "%s has %s for the text that %s replaces: %s"
               .formatted(
                   file.getFileName(), index < 0 ? "no match" : "several matches", BUGS_FILE, text));
@@ -75,10 +75,10 @@ record PlantedBug(
   }
 
   /** Compiles the modified source into {@code classes}, against this JVM's class path. */
-  void compile(String name, Path classes) throws IOException {
+  void compile(String bugName, Path classes) throws IOException {
     Path source = classes.resolve("source").resolve(file.getFileName());
     Files.createDirectories(source.getParent());
-    Files.writeString(source, patchedSource(name));
+    Files.writeString(source, patchedSource(bugName));
     int status =
         ToolProvider.getSystemJavaCompiler()
             .run(
@@ -94,7 +94,7 @@ record PlantedBug(
                 classes.toString(),
                 source.toString());
     if (status != 0) {
-      throw new UserError(name, "does not compile; see " + source);
+      throw new UserError(bugName, "does not compile; see " + source);
     }
   }
 }

@@ -45,7 +45,7 @@ import picocli.CommandLine.Option;
     })
 final class ServerBenchmark extends LabCommand {
 
-  private static final String BUNDLED = "raft";
+  private static final String BUNDLED_SYSTEM = "raft";
   private static final String ETCD = "etcd";
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -58,7 +58,7 @@ final class ServerBenchmark extends LabCommand {
    * @param clientsMicros the CPU time of the clients per operation
    */
   record Measurement(
-      double perSecond,
+      double operationsPerSecond,
       double p50Millis,
       double p99Millis,
       double nodesMicros,
@@ -113,18 +113,18 @@ final class ServerBenchmark extends LabCommand {
             seconds,
             warmUp);
     var table = new ServerTable(out());
-    table.printHeader(BUNDLED, ETCD);
+    table.printHeader(BUNDLED_SYSTEM, ETCD);
     Path runs = Files.createTempDirectory("faultline-bench");
     try {
       for (ServerLoad load : ServerLoad.ALL) {
         measureCluster(
-            withoutEtcd ? BUNDLED : ETCD, load, runs); // Warms up the shared client code.
+            withoutEtcd ? BUNDLED_SYSTEM : ETCD, load, runs); // Warms up the shared client code.
       }
       for (ServerLoad load : selected) {
         List<Comparison> cold = new ArrayList<>();
         List<Comparison> warm = new ArrayList<>();
         for (int round = 1; round <= rounds; round++) {
-          ColdAndWarm bundled = measureCluster(BUNDLED, load, runs);
+          ColdAndWarm bundled = measureCluster(BUNDLED_SYSTEM, load, runs);
           ColdAndWarm baseline =
               withoutEtcd
                   ? new ColdAndWarm(Measurement.NONE, Measurement.NONE)
@@ -147,7 +147,7 @@ final class ServerBenchmark extends LabCommand {
    * Starts a cluster without faults and measures it under one load, cold and then warm, using the
    * same clients as a run.
    */
-  private ColdAndWarm measureCluster(String system, ServerLoad load, Path runs)
+  private ColdAndWarm measureCluster(String system, ServerLoad load, Path runsDirectory)
       throws IOException, EnvironmentException, InterruptedException {
     Scenario scenario =
         Scenario.resolve(
@@ -156,7 +156,7 @@ final class ServerBenchmark extends LabCommand {
                 .with(ClusterSettings.NODES, Integer.toString(nodes))
                 .with(ClusterSettings.LINKS, "direct")
                 .with(FaultSettings.FAULTS, "none"));
-    try (RunSetup setup = RunSetup.ofCluster(scenario, runs, List.of());
+    try (RunSetup setup = RunSetup.ofCluster(scenario, runsDirectory, List.of());
         InteractiveCluster cluster = InteractiveCluster.start(setup.request(), unused -> {});
         ClientFactory clients = setup.request().system().clients(cluster.addresses(), TIMEOUT);
         ServerTrial trial = new ServerTrial(load, cluster.nodes(), clients)) {
@@ -205,13 +205,13 @@ final class ServerBenchmark extends LabCommand {
 
   private static final class ServerTrial implements AutoCloseable {
 
-    private static final int DIGITS = 3;
+    private static final int HISTOGRAM_SIGNIFICANT_DIGITS = 3;
 
     private final ServerLoad load;
     private final List<Client> clients = new ArrayList<>();
-    private final List<CompletableFuture<Void>> loops = new ArrayList<>();
+    private final List<CompletableFuture<Void>> loopCompletions = new ArrayList<>();
     private final AtomicLong operations = new AtomicLong();
-    private final Recorder latencies = new Recorder(DIGITS);
+    private final Recorder latencies = new Recorder(HISTOGRAM_SIGNIFICANT_DIGITS);
     private volatile boolean stopped;
 
     ServerTrial(ServerLoad load, List<String> nodes, ClientFactory factory) {
@@ -221,26 +221,28 @@ final class ServerBenchmark extends LabCommand {
       }
       for (int i = 0; i < load.clients(); i++) {
         var loop = new CompletableFuture<Void>();
-        loops.add(loop);
+        loopCompletions.add(loop);
         sendNext(i, loop);
       }
     }
 
     /** Sends the next operation of a client loop. A single client rotates through the nodes. */
-    private void sendNext(int client, CompletableFuture<Void> loop) {
+    private void sendNext(int clientIndex, CompletableFuture<Void> loopFinished) {
       if (stopped) {
-        loop.complete(null);
+        loopFinished.complete(null);
         return;
       }
       long start = System.nanoTime();
       clients
-          .get(client)
+          .get(clientIndex)
           .invoke(load.operation(operations.incrementAndGet()))
           .whenComplete((outcome, unused) -> {
             if (outcome instanceof Outcome.Ok) {
               latencies.recordValue(System.nanoTime() - start);
             }
-            sendNext(load.clients() == 1 ? (client + 1) % clients.size() : client, loop);
+            sendNext(
+                load.clients() == 1 ? (clientIndex + 1) % clients.size() : clientIndex,
+                loopFinished);
           });
     }
 
@@ -275,7 +277,7 @@ final class ServerBenchmark extends LabCommand {
     @Override
     public void close() {
       stopped = true;
-      loops.forEach(CompletableFuture::join);
+      loopCompletions.forEach(CompletableFuture::join);
       clients.forEach(client -> client.close().toCompletableFuture().join());
     }
   }
@@ -286,8 +288,8 @@ final class ServerBenchmark extends LabCommand {
    */
   record ServerTable(PrintWriter out) {
 
-    void printHeader(String bundled, String baseline) {
-      out.printf(Locale.ROOT, "%-22s %32s %32s%n", "", bundled, baseline);
+    void printHeader(String bundledName, String baselineName) {
+      out.printf(Locale.ROOT, "%-22s %32s %32s%n", "", bundledName, baselineName);
       String figures = "   per s  p50 ms  p99 ms  cpu µs";
       out.printf(Locale.ROOT, "%-22s %s %s  ratio  clients' µs%n", "", figures, figures);
       out.flush();
@@ -298,21 +300,23 @@ final class ServerBenchmark extends LabCommand {
           Locale.ROOT,
           "%-22s %s %s %6.2f %12.0f%n",
           label,
-          figures(rounds.stream().map(Comparison::bundled).toList()),
-          figures(rounds.stream().map(Comparison::baseline).toList()),
-          median(rounds, pair -> pair.bundled().perSecond() / pair.baseline().perSecond()),
+          formatMedians(rounds.stream().map(Comparison::bundled).toList()),
+          formatMedians(rounds.stream().map(Comparison::baseline).toList()),
+          median(
+              rounds,
+              pair -> pair.bundled().operationsPerSecond() / pair.baseline().operationsPerSecond()),
           median(rounds, pair -> pair.bundled().clientsMicros()));
       out.flush();
     }
 
-    private static String figures(List<Measurement> rates) {
+    private static String formatMedians(List<Measurement> measurements) {
       return String.format(
           Locale.ROOT,
           "%8.0f %7.2f %7.2f %7.0f",
-          median(rates, Measurement::perSecond),
-          median(rates, Measurement::p50Millis),
-          median(rates, Measurement::p99Millis),
-          median(rates, Measurement::nodesMicros));
+          median(measurements, Measurement::operationsPerSecond),
+          median(measurements, Measurement::p50Millis),
+          median(measurements, Measurement::p99Millis),
+          median(measurements, Measurement::nodesMicros));
     }
 
     /** Returns the median; for an even count, the lower of the two middle values. */

@@ -27,7 +27,7 @@ import java.util.SequencedMap;
  *
  * @param maxRuns the number of runs after which a hunt gives up
  */
-public record SimulatedDetection(int hunts, long maxRuns, Seed seed, int threads) {
+public record SimulatedDetection(int huntsPerBug, long maxRuns, Seed seed, int threads) {
 
   private static final List<String> COLUMNS =
       List.of(
@@ -56,21 +56,21 @@ public record SimulatedDetection(int hunts, long maxRuns, Seed seed, int threads
     SequencedMap<String, DetectionRates.Rate> byBug = new LinkedHashMap<>();
     for (String bug : bugs) {
       List<Detection> found = new ArrayList<>();
-      for (int i = 1; i <= hunts; i++) {
-        hunt(bug, seed.fork(bug + " " + i)).ifPresent(found::add);
+      for (int i = 1; i <= huntsPerBug; i++) {
+        huntUntilFound(bug, seed.fork(bug + " " + i)).ifPresent(found::add);
       }
-      byBug.put(bug, new DetectionRates.Rate(found.size(), totalRuns(found)));
-      out.print(row(bug, found));
+      byBug.put(bug, new DetectionRates.Rate(found.size(), runsIncludingFailedHunts(found)));
+      out.print(markdownRow(bug, found));
       out.flush();
     }
     if (rates.isPresent()) {
       new DetectionRates(byBug).write(rates.get());
     }
-    boolean allFound = byBug.values().stream().allMatch(rate -> rate.found() == hunts);
+    boolean allFound = byBug.values().stream().allMatch(rate -> rate.found() == huntsPerBug);
     return allFound ? ExitCode.VALID : ExitCode.INVALID;
   }
 
-  private Optional<Detection> hunt(String bug, Seed huntSeed)
+  private Optional<Detection> huntUntilFound(String bug, Seed huntSeed)
       throws IOException, EnvironmentException {
     long startNanos = System.nanoTime();
     List<Detection> found = new ArrayList<>();
@@ -87,18 +87,18 @@ public record SimulatedDetection(int hunts, long maxRuns, Seed seed, int threads
     return found.stream().findFirst();
   }
 
-  private long totalRuns(List<Detection> found) {
+  private long runsIncludingFailedHunts(List<Detection> found) {
     return found.stream().mapToLong(hunt -> hunt.run().number()).sum()
-        + (hunts - found.size()) * maxRuns;
+        + (huntsPerBug - found.size()) * maxRuns;
   }
 
-  private String row(String bug, List<Detection> found) {
+  private String markdownRow(String bug, List<Detection> found) {
     List<Double> runs = found.stream().map(hunt -> (double) hunt.run().number()).toList();
     List<Double> seconds = found.stream().map(Detection::seconds).toList();
     return MarkdownDocument.row(
         List.of(
             bug,
-            found.size() + " of " + hunts,
+            found.size() + " of " + huntsPerBug,
             quantile(runs, 0.5)
                 .map(SimulatedDetection::formatRoundedUp)
                 .orElse("more than " + maxRuns),
@@ -107,7 +107,7 @@ public record SimulatedDetection(int hunts, long maxRuns, Seed seed, int threads
                 .orElse("more than " + maxRuns),
             quantile(seconds, 0.5).map(SimulatedDetection::formatRoundedUp).orElse(""),
             quantile(seconds, 0.9).map(SimulatedDetection::formatRoundedUp).orElse(""),
-            WilsonInterval.of(found.size(), totalRuns(found)).toString(),
+            WilsonInterval.of(found.size(), runsIncludingFailedHunts(found)).toString(),
             String.join(
                 ", ",
                 found.stream().map(hunt -> hunt.run().checker()).distinct().sorted().toList())));
@@ -122,7 +122,7 @@ public record SimulatedDetection(int hunts, long maxRuns, Seed seed, int threads
    * Returns empty if too few succeeded.
    */
   private Optional<Double> quantile(List<Double> found, double share) {
-    int rank = (int) Math.ceil(share * hunts);
+    int rank = (int) Math.ceil(share * huntsPerBug);
     return found.stream().sorted().skip(rank - 1L).findFirst();
   }
 

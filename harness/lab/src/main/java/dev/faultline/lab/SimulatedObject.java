@@ -58,20 +58,20 @@ interface SimulatedObject {
     private static final int STALE_AFTER_WRITES = 500;
 
     private final @Nullable String[] keys;
-    private final int values;
+    private final int distinctValues;
     private final Map<@Nullable String, Json> state = new HashMap<>(); // Never iterated.
     private long nextValue;
     private boolean isSentinelWritten;
-    private int writesSinceSentinel;
+    private int writesSinceSentinelOverwritten;
 
     /**
      * Creates {@code count} registers.
      *
-     * @param values the number of distinct values to write, or 0 to make every write unique
+     * @param distinctValues the number of distinct values to write, or 0 to make every write unique
      */
-    Registers(int count, int values) {
+    Registers(int count, int distinctValues) {
       this.keys = new @Nullable String[count];
-      this.values = values;
+      this.distinctValues = distinctValues;
       for (int i = 0; i < count && count > 1; i++) {
         keys[i] = "k" + i;
       }
@@ -85,14 +85,15 @@ interface SimulatedObject {
         case 0 -> new Request("read", key, Json.NULL, () -> currentValue(key));
         case 1 -> {
           boolean isFirst = index == 0 && !isSentinelWritten;
-          Json value = isFirst ? SENTINEL : value(random);
+          Json value = isFirst ? SENTINEL : nextValueToWrite(random);
           isSentinelWritten |= isFirst;
           yield new Request("write", key, value, () -> write(key, value, value));
         }
         default -> {
           // Choose an expected value that has a chance of matching.
-          Json expected = values == 0 ? state.getOrDefault(key, Json.of(0)) : value(random);
-          Json value = value(random);
+          Json expected =
+              distinctValues == 0 ? state.getOrDefault(key, Json.of(0)) : nextValueToWrite(random);
+          Json value = nextValueToWrite(random);
           Json casArgument = Json.array(expected, value);
           yield new Request(
               "cas",
@@ -103,16 +104,18 @@ interface SimulatedObject {
       };
     }
 
-    private Json value(SplittableRandom random) {
-      return Json.of(values == 0 ? nextValue++ : random.nextInt(values));
+    private Json nextValueToWrite(SplittableRandom random) {
+      return Json.of(distinctValues == 0 ? nextValue++ : random.nextInt(distinctValues));
     }
 
     private Json currentValue(@Nullable String key) {
       return state.getOrDefault(key, Json.NULL);
     }
 
+    /** Stores {@code value}, and returns {@code response} unchanged. */
     private Json write(@Nullable String key, Json value, Json response) {
-      writesSinceSentinel += writesSinceSentinel > 0 || currentValue(key).equals(SENTINEL) ? 1 : 0;
+      writesSinceSentinelOverwritten +=
+          writesSinceSentinelOverwritten > 0 || currentValue(key).equals(SENTINEL) ? 1 : 0;
       state.put(key, value);
       return response;
     }
@@ -123,7 +126,9 @@ interface SimulatedObject {
     @Override
     public Json invalidResponse(Request request, Json response) {
       boolean readsFirstKey = request.f().equals("read") && Objects.equals(keys[0], request.key());
-      return readsFirstKey && writesSinceSentinel > STALE_AFTER_WRITES ? SENTINEL : response;
+      return readsFirstKey && writesSinceSentinelOverwritten > STALE_AFTER_WRITES
+          ? SENTINEL
+          : response;
     }
 
     @Override
@@ -134,6 +139,7 @@ interface SimulatedObject {
 
   /** A FIFO queue in which every enqueued value is unique. */
   final class Queue implements SimulatedObject {
+    /** The number of dequeues after which the first value may be returned again as a violation. */
     private static final int STALE_AFTER_DEQUEUES = 64;
 
     private final Deque<Json> values = new ArrayDeque<>();
@@ -176,14 +182,14 @@ interface SimulatedObject {
 
   /** A grow-only set that is occasionally read in full. */
   final class GrowingSet implements SimulatedObject {
-    private static final int READ_EVERY = 5_000;
+    private static final int OPERATIONS_PER_FULL_READ = 5_000;
 
     private final Set<Json> elements = new LinkedHashSet<>();
     private long nextValue;
 
     @Override
     public Request next(SplittableRandom random) {
-      if (random.nextInt(READ_EVERY) == 0) {
+      if (random.nextInt(OPERATIONS_PER_FULL_READ) == 0) {
         return new Request("read", null, Json.NULL, () -> new Json.Array(List.copyOf(elements)));
       }
       if (random.nextBoolean()) {

@@ -122,15 +122,15 @@ final class SimulationBenchmark extends LabCommand {
     return 0;
   }
 
-  private static Cost measure(int length, double minSeconds)
+  private static Cost measure(int runLengthSeconds, double minCpuSeconds)
       throws IOException, EnvironmentException {
     GivenOptions options =
         GivenOptions.NONE
             .with(ClusterSettings.NODES, NODES)
             .with(LoadSettings.RATE, RATE)
-            .with(LoadSettings.DURATION, length + "s");
+            .with(LoadSettings.DURATION, runLengthSeconds + "s");
     Cost cost = Cost.NONE;
-    while (cost.cpuNanos() < minSeconds * 1e9) {
+    while (cost.cpuNanos() < minCpuSeconds * 1e9) {
       cost = cost.plusRun(options);
       if (cost.lastVerdict() instanceof Verdict.Invalid found) {
         throw new IllegalStateException("seed " + cost.runs() + " found a violation: " + found);

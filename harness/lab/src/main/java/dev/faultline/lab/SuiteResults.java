@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /** The outcomes of the tests of one suite, as {@code run_suite.py} prints them. */
 final class SuiteResults {
 
-  private static final Pattern LINE =
+  private static final Pattern RESULT_LINE =
       Pattern.compile("(?m)^RESULT (\\S+) (PASS|FAIL|SKIP|TIMEOUT|ABORTED) (.*)$");
 
   private enum Outcome {
@@ -29,7 +29,7 @@ final class SuiteResults {
   /** Adds the results in {@code output}. Returns whether it ends in the middle of a test. */
   boolean add(String output) {
     Outcome last = Outcome.NOT_RUN;
-    for (Matcher line = LINE.matcher(output); line.find(); ) {
+    for (Matcher line = RESULT_LINE.matcher(output); line.find(); ) {
       last = Outcome.valueOf(line.group(2));
       byTest.put(line.group(1), new Result(last, line.group(3)));
     }

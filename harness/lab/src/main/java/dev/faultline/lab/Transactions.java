@@ -38,9 +38,9 @@ final class Transactions implements SimulatedObject {
     TORN
   }
 
-  private static final int KEYS = 10;
+  private static final int ACTIVE_KEY_COUNT = 10;
   private static final int MAX_STEPS = 4;
-  private static final int MAX_LAG = 4;
+  private static final int MAX_READ_LAG_VERSIONS = 4;
   private static final int FAILS_ONE_IN = 50;
   private static final int WRITES_PER_KEY = 256;
 
@@ -65,12 +65,12 @@ final class Transactions implements SimulatedObject {
 
   private final Workload workload;
   private final Isolation isolation;
-  private final Key[] activeKeys = new Key[KEYS];
+  private final Key[] activeKeys = new Key[ACTIVE_KEY_COUNT];
   private final double blindWriteShare;
   private final int tornAt;
   private final List<List<Step>> tornWriters = new ArrayList<>();
   private long nextKey;
-  private int requests;
+  private int requestCount;
 
   /**
    * Creates a database of lists or of registers, depending on {@code workload}.
@@ -88,12 +88,12 @@ final class Transactions implements SimulatedObject {
 
   @Override
   public Request next(SplittableRandom random) {
-    if (isolation == Isolation.TORN && ++requests >= tornAt && requests <= tornAt + 2) {
+    if (isolation == Isolation.TORN && ++requestCount >= tornAt && requestCount <= tornAt + 2) {
       return nextTornRequest();
     }
     List<Step> steps = new ArrayList<>();
     for (int remaining = 1 + random.nextInt(MAX_STEPS); remaining > 0; remaining--) {
-      int index = Math.min(KEYS - 1, Long.numberOfTrailingZeros(random.nextLong()));
+      int index = Math.min(ACTIVE_KEY_COUNT - 1, Long.numberOfTrailingZeros(random.nextLong()));
       Key key = activeKeys[index];
       Json written = random.nextBoolean() ? Json.of(++key.lastAssignedValue) : null;
       if (written != null && blindWriteShare < 1 && random.nextDouble() >= blindWriteShare) {
@@ -113,8 +113,8 @@ final class Transactions implements SimulatedObject {
   private Request nextTornRequest() {
     if (tornWriters.size() < 2) {
       List<Step> writes =
-          Stream.of(activeKeys[KEYS - 1], activeKeys[KEYS - 2])
-              .map(key -> new Step(key, Json.of(-requests), 0))
+          Stream.of(activeKeys[ACTIVE_KEY_COUNT - 1], activeKeys[ACTIVE_KEY_COUNT - 2])
+              .map(key -> new Step(key, Json.of(-requestCount), 0))
               .toList();
       tornWriters.add(writes);
       Json value =
@@ -125,24 +125,27 @@ final class Transactions implements SimulatedObject {
     return new Request(
         "txn",
         null,
-        new Json.Array(seen.stream().map(write -> read(write.key, Json.NULL)).toList()),
+        new Json.Array(
+            seen.stream().map(write -> readMicroOperation(write.key, Json.NULL)).toList()),
         () ->
             new Json.Array(
                 seen.stream()
-                    .map(write -> read(write.key, Objects.requireNonNull(write.written)))
+                    .map(write ->
+                        readMicroOperation(write.key, Objects.requireNonNull(write.written)))
                     .toList()));
   }
 
-  private static Json read(Key key, Json seen) {
-    return Json.array(Json.of("r"), key.name, seen);
+  private static Json readMicroOperation(Key key, Json valueRead) {
+    return Json.array(Json.of("r"), key.name, valueRead);
   }
 
-  private Json microOperation(Step step, Json seen) {
+  private Json microOperation(Step step, Json valueIfRead) {
     return step.written == null
-        ? read(step.key, seen)
+        ? readMicroOperation(step.key, valueIfRead)
         : Json.array(Json.of(workload.write()), step.key.name, step.written);
   }
 
+  /** Executes a transaction, and returns its completed micro-operations, or null if it aborts. */
   private @Nullable Json commit(List<Step> steps, SplittableRandom random) {
     List<Step> writes = steps.stream().filter(step -> step.written != null).toList();
     boolean hasWriteConflict =
@@ -161,8 +164,8 @@ final class Transactions implements SimulatedObject {
   }
 
   /**
-   * Returns the value that {@code step} reads, including the effects of the steps {@code
-   * earlierSteps} it in the same transaction.
+   * Returns the value that {@code step} reads, including the effects of {@code earlierSteps} in the
+   * same transaction.
    */
   private Json visibleValue(Step step, List<Step> earlierSteps, SplittableRandom random) {
     List<Json> values = step.key.values;
@@ -170,7 +173,7 @@ final class Transactions implements SimulatedObject {
         switch (isolation) {
           case VALID, TORN -> values.size();
           case SI -> step.versionsAtStart;
-          case HUGE -> Math.max(0, values.size() - random.nextInt(MAX_LAG));
+          case HUGE -> Math.max(0, values.size() - random.nextInt(MAX_READ_LAG_VERSIONS));
         };
     List<Json> seen = new ArrayList<>(values.subList(0, count));
     earlierSteps.stream()

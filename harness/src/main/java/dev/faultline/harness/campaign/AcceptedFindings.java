@@ -19,10 +19,10 @@ import java.util.Map;
  *
  * @param file the file's location; it need not exist
  */
-public record AcceptedFindings(Path file, Map<String, String> reasons) {
+public record AcceptedFindings(Path file, Map<String, String> reasonsByFindingId) {
 
   /** The default name of the file. */
-  public static final String NAME = "accepted.yaml";
+  public static final String FILE_NAME = "accepted.yaml";
 
   /**
    * Reads the accepted findings of a campaign from the campaign file's directory, or from the
@@ -35,22 +35,23 @@ public record AcceptedFindings(Path file, Map<String, String> reasons) {
    */
   public static AcceptedFindings of(String campaign) throws IOException {
     Path campaignFile = Path.of(campaign);
-    return read(Files.exists(campaignFile) ? campaignFile.resolveSibling(NAME) : Path.of(NAME));
+    return read(
+        Files.exists(campaignFile) ? campaignFile.resolveSibling(FILE_NAME) : Path.of(FILE_NAME));
   }
 
   /** Like {@link #of}, for the accepted findings in {@code file}. */
   public static AcceptedFindings read(Path file) throws IOException {
-    Map<String, String> reasons = new LinkedHashMap<>();
+    Map<String, String> reasonsByFindingId = new LinkedHashMap<>();
     if (Files.exists(file)) {
-      YamlNode.Mapping content = YamlNode.read(file).mapping(NAME, List.of());
+      YamlNode.Mapping content = YamlNode.read(file).mapping(FILE_NAME, List.of());
       for (Map.Entry<String, YamlNode.Entry> entry : content.entries().entrySet()) {
-        reasons.put(findingId(entry), reason(content, entry));
+        reasonsByFindingId.put(requireFindingId(entry), requireReason(content, entry));
       }
     }
-    return new AcceptedFindings(file, reasons);
+    return new AcceptedFindings(file, reasonsByFindingId);
   }
 
-  private static String findingId(Map.Entry<String, YamlNode.Entry> entry) {
+  private static String requireFindingId(Map.Entry<String, YamlNode.Entry> entry) {
     if (!entry.getKey().matches("F-[0-9a-f]{8}")) {
       throw new UserError(
           entry.getValue().location(),
@@ -60,7 +61,8 @@ public record AcceptedFindings(Path file, Map<String, String> reasons) {
     return entry.getKey();
   }
 
-  private static String reason(YamlNode.Mapping content, Map.Entry<String, YamlNode.Entry> entry) {
+  private static String requireReason(
+      YamlNode.Mapping content, Map.Entry<String, YamlNode.Entry> entry) {
     return content
         .text(entry.getKey())
         .map(YamlNode.Text::value)

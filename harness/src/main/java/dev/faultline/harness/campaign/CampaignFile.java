@@ -65,7 +65,7 @@ public record CampaignFile(
   record MatrixEntry(
       String location,
       String name,
-      GivenOptions common,
+      GivenOptions commonOptions,
       List<List<Choice>> axes,
       List<Optional<Seed>> seeds,
       boolean optional) {
@@ -92,8 +92,8 @@ public record CampaignFile(
    * @throws IOException if it cannot be read
    */
   public static CampaignFile read(String nameOrPath) throws IOException {
-    Path file = find(nameOrPath);
-    return new CampaignFileReader(file).campaign(YamlNode.read(file));
+    Path file = resolveCampaignPath(nameOrPath);
+    return new CampaignFileReader(file).parseCampaign(YamlNode.read(file));
   }
 
   /**
@@ -105,12 +105,12 @@ public record CampaignFile(
         entries.stream()
             .map(part ->
                 new MatrixEntry(
-                    part.location, part.name, part.common, part.axes, fresh, part.optional))
+                    part.location, part.name, part.commonOptions, part.axes, fresh, part.optional))
             .toList();
     return new CampaignFile(name, time, seed, reseeded);
   }
 
-  private static Path find(String nameOrPath) throws IOException {
+  private static Path resolveCampaignPath(String nameOrPath) throws IOException {
     Path file = Path.of(nameOrPath);
     if (Files.exists(file)) {
       return file;
@@ -148,7 +148,7 @@ public record CampaignFile(
     private static final String MATRIX = "matrix";
     private static final List<String> CAMPAIGN_KEYS = List.of(NAME, TIME, SEED, SEEDS, MATRIX);
 
-    CampaignFile campaign(YamlNode node) {
+    CampaignFile parseCampaign(YamlNode node) {
       YamlNode.Mapping source = node.mapping("a campaign", List.of());
       if (source.entries().isEmpty()) {
         throw new UserError(file.toString(), "the file is empty");
@@ -170,14 +170,14 @@ public record CampaignFile(
           common = common.overlaidWith(optionsOf(key(entry, hasPlugins), entry.getValue().value()));
         }
       }
-      String name = source.text(NAME).map(YamlNode.Text::value).orElse(stem());
+      String name = source.text(NAME).map(YamlNode.Text::value).orElse(fileNameWithoutExtension());
       List<Optional<Seed>> seeds =
           source.value(SEEDS).isPresent()
-              ? seeds(source.value(SEEDS).get())
+              ? parseSeeds(source.value(SEEDS).get())
               : List.of(Optional.empty());
       List<MatrixEntry> entries = new ArrayList<>();
       for (YamlNode part : matrix) {
-        entries.add(matrixEntry(part, common, seeds, hasPlugins));
+        entries.add(parseMatrixEntry(part, common, seeds, hasPlugins));
       }
       return new CampaignFile(
           parse(new YamlNode.Text(file.toString(), name), Scenario::checkedName),
@@ -187,13 +187,13 @@ public record CampaignFile(
     }
 
     private static <T> Optional<T> parse(
-        Optional<YamlNode.Text> source, Function<String, T> reader) {
-      return source.isEmpty() ? Optional.empty() : Optional.of(parse(source.get(), reader));
+        Optional<YamlNode.Text> source, Function<String, T> parser) {
+      return source.isEmpty() ? Optional.empty() : Optional.of(parse(source.get(), parser));
     }
 
-    private static <T> T parse(YamlNode.Text source, Function<String, T> reader) {
+    private static <T> T parse(YamlNode.Text source, Function<String, T> parser) {
       try {
-        return reader.apply(source.value());
+        return parser.apply(source.value());
       } catch (PlanException e) {
         throw new UserError(source.location(), e.messageWithRemedy());
       } catch (IllegalArgumentException e) {
@@ -219,14 +219,17 @@ public record CampaignFile(
       return Scenario.keyNamed(name);
     }
 
-    private String stem() {
+    private String fileNameWithoutExtension() {
       return file.getFileName().toString().replaceAll("\\.(?i:ya?ml)$", "");
     }
 
-    private MatrixEntry matrixEntry(
-        YamlNode node, GivenOptions common, List<Optional<Seed>> defaultSeeds, boolean hasPlugins) {
+    private MatrixEntry parseMatrixEntry(
+        YamlNode node,
+        GivenOptions commonOptions,
+        List<Optional<Seed>> defaultSeeds,
+        boolean hasPlugins) {
       YamlNode.Mapping source = node.mapping("a matrix entry", List.of());
-      GivenOptions fixed = common;
+      GivenOptions fixed = commonOptions;
       List<List<Choice>> axes = new ArrayList<>();
       for (Map.Entry<String, YamlNode.Entry> entry : source.entries().entrySet()) {
         if (List.of(NAME, SEEDS, OPTIONAL).contains(entry.getKey())) {
@@ -239,23 +242,24 @@ public record CampaignFile(
         }
         ScenarioKey<?> key = key(entry, hasPlugins);
         if (entry.getValue().value() instanceof YamlNode.Items(String location, var values)) {
-          axes.add(axis(key, location, values));
+          axes.add(parseAxis(key, location, values));
         } else {
           fixed = fixed.overlaidWith(optionsOf(key, entry.getValue().value()));
         }
       }
       List<Optional<Seed>> seeds =
-          source.value(SEEDS).isPresent() ? seeds(source.value(SEEDS).get()) : defaultSeeds;
+          source.value(SEEDS).isPresent() ? parseSeeds(source.value(SEEDS).get()) : defaultSeeds;
       String name = source.text(NAME).map(text -> toLabel(text.value())).orElse("");
       boolean optional =
           parse(
                   source.text(OPTIONAL),
-                  text -> ScenarioKey.choose(text, new Boolean[] {true, false}, String::valueOf))
+                  text ->
+                      ScenarioKey.parseChoice(text, new Boolean[] {true, false}, String::valueOf))
               .orElse(false);
       return new MatrixEntry(node.location(), name, fixed, List.copyOf(axes), seeds, optional);
     }
 
-    private List<Choice> axis(ScenarioKey<?> key, String location, List<YamlNode> values) {
+    private List<Choice> parseAxis(ScenarioKey<?> key, String location, List<YamlNode> values) {
       if (values.isEmpty()) {
         throw new UserError(location, "'" + key + "' needs at least one value");
       }
@@ -282,7 +286,7 @@ public record CampaignFile(
       return GivenOptions.of(key, value, file);
     }
 
-    private static List<Optional<Seed>> seeds(YamlNode value) {
+    private static List<Optional<Seed>> parseSeeds(YamlNode value) {
       if (value instanceof YamlNode.Items(String unused, List<YamlNode> items)
           && !items.isEmpty()) {
         return items.stream()

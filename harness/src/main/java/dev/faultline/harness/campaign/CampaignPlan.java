@@ -69,6 +69,8 @@ public final class CampaignPlan {
   private final Map<ScenarioKey<?>, String> globalOverrides;
   private final Seed seed;
   private final List<CampaignCell> cells = new ArrayList<>();
+
+  /** The scenarios whose compose images have yet to be inspected, by configuration name. */
   private final Map<String, Scenario> awaitingImageInspection = new LinkedHashMap<>();
 
   /** The names of the skipped configurations, by reason. */
@@ -77,20 +79,22 @@ public final class CampaignPlan {
   /** The reason for which the campaign is refused if every configuration is skipped. */
   private @Nullable UserError firstSkipError;
 
+  /** The images that each optional configuration needs, by configuration name. */
   private final Map<String, List<ContainerImage>> optionalImages = new LinkedHashMap<>();
-  private final Set<String> fixedSeeds = new LinkedHashSet<>();
+
+  private final Set<String> cellsWithFixedSeeds = new LinkedHashSet<>();
 
   /** The position of each configuration in its matrix entry, by name. */
   private final Map<String, Integer> positions = new LinkedHashMap<>();
 
   private final boolean hasUpgradeEntries;
-  private final IgnoredOptions ignored = new IgnoredOptions();
+  private final IgnoredOptions ignoredOptions = new IgnoredOptions();
 
   private CampaignPlan(CampaignFile file, Map<ScenarioKey<?>, String> globalOverrides, Seed seed) {
     this.hasUpgradeEntries =
         file.entries().stream()
             .anyMatch(entry ->
-                isUpgradeEntry(entry.common())
+                isUpgradeEntry(entry.commonOptions())
                     || entry.axes().stream()
                         .anyMatch(axis -> isUpgradeEntry(axis.getFirst().options())));
     this.globalOverrides = globalOverrides;
@@ -101,13 +105,13 @@ public final class CampaignPlan {
    * The planned runs of a campaign.
    *
    * @param skipped a sentence for each group of configurations that are left out, with the reason
-   * @param fixedSeeds the names of the cells whose seeds are listed in the file
+   * @param cellsWithFixedSeeds the names of the cells whose seeds are listed in the file
    * @param warnings about options that have no effect on any run
    */
   public record PlannedRuns(
       List<CampaignCell> cells,
       List<String> skipped,
-      Set<String> fixedSeeds,
+      Set<String> cellsWithFixedSeeds,
       List<String> warnings) {
 
     /** Returns the checksums that must be unchanged when the campaign is resumed. */
@@ -115,7 +119,9 @@ public final class CampaignPlan {
       Hasher runs = Hashing.sha256().newHasher();
       for (CampaignCell cell : cells) {
         runs.putUnencodedChars(
-            cell.name() + cell.options() + (fixedSeeds.contains(cell.name()) ? cell.seed() : ""));
+            cell.name()
+                + cell.options()
+                + (cellsWithFixedSeeds.contains(cell.name()) ? cell.seed() : ""));
       }
       return new Campaign.Inputs(
           runs.hash().toString(),
@@ -135,9 +141,9 @@ public final class CampaignPlan {
       CampaignFile file, Map<ScenarioKey<?>, String> globalOverrides, Seed seed) {
     CampaignPlan plan = new CampaignPlan(file, globalOverrides, seed);
     for (MatrixEntry entry : file.entries()) {
-      plan.add(entry, file.name());
+      plan.addCells(entry, file.name());
     }
-    List<String> warnings = plan.ignored.check();
+    List<String> warnings = plan.ignoredOptions.check();
     plan.skipUnavailableContainers();
     plan.inspectImages();
     plan.cells.sort(
@@ -151,7 +157,7 @@ public final class CampaignPlan {
     List<String> skipped = new ArrayList<>();
     plan.skipped.forEach((reason, configurations) ->
         skipped.add(CampaignText.configurations(configurations) + ": " + reason));
-    return new PlannedRuns(List.copyOf(plan.cells), skipped, plan.fixedSeeds, warnings);
+    return new PlannedRuns(List.copyOf(plan.cells), skipped, plan.cellsWithFixedSeeds, warnings);
   }
 
   /** Inspects the images of compose files, now that every part is known to be valid. */
@@ -162,7 +168,7 @@ public final class CampaignPlan {
       Scenario inspected = awaitingImageInspection.get(cell.configuration());
       return inspected == null
           ? cell
-          : cell(
+          : newCell(
               cell.configuration(),
               cell.repetition(),
               Seed.parse(cell.seed()),
@@ -171,7 +177,7 @@ public final class CampaignPlan {
     });
   }
 
-  private void add(MatrixEntry entry, String campaign) {
+  private void addCells(MatrixEntry entry, String campaignName) {
     double runs = entry.seeds().size();
     for (List<Choice> axis : entry.axes()) {
       runs *= axis.size();
@@ -191,14 +197,15 @@ public final class CampaignPlan {
               + MAX_CELLS
               + " runs; use fewer seeds or a smaller matrix");
     }
-    int position = 0;
+    int positionInEntry = 0;
     for (List<Choice> combination : Lists.cartesianProduct(entry.axes())) {
-      add(entry, combination, position++, campaign);
+      addCells(entry, combination, positionInEntry++, campaignName);
     }
   }
 
-  private void add(MatrixEntry entry, List<Choice> choices, int position, String campaign) {
-    GivenOptions given = entry.common();
+  private void addCells(
+      MatrixEntry entry, List<Choice> choices, int positionInEntry, String campaignName) {
+    GivenOptions given = entry.commonOptions();
     List<String> labels = new ArrayList<>();
     StringBuilder seedLabel = new StringBuilder();
     if (!entry.name().isEmpty()) {
@@ -212,8 +219,8 @@ public final class CampaignPlan {
         seedLabel.append(choice.key().storedText(choice.label())).append(' ');
       }
     }
-    String configuration = labels.isEmpty() ? campaign : String.join(".", labels);
-    if (positions.putIfAbsent(configuration, position) != null) {
+    String configuration = labels.isEmpty() ? campaignName : String.join(".", labels);
+    if (positions.putIfAbsent(configuration, positionInEntry) != null) {
       throw new UserError(
           entry.location(),
           "two configurations in the matrix are named '"
@@ -231,7 +238,7 @@ public final class CampaignPlan {
     GivenOptions all = given.overlaidWith(GivenOptions.ofOptions(overrides));
     Scenario scenario = Scenario.resolve(all);
     if (isUpgradeEntry(given) && scenario.upgrade().target().isEmpty()) {
-      skip(
+      recordSkipped(
           configuration,
           "an upgrade test needs --upgrade-to",
           new UserError(
@@ -239,7 +246,7 @@ public final class CampaignPlan {
       return;
     }
     if (globalOverrides.containsKey(ClusterSettings.DEVIATION) && !supportsDeviation(scenario)) {
-      skip(
+      recordSkipped(
           configuration,
           "the system does not have this deviation",
           new UserError(
@@ -258,13 +265,13 @@ public final class CampaignPlan {
         && RunSetup.querySystem(
             scenario, system -> system.image(scenario.cluster().options()).isEmpty())) {
       String reason = "the system has no container image";
-      skip(configuration, reason, new UserError(entry.location(), reason));
+      recordSkipped(configuration, reason, new UserError(entry.location(), reason));
       return;
     }
     Map<String, String> options = options(given, overrides, scenario);
     // Validate up front, so that a mistake does not surface only after hours.
     try (RunSetup setup = RunSetup.of(scenario)) {
-      ignored.add(all, setup.request());
+      ignoredOptions.add(all, setup.request());
       IgnoredOptions.refusedKeys(all, setup.request())
           .forEach(key -> options.remove(key.storedName()));
       if (isOptional) {
@@ -272,7 +279,7 @@ public final class CampaignPlan {
       }
     } catch (UserError e) {
       if (e instanceof UnusedBuildError && scenario.upgrade().target().isEmpty()) {
-        skip(configuration, e.problem(), e);
+        recordSkipped(configuration, e.problem(), e);
         return;
       }
       throw scenario.filePositions().containsValue(e.location())
@@ -287,17 +294,17 @@ public final class CampaignPlan {
     for (int repetition = 1; repetition <= entry.seeds().size(); repetition++) {
       Seed derivedSeed = seed.fork(entry.name() + ": " + seedLabel + repetition);
       Seed runSeed = entry.seeds().get(repetition - 1).orElse(derivedSeed);
-      cells.add(cell(configuration, repetition, runSeed, scenario, options));
+      cells.add(newCell(configuration, repetition, runSeed, scenario, options));
       if (entry.seeds().get(repetition - 1).isPresent()) {
-        fixedSeeds.add(cells.getLast().name());
+        cellsWithFixedSeeds.add(cells.getLast().name());
       }
     }
   }
 
-  private void skip(String configuration, String reason, UserError error) {
+  private void recordSkipped(String configuration, String reason, UserError errorIfAllSkipped) {
     skipped.computeIfAbsent(reason, unused -> new ArrayList<>()).add(configuration);
     if (firstSkipError == null) {
-      firstSkipError = error;
+      firstSkipError = errorIfAllSkipped;
     }
   }
 
@@ -360,7 +367,7 @@ public final class CampaignPlan {
       } catch (EnvironmentException e) {
         cells.removeIf(cell -> cell.configuration().equals(configuration));
         awaitingImageInspection.remove(configuration);
-        skip(configuration, e.what(), new UserError(e));
+        recordSkipped(configuration, e.what(), new UserError(e));
       }
     });
   }
@@ -399,7 +406,7 @@ public final class CampaignPlan {
     return options;
   }
 
-  private static CampaignCell cell(
+  private static CampaignCell newCell(
       String configuration,
       int repetition,
       Seed seed,

@@ -50,7 +50,7 @@ import java.util.stream.Collectors;
 public final class CampaignRunner {
 
   private final CampaignDirectory directory;
-  private final Set<String> fixedSeeds;
+  private final Set<String> cellsWithFixedSeeds;
   private final Listener listener;
   private final int parallelism;
   private final Workers workers;
@@ -86,20 +86,20 @@ public final class CampaignRunner {
    * Creates a runner.
    *
    * @param campaign the campaign to execute; runs that already have an outcome are skipped
-   * @param fixedSeeds the names of the cells whose seeds must not be replaced
+   * @param cellsWithFixedSeeds the names of the cells whose seeds must not be replaced
    * @param parallelism the number of runs to execute in parallel
    * @param workers execute the simulated runs, of which more may overlap if no real run is in
    *     progress
    */
   public CampaignRunner(
       Campaign campaign,
-      Set<String> fixedSeeds,
+      Set<String> cellsWithFixedSeeds,
       CampaignDirectory directory,
       Listener listener,
       int parallelism,
       Workers workers) {
     this.workers = workers;
-    this.fixedSeeds = fixedSeeds;
+    this.cellsWithFixedSeeds = cellsWithFixedSeeds;
     this.campaign = campaign;
     this.parallelism = parallelism;
     this.directory = directory;
@@ -135,18 +135,18 @@ public final class CampaignRunner {
   private final class CellQueue implements RunSeries.Plan<CampaignCell> {
 
     private final List<CampaignCell> cells;
-    private final Set<String> startedCells = new HashSet<>();
+    private final Set<String> startedCellNames = new HashSet<>();
     private final Deque<CampaignCell> running = new ArrayDeque<>();
     private final long startNanos = System.nanoTime();
     private long totalRunNanos;
-    private int cursor = -1;
+    private int lastTriedIndex = -1;
 
     CellQueue(List<CampaignCell> cells) {
       this.cells = cells;
       cells.stream()
           .filter(cell -> cell.outcome() != null)
           .map(CampaignCell::name)
-          .forEach(startedCells::add);
+          .forEach(startedCellNames::add);
     }
 
     /**
@@ -156,18 +156,18 @@ public final class CampaignRunner {
     @Override
     public Optional<Callable<Optional<CampaignCell>>> next() {
       for (int tried = 0; tried < cells.size(); tried++) {
-        int index = (cursor + 1 + tried) % cells.size();
+        int index = (lastTriedIndex + 1 + tried) % cells.size();
         CampaignCell cell = cells.get(index);
-        if (!startedCells.contains(cell.name()) && fitsTimeLimit(cell)) {
+        if (!startedCellNames.contains(cell.name()) && fitsTimeLimit(cell)) {
           int maxRuns = maxOverlap(cell);
           if (running.size() >= maxRuns) {
             return Optional.empty();
           }
-          cursor = index;
+          lastTriedIndex = index;
           running.add(cell);
-          startedCells.add(cell.name());
+          startedCellNames.add(cell.name());
           RunListener runListener =
-              listener.runStarted(cursor + 1, cells.size(), cell, maxRuns > 1);
+              listener.runStarted(lastTriedIndex + 1, cells.size(), cell, maxRuns > 1);
           return Optional.of(() -> runUntilConclusive(cell, runListener));
         }
       }
@@ -182,7 +182,7 @@ public final class CampaignRunner {
       if (running.isEmpty()) {
         workers.expect(
             cells.stream()
-                .filter(cell -> isSimulated(cell) && !startedCells.contains(cell.name()))
+                .filter(cell -> isSimulated(cell) && !startedCellNames.contains(cell.name()))
                 .count());
       }
       return Math.max(parallelism, workers.parallelism());
@@ -237,10 +237,10 @@ public final class CampaignRunner {
    */
   private Optional<CampaignCell> runUntilConclusive(CampaignCell cell, RunListener runListener)
       throws IOException {
-    Optional<RunOutcome> outcome = run(cell, runListener);
+    Optional<RunOutcome> outcome = runOnce(cell, runListener);
     Optional<Seed> next =
         outcome
-            .filter(run -> run.directory() != null && !fixedSeeds.contains(cell.name()))
+            .filter(run -> run.directory() != null && !cellsWithFixedSeeds.contains(cell.name()))
             .flatMap(run ->
                 RunSeries.replacementSeed(
                     Seed.parse(cell.seed()),
@@ -252,7 +252,9 @@ public final class CampaignRunner {
             cell.withRetry(outcome.orElseThrow(), next.get().toString()), runListener);
   }
 
-  private Optional<RunOutcome> run(CampaignCell cell, RunListener runListener) throws IOException {
+  /** Returns the outcome of one attempt, or empty if the campaign was interrupted. */
+  private Optional<RunOutcome> runOnce(CampaignCell cell, RunListener runListener)
+      throws IOException {
     Instant started = Instant.now();
     long startedNanos = System.nanoTime();
     Scenario scenario = scenario(cell);
@@ -269,7 +271,7 @@ public final class CampaignRunner {
           ? Optional.empty()
           : Optional.of(
               RunOutcome.of(
-                  report.finished(),
+                  report.toFinishedRun(),
                   directory.path(),
                   reproduceCommands.isEmpty() ? null : reproduceCommands.getFirst()));
     } catch (EnvironmentException e) {

@@ -21,7 +21,7 @@ public final class CampaignTime {
   private static final Duration MIN_DURATION = Duration.ofSeconds(10);
 
   /** With less time, the faults overlap or end before their effects are seen. */
-  private static final Duration MIN_PER_FAULT = Duration.ofSeconds(3);
+  private static final Duration MIN_DURATION_PER_FAULT = Duration.ofSeconds(3);
 
   /**
    * The share of the time for the first run of every configuration. The rest absorbs errors of the
@@ -45,11 +45,11 @@ public final class CampaignTime {
   /**
    * Estimates the real time that a run takes, including startup, healing, final reads and checking.
    */
-  static Duration estimate(ClusterKind kind, Duration duration) {
+  static Duration estimate(ClusterKind kind, Duration workloadDuration) {
     return switch (kind) {
-      case PROCESS -> duration.plusSeconds(15);
-      case DOCKER, SSH, EXISTING -> duration.plusSeconds(30);
-      case SIMULATED -> duration.dividedBy(10).plusSeconds(1);
+      case PROCESS -> workloadDuration.plusSeconds(15);
+      case DOCKER, SSH, EXISTING -> workloadDuration.plusSeconds(30);
+      case SIMULATED -> workloadDuration.dividedBy(10).plusSeconds(1);
     };
   }
 
@@ -82,7 +82,8 @@ public final class CampaignTime {
       Duration scaled = Duration.ofSeconds(Math.round(planned.toSeconds() * factor));
       Duration duration =
           Collections.max(
-              List.of(scaled, MIN_DURATION, MIN_PER_FAULT.multipliedBy(cell.faults().size())));
+              List.of(
+                  scaled, MIN_DURATION, MIN_DURATION_PER_FAULT.multipliedBy(cell.faults().size())));
       if (duration.compareTo(planned) < 0) {
         options.put(LoadSettings.DURATION.word(), HumanDuration.format(duration));
       }

@@ -17,24 +17,25 @@ public final class Resumption {
   private Resumption() {}
 
   /**
-   * Returns the last campaign in {@code base} with the name and shard of {@code planned}, if it is
-   * unfinished and tests the same thing.
+   * Returns the last campaign in {@code campaignsDirectory} with the name and shard of {@code
+   * planned}, if it is unfinished and tests the same thing.
    *
    * @param isSeedGiven whether the user chose the seed, which must then be the same too
    * @param notes receives the reason for not resuming
    */
   public static Optional<StoredCampaign> find(
-      Campaign planned, boolean isSeedGiven, Path base, Consumer<String> notes) throws IOException {
+      Campaign planned, boolean isSeedGiven, Path campaignsDirectory, Consumer<String> notes)
+      throws IOException {
     Optional<StoredCampaign> last =
-        CampaignDirectory.earlierCampaigns(planned, base).reversed().stream()
+        CampaignDirectory.earlierCampaigns(planned, campaignsDirectory).reversed().stream()
             .filter(stored -> stored.campaign().shard().equals(planned.shard()))
             .findFirst()
             .filter(stored -> stored.campaign().ended() == null);
     if (last.isEmpty()) {
-      notes.accept("no unfinished campaign in " + base + "; starting a new one");
+      notes.accept("no unfinished campaign in " + campaignsDirectory + "; starting a new one");
       return last;
     }
-    Optional<String> difference = difference(last.get().campaign(), planned, isSeedGiven);
+    Optional<String> difference = describeDifference(last.get().campaign(), planned, isSeedGiven);
     difference.ifPresent(description ->
         notes.accept("the unfinished campaign has " + description + "; starting a new one"));
     if (difference.isEmpty() && last.get().campaign().inputs() == null) {
@@ -44,7 +45,7 @@ public final class Resumption {
     return last.filter(unused -> difference.isEmpty());
   }
 
-  private static Optional<String> difference(
+  private static Optional<String> describeDifference(
       Campaign stored, Campaign planned, boolean isSeedGiven) {
     Campaign.Inputs before = stored.inputs();
     Campaign.Inputs now = Objects.requireNonNull(planned.inputs());
@@ -55,7 +56,7 @@ public final class Resumption {
       return Optional.of("another seed");
     }
     if (before == null
-        ? !options(stored).equals(options(planned))
+        ? !optionsByCellName(stored).equals(optionsByCellName(planned))
         : !before.configurationChecksum().equals(now.configurationChecksum())) {
       return Optional.of("other configurations or options");
     }
@@ -64,7 +65,7 @@ public final class Resumption {
         : Optional.of("another build");
   }
 
-  private static Map<String, Map<String, String>> options(Campaign campaign) {
+  private static Map<String, Map<String, String>> optionsByCellName(Campaign campaign) {
     Map<String, Map<String, String>> byCell = new TreeMap<>();
     campaign.cells().forEach(cell -> byCell.put(cell.name(), cell.options()));
     return byCell;

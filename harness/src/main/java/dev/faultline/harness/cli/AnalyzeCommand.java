@@ -56,9 +56,9 @@ final class AnalyzeCommand extends FaultlineCommand {
     try {
       report.store();
     } catch (IOException e) {
-      err().println("faultline: could not store the results: " + ErrorReport.text(e));
+      err().println("faultline: could not store the results: " + ErrorReport.userMessage(e));
     }
-    print(json ? RunOutput.json(report) : report.screen(new RunOutput(err()).style()));
+    print(json ? RunOutput.readRunJson(report) : report.screen(new RunOutput(err()).style()));
     return report.exitCode().status();
   }
 }

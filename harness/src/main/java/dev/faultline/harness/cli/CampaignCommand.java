@@ -90,7 +90,7 @@ final class CampaignCommand extends FaultlineCommand {
       paramLabel = "N",
       description =
           "Number of runs of each configuration in the matrix, each with its own seed. Default: `seeds` in the campaign file.")
-  @Nullable String seeds;
+  @Nullable String runsPerConfiguration;
 
   @Option(
       names = "--threads",
@@ -137,7 +137,7 @@ final class CampaignCommand extends FaultlineCommand {
       throw usageError("--against: " + output.against + " does not exist");
     }
     AcceptedFindings accepted = AcceptedFindings.of(nameOrPath);
-    CampaignFile file = file(nameOrPath);
+    CampaignFile file = readCampaignFile(nameOrPath);
     Map<ScenarioKey<?>, String> overrides = ScenarioOptions.commandLine(spec);
     Optional<Seed> givenSeed =
         Optional.ofNullable(overrides.remove(Scenario.SEED))
@@ -145,7 +145,7 @@ final class CampaignCommand extends FaultlineCommand {
             .or(file::seed);
     Seed seed = givenSeed.orElseGet(Seed::fresh);
     // Planning may contact Docker, so all options are read before it.
-    Shard selectedShard = shard.read(this);
+    Shard selectedShard = shard.parseSelectedShard(this);
     Duration maxDuration =
         timeLimit == null ? null : parseOption("--time-limit", timeLimit, HumanDuration::parse);
     CampaignPlan.PlannedRuns plan = CampaignPlan.of(file, overrides, seed);
@@ -153,13 +153,13 @@ final class CampaignCommand extends FaultlineCommand {
     plan.skipped().forEach(group -> screen.note("skipped " + group));
     Campaign planned =
         schedule(file, plan, seed, selectedShard, maxDuration, screen)
-            .withAccepted(accepted.reasons());
+            .withAccepted(accepted.reasonsByFindingId());
     Optional<StoredCampaign> unfinished =
         resume
             ? Resumption.find(planned, givenSeed.isPresent(), output.out, screen::note)
             : Optional.empty();
     CampaignDirectory directory =
-        unfinished.isPresent() ? unfinished.get().directory() : create(planned);
+        unfinished.isPresent() ? unfinished.get().directory() : createDirectory(planned);
     Campaign campaign =
         unfinished
             .map(stored ->
@@ -182,7 +182,7 @@ final class CampaignCommand extends FaultlineCommand {
           new Workers(Optional.ofNullable(threads), PatchedJvm.Compilers.FIRST, screen::note);
       CampaignRunner runner =
           new CampaignRunner(
-              campaign, plan.fixedSeeds(), directory, display, parallelism(), workers);
+              campaign, plan.cellsWithFixedSeeds(), directory, display, parallelism(), workers);
       try (GracefulExit unused2 = new GracefulExit(runner::interrupt);
           workers) {
         Campaign ended = runner.execute();
@@ -213,12 +213,15 @@ final class CampaignCommand extends FaultlineCommand {
     return arguments;
   }
 
-  private CampaignFile file(String name) throws IOException {
+  private CampaignFile readCampaignFile(String name) throws IOException {
     CampaignFile campaignFile = CampaignFile.read(name);
-    return seeds == null
+    return runsPerConfiguration == null
         ? campaignFile
         : campaignFile.withSeeds(
-            parseOption("--runs", seeds, text -> numberBetween(1, CampaignFile.MAX_SEEDS, text)));
+            parseOption(
+                "--runs",
+                runsPerConfiguration,
+                text -> numberBetween(1, CampaignFile.MAX_SEEDS, text)));
   }
 
   /** Fits the planned runs into the time limit, and warns if it cannot suffice. */
@@ -263,7 +266,7 @@ final class CampaignCommand extends FaultlineCommand {
         plan.inputs());
   }
 
-  private CampaignDirectory create(Campaign campaign) throws EnvironmentException {
+  private CampaignDirectory createDirectory(Campaign campaign) throws EnvironmentException {
     try {
       return CampaignDirectory.create(output.out, campaign);
     } catch (IOException e) {

@@ -75,10 +75,10 @@ final class CampaignOutput {
     if (keep != null && keep < 1) {
       throw command.usageError("--keep must be at least 1, not " + keep);
     }
-    long unused = maxBytes();
+    long unused = parseKeepSizeBytes();
   }
 
-  private long maxBytes() {
+  private long parseKeepSizeBytes() {
     return keepSize == null
         ? Long.MAX_VALUE
         : HistoryReadingOptions.parseBytes("--keep-size", keepSize);
@@ -88,14 +88,15 @@ final class CampaignOutput {
     if (keep == null && keepSize == null) {
       return;
     }
-    long maxBytes = maxBytes();
+    long maxBytes = parseKeepSizeBytes();
     OldRunCleaner cleaner =
         new OldRunCleaner(
             comparison, CampaignDirectory.earlierCampaigns(comparison.current().campaign(), out));
     OldRunCleaner.Result deleted =
         cleaner.delete(keep == null ? Integer.MAX_VALUE : keep, maxBytes);
     if (deleted.runs() > 0) {
-      screen.line("deleted " + NumberText.count(deleted.runs(), "run") + " of earlier campaigns");
+      screen.printLine(
+          "deleted " + NumberText.count(deleted.runs(), "run") + " of earlier campaigns");
     }
     if (deleted.remainingBytes() > maxBytes) {
       screen.note(

@@ -31,17 +31,18 @@ final class CampaignProgress implements CampaignRunner.Listener {
 
   private final RunOutput screen;
   private final CampaignDirectory directory;
-  private final List<StoredCampaign> earlier;
+  private final List<StoredCampaign> earlierCampaigns;
 
   /** Whether runs overlap. If so, each line names its run and there is no live view. */
   private boolean isParallel;
 
   private long lastReportNanos = System.nanoTime() - REPORT_INTERVAL_NANOS;
 
-  CampaignProgress(RunOutput screen, CampaignDirectory directory, List<StoredCampaign> earlier) {
+  CampaignProgress(
+      RunOutput screen, CampaignDirectory directory, List<StoredCampaign> earlierCampaigns) {
     this.screen = screen;
     this.directory = directory;
-    this.earlier = earlier;
+    this.earlierCampaigns = earlierCampaigns;
   }
 
   void campaignStarted(Campaign campaign) {
@@ -92,7 +93,8 @@ final class CampaignProgress implements CampaignRunner.Listener {
     long now = System.nanoTime();
     if (now - lastReportNanos >= REPORT_INTERVAL_NANOS) {
       lastReportNanos = now;
-      CampaignReports.write(new CampaignComparison(new StoredCampaign(directory, soFar), earlier));
+      CampaignReports.write(
+          new CampaignComparison(new StoredCampaign(directory, soFar), earlierCampaigns));
     }
   }
 }

@@ -90,7 +90,7 @@ final class CheckCommand extends FaultlineCommand {
       description = "Comma-separated jars with custom models, or with the workload of a run.")
   List<Path> plugins = List.of();
 
-  @Mixin HistoryReadingOptions reading = new HistoryReadingOptions();
+  @Mixin HistoryReadingOptions readingOptions = new HistoryReadingOptions();
 
   @Option(
       names = "--keys",
@@ -190,9 +190,9 @@ final class CheckCommand extends FaultlineCommand {
           "requires the linearizable or transactions checker, not " + requestedChecker.name());
     }
     return new HistoryCheck(
-        reading.format(),
-        reading.order(),
-        reading.members(),
+        readingOptions.format(),
+        readingOptions.order(),
+        readingOptions.members(),
         new LinkedHashSet<>(keys),
         requestedChecker,
         showsOrder,
@@ -278,44 +278,45 @@ final class CheckCommand extends FaultlineCommand {
             && checker == null
             && (transactions == null || transactions.hasOnlySvgOption());
     if (!isAutomatic || !Files.isDirectory(file)) {
-      return checkFileWith(file, check);
+      return checkAndPrintResult(file, check);
     }
     try (@Nullable StoredRunChecker guarantee =
         StoredRunChecker.ifHistoryInsufficient(file, plugins).orElse(null)) {
-      return checkFileWith(file, newCheck(guarantee == null ? null : guarantee.checker()));
+      return checkAndPrintResult(file, newCheck(guarantee == null ? null : guarantee.checker()));
     } catch (IOException | UserError e) {
-      return failure(
+      return reportFailure(
           file,
           e,
-          ErrorReport.text(e)
+          ErrorReport.userMessage(e)
               + "; pass the jar with the run's workload to --plugin, or choose a model with --model");
     }
   }
 
-  private ExitCode checkFileWith(Path file, HistoryCheck check) {
+  private ExitCode checkAndPrintResult(Path file, HistoryCheck check) {
     try (CheckProgressPrinter display = new CheckProgressPrinter(err(), file);
         HistorySource source =
-            ReadDeadline.within(check.budget().time(), () -> HistorySource.open(file, reading))) {
+            ReadDeadline.within(
+                check.budget().time(), () -> HistorySource.open(file, readingOptions))) {
       try {
         HistoryCheck chosen =
             transactions == null || (transactions.hasOnlySvgOption() && Files.isDirectory(file))
                 ? check
-                : newCheck(transactions.checker(source.file(), reading.format()));
+                : newCheck(transactions.checker(source.file(), readingOptions.format()));
         HistoryCheck.Result checked =
             chosen.check(source, display).withWatches(watchFiles(file), check.budget());
         display.close();
-        noteDeclaredModels(source, checked);
+        printDeclaredConsistencyModels(source, checked);
         showSafely(source.name(), checked);
         return ExitCode.of(checked.result().verdict());
       } catch (IOException | UserError e) {
-        return failure(source.name(), e, source.withOriginalName(ErrorReport.text(e)));
+        return reportFailure(source.name(), e, source.withOriginalName(ErrorReport.userMessage(e)));
       }
     } catch (IOException e) {
-      return failure(file, e, ErrorReport.text(e));
+      return reportFailure(file, e, ErrorReport.userMessage(e));
     }
   }
 
-  private void noteDeclaredModels(HistorySource source, HistoryCheck.Result checked)
+  private void printDeclaredConsistencyModels(HistorySource source, HistoryCheck.Result checked)
       throws IOException {
     if (checked.result().checker().equals(Checkers.TRANSACTIONS)
         && (transactions == null || !transactions.specifiesGuarantee())) {
@@ -340,18 +341,19 @@ final class CheckCommand extends FaultlineCommand {
   /** Prints a result. The verdict comes first, and stands even if its evidence cannot be shown. */
   private void showSafely(Path file, HistoryCheck.Result checked) {
     try {
-      show(file, checked);
+      printResultAndWriteDiagrams(file, checked);
     } catch (IOException | RuntimeException | VirtualMachineError e) {
       err()
           .printf(
               "faultline: %s is %s, but its evidence could not be shown: %s%n",
               file,
               checked.result().verdict().word(),
-              e instanceof Exception known ? ErrorReport.text(known) : e);
+              e instanceof Exception known ? ErrorReport.userMessage(known) : e);
     }
   }
 
-  private void show(Path file, HistoryCheck.Result checked) throws IOException {
+  private void printResultAndWriteDiagrams(Path file, HistoryCheck.Result checked)
+      throws IOException {
     if (json) {
       boolean truncated = checked.truncatedAfter() != null;
       out().println(CheckJson.line(file, truncated, checked.readNanos(), checked.result()));
@@ -370,15 +372,15 @@ final class CheckCommand extends FaultlineCommand {
     }
   }
 
-  private ExitCode failure(Path file, Exception failure, String text) {
-    printError(file, text);
+  private ExitCode reportFailure(Path file, Exception failure, String message) {
+    printError(file, message);
     return ErrorReport.exitCode(failure);
   }
 
-  private void printError(Path file, String text) {
-    err().println("faultline: " + text);
+  private void printError(Path file, String message) {
+    err().println("faultline: " + message);
     if (json) {
-      out().println(CheckJson.error(file, text));
+      out().println(CheckJson.error(file, message));
     }
   }
 }

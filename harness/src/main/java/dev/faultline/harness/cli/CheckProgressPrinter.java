@@ -25,15 +25,15 @@ final class CheckProgressPrinter implements CheckProgress, AutoCloseable {
   private final Thread shutdownHook =
       Thread.ofPlatform().name("check-interrupted").unstarted(this::printInterrupted);
 
-  private volatile int done;
-  private volatile int keys = 1;
+  private volatile int checkedKeyCount;
+  private volatile int totalKeyCount = 1;
 
   CheckProgressPrinter(PrintWriter err, Path file) {
     this.err = err;
     this.file = file;
     var unused =
         timer.scheduleAtFixedRate(
-            this::print, INTERVAL.toSeconds(), INTERVAL.toSeconds(), TimeUnit.SECONDS);
+            this::printProgress, INTERVAL.toSeconds(), INTERVAL.toSeconds(), TimeUnit.SECONDS);
     try {
       Runtime.getRuntime().addShutdownHook(shutdownHook);
     } catch (IllegalStateException unused2) {
@@ -43,8 +43,8 @@ final class CheckProgressPrinter implements CheckProgress, AutoCloseable {
 
   @Override
   public void advanced(int keysDone, int allKeys) {
-    done = keysDone;
-    keys = allKeys;
+    checkedKeyCount = keysDone;
+    totalKeyCount = allKeys;
   }
 
   /** Stops printing progress and removes the shutdown hook. Idempotent. */
@@ -58,9 +58,10 @@ final class CheckProgressPrinter implements CheckProgress, AutoCloseable {
     }
   }
 
-  private void print() {
+  private void printProgress() {
     long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
-    String part = keys == 1 ? "" : ", " + done + " of " + keys + " keys done";
+    String part =
+        totalKeyCount == 1 ? "" : ", " + checkedKeyCount + " of " + totalKeyCount + " keys done";
     err.println("checking " + file + " for " + seconds + " s" + part);
   }
 

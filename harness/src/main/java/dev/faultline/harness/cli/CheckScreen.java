@@ -64,17 +64,17 @@ record CheckScreen(PrintWriter out, int width) {
   void show(Path file, HistoryCheck.Result checked, @Nullable String hint) {
     CheckResult result = checked.result();
     String summary = result.summary();
-    wrap(
+    printWrapped(
         result.verdict().word() + "  ",
         ScreenText.nonBreaking(file.toString())
             + ": "
             + summary
             + truncationNote(checked.truncatedAfter()));
     if (result.verdict() instanceof Verdict.Unknown(String reason) && !summary.contains(reason)) {
-      wrap("  ", reason);
+      printWrapped("  ", reason);
     }
     if (hint != null) {
-      wrap("  ", hint);
+      printWrapped("  ", hint);
     }
     showOrders(result, checked.history());
     List<Finding> violations = result.violations();
@@ -82,42 +82,42 @@ record CheckScreen(PrintWriter out, int width) {
       return;
     }
     if (checked.history() != null) {
-      showKeys(summary, violations, checked.history());
+      showKeyViolations(summary, violations, checked.history());
     } else {
-      showTransactions(summary, violations);
+      showTransactionViolations(summary, violations);
     }
   }
 
-  private static String truncationNote(@Nullable Integer truncatedAfter) {
-    if (truncatedAfter == null) {
+  private static String truncationNote(@Nullable Integer lastCompleteEvent) {
+    if (lastCompleteEvent == null) {
       return "";
     }
-    return truncatedAfter < 0
+    return lastCompleteEvent < 0
         ? "; the file is truncated within its first event"
         : "; the file is truncated after event "
-            + truncatedAfter
+            + lastCompleteEvent
             + ", so later events were not checked";
   }
 
-  private void showKeys(String summary, List<Finding> violations, History history) {
+  private void showKeyViolations(String summary, List<Finding> violations, History history) {
     FindingEvidence evidence = new FindingEvidence(history);
     for (Finding finding : violations.stream().limit(1).toList()) {
-      showClaim(summary, finding);
+      showClaimUnlessInSummary(summary, finding);
       evidence.lines(finding, "with --json", width).forEach(out::println);
       if (finding.is(RulesChecker.RuleAnomaly.WRONG_ANSWER)) {
-        finding.lines().forEach(line -> wrap("  ", line));
+        finding.lines().forEach(line -> printWrapped("  ", line));
       }
     }
     violations.stream()
         .skip(1)
         .limit(MAX_KEYS - 1)
-        .forEach(finding -> wrap("  also     ", finding.claim()));
+        .forEach(finding -> printWrapped("  also     ", finding.claim()));
   }
 
-  private void showTransactions(String summary, List<Finding> violations) {
+  private void showTransactionViolations(String summary, List<Finding> violations) {
     for (Finding finding : violations.stream().limit(MAX_TRANSACTION_FINDINGS).toList()) {
-      showClaim(summary, finding);
-      finding.lines().forEach(line -> wrap("    " + indentation(line), line));
+      showClaimUnlessInSummary(summary, finding);
+      finding.lines().forEach(line -> printWrapped("    " + indentation(line), line));
     }
     int more = violations.size() - MAX_TRANSACTION_FINDINGS;
     if (more > 0) {
@@ -129,12 +129,13 @@ record CheckScreen(PrintWriter out, int width) {
     return " ".repeat(line.length() - line.stripLeading().length());
   }
 
-  private void showClaim(String summary, Finding finding) {
+  private void showClaimUnlessInSummary(String summary, Finding finding) {
     if (!summary.contains(finding.claim())) {
-      wrap("  ", finding.claim());
+      printWrapped("  ", finding.claim());
     }
   }
 
+  /** Prints the linearizations or the commit order that {@code --order} requested, if any. */
   void showOrders(CheckResult result, @Nullable History history) {
     Map<String, Json> details = result.details().members();
     if (details.get(TransactionChecker.ORDER_LINES) instanceof Json.Array(List<Json> lines)) {
@@ -143,9 +144,10 @@ record CheckScreen(PrintWriter out, int width) {
         ScreenText.fold("    " + ((Json.Text) line).value(), width).forEach(out::println);
       }
     } else if (details.get("orders") instanceof Json.Obj(Map<String, Json> orders)) {
-      long operations = orders.values().stream().mapToLong(order -> positions(order).size()).sum();
+      long operations =
+          orders.values().stream().mapToLong(order -> historyPositions(order).size()).sum();
       orders.forEach((key, order) -> {
-        List<Integer> positions = positions(order);
+        List<Integer> positions = historyPositions(order);
         String prefix = "  order" + (key.isEmpty() ? "" : " of " + key) + ":";
         if (operations <= MAX_LISTED_OPERATIONS
             && history != null
@@ -184,7 +186,7 @@ record CheckScreen(PrintWriter out, int width) {
         && positions.stream().allMatch(position -> history.indexOf(position) >= 0);
   }
 
-  private static List<Integer> positions(Json order) {
+  private static List<Integer> historyPositions(Json order) {
     List<Integer> positions = new ArrayList<>();
     if (order instanceof Json.Array(List<Json> values)) {
       for (Json value : values) {
@@ -196,7 +198,7 @@ record CheckScreen(PrintWriter out, int width) {
     return positions;
   }
 
-  private void wrap(String prefix, String text) {
+  private void printWrapped(String prefix, String text) {
     ScreenText.wrap(prefix, text, width).forEach(out::println);
   }
 
@@ -244,19 +246,21 @@ record CheckScreen(PrintWriter out, int width) {
         .findFirst();
   }
 
-  private static String modelChoiceHint(Map<String, Json> candidates) {
-    return candidates.isEmpty()
+  private static String modelChoiceHint(Map<String, Json> verdictsByModel) {
+    return verdictsByModel.isEmpty()
         ? "choose a model with --model (see 'list models'), or write a custom model"
-        : candidates.entrySet().stream()
+        : verdictsByModel.entrySet().stream()
             .map(candidate ->
                 "%s (%s)"
                     .formatted(
-                        option(candidate.getKey()), ((Json.Text) candidate.getValue()).value()))
+                        optionToSelect(candidate.getKey()),
+                        ((Json.Text) candidate.getValue()).value()))
             .collect(Collectors.joining(" or ", "choose one: ", ""));
   }
 
-  private static String option(String name) {
-    return (Workload.named(name).isPresent() ? "--workload " : "--model ") + name;
+  private static String optionToSelect(String modelOrWorkloadName) {
+    return (Workload.named(modelOrWorkloadName).isPresent() ? "--workload " : "--model ")
+        + modelOrWorkloadName;
   }
 
   /**
@@ -268,11 +272,11 @@ record CheckScreen(PrintWriter out, int width) {
       if (history.type(i) == EventType.INVOKE) {
         Call call = new Call(history.f(i), history.value(i), Json.NULL, Call.Answer.UNKNOWN);
         if (Models.problem(requestedModel, call, history.process(i)) != null) {
-          List<String> fitting = Recogniser.recognise(history).names();
+          List<String> fitting = Recogniser.recognise(history).candidateNames();
           return fitting.isEmpty()
               ? spellingHint(history).orElse(null)
               : "its operations look like those of %s: omit --model, or use %s"
-                  .formatted(fitting.getFirst(), option(fitting.getFirst()));
+                  .formatted(fitting.getFirst(), optionToSelect(fitting.getFirst()));
         }
       }
     }

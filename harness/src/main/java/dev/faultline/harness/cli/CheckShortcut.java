@@ -38,7 +38,7 @@ final class CheckShortcut {
         return null;
       } else if (argument.equals("--json")) {
         command.json = true;
-      } else if (!remaining.hasNext() || !set(command, argument, remaining.next())) {
+      } else if (!remaining.hasNext() || !trySetOption(command, argument, remaining.next())) {
         return null;
       }
     }
@@ -46,12 +46,12 @@ final class CheckShortcut {
     return files.isEmpty() ? null : command;
   }
 
-  private static boolean set(CheckCommand command, String option, String value) {
+  private static boolean trySetOption(CheckCommand command, String option, String value) {
     switch (option) {
       case "--model" -> command.model = value;
       case "--check-time" -> command.timeout = value;
-      case "--workload" -> transactions(command).workload = value;
-      case "--consistency-model" -> transactions(command).models = List.of(value);
+      case "--workload" -> getOrCreateTransactionOptions(command).workload = value;
+      case "--consistency-model" -> getOrCreateTransactionOptions(command).models = List.of(value);
       default -> {
         return false;
       }
@@ -59,7 +59,7 @@ final class CheckShortcut {
     return isPositional(value) && !value.contains(",");
   }
 
-  private static TransactionCheckOptions transactions(CheckCommand command) {
+  private static TransactionCheckOptions getOrCreateTransactionOptions(CheckCommand command) {
     if (command.transactions == null) {
       command.transactions = new TransactionCheckOptions();
     }

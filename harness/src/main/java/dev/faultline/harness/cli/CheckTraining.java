@@ -61,8 +61,8 @@ r($k,$r,1$c,$e)
     Main.main(command.toArray(String[]::new));
   }
 
-  /** Writes a history whose reads are off by {@code error}, and returns its path. */
-  private static String write(Path directory, String template, int operations, int error)
+  /** Writes a history whose reads are off by {@code readValueOffset}, and returns its path. */
+  private static String write(Path directory, String template, int operations, int readValueOffset)
       throws IOException {
     StringBuilder history = new StringBuilder();
     for (int i = 1; i <= operations; i++) {
@@ -71,7 +71,7 @@ r($k,$r,1$c,$e)
               .replace("$c", Integer.toString(i % CLIENTS))
               .replace("$k", Integer.toString(i % KEYS))
               .replace("$w", Integer.toString(i))
-              .replace("$r", Integer.toString(i + error))
+              .replace("$r", Integer.toString(i + readValueOffset))
               .replace("$s", i + "000")
               .replace("$e", i + "500"));
     }

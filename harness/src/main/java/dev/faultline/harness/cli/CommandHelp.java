@@ -32,32 +32,36 @@ record CommandHelp(CommandSpec command) {
   /** The options that most users of a command need, in the order in which they are shown. */
   private static final Map<String, List<String>> COMMON_OPTIONS =
       ImmutableMap.of(
-          "faultline run", options("system cluster workload faults nodes duration seed file"),
+          "faultline run",
+              toLongOptionNames("system cluster workload faults nodes duration seed file"),
           "faultline hunt",
-              options("system time-limit runs until-found workload faults deviation seed file"),
-          "faultline campaign", options("time-limit runs label resume out against"),
-          "faultline compare", options("systems runs fail-if-slower cluster workload faults file"),
-          "faultline check", options("model keys check-time json"));
+              toLongOptionNames(
+                  "system time-limit runs until-found workload faults deviation seed file"),
+          "faultline campaign", toLongOptionNames("time-limit runs label resume out against"),
+          "faultline compare",
+              toLongOptionNames("systems runs fail-if-slower cluster workload faults file"),
+          "faultline check", toLongOptionNames("model keys check-time json"));
 
-  private static final String EXAMPLES = "Examples:";
+  private static final String EXAMPLES_HEADING = "Examples:";
   private static final int MAX_WIDTH = 100;
   private static final int MIN_WIDTH = 50;
 
   /** A longer term gets a line of its own, which leaves room for the descriptions. */
   private static final int MAX_TERM_WIDTH = 22;
 
-  private static List<String> options(String names) {
-    return Stream.of(names.split(" ")).map(name -> "--" + name).toList();
+  private static List<String> toLongOptionNames(String spaceSeparatedNames) {
+    return Stream.of(spaceSeparatedNames.split(" ")).map(name -> "--" + name).toList();
   }
 
   /** Makes {@code root} and all its subcommands print their help in this layout. */
   static void install(CommandLine root) {
     root.setHelpSectionKeys(List.of("all"));
     root.setHelpSectionMap(
-        ImmutableMap.of("all", help -> new CommandHelp(help.commandSpec()).text(width())));
+        ImmutableMap.of(
+            "all", help -> new CommandHelp(help.commandSpec()).text(helpWidthColumns())));
   }
 
-  private static int width() {
+  private static int helpWidthColumns() {
     return RunOutput.isTerminal()
         ? Math.clamp(RunOutput.columns(), MIN_WIDTH, MAX_WIDTH)
         : TerminalWidth.DEFAULT_COLUMNS;
@@ -86,7 +90,7 @@ record CommandHelp(CommandSpec command) {
   /** Returns the lines of the examples, without indentation. */
   List<String> examples() {
     return Stream.of(command.usageMessage().footer())
-        .dropWhile(line -> !line.equals(EXAMPLES))
+        .dropWhile(line -> !line.equals(EXAMPLES_HEADING))
         .skip(1)
         .takeWhile(line -> !line.isEmpty())
         .map(line -> line.replaceFirst("^  ", ""))
@@ -96,7 +100,7 @@ record CommandHelp(CommandSpec command) {
   /** Returns the footer without the examples and without empty lines. */
   List<String> notes() {
     List<String> notes = new ArrayList<>(List.of(command.usageMessage().footer()));
-    int start = notes.indexOf(EXAMPLES);
+    int start = notes.indexOf(EXAMPLES_HEADING);
     if (start >= 0) {
       notes.subList(start, start + 1 + examples().size()).clear();
     }
@@ -167,15 +171,15 @@ record CommandHelp(CommandSpec command) {
     List<String> lines = new ArrayList<>(List.of("Usage: " + usage()));
     description().forEach(paragraph -> addParagraph(paragraph, width, lines));
     if (!examples().isEmpty()) {
-      lines.addAll(List.of("", EXAMPLES));
+      lines.addAll(List.of("", EXAMPLES_HEADING));
       examples().forEach(example -> lines.add("  " + example));
     }
     addTable("Commands", subcommands(), width, lines);
     sections()
         .forEach((heading, arguments) -> {
           Map<String, String> rows = new LinkedHashMap<>();
-          arguments.forEach(
-              argument -> rows.put(term(argument), withUnbrokenDefault(description(argument))));
+          arguments.forEach(argument ->
+              rows.put(term(argument), withNonBreakingDefaultLabel(description(argument))));
           addTable(heading, rows, MAX_TERM_WIDTH, width, lines);
         });
     for (String note : notes()) {
@@ -189,7 +193,7 @@ record CommandHelp(CommandSpec command) {
     return String.join("\n", lines) + "\n";
   }
 
-  private static String withUnbrokenDefault(String description) {
+  private static String withNonBreakingDefaultLabel(String description) {
     return description.replace("Default: ", ScreenText.nonBreaking("Default: "));
   }
 

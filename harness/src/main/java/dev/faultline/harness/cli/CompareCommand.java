@@ -63,9 +63,9 @@ import picocli.CommandLine.Option;
     })
 final class CompareCommand extends FaultlineCommand {
 
-  static final String JSON = "compare.json";
-  private static final String MARKDOWN = "compare.md";
-  static final String PAGE = "compare.html";
+  static final String JSON_FILE_NAME = "compare.json";
+  private static final String MARKDOWN_FILE_NAME = "compare.md";
+  static final String HTML_FILE_NAME = "compare.html";
   private static final int MAX_SYSTEMS = 4;
   private static final int MAX_RUNS = 1_000;
   private static final String AUTO = "auto";
@@ -120,7 +120,7 @@ final class CompareCommand extends FaultlineCommand {
     validateOptions();
     RunOutput screen = new RunOutput(err(), options.progress);
     GivenOptions given = ScenarioOptions.load(ScenarioOptions.commandLine(spec), options.file);
-    SlowdownLimits limits = limits(given);
+    SlowdownLimits limits = parseSlowdownLimits(given);
     ComparisonPlan plan =
         ComparisonPlan.of(systems.stream().map(ComparedSystem::parse).toList(), given);
     if (plan.needsPatchedJvm()) {
@@ -128,25 +128,26 @@ final class CompareCommand extends FaultlineCommand {
           spec); // One JVM for all runs, so classes are loaded and compiled once.
     }
     plan.checkOptions(given).forEach(screen::note);
-    int rounds = runs == null && plan.variesScenarios() ? DEFAULT_SIMULATED_ROUNDS : rounds();
-    Path directory = directory(plan.name());
+    int rounds =
+        runs == null && plan.variesScenarios() ? DEFAULT_SIMULATED_ROUNDS : parseRunsPerSystem();
+    Path directory = createDirectory(plan.name());
     Progress progress = new Progress(screen, new ComparePage(), directory);
     ComparisonRunner runner =
         new ComparisonRunner(plan, rounds, AUTO.equals(runs), limits, progress);
-    screen.progress("comparing " + String.join(", ", plan.names()) + "; seed " + plan.seed());
+    screen.progress("comparing " + String.join(", ", plan.systemNames()) + "; seed " + plan.seed());
     try (GracefulExit unused = new GracefulExit(runner::interrupt)) {
       Optional<SystemComparison> comparison = runner.execute(directory.resolve("runs"));
       if (comparison.isPresent()) {
         print(
             json
-                ? Files.readString(directory.resolve(JSON)).strip() + "\n"
+                ? Files.readString(directory.resolve(JSON_FILE_NAME)).strip() + "\n"
                 : new ComparisonReport(comparison.get()).screen(screen.style(), directory));
       }
     }
     return runner.exitCode().status();
   }
 
-  private SlowdownLimits limits(GivenOptions given) {
+  private SlowdownLimits parseSlowdownLimits(GivenOptions given) {
     if (failIfSlower == null) {
       return SlowdownLimits.NONE;
     }
@@ -166,7 +167,7 @@ final class CompareCommand extends FaultlineCommand {
     if (systems.size() < 2 || systems.size() > MAX_SYSTEMS) {
       throw usageError("--systems requires two to four systems, such as raft,etcd");
     }
-    int rounds = rounds();
+    int rounds = parseRunsPerSystem();
     if (AUTO.equals(runs) && failIfSlower == null) {
       throw usageError("--runs auto requires --fail-if-slower, which determines when to stop");
     }
@@ -179,7 +180,7 @@ final class CompareCommand extends FaultlineCommand {
     }
   }
 
-  private int rounds() {
+  private int parseRunsPerSystem() {
     if (runs == null || runs.equals(AUTO)) {
       return DEFAULT_ROUNDS;
     }
@@ -190,7 +191,7 @@ final class CompareCommand extends FaultlineCommand {
     return rounds;
   }
 
-  private Path directory(String name) throws EnvironmentException {
+  private Path createDirectory(String name) throws EnvironmentException {
     try {
       return RunDirectory.createUniqueAsLatest(out, name, Instant.now());
     } catch (IOException e) {
@@ -201,7 +202,7 @@ final class CompareCommand extends FaultlineCommand {
   /**
    * Displays progress and rewrites the reports after every run, in case the next run is aborted.
    */
-  private record Progress(RunOutput screen, ComparePage page, Path directory)
+  private record Progress(RunOutput screen, ComparePage page, Path outputDirectory)
       implements ComparisonRunner.Listener {
 
     @Override
@@ -219,9 +220,10 @@ final class CompareCommand extends FaultlineCommand {
 
     @Override
     public void runEnded(ComparedRun run, SystemComparison soFar) throws IOException {
-      soFar.write(directory.resolve(JSON));
-      Files.writeString(directory.resolve(MARKDOWN), new ComparisonReport(soFar).markdown());
-      page.write(directory.resolve(PAGE), soFar);
+      soFar.write(outputDirectory.resolve(JSON_FILE_NAME));
+      Files.writeString(
+          outputDirectory.resolve(MARKDOWN_FILE_NAME), new ComparisonReport(soFar).markdown());
+      page.write(outputDirectory.resolve(HTML_FILE_NAME), soFar);
       screen.progress(
           switch (run) {
             case ComparedRun.Checked checked ->

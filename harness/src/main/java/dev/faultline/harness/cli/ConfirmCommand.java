@@ -147,10 +147,10 @@ final class ConfirmCommand extends FaultlineCommand {
     Duration limit = parseOption("--time-limit", timeLimit, HumanDuration::parse);
     StoredFinding finding =
         StoredFinding.read(run.toString().equals(RunDirectory.LATEST) ? out.resolve(run) : run);
-    RunDirectory original = finding.report().directory();
+    RunDirectory originalRun = finding.report().directory();
     if (StoredScenario.lacksSystemFile(finding.candidate().options())) {
       // The checksums will show whether this file also describes the old build.
-      finding = StoredFinding.read(original.path(), system);
+      finding = StoredFinding.read(originalRun.path(), system);
       StoredScenario.requireSystemFile(finding.candidate().options());
     }
     GivenOptions recorded = finding.candidate().options();
@@ -158,8 +158,8 @@ final class ConfirmCommand extends FaultlineCommand {
 
     NearbyRuns nearby = new NearbyRuns(finding.scenario(), finding.candidate().plan());
     RunOutput output = new RunOutput(err());
-    Optional<GivenOptions> oldOptions = oldBuild(recorded, nearby, original, output);
-    output.line("confirming a fix for: " + finding.report().summary().reason());
+    Optional<GivenOptions> oldOptions = oldBuild(recorded, nearby, originalRun, output);
+    output.printLine("confirming a fix for: " + finding.report().summary().reason());
 
     CompletableFuture<Boolean> stopSignal = new CompletableFuture<>();
     stopSignal.completeOnTimeout(true, limit.toNanos(), TimeUnit.NANOSECONDS);
@@ -186,7 +186,10 @@ final class ConfirmCommand extends FaultlineCommand {
       if (failure.isEmpty()) {
         finding.restoreLatest(out);
       }
-      print(json ? json(rates, kind, failure) : screen(rates, failure, original, output));
+      print(
+          json
+              ? renderJson(rates, kind, failure)
+              : renderScreen(rates, failure, originalRun, output));
       return rates.exitCode().status();
     }
   }
@@ -211,14 +214,15 @@ final class ConfirmCommand extends FaultlineCommand {
 
   /** Returns the options of the build that had the finding; empty if it has been overwritten. */
   private Optional<GivenOptions> oldBuild(
-      GivenOptions recorded, NearbyRuns nearby, RunDirectory original, RunOutput output)
+      GivenOptions recorded, NearbyRuns nearby, RunDirectory originalRun, RunOutput output)
       throws IOException {
     GivenOptions oldOptions =
         oldProgram == null ? recorded : recorded.with(ClusterSettings.PROGRAM, oldProgram);
     List<String> changed;
     Scenario first = Scenario.resolve(oldOptions.overlaidWith(nearby.options(0)));
     try (RunSetup setup = RunSetup.of(first)) {
-      changed = ProgramChecksums.read(original).missingFrom(ProgramChecksums.of(setup.request()));
+      changed =
+          ProgramChecksums.read(originalRun).missingFrom(ProgramChecksums.of(setup.request()));
     }
     if (changed.isEmpty() && changes().isEmpty() && oldProgram == null) {
       throw usageError(
@@ -236,11 +240,12 @@ final class ConfirmCommand extends FaultlineCommand {
   private void showProgress(FailureRates rates, RunOutput output) {
     if (System.nanoTime() - lastProgressNanos >= PROGRESS_INTERVAL_NANOS) {
       lastProgressNanos = System.nanoTime();
-      output.line("  " + rates.describe());
+      output.printLine("  " + rates.describe());
     }
   }
 
-  private static String json(FailureRates rates, FindingKind kind, Optional<RunDirectory> failure) {
+  private static String renderJson(
+      FailureRates rates, FindingKind kind, Optional<RunDirectory> failingRun) {
     return JsonFiles.toJson(
         new Document(
             1,
@@ -249,17 +254,20 @@ final class ConfirmCommand extends FaultlineCommand {
             kind.toString(),
             rates.oldBuild().orElse(null),
             rates.newBuild(),
-            failure.map(directory -> ShellCommand.portablePath(directory.path())).orElse(null)));
+            failingRun.map(directory -> ShellCommand.portablePath(directory.path())).orElse(null)));
   }
 
-  private static void listViolations(Tally build, ResultScreen screen) {
-    build
+  private static void listViolations(Tally buildTally, ResultScreen screen) {
+    buildTally
         .violations()
         .forEach((kind, count) -> screen.text("", count + " × " + FindingKind.parse(kind).title()));
   }
 
-  private static String screen(
-      FailureRates rates, Optional<RunDirectory> failure, RunDirectory original, RunOutput output) {
+  private static String renderScreen(
+      FailureRates rates,
+      Optional<RunDirectory> failingRun,
+      RunDirectory originalRun,
+      RunOutput output) {
     ResultScreen screen =
         new ResultScreen(output.style(), rates.exitCode().label(), rates.conclusion());
     screen.text("old build", rates.oldBuild().map(Tally::describe).orElse("not available"));
@@ -267,7 +275,7 @@ final class ConfirmCommand extends FaultlineCommand {
     screen.text("new build", rates.newBuild().describe());
     listViolations(rates.newBuild(), screen);
     return screen.endWith(
-        failure.isPresent() ? "report" : "original",
-        ShellCommand.portablePath(failure.orElse(original).reportHtml()));
+        failingRun.isPresent() ? "report" : "original",
+        ShellCommand.portablePath(failingRun.orElse(originalRun).reportHtml()));
   }
 }

@@ -93,11 +93,12 @@ final class DoctorCommand extends FaultlineCommand {
     return given.isEmpty() ? checkMachine() : runControls(GivenOptions.ofOptions(given));
   }
 
+  /** Executes the control runs until one fails, and returns the exit status. */
   private int runControls(GivenOptions given) throws IOException, EnvironmentException {
     boolean isExisting = Scenario.resolve(given).cluster().kind() == ClusterKind.EXISTING;
     for (ControlRun control : ControlRun.values()) {
       if (control == ControlRun.DATA_LOSS && isExisting) {
-        line("skipped", "Faultline never erases the data of an existing cluster.");
+        printLine("skipped", "Faultline never erases the data of an existing cluster.");
         return ExitCode.VALID.status();
       }
       ExitCode code = runControl(control, given);
@@ -112,7 +113,7 @@ final class DoctorCommand extends FaultlineCommand {
   private ExitCode runControl(ControlRun control, GivenOptions given)
       throws IOException, EnvironmentException {
     try (RunSetup setup = RunSetup.of(Scenario.resolve(control.applyTo(given)), out, List.of())) {
-      line("control", control.expectation() + " …");
+      printLine("control", control.expectation() + " …");
       Run run = new Run(setup.request(), RunListener.SILENT);
       try (GracefulExit unused = new GracefulExit(run::interrupt)) {
         RunReport report = run.execute();
@@ -121,13 +122,15 @@ final class DoctorCommand extends FaultlineCommand {
         }
         Diagnosis diagnosis =
             Diagnosis.of(control, report.verdict(), report.history(), report.results());
-        line(
+        printLine(
             diagnosis.passed() ? "ok" : "failed",
             report.exitCode().label()
                 + ": "
                 + Objects.requireNonNullElse(
                     report.summary().reason(), report.results().getFirst().summary()));
-        diagnosis.advice().forEach(advice -> line(diagnosis.passed() ? "note" : "advice", advice));
+        diagnosis
+            .advice()
+            .forEach(advice -> printLine(diagnosis.passed() ? "note" : "advice", advice));
         if (!diagnosis.passed()) {
           out().println("report    " + ShellCommand.portablePath(report.directory().reportHtml()));
         }
@@ -136,12 +139,13 @@ final class DoctorCommand extends FaultlineCommand {
     }
   }
 
-  private void line(String label, String text) {
+  private void printLine(String label, String text) {
     ScreenText.wrap(String.format("%-10s", label), text, RunOutput.columns())
         .forEach(out()::println);
     out().flush();
   }
 
+  /** Prints the status of each requirement, and returns the exit status. */
   private int checkMachine() {
     List<RequirementStatus> findings = new ArrayList<>();
     findings.add(checkJava(Runtime.version()));
@@ -169,7 +173,7 @@ final class DoctorCommand extends FaultlineCommand {
     findings.add(checkLinuxSimulator());
     int width = RunOutput.columns();
     for (RequirementStatus finding : findings) {
-      line(finding.level().name().toLowerCase(Locale.ROOT), finding.description());
+      printLine(finding.level().name().toLowerCase(Locale.ROOT), finding.description());
       if (finding.level() != Level.OK) {
         ScreenText.wrap(" ".repeat(12), finding.remedy(), width).forEach(out()::println);
       }

@@ -65,7 +65,7 @@ final class ErrorReport {
     return root;
   }
 
-  static String text(ParameterException error) {
+  static String userMessage(ParameterException error) {
     String message = String.valueOf(error.getMessage()).strip().replaceAll("\\s*\\R\\s*", " ");
     String sentence =
         message.matches("[A-Z][a-z].*")
@@ -86,14 +86,14 @@ final class ErrorReport {
     return sentence;
   }
 
-  static String text(Exception failure) {
-    String text = cause(failure);
+  static String userMessage(Exception failure) {
+    String text = describeCause(failure);
     return FullDisk.isIndicatedBy(text) && !(failure instanceof EnvironmentException)
         ? FullDisk.withDiagnosis(text) + ". " + FullDisk.REMEDY
         : text;
   }
 
-  private static String cause(Exception failure) {
+  private static String describeCause(Exception failure) {
     return switch (failure) {
       case NoSuchFileException e -> TextFile.notFoundMessage(Path.of(e.getFile()));
       case AccessDeniedException e -> "permission denied: " + e.getFile();

@@ -24,7 +24,7 @@ import java.util.OptionalLong;
  */
 public final class EventLog implements NodeWatch, Closeable {
 
-  private static final int NANOS_DIGITS = 9;
+  private static final int SECOND_FRACTION_DIGITS = 9;
 
   /**
    * Which events are written.
@@ -38,12 +38,12 @@ public final class EventLog implements NodeWatch, Closeable {
 
   private final Path file;
   private final Filter filter;
-  private final PrintWriter lines;
+  private final PrintWriter writer;
 
   /** The entries that have to wait until the time of the clients' start is known. */
   private final List<Entry> pendingEntries = new ArrayList<>();
 
-  private OptionalLong originNanos = OptionalLong.empty();
+  private OptionalLong clientsStartNanos = OptionalLong.empty();
 
   /** Creates a log of all events. */
   public EventLog(Path file) throws IOException {
@@ -53,63 +53,64 @@ public final class EventLog implements NodeWatch, Closeable {
   EventLog(Path file, Filter filter) throws IOException {
     this.file = file;
     this.filter = filter;
-    this.lines = new PrintWriter(Files.newBufferedWriter(file));
+    this.writer = new PrintWriter(Files.newBufferedWriter(file));
   }
 
   @Override
   public void clientsStarted(long nanos) {
-    originNanos = OptionalLong.of(nanos);
-    pendingEntries.forEach(this::write);
+    clientsStartNanos = OptionalLong.of(nanos);
+    pendingEntries.forEach(this::writeIfInTimeRange);
     pendingEntries.clear();
   }
 
   @Override
   public void onEvent(NodeEvent event) {
     switch (event) {
-      case NodeEvent.Started unused -> line(event, "begins");
-      case MachineEvent.FaultChanged fault -> line(event, fault.description());
+      case NodeEvent.Started unused -> logEvent(event, "begins");
+      case MachineEvent.FaultChanged fault -> logEvent(event, fault.description());
       case NodeEvent.Sent sent ->
-          line(
+          logEvent(
               event,
               "sends %s of %s bytes to %s"
                   .formatted(
                       sent.message().getClass().getSimpleName(), sent.sizeBytes(), sent.peer()));
-      case NodeEvent.ThreadRan ran -> line(event, "runs " + ran.thread());
+      case NodeEvent.ThreadRan ran -> logEvent(event, "runs " + ran.thread());
       case NodeEvent.Preempted preempted ->
-          line(event, preempted.thread() + " is preempted in " + preempted.location());
+          logEvent(event, preempted.thread() + " is preempted in " + preempted.location());
       case NodeEvent.SyscallReturned called ->
-          line(event, called.thread() + " calls " + called.call());
+          logEvent(event, called.thread() + " calls " + called.call());
       case NodeEvent.Failed(var unused, var unused2, Throwable cause) ->
-          line(event, "crashes\n" + Throwables.getStackTraceAsString(cause).stripTrailing());
+          logEvent(event, "crashes\n" + Throwables.getStackTraceAsString(cause).stripTrailing());
       default -> {}
     }
   }
 
-  private void line(NodeEvent event, String description) {
+  private void logEvent(NodeEvent event, String description) {
     if (filter.nodes.isEmpty() || filter.nodes.contains(event.node())) {
       Entry entry = new Entry(event.nanos(), event.node() + " " + description);
-      if (originNanos.isPresent()) {
-        write(entry);
+      if (clientsStartNanos.isPresent()) {
+        writeIfInTimeRange(entry);
       } else {
         pendingEntries.add(entry);
       }
     }
   }
 
-  private void write(Entry entry) {
-    long nanos = entry.nanos - originNanos.orElseThrow();
+  private void writeIfInTimeRange(Entry entry) {
+    long nanos = entry.nanos - clientsStartNanos.orElseThrow();
     if (nanos >= filter.fromNanos && nanos <= filter.untilNanos) {
-      lines.println(BigDecimal.valueOf(nanos, NANOS_DIGITS).toPlainString() + " s  " + entry.text);
+      writer.println(
+          BigDecimal.valueOf(nanos, SECOND_FRACTION_DIGITS).toPlainString() + " s  " + entry.text);
     }
   }
 
   @Override
   public void close() throws IOException {
-    if (originNanos.isEmpty()) { // The cluster never came up, so times count from its start.
+    if (clientsStartNanos.isEmpty()) { // The cluster never came up, so times count from its start.
       clientsStarted(0);
     }
-    lines.close();
-    if (lines.checkError()) {
+    writer.close();
+    if (writer.checkError()) {
       throw new IOException("could not write all of " + file);
     }
   }

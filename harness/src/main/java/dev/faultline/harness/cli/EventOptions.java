@@ -69,13 +69,13 @@ final class EventOptions {
                 + String.join(", ", known));
       }
     }
-    EventLog.Filter filter = filter(command);
+    EventLog.Filter filter = parseFilter(command);
     if (filter.fromNanos() > filter.untilNanos()) {
       throw command.usageError("--events-from is later than --events-until");
     }
   }
 
-  private EventLog.Filter filter(FaultlineCommand command) {
+  private EventLog.Filter parseFilter(FaultlineCommand command) {
     return new EventLog.Filter(
         nodes,
         from == null
@@ -92,7 +92,7 @@ final class EventOptions {
     if (file == null) {
       return execution.execute(request);
     }
-    try (EventLog log = new EventLog(file, filter(command))) {
+    try (EventLog log = new EventLog(file, parseFilter(command))) {
       return execution.execute(request.with(log));
     }
   }

@@ -99,7 +99,8 @@ record HistoryCheck(
                   result,
                   history,
                   watches,
-                  etcdModel(remaining(budget, readNanos.orElse(0) + result.elapsedNanos()))),
+                  etcdLinearizabilityCheck(
+                      remainingBudget(budget, readNanos.orElse(0) + result.elapsedNanos()))),
               history,
               truncatedAfter);
     }
@@ -131,22 +132,23 @@ record HistoryCheck(
       return checkInMemory(source, display);
     }
     if (LargeHistory.isTooLarge(source.file(), availableMemoryBytes())) {
-      return checkInParts(source, display);
+      return checkKeyByKeyFromDisk(source, display);
     }
     try {
       return checkInMemory(source, display);
     } catch (HistoryTooLargeException e) {
-      return checkInParts(source, display); // The estimate from the start of the file was too low.
+      return checkKeyByKeyFromDisk(
+          source, display); // The estimate from the start of the file was too low.
     }
   }
 
   /** Returns the check with which {@link EtcdReportWatchChecker} verifies the events of watches. */
-  static Function<History, CheckResult> etcdModel(Budget budget) {
+  static Function<History, CheckResult> etcdLinearizabilityCheck(Budget budget) {
     return history ->
         new LinearizabilityChecker(Models.named("etcd-kv").orElseThrow()).check(history, budget);
   }
 
-  private static Budget remaining(Budget budget, long spentNanos) {
+  private static Budget remainingBudget(Budget budget, long spentNanos) {
     return new Budget(
         Duration.ofNanos(Math.max(1, budget.time().toNanos() - spentNanos)), budget.memoryBytes());
   }
@@ -156,22 +158,23 @@ record HistoryCheck(
         limit.time(), () -> HistoryImport.read(source.file(), format, order, fieldMeanings));
   }
 
-  private LinearizabilityChecker configure(LinearizabilityChecker checker, CheckProgress display) {
+  private LinearizabilityChecker withCheckOptions(
+      LinearizabilityChecker checker, CheckProgress display) {
     LinearizabilityChecker search = checker.onlyKeys(keys).reportingTo(display);
     return showsOrders ? search.withOrder() : search;
   }
 
-  private Checker checker(Candidate candidate, CheckProgress display) {
+  private Checker configuredCheckerFor(Candidate candidate, CheckProgress display) {
     Checker checker = CombinedVerdict.checker(candidate, showsOrders);
     if (showsOrders && checker instanceof TransactionChecker declared) {
       return declared.withOrder();
     }
     return checker instanceof LinearizabilityChecker linearizability
-        ? configure(linearizability, display)
+        ? withCheckOptions(linearizability, display)
         : checker;
   }
 
-  private TransactionChecker transactions(Workload workload) {
+  private TransactionChecker transactionChecker(Workload workload) {
     TransactionChecker checker = new TransactionChecker(workload, TransactionOptions.standard());
     return showsOrders ? checker.withOrder() : checker;
   }
@@ -181,7 +184,7 @@ record HistoryCheck(
     long startNanos = System.nanoTime();
     History history = read(source, budget);
     if (!keys.isEmpty()) {
-      rejectKeysOfTransactions(Recogniser.recognise(history));
+      rejectKeysOptionIfTransactional(Recogniser.recognise(history));
     }
     Set<String> unknown = new TreeSet<>(keys);
     Set<String> known = new HashSet<>();
@@ -196,7 +199,7 @@ record HistoryCheck(
       HistoryExport.write(history, export);
     }
     long readNanos = System.nanoTime() - startNanos;
-    Budget rest = remaining(budget, readNanos);
+    Budget rest = remainingBudget(budget, readNanos);
     CheckResult result =
         switch (requestedChecker) {
           case null ->
@@ -204,9 +207,9 @@ record HistoryCheck(
                   recognise(source, history),
                   rest,
                   (candidate, remainingBudget) ->
-                      checker(candidate, display).check(history, remainingBudget));
+                      configuredCheckerFor(candidate, display).check(history, remainingBudget));
           case LinearizabilityChecker linearizability ->
-              configure(linearizability, display).check(history, rest);
+              withCheckOptions(linearizability, display).check(history, rest);
           default -> requestedChecker.check(history, rest);
         };
     return new Result(
@@ -229,7 +232,7 @@ record HistoryCheck(
         "cannot be used when checking transactions, because their anomalies span several keys; omit it to check the whole history");
   }
 
-  private void rejectKeysOfTransactions(Recognition recognition) {
+  private void rejectKeysOptionIfTransactional(Recognition recognition) {
     if (requestedChecker == null
         && recognition.candidates().stream().anyMatch(Candidate.Transactional.class::isInstance)) {
       throw keysOfTransactionsError();
@@ -268,13 +271,13 @@ record HistoryCheck(
         && HistoryImport.format(file, format) == HistoryFormat.NDJSON;
   }
 
-  private Result checkInParts(HistorySource source, CheckProgressPrinter display)
+  private Result checkKeyByKeyFromDisk(HistorySource source, CheckProgressPrinter display)
       throws IOException {
     long startNanos = System.nanoTime();
     LargeHistory parts = LargeHistory.scan(source.file(), keys, budget);
     Recognition recognition = parts.recognition();
     if (!keys.isEmpty()) {
-      rejectKeysOfTransactions(recognition);
+      rejectKeysOptionIfTransactional(recognition);
     }
     rejectUnknownKeys(source.name(), parts.absentKeys(), parts.knownKeys());
     if (requestedChecker == null
@@ -293,19 +296,19 @@ record HistoryCheck(
     long readNanos = System.nanoTime() - startNanos;
     CheckResult result =
         requestedChecker instanceof LinearizabilityChecker linearizability
-            ? parts.check(configure(linearizability, display))
+            ? parts.check(withCheckOptions(linearizability, display))
             : CombinedVerdict.of(
                 recognition,
                 budget,
                 (candidate, remainingBudget) ->
-                    switch (checker(candidate, display)) {
+                    switch (configuredCheckerFor(candidate, display)) {
                       case LinearizabilityChecker perKeyChecker -> parts.check(perKeyChecker);
                       case Checker unused
                           when candidate
                               instanceof Candidate.Transactional(var kind, var unused2) ->
                           ReadDeadline.within(
                               remainingBudget.time(),
-                              () -> transactions(kind).check(source.file(), remainingBudget));
+                              () -> transactionChecker(kind).check(source.file(), remainingBudget));
                       case Checker inMemoryChecker ->
                           inMemoryChecker.check(read(source, remainingBudget), remainingBudget);
                     });
@@ -332,13 +335,13 @@ record HistoryCheck(
       throw new UserError("--export", "the directory " + directory + " does not exist");
     }
     for (Path history : histories) {
-      if (isSame(target, history)) {
+      if (isSameFile(target, history)) {
         throw new UserError("--export", target + " is the input history; export to another file");
       }
     }
   }
 
-  private static boolean isSame(Path target, Path history) {
+  private static boolean isSameFile(Path target, Path history) {
     try {
       return Files.exists(target) && Files.isSameFile(target, history);
     } catch (IOException unused) {

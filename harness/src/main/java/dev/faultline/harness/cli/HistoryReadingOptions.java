@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 final class HistoryReadingOptions {
 
   private static final Pattern SIZE_PATTERN = Pattern.compile("(\\d{1,9})\\s*([kmg]?)i?b?");
-  private static final int BITS_PER_UNIT = 10;
+  private static final int SHIFT_PER_SIZE_UNIT = 10;
 
   /** A smaller size without a unit is rejected, because the user probably meant megabytes. */
   private static final long MIN_UNITLESS_BYTES = 1L << 20;
@@ -86,13 +86,17 @@ final class HistoryReadingOptions {
   }
 
   static <T> T parseChoice(
-      String option, String given, Function<String, Optional<T>> lookup, Collection<String> known) {
-    String name = given.strip();
+      String option,
+      String optionValue,
+      Function<String, Optional<T>> lookup,
+      Collection<String> validNames) {
+    String name = optionValue.strip();
     return lookup
         .apply(name)
         .orElseThrow(() ->
             new UserError(
-                option, "unknown value '" + name + "'" + NearestName.hintWithChoices(name, known)));
+                option,
+                "unknown value '" + name + "'" + NearestName.hintWithChoices(name, validNames)));
   }
 
   /** The names of all models, for help texts and completion. */
@@ -116,7 +120,7 @@ final class HistoryReadingOptions {
           option, "'" + text + "' is not a valid size; write, for example, 512m or 2g");
     }
     int unitExponent = " kmg".indexOf(matcher.group(2).isEmpty() ? " " : matcher.group(2));
-    long bytes = Long.parseLong(matcher.group(1)) << (BITS_PER_UNIT * unitExponent);
+    long bytes = Long.parseLong(matcher.group(1)) << (SHIFT_PER_SIZE_UNIT * unitExponent);
     if (unitExponent == 0 && bytes < MIN_UNITLESS_BYTES) {
       throw new UserError(
           option, "'" + text + "' is " + bytes + " bytes; for megabytes, add the suffix m");

@@ -28,16 +28,16 @@ record HistorySource(Path name, Path file) implements AutoCloseable {
    *
    * @throws IOException if the input can be read only once and cannot be copied
    */
-  static HistorySource open(Path input, HistoryReadingOptions reading) throws IOException {
+  static HistorySource open(Path input, HistoryReadingOptions readingOptions) throws IOException {
     if (input.equals(STANDARD_INPUT)) {
-      return new HistorySource(input, copy(input, System.in));
+      return new HistorySource(input, copyToTempFile(input, System.in));
     }
     if (Files.isDirectory(input)) {
       List<Path> files = HistoryFolder.files(input);
       if (files.size() > 1) {
         try (InputStream all =
-            HistoryFolder.openMerged(files, reading.order(), reading.members())) {
-          return new HistorySource(input, copy(input, all));
+            HistoryFolder.openMerged(files, readingOptions.order(), readingOptions.members())) {
+          return new HistorySource(input, copyToTempFile(input, all));
         }
       }
       Path found = files.isEmpty() ? input : files.getFirst();
@@ -45,13 +45,13 @@ record HistorySource(Path name, Path file) implements AutoCloseable {
     }
     if (Files.exists(input) && !Files.isRegularFile(input)) {
       try (InputStream in = Files.newInputStream(input)) {
-        return new HistorySource(input, copy(input, in));
+        return new HistorySource(input, copyToTempFile(input, in));
       }
     }
     return new HistorySource(input, input);
   }
 
-  private static Path copy(Path name, InputStream content) throws IOException {
+  private static Path copyToTempFile(Path displayName, InputStream content) throws IOException {
     try {
       Path copy = Files.createTempFile("faultline-check", ".history");
       copy.toFile().deleteOnExit();
@@ -65,7 +65,7 @@ record HistorySource(Path name, Path file) implements AutoCloseable {
       return copy;
     } catch (IOException e) {
       throw new IOException(
-          name
+          displayName
               + " can be read only once, and cannot be copied to "
               + System.getProperty("java.io.tmpdir")
               + ": "

@@ -165,9 +165,9 @@ final class HuntCommand extends FaultlineCommand {
     if ((threads != null && threads < 1) || runs < 1) {
       throw usageError("--threads and --runs must be at least 1");
     }
-    Duration timeLimit = duration();
+    Duration timeLimit = effectiveTimeLimit();
     requireSimulation();
-    HuntFile huntFile = resume ? resumeHunt() : newHunt();
+    HuntFile huntFile = resume ? loadHuntToResume() : newHunt();
     try (Closeable unused = lock(out)) {
       return execute(huntFile, timeLimit);
     }
@@ -186,6 +186,7 @@ final class HuntCommand extends FaultlineCommand {
     }
   }
 
+  /** Runs the hunt, in child JVMs if necessary, and returns the exit status. */
   private int execute(HuntFile huntFile, Duration timeLimit)
       throws IOException, EnvironmentException {
     GivenOptions given = ScenarioOptions.load(huntFile.options(), huntFile.scenario().orElse(null));
@@ -213,7 +214,7 @@ final class HuntCommand extends FaultlineCommand {
         new Hunt(
             given,
             huntFile.excluded(),
-            acceptedFindings(),
+            readAcceptedFindingIds(),
             huntFile.seed(),
             new Hunt.Limits(timeLimit, runs, untilFound),
             workers,
@@ -235,7 +236,7 @@ final class HuntCommand extends FaultlineCommand {
       huntFile.record().recordFingerprint(fingerprint);
     }
     if (unmodified && hunt.lacksFaults()) {
-      screen.line(
+      screen.printLine(
           "note: the system file disables faults, so none are injected; use --faults to enable some");
     }
 
@@ -255,14 +256,14 @@ final class HuntCommand extends FaultlineCommand {
             });
         workers) {
       Shard selectedShard = huntFile.shard();
-      screen.line(
+      screen.printLine(
           "hunting with seed "
               + huntFile.seed()
               + (selectedShard.unsharded() ? "" : ", shard " + selectedShard));
       if (isNew && selectedShard.number() == 1 && given.text(ClusterSettings.DEVIATION).isEmpty()) {
         new RegressionReplay(hunt, common, unmodified)
             .replay(new RegressionFile(regressions))
-            .ifPresent(screen::line);
+            .ifPresent(screen::printLine);
       }
       hunt.run(
           workers.maxParallelism(),
@@ -273,9 +274,10 @@ final class HuntCommand extends FaultlineCommand {
       screen.end();
       new MethodCoverageFile(out).add(workers.methodCoverage());
       if (runs < selectedShard.number()) {
-        screen.line("note: this shard got no runs, because there are more shards than --runs");
+        screen.printLine("note: this shard got no runs, because there are more shards than --runs");
       }
-      List<String> resumeArguments = interrupted.get() ? resumeArguments() : acceptedOption();
+      List<String> resumeArguments =
+          interrupted.get() ? resumeArguments() : acceptedFileArguments();
       boolean skipsReruns = interrupted.get() || (unmodified && hunt.isOutOfTime());
       return new HuntReport(this, huntFile, given, out, resumeArguments, skipsReruns, json)
           .show(new RegressionFile(regressions))
@@ -283,12 +285,12 @@ final class HuntCommand extends FaultlineCommand {
     }
   }
 
-  private Set<String> acceptedFindings() throws IOException {
+  private Set<String> readAcceptedFindingIds() throws IOException {
     if (acceptedFile != null && !Files.exists(acceptedFile)) {
       throw new UserError("--accepted", TextFile.notFoundMessage(acceptedFile));
     }
-    Path file = acceptedFile == null ? Path.of(AcceptedFindings.NAME) : acceptedFile;
-    return AcceptedFindings.read(file).reasons().keySet();
+    Path file = acceptedFile == null ? Path.of(AcceptedFindings.FILE_NAME) : acceptedFile;
+    return AcceptedFindings.read(file).reasonsByFindingId().keySet();
   }
 
   private Hunt.StorageOptions storageOptions(HuntFile huntFile) {
@@ -317,11 +319,11 @@ final class HuntCommand extends FaultlineCommand {
     if (baseline != null) {
       arguments.addAll(List.of("--baseline", baseline));
     }
-    arguments.addAll(acceptedOption());
+    arguments.addAll(acceptedFileArguments());
     return arguments;
   }
 
-  private List<String> acceptedOption() {
+  private List<String> acceptedFileArguments() {
     return acceptedFile == null ? List.of() : List.of("--accepted", acceptedFile.toString());
   }
 
@@ -370,7 +372,7 @@ final class HuntCommand extends FaultlineCommand {
     options.replaceAll(ScenarioKey::storedText);
     GivenOptions given = ScenarioOptions.load(options, file);
     boolean seeded = given.text(Scenario.SEED).isPresent();
-    Shard selectedShard = shard.read(this);
+    Shard selectedShard = shard.parseSelectedShard(this);
     if (!selectedShard.unsharded() && !seeded) {
       throw usageError(
           "--shard requires --seed, with the same value for all shards, such as the CI build number");
@@ -388,7 +390,7 @@ final class HuntCommand extends FaultlineCommand {
     return hunt;
   }
 
-  private HuntFile resumeHunt() throws IOException {
+  private HuntFile loadHuntToResume() throws IOException {
     if (file != null || !scenarioOptions().isEmpty() || shard.isGiven() || !excluded.isEmpty()) {
       throw usageError(
           "--resume reuses the options that the hunt started with; remove --exclude, -f, --shard and the scenario options");
@@ -396,7 +398,7 @@ final class HuntCommand extends FaultlineCommand {
     return HuntFile.read(out);
   }
 
-  private Duration duration() {
+  private Duration effectiveTimeLimit() {
     return timeLimit != null
         ? parseOption("--time-limit", timeLimit, HumanDuration::parse)
         : runs < Long.MAX_VALUE
@@ -454,11 +456,11 @@ final class HuntCommand extends FaultlineCommand {
       } catch (IOException e) {
         throw new OutputDirectoryException("hunt", out, e);
       }
-      boolean repeatsRuns =
+      boolean needsReruns =
           merged.record().findings().stream()
               .anyMatch(finding -> finding.storedDirectory() == null);
-      GivenOptions given = optionsIfRunnable(merged, repeatsRuns);
-      if (given != null && repeatsRuns && PatchedJvmCommand.isNeededFor(Scenario.resolve(given))) {
+      GivenOptions given = optionsIfRunnable(merged, needsReruns);
+      if (given != null && needsReruns && PatchedJvmCommand.isNeededFor(Scenario.resolve(given))) {
         return PatchedJvmCommand.run(spec);
       }
       save(merged, out);
@@ -475,14 +477,14 @@ final class HuntCommand extends FaultlineCommand {
     }
 
     /** Returns the options of the hunt, or null if this machine lacks its system. */
-    private @Nullable GivenOptions optionsIfRunnable(HuntFile hunt, boolean repeatsRuns)
+    private @Nullable GivenOptions optionsIfRunnable(HuntFile hunt, boolean needsReruns)
         throws IOException {
       try {
         GivenOptions given = ScenarioOptions.load(hunt.options(), hunt.scenario().orElse(null));
         var unused = RunSetup.querySimulator(Scenario.resolve(given), Simulator::runsPrograms);
         return given;
       } catch (UserError e) {
-        if (repeatsRuns) {
+        if (needsReruns) {
           new RunOutput(err())
               .note(
                   "some findings have no report, because their runs cannot be repeated here: "

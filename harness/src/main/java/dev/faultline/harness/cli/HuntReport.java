@@ -89,7 +89,7 @@ record HuntReport(
             : hunt.record().evidenceGap(commonOptions);
     HuntSummary summary = new HuntSummary(hunt, points, findings, gap);
     if (json) {
-      command.print(JsonFiles.toJson(summary.document()));
+      command.print(JsonFiles.toJson(summary.toJsonDocument()));
       return summary.exitCode();
     }
     List<String> lines = new ArrayList<>(summary.statistics());
@@ -153,12 +153,13 @@ record HuntReport(
    * hunt, whose options are complete without those of this hunt.
    */
   static List<String> reproduceCommands(
-      HuntFile hunt, long number, SequencedMap<ScenarioKey<?>, String> options) {
-    return number == 0
+      HuntFile hunt, long runNumber, SequencedMap<ScenarioKey<?>, String> options) {
+    return runNumber == 0
         ? ScenarioOptions.reproduceCommands(Map.of(), null, options)
         : ScenarioOptions.reproduceCommands(hunt.options(), hunt.scenario().orElse(null), options);
   }
 
+  /** Prints a finding, repeating its run to store it if needed, and returns its summary entry. */
   private HuntSummary.Finding show(HuntFinding finding) throws IOException {
     List<String> reproduceCommands = reproduceCommands(hunt, finding.number(), finding.options());
     Optional<RunDirectory> stored =

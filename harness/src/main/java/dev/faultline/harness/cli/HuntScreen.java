@@ -21,40 +21,41 @@ final class HuntScreen {
   private static final long SAVE_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final RunOutput output;
-  private final LiveLines live;
+  private final LiveLines liveLines;
   private final HuntFile hunt;
   private final Path directory;
-  private final long earlierElapsedNanos;
+  private final long elapsedBeforeResumeNanos;
   private final long startNanos = System.nanoTime();
   private long lastReportNanos = startNanos;
   private long lastSaveNanos = startNanos;
 
   HuntScreen(RunOutput output, HuntFile hunt, Path directory) {
     this.output = output;
-    this.live = output.liveLines();
+    this.liveLines = output.liveLines();
     this.hunt = hunt;
     this.directory = directory;
-    this.earlierElapsedNanos = Duration.ofMillis(hunt.record().totals().elapsedMillis()).toNanos();
+    this.elapsedBeforeResumeNanos =
+        Duration.ofMillis(hunt.record().totals().elapsedMillis()).toNanos();
   }
 
-  void line(String text) {
-    live.erase();
+  void printLine(String text) {
+    liveLines.erase();
     output.progress(text);
   }
 
   void runEnded(HuntedRun run) throws IOException {
     if (hunt.record().add(run)) {
-      line(findingLine(run.number(), run.summary()));
+      printLine(findingLine(run.number(), run.summary()));
     }
     long now = System.nanoTime();
-    hunt.record().recordElapsed(Duration.ofNanos(earlierElapsedNanos + now - startNanos));
+    hunt.record().recordElapsed(Duration.ofNanos(elapsedBeforeResumeNanos + now - startNanos));
     boolean redraws = output.mode() == ProgressMode.live;
     if (now - lastReportNanos >= (redraws ? REDRAW_INTERVAL_NANOS : LINE_INTERVAL_NANOS)) {
       lastReportNanos = now;
       if (redraws) {
-        live.draw(List.of(progressLine(hunt.record().totals())));
+        liveLines.draw(List.of(progressLine(hunt.record().totals())));
       } else {
-        line(progressLine(hunt.record().totals()));
+        printLine(progressLine(hunt.record().totals()));
       }
     }
     if (now - lastSaveNanos >= SAVE_INTERVAL_NANOS) {
@@ -72,9 +73,9 @@ final class HuntScreen {
 
   /** Erases the progress line and saves the finished hunt. */
   void end() throws IOException {
-    live.erase();
+    liveLines.erase();
     hunt.record()
-        .recordElapsed(Duration.ofNanos(earlierElapsedNanos + System.nanoTime() - startNanos));
+        .recordElapsed(Duration.ofNanos(elapsedBeforeResumeNanos + System.nanoTime() - startNanos));
     save();
   }
 

@@ -71,7 +71,11 @@ record HuntSummary(
    */
   record CallSites(int seen, int hit, List<String> notHit) {}
 
-  /** The members of the JSON output. */
+  /**
+   * The members of the JSON output.
+   *
+   * @param accepted the number of runs with each accepted finding
+   */
   record Document(
       int version,
       String verdict,
@@ -104,7 +108,7 @@ record HuntSummary(
         evidenceGap.isPresent() && !isEmptyShard);
   }
 
-  Document document() {
+  Document toJsonDocument() {
     HuntRecord.Totals totals = totals();
     return new Document(
         1,
@@ -230,10 +234,10 @@ record HuntSummary(
     return settings;
   }
 
-  private static String formatCounts(Map<String, Long> runs) {
-    return runs.isEmpty()
+  private static String formatCounts(Map<String, Long> runCountsByName) {
+    return runCountsByName.isEmpty()
         ? "none"
-        : runs.entrySet().stream()
+        : runCountsByName.entrySet().stream()
             .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
             .map(entry ->
                 ScreenText.nonBreaking(entry.getKey() + " " + NumberText.count(entry.getValue())))

@@ -123,27 +123,29 @@ final class InitCommand extends FaultlineCommand {
     Path directory = project.resolve(DIRECTORY);
     String templates = api.name().toLowerCase(Locale.ROOT) + "/";
     Map<Path, String> files = new LinkedHashMap<>();
-    files.put(directory.resolve("system.yaml"), template(templates + "system.yaml"));
+    files.put(directory.resolve("system.yaml"), readTemplate(templates + "system.yaml"));
     for (String name : api.exampleFiles()) {
-      files.put(directory.resolve(name), template(templates + name));
+      files.put(directory.resolve(name), readTemplate(templates + name));
     }
-    files.put(directory.resolve("nightly.yaml"), template("nightly.yaml"));
-    files.put(directory.resolve("build.sh"), template("build.sh") + buildCommand() + "\n");
+    files.put(directory.resolve("nightly.yaml"), readTemplate("nightly.yaml"));
+    files.put(
+        directory.resolve("build.sh"), readTemplate("build.sh") + detectBuildCommand() + "\n");
     for (String kind : List.of("system", "scenario", "campaign")) {
       String schema = "schemas/" + kind + ".schema.json";
-      files.put(directory.resolve(schema), template(schema));
+      files.put(directory.resolve(schema), readTemplate(schema));
     }
     switch (ci) {
       case GITHUB ->
-          files.put(project.resolve(".github/workflows/faultline.yml"), template("ci/github.yml"));
-      case GITLAB -> files.put(project.resolve(".gitlab-ci.yml"), template("ci/gitlab-ci.yml"));
-      case JENKINS -> files.put(project.resolve("Jenkinsfile"), template("ci/Jenkinsfile"));
+          files.put(
+              project.resolve(".github/workflows/faultline.yml"), readTemplate("ci/github.yml"));
+      case GITLAB -> files.put(project.resolve(".gitlab-ci.yml"), readTemplate("ci/gitlab-ci.yml"));
+      case JENKINS -> files.put(project.resolve("Jenkinsfile"), readTemplate("ci/Jenkinsfile"));
       case NONE -> {}
     }
     return files;
   }
 
-  private String buildCommand() {
+  private String detectBuildCommand() {
     return BUILD_COMMANDS.stream()
         .filter(tool -> Files.isRegularFile(project.resolve(tool.getKey())))
         .map(Map.Entry::getValue)
@@ -151,7 +153,7 @@ final class InitCommand extends FaultlineCommand {
         .orElse("# Add your build command here, such as `make`. The example needs none.");
   }
 
-  private static String template(String name) throws IOException {
+  private static String readTemplate(String name) throws IOException {
     return Resources.toString(Resources.getResource(InitCommand.class, "init/" + name), UTF_8);
   }
 }

@@ -109,42 +109,43 @@ final class InspectCommand extends FaultlineCommand {
       }
       ReplayCheck check = new ReplayCheck(directory, setup.request());
       check.changedPrograms().ifPresent(new RunOutput(err())::note);
-      Path target = createTarget(directory, time);
+      Path dumpDirectory = createDumpDirectory(directory, time);
       CompletableFuture<Void> stopSignal = new CompletableFuture<>();
       try (GracefulExit unused = new GracefulExit(() -> stopSignal.complete(null))) {
         Optional<Inspection> result =
             events.executeWithEventLog(
                 this,
                 setup.request(),
-                request -> Inspection.of(request, stored, time, target, stopSignal));
+                request -> Inspection.of(request, stored, time, dumpDirectory, stopSignal));
         Optional<Divergence> divergence = result.flatMap(Inspection::divergence);
         if (divergence.isPresent()) {
           new RunOutput(err()).note(check.explain(divergence.get()));
         }
-        return report(result, time, target);
+        return report(result, time, dumpDirectory);
       }
     }
   }
 
   /** Creates a new directory, since the user may have put files into that of an earlier call. */
-  private static Path createTarget(RunDirectory run, Duration time) throws IOException {
+  private static Path createDumpDirectory(RunDirectory run, Duration time) throws IOException {
     Path parent = Files.createDirectories(run.path().resolve("inspect"));
     String name = BigDecimal.valueOf(time.toNanos(), 9).stripTrailingZeros().toPlainString() + "s";
-    Path target = parent.resolve(name);
-    for (int number = 2; Files.exists(target); number++) {
-      target = parent.resolve(name + "-" + number);
+    Path dumpDirectory = parent.resolve(name);
+    for (int number = 2; Files.exists(dumpDirectory); number++) {
+      dumpDirectory = parent.resolve(name + "-" + number);
     }
-    return Files.createDirectory(target);
+    return Files.createDirectory(dumpDirectory);
   }
 
-  private int report(Optional<Inspection> result, Duration time, Path target) {
+  /** Prints the result, and returns the exit status. */
+  private int report(Optional<Inspection> result, Duration time, Path dumpDirectory) {
     ScreenStyle style = new RunOutput(err()).style();
     String unknown = ExitCode.UNKNOWN.label();
     String instant = NumberText.seconds(time.toNanos()) + " s";
     if (result.isEmpty()) {
       print(
           new ResultScreen(style, unknown, "the replay ended before " + instant)
-              .endWith("logs", ShellCommand.portablePath(target.resolve("logs"))));
+              .endWith("logs", ShellCommand.portablePath(dumpDirectory.resolve("logs"))));
       return ExitCode.UNKNOWN.status();
     }
     Inspection inspection = result.get();
@@ -162,7 +163,7 @@ final class InspectCommand extends FaultlineCommand {
                     style,
                     "STOPPED",
                     "at " + instant + "; up to then, the replay matches the stored history"));
-    inspection.nodes().forEach(node -> screen.text(node.name(), describe(node)));
+    inspection.nodes().forEach(node -> screen.text(node.name(), describeConditionAndFiles(node)));
     inspection.nodes().stream()
         .flatMap(node -> node.snapshot().cores().stream())
         .findFirst()
@@ -174,11 +175,11 @@ final class InspectCommand extends FaultlineCommand {
                         "gdb",
                         core.program().toString(),
                         ShellCommand.portablePath(core.file())))));
-    print(screen.endWith("files", ShellCommand.portablePath(target)));
+    print(screen.endWith("files", ShellCommand.portablePath(dumpDirectory)));
     return inspection.divergence().isPresent() ? ExitCode.UNKNOWN.status() : 0;
   }
 
-  private static String describe(Inspection.Node node) {
+  private static String describeConditionAndFiles(Inspection.Node node) {
     List<String> files = new ArrayList<>(List.of("data/"));
     if (!node.snapshot().threads().isEmpty()) {
       files.add(

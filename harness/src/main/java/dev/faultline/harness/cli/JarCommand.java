@@ -39,7 +39,7 @@ final class JarCommand extends FaultlineCommand {
 
   @Override
   public Integer call() throws IOException, EnvironmentException {
-    List<String> sources = sources();
+    List<String> sources = findJavaSourcePaths();
     Path jar = out != null ? out : folder.resolve(folder.toRealPath().getFileName() + ".jar");
     Path classes = Files.createTempDirectory("faultline-jar");
     try {
@@ -48,7 +48,7 @@ final class JarCommand extends FaultlineCommand {
               List.of("-cp", System.getProperty("java.class.path"), "-d", classes.toString()));
       arguments.addAll(List.of("-encoding", "UTF-8", "-parameters", "-proc:none"));
       arguments.addAll(sources);
-      if (!run("javac", arguments)) {
+      if (!runTool("javac", arguments)) {
         return ExitCode.BAD_INPUT.status();
       }
       arguments = new ArrayList<>(List.of("--create", "--file", jar.toString()));
@@ -56,7 +56,7 @@ final class JarCommand extends FaultlineCommand {
       if (Files.isDirectory(folder.resolve("META-INF"))) {
         arguments.addAll(List.of("-C", folder.toString(), "META-INF"));
       }
-      if (!run("jar", arguments)) {
+      if (!runTool("jar", arguments)) {
         return ExitCode.UNKNOWN.status();
       }
     } finally {
@@ -66,7 +66,7 @@ final class JarCommand extends FaultlineCommand {
     return ExitCode.VALID.status();
   }
 
-  private List<String> sources() throws IOException {
+  private List<String> findJavaSourcePaths() throws IOException {
     try (Stream<Path> files = Files.walk(folder)) {
       List<String> sources =
           files.map(Path::toString).filter(name -> name.endsWith(".java")).sorted().toList();
@@ -77,7 +77,8 @@ final class JarCommand extends FaultlineCommand {
     }
   }
 
-  private boolean run(String tool, List<String> arguments) throws EnvironmentException {
+  /** Runs a JDK tool, and returns whether it succeeded. */
+  private boolean runTool(String tool, List<String> arguments) throws EnvironmentException {
     ToolProvider found =
         ToolProvider.findFirst(tool)
             .orElseThrow(() ->

@@ -96,7 +96,7 @@ final class ListCommand extends FaultlineCommand {
       Arrays.stream(Topic.values()).forEach(each -> rows.put("list " + each, each.description));
     } else {
       try (URLClassLoader loader = Plugins.loader(plugins)) {
-        add(topic, loader, rows);
+        addRows(topic, loader, rows);
       }
     }
     int nameWidth = rows.keySet().stream().mapToInt(String::length).max().orElse(0);
@@ -136,52 +136,54 @@ final class ListCommand extends FaultlineCommand {
         .collect(Collectors.joining(", ", "--cluster ", ""));
   }
 
-  private void add(Topic topic, ClassLoader loader, Map<String, String> rows) {
+  private void addRows(Topic topic, ClassLoader loader, Map<String, String> descriptionsByName) {
     switch (topic) {
       case WORKLOADS ->
           WorkloadCatalog.load(loader)
               .all()
-              .forEach(workload -> rows.put(workload.name(), workload.description()));
+              .forEach(workload -> descriptionsByName.put(workload.name(), workload.description()));
       case FAULTS -> {
         for (FaultProvider custom : customFaults(loader)) {
-          rows.put(custom.name(), custom.description() + " (" + supportedClusters(custom) + ")");
+          descriptionsByName.put(
+              custom.name(), custom.description() + " (" + supportedClusters(custom) + ")");
         }
         for (StandardFault kind : StandardFault.values()) {
-          rows.put(kind.label(), kind.description());
+          descriptionsByName.put(kind.label(), kind.description());
           kind.variants()
               .forEach(variant ->
-                  rows.put("  " + new FaultSpec(kind, variant), kind.description(variant)));
+                  descriptionsByName.put(
+                      "  " + new FaultSpec(kind, variant), kind.description(variant)));
         }
       }
       case SIMULATOR_FAULTS -> {
         for (SimulatorFault fault : SimulatorFault.values()) {
           String optIn = SimulatorFault.OPT_IN.contains(fault) ? " Requires --with." : "";
-          rows.put(fault.label(), fault.description() + optIn);
+          descriptionsByName.put(fault.label(), fault.description() + optIn);
         }
       }
-      case CHECKERS -> rows.putAll(new Checkers().descriptions());
+      case CHECKERS -> descriptionsByName.putAll(new Checkers().descriptions());
       case MODELS -> {
-        rows.putAll(Models.descriptions());
-        rows.putAll(SpecialModels.descriptions());
+        descriptionsByName.putAll(Models.descriptions());
+        descriptionsByName.putAll(SpecialModels.descriptions());
       }
       case SYSTEMS -> {
         Systems.discover(loader)
             .all()
-            .forEach(system -> rows.put(system.name(), system.description()));
-        rows.putAll(BuiltInSystems.descriptions());
+            .forEach(system -> descriptionsByName.put(system.name(), system.description()));
+        descriptionsByName.putAll(BuiltInSystems.descriptions());
       }
       case DEVIATIONS -> {
         for (SystemInfo system : Systems.discover(loader).all()) {
           for (SystemUnderTest.KnownBug bug : system.deviations()) {
             // raft-server has the same deviations as raft.
-            rows.putIfAbsent(bug.name(), bug.summary() + systemHint(system));
+            descriptionsByName.putIfAbsent(bug.name(), bug.summary() + systemOptionSuffix(system));
           }
         }
       }
     }
   }
 
-  private static String systemHint(SystemInfo system) {
+  private static String systemOptionSuffix(SystemInfo system) {
     return system.name().equals(ClusterSettings.SYSTEM.defaultText())
         ? ""
         : " (--system " + system.name() + ")";

@@ -12,22 +12,23 @@ import java.util.function.IntSupplier;
  */
 final class LiveLines {
 
-  private static final String ESCAPE = "\u001b[";
+  private static final String ANSI_CSI = "\u001b[";
 
   private final PrintWriter out;
-  private final IntSupplier width;
-  private int columns;
+  private final IntSupplier terminalWidth;
+  private int lastKnownColumns;
   private List<String> drawnLines = List.of();
 
-  LiveLines(PrintWriter out, IntSupplier width) {
+  LiveLines(PrintWriter out, IntSupplier terminalWidth) {
     this.out = out;
-    this.width = width;
+    this.terminalWidth = terminalWidth;
   }
 
   /** Replaces the previously drawn lines with {@code lines}. */
   void draw(List<String> lines) {
     eraseWithoutFlush();
-    int maxWidth = Math.max(1, columns - 1); // Some terminals wrap once the last column is filled.
+    int maxWidth =
+        Math.max(1, lastKnownColumns - 1); // Some terminals wrap once the last column is filled.
     drawnLines =
         lines.stream()
             .map(line ->
@@ -45,10 +46,10 @@ final class LiveLines {
   }
 
   private void eraseWithoutFlush() {
-    columns = width.getAsInt();
+    lastKnownColumns = terminalWidth.getAsInt();
     int rows = drawnLines.stream().mapToInt(this::rows).sum();
     if (rows > 0) {
-      out.print(ESCAPE + rows + "A" + ESCAPE + "J");
+      out.print(ANSI_CSI + rows + "A" + ANSI_CSI + "J");
     }
     drawnLines = List.of();
   }
@@ -58,6 +59,6 @@ final class LiveLines {
    * been narrowed since it was drawn.
    */
   private int rows(String line) {
-    return Math.max(1, Math.ceilDiv(ScreenText.displayWidth(line), columns));
+    return Math.max(1, Math.ceilDiv(ScreenText.displayWidth(line), lastKnownColumns));
   }
 }

@@ -125,8 +125,8 @@ public final class Main {
       return execute(out, err, args);
     } catch (Throwable e) {
       if (ErrorReport.isResourceExhaustion(e)) {
-        say("out of memory, threads or file descriptors: " + ErrorReport.rootCause(e), err);
-        say("Raise FAULTLINE_HEAP, ulimit -n or ulimit -u.", err);
+        printError("out of memory, threads or file descriptors: " + ErrorReport.rootCause(e), err);
+        printError("Raise FAULTLINE_HEAP, ulimit -n or ulimit -u.", err);
         return NOT_READY;
       }
       err.println("faultline: internal error: " + ControlCharacters.escape(e.toString()));
@@ -145,7 +145,7 @@ public final class Main {
     try {
       status =
           isCheck(args)
-              ? check(out, err, args)
+              ? executeCheckCommand(out, err, args)
               : commandLine(ScenarioOptions.pluginKeys(args)).setOut(out).setErr(err).execute(args);
     } catch (UserError e) {
       status = reportError(e, err);
@@ -173,7 +173,7 @@ public final class Main {
     return parsed != null && parsed.files.stream().allMatch(Files::isRegularFile);
   }
 
-  private static int check(PrintWriter out, PrintWriter err, String... args) {
+  private static int executeCheckCommand(PrintWriter out, PrintWriter err, String... args) {
     CheckCommand parsed = CheckShortcut.parse(List.of(args).subList(1, args.length));
     if (parsed != null) {
       parsed.printTo(out, err);
@@ -236,7 +236,7 @@ public final class Main {
                     Arrays.stream(command.getCommandSpec().qualifiedName(" ").split(" ")).skip(1),
                     Stream.of("--help"))
                 .toList());
-    say(ErrorReport.text(error) + " (see " + help + ")", command.getErr());
+    printError(ErrorReport.userMessage(error) + " (see " + help + ")", command.getErr());
     return ExitCode.BAD_INPUT.status();
   }
 
@@ -250,13 +250,13 @@ public final class Main {
       err.println("faultline: internal error; please report it with this stack trace");
       failure.printStackTrace(err);
     } else {
-      say(ErrorReport.text(failure), err);
+      printError(ErrorReport.userMessage(failure), err);
     }
     return code.status();
   }
 
   /** Prints an error message, wrapped at word boundaries because the terminal would split words. */
-  private static void say(String text, PrintWriter err) {
+  private static void printError(String text, PrintWriter err) {
     ("faultline: " + text)
         .lines()
         .flatMap(line -> ScreenText.fold(line, RunOutput.columns()).stream())

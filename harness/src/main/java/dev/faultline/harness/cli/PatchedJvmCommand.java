@@ -47,7 +47,7 @@ final class PatchedJvmCommand {
 
   private record HuntSize(long runs, Duration time) {
 
-    boolean reaches(HuntSize threshold) {
+    boolean isAtLeast(HuntSize threshold) {
       return runs >= threshold.runs && time.compareTo(threshold.time) >= 0;
     }
   }
@@ -58,11 +58,11 @@ final class PatchedJvmCommand {
    * Chooses the JIT compilers (C1 only, or C1 and C2) for a hunt that is limited to {@code runs}
    * and {@code time}.
    */
-  static Compilers compilers(Scenario common, long runs, Duration time) {
+  static Compilers compilers(Scenario commonScenario, long runs, Duration time) {
     HuntSize size = new HuntSize(runs, time);
     boolean isLong =
-        size.reaches(C2_THRESHOLD_JAVA)
-            || (size.reaches(C2_THRESHOLD_LINUX) && usesLinuxSimulator(common));
+        size.isAtLeast(C2_THRESHOLD_JAVA)
+            || (size.isAtLeast(C2_THRESHOLD_LINUX) && usesLinuxSimulator(commonScenario));
     return isLong ? Compilers.BOTH : Compilers.FIRST;
   }
 
@@ -89,6 +89,7 @@ final class PatchedJvmCommand {
     return status == ExitCode.INVALID.status() && isChild() ? INVALID_IN_CHILD : status;
   }
 
+  /** Re-executes the command in a patched JVM with C1 only, and returns its exit status. */
   static int run(CommandSpec command) throws EnvironmentException, IOException {
     List<String> arguments = command.root().commandLine().getParseResult().originalArgs();
     ProcessBuilder child =

@@ -8,10 +8,10 @@ import java.util.Locale;
 /** Prints the progress of a run line by line, in a form that suits log files. */
 final class PlainProgress implements RunListener {
 
-  private static final Duration INTERVAL = Duration.ofSeconds(10);
+  private static final Duration STATUS_LINE_INTERVAL = Duration.ofSeconds(10);
 
   private final PrintWriter out;
-  private Duration nextLineAt = INTERVAL;
+  private Duration nextLineAt = STATUS_LINE_INTERVAL;
 
   PlainProgress(PrintWriter out) {
     this.out = out;
@@ -39,7 +39,7 @@ final class PlainProgress implements RunListener {
     if (status.sinceStart().compareTo(nextLineAt) < 0) {
       return;
     }
-    nextLineAt = status.sinceStart().plus(INTERVAL);
+    nextLineAt = status.sinceStart().plus(STATUS_LINE_INTERVAL);
     event(status.sinceStart(), status.operations().format() + "  " + status.leader());
   }
 }

@@ -60,7 +60,7 @@ final class ReportCommand extends FaultlineCommand {
           "Run or comparison directories, history files, or - for standard input. Default: results/runs/latest.")
   List<Path> inputs = List.of(Path.of("results", "runs", "latest"));
 
-  @Mixin HistoryReadingOptions reading = new HistoryReadingOptions();
+  @Mixin HistoryReadingOptions readingOptions = new HistoryReadingOptions();
 
   @Option(
       names = "--model",
@@ -81,21 +81,21 @@ final class ReportCommand extends FaultlineCommand {
 
   @Override
   public Integer call() throws IOException {
-    Optional<HistoryFormat> format = reading.format();
-    Optional<EventOrder> order = reading.order();
-    Map<String, EventMember> fieldMeanings = reading.members();
-    Checker checker = checker();
+    Optional<HistoryFormat> format = readingOptions.format();
+    Optional<EventOrder> order = readingOptions.order();
+    Map<String, EventMember> fieldMeanings = readingOptions.members();
+    Checker checker = checkerFromOptions();
     for (Path path : inputs) {
       out()
           .println(
               isHistory(path)
-                  ? writeHistory(path, format, order, fieldMeanings, checker)
-                  : report(path));
+                  ? writeHistoryReport(path, format, order, fieldMeanings, checker)
+                  : regenerateReport(path));
     }
     return 0;
   }
 
-  private Checker checker() {
+  private Checker checkerFromOptions() {
     if (transactions != null) {
       if (model != null) {
         throw new UserError(
@@ -122,13 +122,13 @@ final class ReportCommand extends FaultlineCommand {
     List<Path> histories = HistoryFolder.files(path);
     return !histories.isEmpty()
         && !histories.getFirst().endsWith("history.ndjson")
-        && !Files.exists(path.resolve(CompareCommand.JSON));
+        && !Files.exists(path.resolve(CompareCommand.JSON_FILE_NAME));
   }
 
-  private static Path report(Path path) throws IOException {
-    Path comparison = path.resolve(CompareCommand.JSON);
+  private static Path regenerateReport(Path path) throws IOException {
+    Path comparison = path.resolve(CompareCommand.JSON_FILE_NAME);
     if (Files.exists(comparison)) {
-      Path page = path.resolve(CompareCommand.PAGE);
+      Path page = path.resolve(CompareCommand.HTML_FILE_NAME);
       new ComparePage().write(page, SystemComparison.read(comparison));
       return page;
     }
@@ -147,23 +147,23 @@ final class ReportCommand extends FaultlineCommand {
    * report's path. The report goes next to a file, inside a directory, or into the working
    * directory for piped input.
    */
-  private Path writeHistory(
+  private Path writeHistoryReport(
       Path path,
       Optional<HistoryFormat> format,
       Optional<EventOrder> order,
       Map<String, EventMember> fieldMeanings,
       Checker checker)
       throws IOException {
-    try (HistorySource source = HistorySource.open(path, reading)) {
+    try (HistorySource source = HistorySource.open(path, readingOptions)) {
       History history = HistoryImport.read(source.file(), format, order, fieldMeanings);
       CheckResult result =
           EtcdReportWatchChecker.check(
               check(source, format, history, checker),
               history,
               CheckCommand.watchFiles(path),
-              HistoryCheck.etcdModel(Budget.standard()));
+              HistoryCheck.etcdLinearizabilityCheck(Budget.standard()));
       String name = String.valueOf(source.name().getFileName());
-      Path page = page(source.name(), name);
+      Path page = reportPath(source.name(), name);
       RunPage.writeHistory(
           page,
           name,
@@ -192,13 +192,13 @@ final class ReportCommand extends FaultlineCommand {
             CombinedVerdict.checker(candidate).check(history, remainingBudget));
   }
 
-  private static Path page(Path source, String name) {
-    if (Files.isDirectory(source)) {
-      return source.resolve("history.html");
+  private static Path reportPath(Path historyPath, String historyFileName) {
+    if (Files.isDirectory(historyPath)) {
+      return historyPath.resolve("history.html");
     }
-    return Files.isRegularFile(source)
-        ? source.resolveSibling(
-            name.replaceFirst("(\\.(ndjson|jsonl?|edn|log|txt))?(\\.gz)?$", ".html"))
+    return Files.isRegularFile(historyPath)
+        ? historyPath.resolveSibling(
+            historyFileName.replaceFirst("(\\.(ndjson|jsonl?|edn|log|txt))?(\\.gz)?$", ".html"))
         : Path.of("history.html");
   }
 }

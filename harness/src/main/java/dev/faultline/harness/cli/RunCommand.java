@@ -79,31 +79,33 @@ final class RunCommand extends FaultlineCommand {
             given, options.file, Map.of(Scenario.SEED, scenario.seed().toString()));
     try (RunSetup setup = RunSetup.of(scenario, out, reproduceCommands)) {
       RunRequest request = setup.request().keepingData(keepData);
-      List<String> remarks = new ArrayList<>(IgnoredOptions.check(all, request));
+      List<String> warnings = new ArrayList<>(IgnoredOptions.check(all, request));
       if (request.needsPatchedJvm()) {
         return PatchedJvmCommand.run(spec);
       }
 
-      remarks.addAll(setup.warnings());
+      warnings.addAll(setup.warnings());
       Optional<ReplayCheck> replay = ReplayCheck.find(request, options.file);
       replay.flatMap(ReplayCheck::changedPrograms).ifPresent(new RunOutput(err())::note);
-      return events.executeWithEventLog(this, request, watched -> run(watched, remarks, replay));
+      return events.executeWithEventLog(
+          this, request, watched -> runAndPrintResult(watched, warnings, replay));
     }
   }
 
-  private int run(RunRequest request, List<String> remarks, Optional<ReplayCheck> replay)
+  private int runAndPrintResult(
+      RunRequest request, List<String> warnings, Optional<ReplayCheck> replay)
       throws IOException, EnvironmentException {
     RunOutput screen = new RunOutput(err(), options.progress);
     if (!json && screen.mode() != ProgressMode.none) {
-      screen.printHeader(request.scenario(), remarks);
+      screen.printHeader(request.scenario(), warnings);
     } else {
-      remarks.forEach(screen::note);
+      warnings.forEach(screen::note);
     }
     Run run = new Run(request, screen.listener());
     try (GracefulExit unused2 = new GracefulExit(run::interrupt)) {
       RunReport report = execute(run);
       replay.ifPresent(check -> check.compare(report).forEach(screen::note));
-      print(json ? RunOutput.json(report) : report.screen(screen.style()));
+      print(json ? RunOutput.readRunJson(report) : report.screen(screen.style()));
       return report.exitCode().status();
     }
   }
@@ -117,7 +119,8 @@ final class RunCommand extends FaultlineCommand {
       return run.execute();
     } catch (FileSystemException e) {
       throw new IOException(
-          "a file of this run disappeared or became inaccessible: " + ErrorReport.text(e), e);
+          "a file of this run disappeared or became inaccessible: " + ErrorReport.userMessage(e),
+          e);
     }
   }
 

@@ -29,6 +29,7 @@ record RunOutput(PrintWriter err, ProgressMode requestedMode) {
     return isTerminal() && System.getenv("CI") == null;
   }
 
+  /** Returns the layout width, which is finite even if the output is redirected. */
   private static int width() {
     if (isTerminal()) {
       return TerminalWidth.columns();
@@ -62,7 +63,7 @@ record RunOutput(PrintWriter err, ProgressMode requestedMode) {
 
   /** Prints the scenario with its seed, so that even a run that gets killed can be reproduced. */
   void printHeader(Scenario scenario, List<String> remarks) {
-    scenario.cluster().options().deviation().ifPresent(this::banner);
+    scenario.cluster().options().deviation().ifPresent(this::printInjectedBugBanner);
     // Never wrap a line between a key and its value.
     String pairs =
         scenario
@@ -77,7 +78,7 @@ record RunOutput(PrintWriter err, ProgressMode requestedMode) {
     ScreenText.wrap("note: ", remark, columns()).forEach(err::println);
   }
 
-  private void banner(String deviation) {
+  private void printInjectedBugBanner(String deviation) {
     String text = "  BUG INJECTED ON PURPOSE: " + deviation + "  ";
     String bar = "#".repeat(text.length());
     err.println(bar);
@@ -103,15 +104,15 @@ record RunOutput(PrintWriter err, ProgressMode requestedMode) {
   /** Prints a progress line, unless progress is turned off. */
   void progress(String text) {
     if (mode() != ProgressMode.none) {
-      line(text);
+      printLine(text);
     }
   }
 
-  void line(String text) {
+  void printLine(String text) {
     ScreenText.fold(text, columns()).forEach(err::println);
   }
 
-  static String json(RunReport report) throws IOException {
+  static String readRunJson(RunReport report) throws IOException {
     return Files.readString(report.directory().runJson()).strip() + "\n";
   }
 

@@ -159,6 +159,7 @@ final class ScenarioOptions {
     }
   }
 
+  /** Returns the scenario options that were given on the command line, with their values. */
   static SequencedMap<ScenarioKey<?>, String> commandLine(CommandSpec command) {
     ParseResult parsed = command.commandLine().getParseResult();
     SequencedMap<ScenarioKey<?>, String> given = new LinkedHashMap<>();

@@ -29,11 +29,11 @@ final class ShardOptions {
   /** Prints a note about the shards that were missing from a merge, if any. */
   static void reportMissing(List<Shard> missing, RunOutput screen) {
     if (!missing.isEmpty()) {
-      screen.line("note: missing shards: " + missing);
+      screen.printLine("note: missing shards: " + missing);
     }
   }
 
-  Shard read(FaultlineCommand command) {
+  Shard parseSelectedShard(FaultlineCommand command) {
     if (shard != null && shardIndex != null) {
       throw command.usageError("--shard and --shard-index cannot be combined; use one of them");
     }

@@ -123,10 +123,10 @@ final class ShrinkCommand extends FaultlineCommand {
             "--time-limit", timeLimit == null ? defaultLimit : timeLimit, HumanDuration::parse);
     RunOutput output = new RunOutput(err());
     finding.changedPrograms().ifPresent(output::note);
-    output.line("minimizing: " + finding.report().summary().reason());
-    output.line("  " + finding.describeSize());
+    output.printLine("minimizing: " + finding.report().summary().reason());
+    output.printLine("  " + finding.describeSize());
     if (!simulated) {
-      output.line(
+      output.printLine(
           "  each attempt is a real run of up to %s, and each reduction gets %s%s; time limit %s"
               .formatted(
                   NumberText.duration(finding.report().metadata().elapsed().toNanos()),
@@ -138,7 +138,7 @@ final class ShrinkCommand extends FaultlineCommand {
     Workers workers = Workers.perCore(output::note);
     FindingShrinker shrinker =
         new FindingShrinker(
-            finding, out, tries, limit, workers, smaller -> output.line("  " + smaller));
+            finding, out, tries, limit, workers, smaller -> output.printLine("  " + smaller));
     try (GracefulExit unused = new GracefulExit(limit::stop);
         workers) {
       Optional<MinimizedFinding> smallest = shrinker.shrink();
@@ -163,7 +163,7 @@ final class ShrinkCommand extends FaultlineCommand {
         return ExitCode.UNKNOWN.status();
       }
       if (json) {
-        print(RunOutput.json(smallest.get().report()));
+        print(RunOutput.readRunJson(smallest.get().report()));
         return smallest.get().report().exitCode().status();
       }
       out().println();

@@ -182,12 +182,13 @@ final class TransactionCheckOptions {
                 sequentialKeys,
                 wfrKeys,
                 TransactionOptions.EXAMPLES));
-    checker = initialState == null ? checker : checker.withInitialState(initialState(initialState));
+    checker =
+        initialState == null ? checker : checker.withInitialState(parseInitialState(initialState));
     checker = showsOrder ? checker.withOrder() : checker;
     return fastPass ? checker.fastPassOnly() : checker;
   }
 
-  private static InitialState initialState(String text) {
+  private static InitialState parseInitialState(String text) {
     if (text.equals("empty") || text.equals("any")) {
       return text.equals("any") ? InitialState.ANY : InitialState.EMPTY;
     }
@@ -212,8 +213,8 @@ final class TransactionCheckOptions {
     }
   }
 
-  private static void rejectForListAppend(String option, boolean given) {
-    if (given) {
+  private static void rejectForListAppend(String option, boolean isOptionGiven) {
+    if (isOptionGiven) {
       throw new UserError(
           option, "requires --workload wr; list appends already reveal the version order");
     }

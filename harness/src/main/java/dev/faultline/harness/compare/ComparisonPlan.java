@@ -85,7 +85,7 @@ public record ComparisonPlan(
   private static Optional<ScenarioGenerator> generator(
       List<ComparedSystem> systems, GivenOptions options, List<Scenario> scenarios) {
     int first = 0;
-    while (first < systems.size() && !simulatesPrograms(scenarios.get(first))) {
+    while (first < systems.size() && !simulatesUnmodifiedServers(scenarios.get(first))) {
       first++;
     }
     if (first == systems.size()) {
@@ -108,7 +108,7 @@ public record ComparisonPlan(
             .anyMatch(scenario -> RunSetup.querySimulator(scenario, Simulator::needsPatchedJvm));
   }
 
-  private static boolean simulatesPrograms(Scenario scenario) {
+  private static boolean simulatesUnmodifiedServers(Scenario scenario) {
     return scenario.cluster().kind() == ClusterKind.SIMULATED
         && !RunSetup.isSimulatedInProcess(scenario);
   }
@@ -162,7 +162,7 @@ public record ComparisonPlan(
       shared = shared.withDefaultsOf(SystemChoice.of(system.system(), shared));
     }
     boolean supportsStalledHolders =
-        WorkloadCatalog.optionsOf(Scenario.resolve(systems.getFirst().applyTo(shared)))
+        WorkloadCatalog.workloadOptionNames(Scenario.resolve(systems.getFirst().applyTo(shared)))
             .contains(STALLED_HOLDERS.word());
     return supportsStalledHolders && shared.text(STALLED_HOLDERS).isEmpty()
         ? shared.with(STALLED_HOLDERS, "0")
@@ -224,7 +224,7 @@ public record ComparisonPlan(
     }
   }
 
-  public List<String> names() {
+  public List<String> systemNames() {
     return List.copyOf(systems.keySet());
   }
 
@@ -235,7 +235,7 @@ public record ComparisonPlan(
   public String name() {
     return options
         .text(Scenario.NAME)
-        .orElseGet(() -> String.join("-", names()).replaceAll("[^A-Za-z0-9._+-]", "-"));
+        .orElseGet(() -> String.join("-", systemNames()).replaceAll("[^A-Za-z0-9._+-]", "-"));
   }
 
   /**
@@ -252,7 +252,7 @@ public record ComparisonPlan(
    * Prepares a short warm-up run that is excluded from the comparison. Clients and proxies are
    * slowest in a JVM's first run, which would otherwise always penalize the first system.
    */
-  RunSetup prepareWarmUp(Path runs) {
+  RunSetup prepareWarmUp(Path runsDirectory) {
     GivenOptions overrides =
         GivenOptions.NONE
             .withValue(Scenario.SEED, seed.fork("warm-up"))
@@ -260,29 +260,29 @@ public record ComparisonPlan(
             .withValue(LoadSettings.DURATION, WARM_UP_DURATION)
             .withValue(FaultSettings.FAULTS, List.of())
             .withValue(FaultSettings.PLAN, Optional.empty());
-    return prepare(systems.firstEntry().getKey(), overrides, runs);
+    return prepare(systems.firstEntry().getKey(), overrides, runsDirectory);
   }
 
   Seed seedOf(int round) {
     return seed.fork("round " + round);
   }
 
-  RunSetup prepareRun(Seed roundSeed, String system, Path runs) {
+  RunSetup prepareRun(Seed roundSeed, String systemName, Path runsDirectory) {
     GivenOptions overrides =
         generator
             .map(each -> each.generate(roundSeed))
             .orElse(GivenOptions.NONE)
             .withValue(Scenario.SEED, roundSeed)
-            .with(Scenario.NAME, system.replaceAll("[^A-Za-z0-9._+-]", "-"));
-    return prepare(system, overrides, runs);
+            .with(Scenario.NAME, systemName.replaceAll("[^A-Za-z0-9._+-]", "-"));
+    return prepare(systemName, overrides, runsDirectory);
   }
 
-  private RunSetup prepare(String system, GivenOptions overrides, Path runs) {
+  private RunSetup prepare(String systemName, GivenOptions overrides, Path runsDirectory) {
     Scenario scenario =
         Scenario.resolve(
-            Objects.requireNonNull(systems.get(system), system)
+            Objects.requireNonNull(systems.get(systemName), systemName)
                 .applyTo(options)
                 .overlaidWith(overrides));
-    return RunSetup.of(scenario, runs, List.of());
+    return RunSetup.of(scenario, runsDirectory, List.of());
   }
 }

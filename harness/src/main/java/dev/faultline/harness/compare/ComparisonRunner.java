@@ -46,8 +46,8 @@ public final class ComparisonRunner {
   private final Listener listener;
 
   private final List<ComparedRun> finishedRuns = new ArrayList<>();
-  private Optional<SystemComparison> soFar = Optional.empty();
-  private final List<ExitCode> codes = new ArrayList<>();
+  private Optional<SystemComparison> comparisonSoFar = Optional.empty();
+  private final List<ExitCode> exitCodes = new ArrayList<>();
   private final RunSeries series = new RunSeries();
   private @Nullable EnvironmentException environmentError;
 
@@ -70,10 +70,10 @@ public final class ComparisonRunner {
     /**
      * Called when a run has finished.
      *
-     * @param soFar the comparison of all runs so far
+     * @param comparisonSoFar the comparison of all runs so far
      * @throws IOException if the comparison cannot be saved
      */
-    void runEnded(ComparedRun run, SystemComparison soFar) throws IOException;
+    void runEnded(ComparedRun run, SystemComparison comparisonSoFar) throws IOException;
   }
 
   /**
@@ -102,24 +102,25 @@ public final class ComparisonRunner {
    * @return the comparison; empty if it was interrupted before any run finished
    * @throws EnvironmentException if no run could be executed
    */
-  public Optional<SystemComparison> execute(Path runs) throws EnvironmentException, IOException {
+  public Optional<SystemComparison> execute(Path runsDirectory)
+      throws EnvironmentException, IOException {
 
     if (rounds > 1 && !plan.variesScenarios()) {
-      warmUp(runs);
+      warmUp(runsDirectory);
     }
-    int planned = rounds;
-    for (int round = 1; round <= planned && canContinue(); round++) {
-      executeRound(round, planned, runs);
-      if (round == planned && untilConclusive) {
-        planned = Math.min(MAX_ROUNDS, Math.max(planned, roundsNeeded(planned)));
+    int plannedRounds = rounds;
+    for (int round = 1; round <= plannedRounds && canContinue(); round++) {
+      executeRound(round, plannedRounds, runsDirectory);
+      if (round == plannedRounds && untilConclusive) {
+        plannedRounds = Math.min(MAX_ROUNDS, Math.max(plannedRounds, roundsNeeded(plannedRounds)));
       }
     }
     if (environmentError != null
         && finishedRuns.stream().noneMatch(ComparedRun.Checked.class::isInstance)) {
       throw environmentError;
     }
-    soFar.ifPresent(comparison -> codes.add(comparison.verdict()));
-    return soFar;
+    comparisonSoFar.ifPresent(comparison -> exitCodes.add(comparison.verdict()));
+    return comparisonSoFar;
   }
 
   /** After a simulation has hung, this JVM cannot execute any more runs. */
@@ -131,7 +132,7 @@ public final class ComparisonRunner {
    * Runs every system once. An inconclusive round is replaced whole, so that all keep the same
    * seed.
    */
-  private void executeRound(int round, int planned, Path runs) throws IOException {
+  private void executeRound(int round, int plannedRounds, Path runsDirectory) throws IOException {
     int first = finishedRuns.size();
     Seed seed = plan.seedOf(round);
     for (int attempt = 0; ; attempt++) {
@@ -140,7 +141,7 @@ public final class ComparisonRunner {
           return;
         }
         try {
-          executeRun(round, planned, system, seed, runs);
+          executeRun(round, plannedRounds, system, seed, runsDirectory);
         } catch (EnvironmentException e) {
           environmentError = e;
         }
@@ -169,9 +170,9 @@ public final class ComparisonRunner {
    */
   public ExitCode exitCode() {
     if (series.isInterrupted()) {
-      codes.add(ExitCode.INTERRUPTED);
+      exitCodes.add(ExitCode.INTERRUPTED);
     }
-    return ExitCode.worst(codes);
+    return ExitCode.worst(exitCodes);
   }
 
   /** Cleanly stops the run in progress, and prevents further runs from starting. */
@@ -179,13 +180,13 @@ public final class ComparisonRunner {
     series.interrupt();
   }
 
-  private void warmUp(Path runs) throws IOException {
-    try (RunSetup setup = plan.prepareWarmUp(runs)) {
+  private void warmUp(Path runsDirectory) throws IOException {
+    try (RunSetup setup = plan.prepareWarmUp(runsDirectory)) {
       RunReport report =
           series.execute(
               new Run(setup.request(), listener.warmUpStarted(), new MetricsCollector()));
       if (report.exitCode() == ExitCode.INVALID) {
-        codes.add(ExitCode.INVALID); // A violation counts even during the warm-up.
+        exitCodes.add(ExitCode.INVALID); // A violation counts even during the warm-up.
       }
     } catch (EnvironmentException unused) {
       // The first round hits the same error and reports it.
@@ -193,28 +194,33 @@ public final class ComparisonRunner {
   }
 
   /**
-   * Returns the number of rounds needed for a decision; {@code planned} if those are sufficient.
+   * Returns the number of rounds needed for a decision; {@code plannedRounds} if those are
+   * sufficient.
    */
-  private int roundsNeeded(int planned) {
-    OptionalInt needed = soFar.map(SystemComparison::roundsToDecide).orElseGet(OptionalInt::empty);
-    return needed.isEmpty() ? planned : Math.max(2 * planned, needed.getAsInt());
+  private int roundsNeeded(int plannedRounds) {
+    OptionalInt needed =
+        comparisonSoFar.map(SystemComparison::roundsToDecide).orElseGet(OptionalInt::empty);
+    return needed.isEmpty() ? plannedRounds : Math.max(2 * plannedRounds, needed.getAsInt());
   }
 
-  private void executeRun(int round, int planned, String system, Seed seed, Path runs)
+  private void executeRun(
+      int round, int plannedRounds, String systemName, Seed seed, Path runsDirectory)
       throws EnvironmentException, IOException {
-    try (RunSetup setup = plan.prepareRun(seed, system, runs)) {
+    try (RunSetup setup = plan.prepareRun(seed, systemName, runsDirectory)) {
       Scenario scenario = setup.request().scenario();
       MetricsCollector metrics = new MetricsCollector();
       try {
         Run run =
             new Run(
-                setup.request(), listener.runStarted(round, planned, system, scenario), metrics);
+                setup.request(),
+                listener.runStarted(round, plannedRounds, systemName, scenario),
+                metrics);
         RunReport report = series.execute(run);
         Duration interval =
             RunStatistics.expectedInterval(scenario.load().concurrency(), scenario.load().rate());
         recordRun(
             new ComparedRun.Checked(
-                system,
+                systemName,
                 round,
                 report.directory().path(),
                 report.summary(),
@@ -226,7 +232,8 @@ public final class ComparisonRunner {
       } catch (EnvironmentException e) {
         String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("?");
         recordRun(
-            new ComparedRun.NotStarted(system, round, reason, settings(setup, Optional.empty())));
+            new ComparedRun.NotStarted(
+                systemName, round, reason, settings(setup, Optional.empty())));
         throw e;
       }
     }
@@ -236,11 +243,11 @@ public final class ComparisonRunner {
     finishedRuns.add(run);
     SystemComparison comparison =
         SystemComparison.of(finishedRuns, limits).withReplacedRounds(replacementReasons);
-    soFar = Optional.of(comparison);
+    comparisonSoFar = Optional.of(comparison);
     listener.runEnded(run, comparison);
   }
 
-  private static String faults(Scenario scenario) {
+  private static String describeFaults(Scenario scenario) {
     if (scenario.faults().plan().isPresent()) {
       return "the faults of one plan";
     }
@@ -259,7 +266,7 @@ public final class ComparisonRunner {
     SystemOptions options = cluster.options();
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put(ComparisonReport.WORKLOAD, scenario.workload());
-    settings.put(ComparisonReport.FAULTS, faults(scenario));
+    settings.put(ComparisonReport.FAULTS, describeFaults(scenario));
     settings.put("version", version.orElse(SystemComparison.UNREPORTED));
     settings.put("known bug", options.deviation().orElse("none"));
     settings.put(

@@ -45,7 +45,7 @@ public final class StoredNames {
           .put("coups", "leader-churn")
           .buildOrThrow();
 
-  private static final Pattern NAME = Pattern.compile("[\\w-]+");
+  private static final Pattern NAME_PATTERN = Pattern.compile("[\\w-]+");
 
   private StoredNames() {}
 
@@ -58,20 +58,23 @@ public final class StoredNames {
   }
 
   /** Translates each simulator fault in a list, and keeps the punctuation. */
-  public static String documentedFaults(String list) {
-    return translateEach(list, SIMULATOR_FAULTS);
+  public static String documentedFaults(String faultListText) {
+    return translateEach(faultListText, SIMULATOR_FAULTS);
   }
 
-  public static String storedFaults(String list) {
-    return translateEach(list, SIMULATOR_FAULTS.inverse());
+  public static String storedFaults(String faultListText) {
+    return translateEach(faultListText, SIMULATOR_FAULTS.inverse());
   }
 
-  private static String translateEach(String list, Map<String, String> names) {
-    return NAME.matcher(list)
-        .replaceAll(name -> Matcher.quoteReplacement(translate(name.group(), names)));
+  private static String translateEach(String faultListText, Map<String, String> translations) {
+    return NAME_PATTERN
+        .matcher(faultListText)
+        .replaceAll(name -> Matcher.quoteReplacement(translate(name.group(), translations)));
   }
 
-  private static String translate(String name, Map<String, String> names) {
-    return NearestName.matchNormalized(name, names.keySet()).map(names::get).orElse(name);
+  private static String translate(String name, Map<String, String> translations) {
+    return NearestName.matchNormalized(name, translations.keySet())
+        .map(translations::get)
+        .orElse(name);
   }
 }

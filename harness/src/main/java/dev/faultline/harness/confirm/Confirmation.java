@@ -37,7 +37,7 @@ public final class Confirmation {
   private static final int RUNS_IF_REFUTED = 10;
 
   private final FindingKind finding;
-  private final NearbyRuns nearby;
+  private final NearbyRuns nearbyRuns;
   private final ExperimentRunner runner;
   private final Evidence evidence;
 
@@ -53,14 +53,14 @@ public final class Confirmation {
    */
   public Confirmation(
       FindingKind finding,
-      NearbyRuns nearby,
+      NearbyRuns nearbyRuns,
       Optional<Path> out,
       Workers workers,
       CompletableFuture<?> stopSignal) {
     this.finding = finding;
-    this.nearby = nearby;
+    this.nearbyRuns = nearbyRuns;
     this.runner = new ExperimentRunner(out, workers, stopSignal);
-    this.evidence = new Evidence(finding, nearby.plan());
+    this.evidence = new Evidence(finding, nearbyRuns.plan());
   }
 
   /** Adds the original failure, whose faults must take effect. It does not count as a run. */
@@ -118,22 +118,23 @@ public final class Confirmation {
     return failure;
   }
 
+  /** The old or the new build, as a source of variations of the failing run. */
   private final class Build implements Variation {
     private final GivenOptions options;
-    private final boolean isNew;
+    private final boolean isNewBuild;
     private int finishedRuns;
 
-    Build(GivenOptions options, boolean isNew) {
+    Build(GivenOptions options, boolean isNewBuild) {
       this.options = options;
-      this.isNew = isNew;
+      this.isNewBuild = isNewBuild;
     }
 
     @Override
     public Candidate run(int number) {
-      Candidate candidate = nearby.candidate(options, number);
-      return isNew
+      Candidate candidate = nearbyRuns.candidate(options, number);
+      return isNewBuild
           ? evidence.retargetFailpoints(
-              candidate, nearby.scenario().seed().fork("sites " + number).random())
+              candidate, nearbyRuns.scenario().seed().fork("sites " + number).random())
           : candidate;
     }
   }
@@ -164,7 +165,7 @@ public final class Confirmation {
     public List<Build> forecast(int count) {
       List<Build> planned = new ArrayList<>();
       for (int i = 0;
-          i < count && nearby.scenario().cluster().kind() == ClusterKind.SIMULATED;
+          i < count && nearbyRuns.scenario().cluster().kind() == ClusterKind.SIMULATED;
           i++) {
         nextAfter(planned).ifPresent(planned::add);
       }
@@ -186,7 +187,7 @@ public final class Confirmation {
 
     @Override
     public boolean shouldRetain(Build build, RunOutcome outcome) {
-      return build.isNew
+      return build.isNewBuild
           && FindingKind.allIn(outcome.results()).stream()
               .anyMatch(kind -> !rates.newBuild().violations().containsKey(kind.toString()));
     }
@@ -196,8 +197,8 @@ public final class Confirmation {
       if (shouldRetain(build, outcome)) {
         examples.add(outcome);
       }
-      evidence.add(outcome, build.isNew);
-      recount(build);
+      evidence.add(outcome, build.isNewBuild);
+      updateRatesAndReportProgress(build);
     }
 
     /** A build that never starts is a set-up error. One that rarely fails to is inconclusive. */
@@ -206,17 +207,17 @@ public final class Confirmation {
       if (build.finishedRuns == 0 || error instanceof Simulator.HangException) {
         throw error;
       }
-      evidence.addInconclusive(error.what(), build.isNew);
-      recount(build);
+      evidence.addInconclusive(error.what(), build.isNewBuild);
+      updateRatesAndReportProgress(build);
     }
 
     @Override
     public void recordLoss(Build build, WorkerLostException error) {
-      evidence.addInconclusive(error.what(), build.isNew);
-      recount(build);
+      evidence.addInconclusive(error.what(), build.isNewBuild);
+      updateRatesAndReportProgress(build);
     }
 
-    private void recount(Build finished) {
+    private void updateRatesAndReportProgress(Build finished) {
       finished.finishedRuns++;
       rates = evidence.rates(oldBuild.isPresent());
       progress.accept(rates);

@@ -40,7 +40,10 @@ final class Evidence {
   private final FindingKind finding;
   private final FaultPlan plan;
   private final MovedSites sites = new MovedSites();
+
+  /** The trigger of each failure of the old build, as the ids of its fault steps. */
   private final Set<List<String>> triggers = new LinkedHashSet<>();
+
   private final List<ObservedRun> oldRuns = new ArrayList<>();
   private final List<ObservedRun> newRuns = new ArrayList<>();
 
@@ -58,12 +61,12 @@ final class Evidence {
         .ifPresent(steps -> triggers.add(steps.stream().map(FaultStep::id).toList()));
   }
 
-  void add(RunOutcome run, boolean isNew) {
-    if (!isNew) {
+  void add(RunOutcome run, boolean isNewBuild) {
+    if (!isNewBuild) {
       addTrigger(run);
     }
-    sites.add(run.sites(), isNew);
-    (isNew ? newRuns : oldRuns)
+    sites.add(run.sites(), isNewBuild);
+    (isNewBuild ? newRuns : oldRuns)
         .add(
             new ObservedRun(
                 run.verdict(),
@@ -71,15 +74,17 @@ final class Evidence {
                 effectiveSteps(run, run.history().size())));
   }
 
-  void addInconclusive(String reason, boolean isNew) {
-    (isNew ? newRuns : oldRuns).add(new ObservedRun(Verdict.unknown(reason), List.of(), List.of()));
+  void addInconclusive(String reason, boolean isNewBuild) {
+    (isNewBuild ? newRuns : oldRuns)
+        .add(new ObservedRun(Verdict.unknown(reason), List.of(), List.of()));
   }
 
-  private static List<FaultStep> effectiveSteps(RunOutcome run, int lastEvent) {
+  private static List<FaultStep> effectiveSteps(RunOutcome run, int latestStartEvent) {
     List<String> ids =
         FaultWindows.of(run.history()).windows().stream()
             .filter(fault ->
-                fault.effect() == FaultWindow.Effect.EFFECTIVE && fault.startEvent() <= lastEvent)
+                fault.effect() == FaultWindow.Effect.EFFECTIVE
+                    && fault.startEvent() <= latestStartEvent)
             .map(FaultWindow::id)
             .toList();
     return run.candidate().plan().steps().stream().filter(step -> ids.contains(step.id())).toList();
@@ -96,20 +101,22 @@ final class Evidence {
    * Returns the new build's sites for each failpoint whose site has moved, by the id of its step.
    */
   Map<String, List<SitePattern>> movedFailpoints() {
-    Map<String, List<SitePattern>> moved = successors();
+    Map<String, List<SitePattern>> moved = newSitesByStepId();
     plan.steps()
-        .forEach(step -> site(step).ifPresent(site -> moved.remove(step.id(), List.of(site))));
+        .forEach(
+            step -> failpointSite(step).ifPresent(site -> moved.remove(step.id(), List.of(site))));
     return moved;
   }
 
-  private Map<String, List<SitePattern>> successors() {
+  private Map<String, List<SitePattern>> newSitesByStepId() {
     Map<String, List<SitePattern>> all = new LinkedHashMap<>();
     plan.steps()
-        .forEach(step -> site(step).ifPresent(site -> all.put(step.id(), sites.successors(site))));
+        .forEach(step ->
+            failpointSite(step).ifPresent(site -> all.put(step.id(), sites.successors(site))));
     return all;
   }
 
-  private static Optional<SitePattern> site(FaultStep step) {
+  private static Optional<SitePattern> failpointSite(FaultStep step) {
     return Optional.ofNullable(step.fault().failpoint()).map(Failpoint::site);
   }
 
@@ -117,7 +124,7 @@ final class Evidence {
   FailureRates rates(boolean hasOldBuild) {
     Tally oldTally = Tally.EMPTY;
     for (ObservedRun run : oldRuns) {
-      oldTally = plus(oldTally, run, verdict(run, step -> true));
+      oldTally = tallyWithRun(oldTally, run, verdict(run, step -> true));
     }
     Map<SitePattern, Integer> passesBySite = new LinkedHashMap<>();
     movedFailpoints()
@@ -126,7 +133,7 @@ final class Evidence {
             moved.forEach(site -> passesBySite.put(site, 0));
           }
         });
-    Map<String, List<SitePattern>> successors = successors();
+    Map<String, List<SitePattern>> successors = newSitesByStepId();
     Tally newTally = Tally.EMPTY;
     Optional<String> lastReason = Optional.empty();
     for (ObservedRun run : newRuns) {
@@ -134,14 +141,14 @@ final class Evidence {
           verdict(
               run,
               step ->
-                  site(step).stream()
+                  failpointSite(step).stream()
                       .allMatch(successors.getOrDefault(step.id(), List.of())::contains));
-      newTally = plus(newTally, run, verdict);
+      newTally = tallyWithRun(newTally, run, verdict);
       if (verdict instanceof Verdict.Unknown(String reason)) {
         lastReason = Optional.of(reason);
       } else if (verdict instanceof Verdict.Valid) {
         run.effectiveSteps().stream()
-            .flatMap(step -> site(step).stream())
+            .flatMap(step -> failpointSite(step).stream())
             .forEach(site -> passesBySite.computeIfPresent(site, (unused, passes) -> passes + 1));
       }
     }
@@ -149,14 +156,14 @@ final class Evidence {
         hasOldBuild ? Optional.of(oldTally) : Optional.empty(), newTally, passesBySite, lastReason);
   }
 
-  private Tally plus(Tally tally, ObservedRun run, Verdict verdict) {
+  private Tally tallyWithRun(Tally tally, ObservedRun run, Verdict verdict) {
     return tally.plus(run.kinds().stream().anyMatch(finding::resembles), verdict, run.kinds());
   }
 
   /** Returns the run's verdict, or UNKNOWN if it is VALID but lacks a part of every trigger. */
-  private Verdict verdict(ObservedRun run, Predicate<FaultStep> isOnTarget) {
+  private Verdict verdict(ObservedRun run, Predicate<FaultStep> targetsExpectedSite) {
     List<String> effective =
-        run.effectiveSteps().stream().filter(isOnTarget).map(FaultStep::id).toList();
+        run.effectiveSteps().stream().filter(targetsExpectedSite).map(FaultStep::id).toList();
     List<String> missing =
         triggers.stream()
             .map(trigger -> trigger.stream().filter(id -> !effective.contains(id)).toList())

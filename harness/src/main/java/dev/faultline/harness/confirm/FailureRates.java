@@ -60,10 +60,11 @@ public record FailureRates(
    * Returns whether the new build lacks passes, and further runs can be expected to supply them.
    */
   boolean needsNewRuns() {
-    return (newBuild.passed() < requiredPasses() || untestedSite().isPresent()) && !neverPasses();
+    return (newBuild.passed() < requiredPasses() || untestedSite().isPresent())
+        && !hasNoPassesAfterRequiredRuns();
   }
 
-  private boolean neverPasses() {
+  private boolean hasNoPassesAfterRequiredRuns() {
     return newBuild.passed() == 0 && newBuild.runs() >= requiredPasses();
   }
 
@@ -79,7 +80,7 @@ public record FailureRates(
   boolean isRefuted() {
     FailureRate zeroRate = FailureRate.of(0, oldBuild.orElse(Tally.EMPTY).runs());
     return newBuild.failed() > 0
-        || newViolations()
+        || newViolationCountsByKind()
             .map(kind -> FailureRate.of(kind.getValue(), newBuild.runs()))
             .anyMatch(rate -> rate.pValueOfExceeding(zeroRate) <= REGRESSION_SIGNIFICANCE);
   }
@@ -106,12 +107,12 @@ public record FailureRates(
 
   /** Returns the most frequent kind of violation that only the new build showed. */
   Optional<FindingKind> newViolation() {
-    return newViolations()
+    return newViolationCountsByKind()
         .max(Map.Entry.comparingByValue())
         .map(kind -> FindingKind.parse(kind.getKey()));
   }
 
-  private Stream<Map.Entry<String, Integer>> newViolations() {
+  private Stream<Map.Entry<String, Integer>> newViolationCountsByKind() {
     List<FindingKind> old =
         oldBuild.orElse(Tally.EMPTY).violations().keySet().stream()
             .map(FindingKind::parse)
@@ -133,7 +134,7 @@ public record FailureRates(
           "the new build had another violation (%s), too rarely to tell whether the old build has it too; raise --time-limit and --runs"
               .formatted(newViolation().get().title()));
     }
-    if (neverPasses() || mayHideFailures()) {
+    if (hasNoPassesAfterRequiredRuns() || mayHideFailures()) {
       return Optional.of(
           "the finding did not recur, but %d of the new build's %d runs were inconclusive or had a violation that both builds have, which may hide it%s"
               .formatted(newBuild.others(), newBuild.runs(), example));

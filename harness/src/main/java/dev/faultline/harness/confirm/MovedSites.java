@@ -48,9 +48,9 @@ final class MovedSites {
 
   /** Returns the patterns that stand for {@code pattern} in the new build. Never empty. */
   List<SitePattern> successors(SitePattern pattern) {
-    List<CallSite> vanished = onlyIn(oldSites, newSites, pattern.call());
+    List<CallSite> vanished = sitesOnlyIn(oldSites, newSites, pattern.call());
     List<SitePattern> successors = new ArrayList<>();
-    for (CallSite added : onlyIn(newSites, oldSites, pattern.call())) {
+    for (CallSite added : sitesOnlyIn(newSites, oldSites, pattern.call())) {
       double best = vanished.stream().mapToDouble(old -> similarity(old, added)).max().orElse(0);
       if (best > 0
           && !added.matches(pattern)
@@ -92,24 +92,26 @@ final class MovedSites {
     return new FaultStep(step.id(), step.trigger(), step.duration(), retargeted, step.until());
   }
 
-  private static List<CallSite> onlyIn(
-      Map<SitePattern, SiteCount> build, Map<SitePattern, SiteCount> other, SiteCall call) {
-    return build.values().stream()
+  private static List<CallSite> sitesOnlyIn(
+      Map<SitePattern, SiteCount> buildSites,
+      Map<SitePattern, SiteCount> otherBuildSites,
+      SiteCall call) {
+    return buildSites.values().stream()
         .map(SiteCount::site)
-        .filter(site -> site.name().call() == call && !other.containsKey(site.name()))
+        .filter(site -> site.name().call() == call && !otherBuildSites.containsKey(site.name()))
         .toList();
   }
 
   /** Returns the Jaccard index of the functions on the two stacks, plus 1 for the same target. */
   private static double similarity(CallSite one, CallSite other) {
-    Set<String> first = functions(one);
-    Set<String> second = functions(other);
+    Set<String> first = applicationFunctionNames(one);
+    Set<String> second = applicationFunctionNames(other);
     return (double) Sets.intersection(first, second).size()
             / Math.max(1, Sets.union(first, second).size())
         + (one.name().target().equals(other.name().target()) ? 1 : 0);
   }
 
-  private static Set<String> functions(CallSite site) {
+  private static Set<String> applicationFunctionNames(CallSite site) {
     return site.applicationFrames().stream()
         .map(StackFrame::function)
         .collect(Collectors.toCollection(TreeSet::new));

@@ -57,31 +57,33 @@ public record NearbyRuns(Scenario scenario, FaultPlan plan) {
     return new Candidate(build.overlaidWith(options(number)), shiftedPlan(number));
   }
 
-  private Seed seed(int number) {
-    return scenario.seed().fork("nearby run " + number);
+  private Seed seed(int variationNumber) {
+    return scenario.seed().fork("nearby run " + variationNumber);
   }
 
-  private FaultPlan shiftedPlan(int number) {
-    Duration maxShift = SHIFTS.get(number % SHIFTS.size());
-    RandomGenerator random = seed(number).fork("shifts").random();
-    return new FaultPlan(plan.steps().stream().map(step -> shift(step, maxShift, random)).toList());
+  private FaultPlan shiftedPlan(int variationNumber) {
+    Duration maxShift = SHIFTS.get(variationNumber % SHIFTS.size());
+    RandomGenerator random = seed(variationNumber).fork("shifts").random();
+    return new FaultPlan(
+        plan.steps().stream().map(step -> shiftRandomly(step, maxShift, random)).toList());
   }
 
   /**
    * Moves the start of {@code step}. A delay after an event changes by at most half, because a
    * short delay is usually what makes the step effective.
    */
-  private static FaultStep shift(FaultStep step, Duration maxShift, RandomGenerator random) {
+  private static FaultStep shiftRandomly(
+      FaultStep step, Duration maxShift, RandomGenerator random) {
     Trigger trigger =
         switch (step.trigger()) {
-          case Trigger.At(Duration time) -> new Trigger.At(shift(time, maxShift, random));
+          case Trigger.At(Duration time) -> new Trigger.At(shiftRandomly(time, maxShift, random));
           case Trigger.After(Trigger.Event event, Duration delay) ->
-              new Trigger.After(event, shift(delay, maxShift, random));
+              new Trigger.After(event, shiftRandomly(delay, maxShift, random));
         };
     return step.withTrigger(trigger);
   }
 
-  private static Duration shift(Duration time, Duration maxShift, RandomGenerator random) {
+  private static Duration shiftRandomly(Duration time, Duration maxShift, RandomGenerator random) {
     long maxMillis = Math.min(maxShift.toMillis(), time.toMillis() / 2);
     return time.plusMillis(random.nextLong(-maxMillis, maxMillis + 1));
   }

@@ -13,7 +13,7 @@ public enum ControlRun {
   /** The positive control: a run in which all nodes lose all of their data must be INVALID. */
   DATA_LOSS("with all data wiped in mid-run, the run must be INVALID");
 
-  private static final String KILL_ALL =
+  private static final String KILL_ALL_PLAN_JSON =
       "{\"version\": 1, \"steps\": [{\"id\": \"wipe\", \"at\": \"3s\", \"for\": \"1s\", \"fault\": \"kill:all\"}]}";
 
   private final String expectation;
@@ -39,7 +39,7 @@ public enum ControlRun {
       case DATA_LOSS ->
           withoutFaults
               .with(LoadSettings.DURATION, "7s")
-              .with(FaultSettings.PLAN, KILL_ALL)
+              .with(FaultSettings.PLAN, KILL_ALL_PLAN_JSON)
               .with(FaultSettings.WIPE_ON_RESTART, "true");
     };
   }

@@ -39,8 +39,8 @@ public record Diagnosis(boolean passed, List<String> advice) {
   public static Diagnosis of(
       ControlRun control, Verdict verdict, History history, List<CheckResult> results) {
     return switch (control) {
-      case NO_FAULTS -> withoutFaults(verdict, history, results);
-      case DATA_LOSS -> afterDataLoss(verdict, history, results);
+      case NO_FAULTS -> diagnoseNoFaultsRun(verdict, history, results);
+      case DATA_LOSS -> diagnoseDataLossRun(verdict, history, results);
     };
   }
 
@@ -48,13 +48,13 @@ public record Diagnosis(boolean passed, List<String> advice) {
     return new Diagnosis(false, List.of(advice));
   }
 
-  private static Diagnosis withoutFaults(
+  private static Diagnosis diagnoseNoFaultsRun(
       Verdict verdict, History history, List<CheckResult> results) {
     List<String> advice = new ArrayList<>();
     OutcomeCounts.byFunction(history)
         .forEach((function, counts) -> {
           if (counts.ok() == 0) {
-            advice.add(neverSucceeded(history, function));
+            advice.add(neverSucceededAdvice(history, function));
           }
         });
     if (verdict instanceof Verdict.Invalid) {
@@ -63,7 +63,7 @@ public record Diagnosis(boolean passed, List<String> advice) {
     return new Diagnosis(verdict instanceof Verdict.Valid, advice);
   }
 
-  private static String neverSucceeded(History history, String function) {
+  private static String neverSucceededAdvice(History history, String function) {
     IntStream events =
         IntStream.range(0, history.size()).filter(event -> history.f(event).equals(function));
     String commonestError =
@@ -148,7 +148,7 @@ public record Diagnosis(boolean passed, List<String> advice) {
     return Optional.empty();
   }
 
-  private static Diagnosis afterDataLoss(
+  private static Diagnosis diagnoseDataLossRun(
       Verdict verdict, History history, List<CheckResult> results) {
     CheckResult workload = results.getFirst();
     return switch (verdict) {
@@ -161,7 +161,7 @@ public record Diagnosis(boolean passed, List<String> advice) {
                       "The rules also hold for an empty system. Add a rule that compares a result with the number or sum of acknowledged operations.",
                       "If there is such a rule: " + DATA_DIRECTORY_ADVICE)
                   : List.of(DATA_DIRECTORY_ADVICE));
-      case Verdict.Invalid unused when precedesWipe(history, workload) ->
+      case Verdict.Invalid unused when hasViolationBeforeWipe(history, workload) ->
           failed(
               "The violation occurred before the wipe, so the nodes may have started with the data of the first control. "
                   + DATA_DIRECTORY_ADVICE);
@@ -175,20 +175,20 @@ public record Diagnosis(boolean passed, List<String> advice) {
     };
   }
 
-  private static boolean precedesWipe(History history, CheckResult workload) {
+  private static boolean hasViolationBeforeWipe(History history, CheckResult workloadResult) {
     int wipe =
         FaultWindows.of(history).windows().stream()
             .mapToInt(FaultWindow::startEvent)
             .min()
             .orElse(history.size());
-    return workload.violations().stream()
+    return workloadResult.violations().stream()
         .map(Finding::events)
         .anyMatch(events ->
             !events.isEmpty()
-                && events.stream().allMatch(event -> completion(history, event) < wipe));
+                && events.stream().allMatch(event -> completionEventIndex(history, event) < wipe));
   }
 
-  private static int completion(History history, int event) {
+  private static int completionEventIndex(History history, int event) {
     return Math.max(event, history.counterpart(event));
   }
 }

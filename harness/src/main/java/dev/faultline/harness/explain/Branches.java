@@ -81,8 +81,9 @@ final class Branches implements Variation {
     return removesFault;
   }
 
-  void count(boolean hasFailed, RunOutcome outcome) {
-    tally = tally.plus(hasFailed, outcome.verdict(), FindingKind.allIn(outcome.results()));
+  void recordOutcome(boolean reproducedViolation, RunOutcome outcome) {
+    tally =
+        tally.plus(reproducedViolation, outcome.verdict(), FindingKind.allIn(outcome.results()));
   }
 
   FailureRate rate() {

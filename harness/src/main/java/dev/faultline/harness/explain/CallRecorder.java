@@ -35,8 +35,8 @@ final class CallRecorder implements Tracer {
   record Interval(String node, long fromNanos, long toNanos, String title) {}
 
   private final List<CallWindow> windows;
-  private final long lastNanos;
-  private final CompletableFuture<Boolean> done = new CompletableFuture<>();
+  private final long lastWindowEndNanos;
+  private final CompletableFuture<Boolean> pastLastWindow = new CompletableFuture<>();
   private final List<TraceEvent.FunctionEntered> calls = new ArrayList<>();
 
   /**
@@ -47,7 +47,7 @@ final class CallRecorder implements Tracer {
 
   private CallRecorder(List<CallWindow> windows) {
     this.windows = windows;
-    this.lastNanos = windows.stream().mapToLong(CallWindow::toNanos).max().orElseThrow();
+    this.lastWindowEndNanos = windows.stream().mapToLong(CallWindow::toNanos).max().orElseThrow();
   }
 
   /**
@@ -73,12 +73,13 @@ final class CallRecorder implements Tracer {
     try (RunSetup setup = replay.candidate().prepare(Path.of(""))) {
       var unused =
           SimulatedRun.of(
-              setup.request().with(recorder), CompletableFuture.anyOf(stopSignal, recorder.done));
+              setup.request().with(recorder),
+              CompletableFuture.anyOf(stopSignal, recorder.pastLastWindow));
     }
     List<Stack> trees = new ArrayList<>();
     for (int i = 0; i < intervals.size(); i++) {
       Interval interval = intervals.get(i);
-      List<String> tree = recorder.tree(recorder.windows.get(i), lines);
+      List<String> tree = recorder.callTreeLines(recorder.windows.get(i), lines);
       if (!tree.isEmpty()) {
         trees.add(new Stack(interval.fromNanos, interval.node, interval.title, tree));
       }
@@ -86,7 +87,7 @@ final class CallRecorder implements Tracer {
     return trees;
   }
 
-  private List<String> tree(CallWindow window, SourceLines lines) {
+  private List<String> callTreeLines(CallWindow window, SourceLines lines) {
     List<TraceEvent.FunctionEntered> within =
         calls.stream()
             .limit(callsBeforeResponse.getOrDefault(window, 0))
@@ -118,8 +119,8 @@ final class CallRecorder implements Tracer {
           .filter(window -> window.node().equals(event.node()) && window.toNanos() == event.nanos())
           .forEach(window -> callsBeforeResponse.put(window, calls.size()));
     }
-    if (event.nanos() > lastNanos) {
-      done.complete(true);
+    if (event.nanos() > lastWindowEndNanos) {
+      pastLastWindow.complete(true);
     }
   }
 }

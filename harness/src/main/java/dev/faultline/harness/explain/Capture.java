@@ -45,7 +45,7 @@ final class Capture implements Tracer {
   private final List<Supplier<List<StackFrame>>> stackSources = new ArrayList<>();
   private final Runnable onViolation;
   private boolean isPastViolation;
-  private long bytes;
+  private long estimatedMemoryBytes;
   private long lastNanos;
 
   /**
@@ -78,8 +78,9 @@ final class Capture implements Tracer {
             || event instanceof MachineEvent.LostPower;
     if (isNeeded && !isTruncated()) {
       lastNanos = event.nanos() - offsetNanos;
-      bytes += BYTES_PER_EVENT;
-      bytes += event instanceof TraceEvent.SegmentSent segment ? segment.data().length : 0;
+      estimatedMemoryBytes += BYTES_PER_EVENT;
+      estimatedMemoryBytes +=
+          event instanceof TraceEvent.SegmentSent segment ? segment.data().length : 0;
       entries.add(
           new Entry(entries.size(), lastNanos, event, needsStack(event) ? stack() : List.of()));
     }
@@ -94,6 +95,7 @@ final class Capture implements Tracer {
             || event instanceof TraceEvent.SyncBegan);
   }
 
+  /** Returns the current stack from the first source that has one; empty if none does. */
   private List<StackFrame> stack() {
     for (Supplier<List<StackFrame>> source : stackSources) {
       List<StackFrame> stack = source.get();
@@ -144,7 +146,7 @@ final class Capture implements Tracer {
 
   /** Returns whether events were dropped because the run is too large. */
   boolean isTruncated() {
-    return bytes > MAX_BYTES;
+    return estimatedMemoryBytes > MAX_BYTES;
   }
 
   /** Returns the time of the last recorded event, on the run's clock. */

@@ -16,7 +16,9 @@ record CapturedConnection(int number, Direction fromClient, Direction fromServer
 
   /** One write to a socket. */
   static final class Segment {
+    /** The position among all captured events. */
     final int order;
+
     final long sentNanos;
     final TraceEvent.Flow flow;
     final byte[] data;
@@ -68,7 +70,7 @@ record CapturedConnection(int number, Direction fromClient, Direction fromServer
             connections.computeIfAbsent(
                 sent.flow().connection(),
                 number -> new CapturedConnection(number, new Direction(), new Direction()));
-        append(
+        putAtNextEndOffset(
             connection.direction(sent.flow().isFromClient()).segments, sent.data().length, segment);
       } else if (entry.event() instanceof TraceEvent.SegmentArrived arrived) {
         Segment segment = segments.remove(arrived.id());
@@ -78,15 +80,17 @@ record CapturedConnection(int number, Direction fromClient, Direction fromServer
       } else if (entry.event() instanceof TraceEvent.BytesRead read && read.count() > 0) {
         CapturedConnection connection = connections.get(read.connection());
         if (connection != null) {
-          append(connection.direction(read.isFromClient()).reads, read.count(), entry.nanos());
+          putAtNextEndOffset(
+              connection.direction(read.isFromClient()).reads, read.count(), entry.nanos());
         }
       }
     }
     return new ArrayList<>(connections.values());
   }
 
-  private static <T> void append(NavigableMap<Integer, T> byEnd, int length, T value) {
-    byEnd.put((byEnd.isEmpty() ? 0 : byEnd.lastKey()) + length, value);
+  private static <T> void putAtNextEndOffset(
+      NavigableMap<Integer, T> byEndOffset, int lengthBytes, T value) {
+    byEndOffset.put((byEndOffset.isEmpty() ? 0 : byEndOffset.lastKey()) + lengthBytes, value);
   }
 
   Direction direction(boolean isFromClient) {

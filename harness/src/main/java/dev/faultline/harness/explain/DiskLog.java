@@ -27,12 +27,20 @@ final class DiskLog {
 
   /** A change to a file, or a sync. */
   static final class Call {
+    /** The position among all captured events. */
     final int order;
+
     final long nanos;
     final String node;
+
+    /** The kind of call, such as {@code write}, {@code resize} or {@code sync}. */
     final String name;
+
     final String file;
+
+    /** The offset of a write, or the new size after a resize. */
     final long offset;
+
     final long length;
     final List<StackFrame> stack;
 
@@ -192,10 +200,10 @@ final class DiskLog {
   }
 
   /** Returns the calls on the file that is finally named {@code file}, under any of its names. */
-  private static List<Call> callsOn(String file, List<Call> recent) {
+  private static List<Call> callsOn(String file, List<Call> callsSincePowerLoss) {
     List<Call> latestFirst = new ArrayList<>();
     String name = file;
-    for (Call call : recent.reversed()) {
+    for (Call call : callsSincePowerLoss.reversed()) {
       Optional<String> earlier =
           call.isRename() ? renamed(name, call.file, call.oldName) : Optional.empty();
       if (earlier.isPresent() || call.file.equals(name)) {
@@ -212,36 +220,42 @@ final class DiskLog {
     if (isRepeated && files.isEmpty()) {
       return;
     }
-    List<Call> recent =
+    List<Call> callsSincePowerLoss =
         calls.subList(firstSincePowerLoss.getOrDefault(node, 0), calls.size()).stream()
             .filter(call -> call.node.equals(node))
             .toList();
     firstSincePowerLoss.put(node, calls.size());
     powerLosses.add(
-        new PowerLoss(nanos, node, files.stream().map(file -> loss(file, recent, nanos)).toList()));
+        new PowerLoss(
+            nanos,
+            node,
+            files.stream()
+                .map(file -> attributeLossToCalls(file, callsSincePowerLoss, nanos))
+                .toList()));
   }
 
-  private static Loss loss(FileLoss file, List<Call> recent, long nanos) {
-    List<Call> fileCalls = callsOn(file.file(), recent);
+  private static Loss attributeLossToCalls(
+      FileLoss file, List<Call> callsSincePowerLoss, long powerLossNanos) {
+    List<Call> fileCalls = callsOn(file.file(), callsSincePowerLoss);
     int durable = 0;
     for (int i = 0; i < fileCalls.size(); i++) {
-      durable = fileCalls.get(i).hasSucceededBy(nanos) ? i + 1 : durable;
+      durable = fileCalls.get(i).hasSucceededBy(powerLossNanos) ? i + 1 : durable;
     }
     // A later sync does not save data whose sync has failed, so then look further back.
     Optional<Call> change =
         fileCalls.stream()
             .skip(durable)
-            .filter(call -> isUndone(call, file))
+            .filter(call -> isUndoneBy(call, file))
             .findFirst()
             .or(() ->
                 fileCalls.reversed().stream()
-                    .filter(call -> call.isWrite() && isUndone(call, file))
+                    .filter(call -> call.isWrite() && isUndoneBy(call, file))
                     .filter(unused -> fileCalls.stream().anyMatch(call -> call.hasFailed))
                     .findFirst());
     Optional<Call> sync =
         fileCalls.stream()
             .skip(change.map(fileCalls::indexOf).orElse(durable))
-            .filter(call -> call.isSync() && !call.hasSucceededBy(nanos))
+            .filter(call -> call.isSync() && !call.hasSucceededBy(powerLossNanos))
             .findFirst();
     LostFile lost =
         new LostFile(
@@ -252,18 +266,18 @@ final class DiskLog {
             ByteText.of(file.sample()),
             change.map(call -> call.nanos).orElse(null),
             sync.map(call -> call.nanos).orElse(null),
-            describe(file) + describeCalls(file.file(), change, sync));
+            describe(file) + describeLostChangeAndSync(file.file(), change, sync));
     return new Loss(lost, change, sync);
   }
 
-  private static boolean isUndone(Call call, FileLoss file) {
+  private static boolean isUndoneBy(Call call, FileLoss fileLoss) {
     if (call.isWrite()) {
-      return file.ranges().stream()
+      return fileLoss.ranges().stream()
           .anyMatch(range -> call.offset < range.to() && range.from() - call.offset < call.length);
     }
     return switch (call.name) {
-      case "create" -> file.sizeAfter() < 0;
-      case "resize" -> file.sizeAfter() != file.sizeBefore();
+      case "create" -> fileLoss.sizeAfter() < 0;
+      case "resize" -> fileLoss.sizeAfter() != fileLoss.sizeBefore();
       default -> !call.isSync();
     };
   }
@@ -295,7 +309,8 @@ final class DiskLog {
                 file.sizeBefore() == file.sizeAfter() ? "" : " " + size);
   }
 
-  private static String describeCalls(String file, Optional<Call> change, Optional<Call> sync) {
+  private static String describeLostChangeAndSync(
+      String file, Optional<Call> change, Optional<Call> sync) {
     String first =
         change
             .map(call ->

@@ -81,17 +81,17 @@ final class Experiments implements Experiment<Branches> {
             .impossibleInvocation()
             .map(violation.history()::timeNanos)
             .orElse(violation.nanos() - MIN_INTERVAL_NANOS);
-    addToCurve(replay.mainPhaseNanos());
-    addToCurve(Math.max(replay.mainPhaseNanos(), replay.offsetNanos() + lastNanos));
+    addFailureCurvePoint(replay.mainPhaseNanos());
+    addFailureCurvePoint(Math.max(replay.mainPhaseNanos(), replay.offsetNanos() + lastNanos));
   }
 
-  private void addBranch(long nanos) {
-    branches.computeIfAbsent(nanos, unused -> Branches.at(replay.candidate(), nanos));
+  private void addBranch(long branchNanos) {
+    branches.computeIfAbsent(branchNanos, unused -> Branches.at(replay.candidate(), branchNanos));
   }
 
-  private void addToCurve(long nanos) {
-    addBranch(nanos);
-    curveTimes.add(nanos);
+  private void addFailureCurvePoint(long branchNanos) {
+    addBranch(branchNanos);
+    curveTimes.add(branchNanos);
   }
 
   int runs() {
@@ -142,7 +142,7 @@ final class Experiments implements Experiment<Branches> {
   @Override
   public void record(Branches variation, RunOutcome outcome) throws IOException {
     boolean hasFailed = matcher.hasSymptom(outcome.results());
-    variation.count(hasFailed, outcome);
+    variation.recordOutcome(hasFailed, outcome);
     if (hasFailed || !(outcome.verdict() instanceof Verdict.Invalid)) {
       logs.addRun(outcome.logs().orElseThrow(), hasFailed, variation.removesFault());
     }
@@ -153,23 +153,25 @@ final class Experiments implements Experiment<Branches> {
   /** Adds a branch in the middle of the steepest rise, once the previous one has had some runs. */
   private void bisect() {
     if (bisections == MAX_BISECTIONS
-        || curveTimes.stream().anyMatch(nanos -> rate(nanos).runs() < MIN_RUNS_TO_BISECT)) {
+        || curveTimes.stream()
+            .anyMatch(nanos -> controlFailureRateAt(nanos).runs() < MIN_RUNS_TO_BISECT)) {
       return;
     }
-    Onset.steepest(points(MIN_RUNS_TO_BISECT))
-        .filter(onset -> onset.rise() >= MIN_RISE_TO_BISECT)
+    Onset.steepest(branchPointsWithMinRuns(MIN_RUNS_TO_BISECT))
+        .filter(onset -> onset.failureRateIncrease() >= MIN_RISE_TO_BISECT)
         .filter(onset -> onset.after().nanos() - onset.before().nanos() >= MIN_INTERVAL_NANOS)
         .ifPresent(onset -> {
           bisections++;
-          addToCurve(replay.offsetNanos() + (onset.before().nanos() + onset.after().nanos()) / 2);
+          addFailureCurvePoint(
+              replay.offsetNanos() + (onset.before().nanos() + onset.after().nanos()) / 2);
         });
   }
 
-  private FailureRate rate(long branchNanos) {
+  private FailureRate controlFailureRateAt(long branchNanos) {
     return Objects.requireNonNull(branches.get(branchNanos)).rate();
   }
 
-  private List<BranchPoint> points(int minRuns) {
+  private List<BranchPoint> branchPointsWithMinRuns(int minRuns) {
     List<BranchPoint> points = new ArrayList<>();
     branches.forEach((nanos, branch) -> {
       long at = nanos - replay.offsetNanos();
@@ -182,7 +184,7 @@ final class Experiments implements Experiment<Branches> {
 
   /** Returns the branch points that have had at least one run, in time order. */
   List<BranchPoint> branchPoints() {
-    return points(1);
+    return branchPointsWithMinRuns(1);
   }
 
   /** Returns the suspects that have had at least one run. */
@@ -192,7 +194,7 @@ final class Experiments implements Experiment<Branches> {
         .map(suspect ->
             Cause.of(
                 suspect.description(),
-                rate(suspect.without().branchNanos()),
+                controlFailureRateAt(suspect.without().branchNanos()),
                 suspect.without().rate(),
                 suspect.without().otherViolations()))
         .toList();

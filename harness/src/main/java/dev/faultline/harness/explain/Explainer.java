@@ -136,8 +136,8 @@ public final class Explainer {
     if (replay.isPresent()) {
       trace =
           Optional.of(export(replay.get(), files, summary.deployment().nodes(), clock, exported));
-      callTrees = callTrees(replay.get(), trace.get());
-      experiments = Optional.of(experiment(replay.get(), matcher, logs));
+      callTrees = recordCallTrees(replay.get(), trace.get());
+      experiments = Optional.of(runExperiments(replay.get(), matcher, logs));
     }
 
     List<Explanation.BranchPoint> points =
@@ -159,23 +159,24 @@ public final class Explainer {
             violation.nanos(),
             notes,
             story.stream().map(step -> new Explanation.Step(step.nanos(), step.text())).toList(),
-            operations(violation, trace),
+            explainEvidenceOperations(violation, trace),
             experiments.map(Experiments::causes).orElse(List.of()),
             points,
             Onset.describe(points),
             trace.isEmpty() ? null : trace.get().select(callTrees, exported),
             logs.select(violation.nodes(), violation.finding().is(LogsChecker.LogAnomaly.EXITED)));
     JsonFiles.write(files.explanation(), explanation);
-    RunPage.write(report.directory().reportHtml(), report.finished());
+    RunPage.write(report.directory().reportHtml(), report.toFinishedRun());
     return explanation;
   }
 
   /** Returns the minimized run, or {@code stored} if its violation does not recur. */
-  private StoredFinding shrink(StoredFinding stored, Path out)
+  private StoredFinding shrink(StoredFinding stored, Path runsDirectory)
       throws IOException, EnvironmentException {
     progress.accept("minimizing " + stored.describeSize());
     Optional<MinimizedFinding> smallest =
-        new FindingShrinker(stored, out, 1, shrinkLimit, workers, size -> report("  " + size))
+        new FindingShrinker(
+                stored, runsDirectory, 1, shrinkLimit, workers, size -> report("  " + size))
             .shrink();
     if (smallest.isEmpty()) {
       notes.add("The run was not minimized, because its violation did not recur in time.");
@@ -210,7 +211,7 @@ public final class Explainer {
   }
 
   /** Returns an exact replay of the run. If there can be none, a note says why. */
-  private Optional<Replay> replay(StoredFinding finding, Violation violation, Path logs)
+  private Optional<Replay> replay(StoredFinding finding, Violation violation, Path logDirectory)
       throws IOException {
     String missing = "so there are no messages, disk calls, stacks or experiments.";
     if (!finding.isSimulated()) {
@@ -227,7 +228,9 @@ public final class Explainer {
     Optional<Replay> replay;
     try {
       replay =
-          stopSignal.isDone() ? Optional.empty() : Replay.of(finding, violation, logs, stopSignal);
+          stopSignal.isDone()
+              ? Optional.empty()
+              : Replay.of(finding, violation, logDirectory, stopSignal);
     } catch (EnvironmentException e) {
       notes.add("The replay failed, %s The reason: %s".formatted(missing, e.getMessage()));
       return Optional.empty();
@@ -276,7 +279,8 @@ public final class Explainer {
     return new TraceAnalysis(replay.violation(), messages, disk, sourceLines);
   }
 
-  private List<Explanation.Stack> callTrees(Replay replay, TraceAnalysis trace) throws IOException {
+  private List<Explanation.Stack> recordCallTrees(Replay replay, TraceAnalysis trace)
+      throws IOException {
     try {
       return CallRecorder.record(replay, trace.handlingIntervals(), sourceLines, stopSignal);
     } catch (EnvironmentException e) {
@@ -285,7 +289,7 @@ public final class Explainer {
     }
   }
 
-  private Experiments experiment(Replay replay, FindingMatcher matcher, LogAnalysis logs)
+  private Experiments runExperiments(Replay replay, FindingMatcher matcher, LogAnalysis logs)
       throws IOException {
     progress.accept("removing faults one at a time, and branching from several times");
     lastProgressNanos = System.nanoTime();
@@ -312,7 +316,7 @@ public final class Explainer {
     return experiments;
   }
 
-  private static List<Explanation.Operation> operations(
+  private static List<Explanation.Operation> explainEvidenceOperations(
       Violation violation, Optional<TraceAnalysis> trace) {
     History history = violation.history();
     OperationText text = new OperationText(history, MAX_VALUE_LENGTH);

@@ -28,8 +28,8 @@ import java.util.regex.Pattern;
 final class LogAnalysis {
 
   private static final int MAX_READ_LINES = 50_000;
-  private static final int MAX_DISTINCTIVE = 8;
-  private static final int MAX_RECENT = 8;
+  private static final int MAX_DISTINCTIVE_LINES = 8;
+  private static final int MAX_RECENT_LINES = 8;
   private static final int MAX_PANICS = 2;
   private static final int MAX_PANIC_LINES = 30;
   private static final int MAX_LINE_LENGTH = 400;
@@ -56,8 +56,8 @@ final class LogAnalysis {
       log.stream().map(line -> FindingMatcher.mask(line.text())).distinct().forEach(lines::add);
     }
 
-    double share(String masked) {
-      return (double) lines.count(masked) / runs;
+    double shareOfRunsWith(String maskedLine) {
+      return (double) lines.count(maskedLine) / runs;
     }
   }
 
@@ -89,7 +89,7 @@ final class LogAnalysis {
     this.clock = clock;
     this.violationNanos = violationNanos;
     this.lines =
-        read(directory).stream()
+        readLinesAroundViolation(directory).stream()
             .filter(line ->
                 endAtViolation
                     || line.nanos() == null
@@ -98,7 +98,7 @@ final class LogAnalysis {
     failing.add(lines);
   }
 
-  private List<LogLine> read(Path directory) throws IOException {
+  private List<LogLine> readLinesAroundViolation(Path directory) throws IOException {
     return new NodeLogs(directory, clock)
         .around(nodes, violationNanos, MAX_READ_LINES).lines().stream()
             .map(line ->
@@ -111,23 +111,24 @@ final class LogAnalysis {
 
   /** Adds the logs of a variation of the run. */
   void addRun(Path directory, boolean hasFailed, boolean lacksFault) throws IOException {
-    (hasFailed ? failing : lacksFault ? passingWithoutFault : passingBranches).add(read(directory));
+    (hasFailed ? failing : lacksFault ? passingWithoutFault : passingBranches)
+        .add(readLinesAroundViolation(directory));
   }
 
   /**
    * Returns the selected lines.
    *
-   * @param suspects the nodes whose last lines matter most; if empty, all nodes
+   * @param suspectNodes the nodes whose last lines matter most; if empty, all nodes
    * @param haveCrashed whether the violation is that they crashed
    */
-  Logs select(List<String> suspects, boolean haveCrashed) {
+  Logs select(List<String> suspectNodes, boolean haveCrashed) {
     // Runs that lack a fault also lack the routine lines about it, so branches are the better
     // control.
     Sample passing = passingBranches.runs > 0 ? passingBranches : passingWithoutFault;
     List<Panic> panics =
         nodes.stream()
-            .sorted(Comparator.comparing(node -> !suspects.contains(node)))
-            .flatMap(node -> lastPanic(node, haveCrashed && suspects.contains(node)).stream())
+            .sorted(Comparator.comparing(node -> !suspectNodes.contains(node)))
+            .flatMap(node -> lastPanic(node, haveCrashed && suspectNodes.contains(node)).stream())
             .limit(MAX_PANICS)
             .toList();
     return new Logs(
@@ -135,7 +136,7 @@ final class LogAnalysis {
         failing.runs,
         lines.isEmpty() ? 0 : passing.runs,
         distinctive(passing, panics),
-        recent(suspects, panics));
+        lastLinesWithoutPanics(suspectNodes, panics));
   }
 
   private List<LogLine> linesOf(String node) {
@@ -192,6 +193,7 @@ final class LogAnalysis {
     return Objects.equals(one.nanos(), other.nanos());
   }
 
+  /** Returns the lines that occur much more often in failing runs than in {@code passing} ones. */
   private List<DistinctiveLine> distinctive(Sample passing, List<Panic> panics) {
     if (passing.runs == 0) {
       return List.of();
@@ -201,12 +203,13 @@ final class LogAnalysis {
       lastOfEach.putIfAbsent(FindingMatcher.mask(line.text()), line);
     }
     return lastOfEach.entrySet().stream()
-        .filter(
-            each -> failing.share(each.getKey()) - passing.share(each.getKey()) >= MIN_DIFFERENCE)
+        .filter(each ->
+            failing.shareOfRunsWith(each.getKey()) - passing.shareOfRunsWith(each.getKey())
+                >= MIN_DIFFERENCE)
         .sorted(
-            Comparator.comparingDouble(
-                each -> passing.share(each.getKey()) - failing.share(each.getKey())))
-        .limit(MAX_DISTINCTIVE)
+            Comparator.comparingDouble(each ->
+                passing.shareOfRunsWith(each.getKey()) - failing.shareOfRunsWith(each.getKey())))
+        .limit(MAX_DISTINCTIVE_LINES)
         .map(each ->
             new DistinctiveLine(
                 each.getValue(),
@@ -215,12 +218,12 @@ final class LogAnalysis {
         .toList();
   }
 
-  private List<LogLine> recent(List<String> suspects, List<Panic> panics) {
+  private List<LogLine> lastLinesWithoutPanics(List<String> suspectNodes, List<Panic> panics) {
     List<LogLine> nodeLines =
         withoutPanics(lines, panics).stream()
-            .filter(line -> suspects.isEmpty() || suspects.contains(line.node()))
+            .filter(line -> suspectNodes.isEmpty() || suspectNodes.contains(line.node()))
             .toList();
-    return nodeLines.subList(Math.max(0, nodeLines.size() - MAX_RECENT), nodeLines.size());
+    return nodeLines.subList(Math.max(0, nodeLines.size() - MAX_RECENT_LINES), nodeLines.size());
   }
 
   /** Removes blank lines, and each shown panic with the rest of its stack trace. */

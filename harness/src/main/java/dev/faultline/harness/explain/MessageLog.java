@@ -54,9 +54,9 @@ final class MessageLog {
       List<CapturedConnection> connections,
       History history,
       MessageDecoders decoders) {
-    connections.forEach(connection -> addConnection(connection, decoders));
+    connections.forEach(connection -> decodeAndAddConnection(connection, decoders));
     if (connections.isEmpty()) {
-      addInProcess(entries);
+      addInProcessMessages(entries);
       addOperations(history);
     }
     items.sort(
@@ -86,15 +86,15 @@ final class MessageLog {
     return call.order < items.get(message.id()).order;
   }
 
-  private void addConnection(CapturedConnection connection, MessageDecoders decoders) {
+  private void decodeAndAddConnection(CapturedConnection connection, MessageDecoders decoders) {
     WireDecoder.Connection decoded =
         WireDecoder.decode(
             connection.fromClient().bytes(), connection.fromServer().bytes(), decoders);
-    addDirection(connection, connection.fromClient(), decoded.fromClient());
-    addDirection(connection, connection.fromServer(), decoded.fromServer());
+    addMessagesOfDirection(connection, connection.fromClient(), decoded.fromClient());
+    addMessagesOfDirection(connection, connection.fromServer(), decoded.fromServer());
   }
 
-  private void addDirection(
+  private void addMessagesOfDirection(
       CapturedConnection connection, Direction direction, WireDecoder.Direction decoded) {
     for (WireMessage message : decoded.messages()) {
       add(connection, direction, message);
@@ -137,7 +137,7 @@ final class MessageLog {
     return host.equals(ClientHost.NAME) ? Message.CLIENT : host;
   }
 
-  private void addInProcess(List<Capture.Entry> entries) {
+  private void addInProcessMessages(List<Capture.Entry> entries) {
     IdentityHashMap<Object, Deque<Capture.Entry>> arrivals = new IdentityHashMap<>();
     for (Capture.Entry entry : entries) {
       if (entry.event() instanceof TraceEvent.MessageArrived arrived) {
@@ -193,21 +193,35 @@ final class MessageLog {
         continue;
       }
       String request = history.f(i) + " " + Objects.toString(history.key(i), "");
-      addOperation(history, i, i, Message.CLIENT, node, request);
+      addClientMessage(history, i, i, Message.CLIENT, node, request);
       if (text.outcome(i) != EventType.INFO) {
         String response =
             request + " " + text.value(i) + ": " + OperationText.label(text.outcome(i));
-        addOperation(history, i, history.counterpart(i), node, Message.CLIENT, response);
+        addClientMessage(history, i, history.counterpart(i), node, Message.CLIENT, response);
       }
     }
   }
 
-  private void addOperation(
-      History history, int invocation, int event, String from, String to, String text) {
-    long nanos = history.timeNanos(event);
+  private void addClientMessage(
+      History history,
+      int invocation,
+      int requestOrResponseEvent,
+      String from,
+      String to,
+      String text) {
+    long nanos = history.timeNanos(requestOrResponseEvent);
     Message message =
         new Message(
-            0, nanos, nanos, nanos, from, to, 0, history.f(event), text, history.place(invocation));
+            0,
+            nanos,
+            nanos,
+            nanos,
+            from,
+            to,
+            0,
+            history.f(requestOrResponseEvent),
+            text,
+            history.place(invocation));
     items.add(new Item(message, Integer.MAX_VALUE, -1, List.of()));
   }
 }

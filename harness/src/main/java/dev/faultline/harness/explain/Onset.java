@@ -20,11 +20,11 @@ record Onset(BranchPoint before, BranchPoint after) {
   static Optional<Onset> steepest(List<BranchPoint> points) {
     return IntStream.range(1, points.size())
         .mapToObj(i -> new Onset(points.get(i - 1), points.get(i)))
-        .filter(onset -> onset.rise() > 0)
-        .max(Comparator.comparingDouble(Onset::rise));
+        .filter(onset -> onset.failureRateIncrease() > 0)
+        .max(Comparator.comparingDouble(Onset::failureRateIncrease));
   }
 
-  double rise() {
+  double failureRateIncrease() {
     return after.rate().fraction() - before.rate().fraction();
   }
 
@@ -33,7 +33,7 @@ record Onset(BranchPoint before, BranchPoint after) {
     if (points.isEmpty()) {
       return "";
     }
-    FailureRate all = total(points);
+    FailureRate all = combinedFailureRate(points);
     if (all.runs() < MIN_RUNS) {
       return "%s branches fail. That is too few runs for a conclusion."
           .formatted(all.formatCounts());
@@ -54,19 +54,23 @@ record Onset(BranchPoint before, BranchPoint after) {
                 .formatted(
                     NumberText.seconds(points.get(i - 1).nanos()),
                     NumberText.seconds(points.get(i).nanos()),
-                    total(points.subList(0, i)).formatCounts(),
-                    total(points.subList(i, points.size())).formatCounts()))
+                    combinedFailureRate(points.subList(0, i)).formatCounts(),
+                    combinedFailureRate(points.subList(i, points.size())).formatCounts()))
         .orElse(
             "%s branches fail. These runs show no significant rise at any time."
                 .formatted(all.formatCounts()));
   }
 
+  /**
+   * Tests whether the points from index {@code firstLater} on fail more often than the earlier
+   * ones.
+   */
   private static double pValue(List<BranchPoint> points, int firstLater) {
-    return total(points.subList(firstLater, points.size()))
-        .pValueOfExceeding(total(points.subList(0, firstLater)));
+    return combinedFailureRate(points.subList(firstLater, points.size()))
+        .pValueOfExceeding(combinedFailureRate(points.subList(0, firstLater)));
   }
 
-  private static FailureRate total(List<BranchPoint> points) {
+  private static FailureRate combinedFailureRate(List<BranchPoint> points) {
     return points.stream().map(BranchPoint::rate).reduce(FailureRate.of(0, 0), FailureRate::plus);
   }
 }

@@ -51,7 +51,7 @@ final class OperationLinker {
     /** When each part of the response arrived. */
     final List<Long> responseNanos = new ArrayList<>();
 
-    boolean isAssigned;
+    boolean isAssignedToOperation;
 
     Exchange(MessageLog.Item request) {
       this.request = request.message();
@@ -74,12 +74,12 @@ final class OperationLinker {
   private final SetMultimap<Integer, Integer> invocationsByConnection =
       MultimapBuilder.treeKeys().treeSetValues().build();
 
-  private final Integer[] operations;
+  private final Integer[] operationByMessage;
 
   /** Prepares to link {@code items}, which must be sorted by the time at which they were sent. */
   OperationLinker(List<MessageLog.Item> items, History history) {
     this.history = history;
-    this.operations = new Integer[items.size()];
+    this.operationByMessage = new Integer[items.size()];
     Map<Long, Exchange> open = new LinkedHashMap<>();
     for (int i = 0; i < items.size(); i++) {
       Message message = items.get(i).message();
@@ -107,7 +107,7 @@ final class OperationLinker {
   /** Returns, for each message, the history position of its operation's invocation, or null. */
   Integer[] link() {
     if (exchanges.isEmpty()) {
-      return operations;
+      return operationByMessage;
     }
     List<Integer> withoutFirstRequest = new ArrayList<>();
     for (int i = 0; i < history.size(); i++) {
@@ -123,7 +123,7 @@ final class OperationLinker {
     for (int connection : List.copyOf(invocationsByConnection.keySet())) {
       linkOtherRoundTrips(connection);
     }
-    return operations;
+    return operationByMessage;
   }
 
   /**
@@ -137,7 +137,7 @@ final class OperationLinker {
       boolean isAlone =
           busyUntilNanos <= history.timeNanos(invocation)
               && (i + 1 == invocations.size()
-                  || endNanos(invocation) <= history.timeNanos(invocations.get(i + 1)));
+                  || completionNanosOrMax(invocation) <= history.timeNanos(invocations.get(i + 1)));
       if (isAlone) {
         Predicate<Exchange> mentionsKey = mentionsKey(invocation);
         unassignedDuring(invocation).stream()
@@ -145,7 +145,7 @@ final class OperationLinker {
             .filter(exchange -> !exchange.isDecoded || mentionsKey.test(exchange))
             .forEach(exchange -> assign(exchange, invocation));
       }
-      busyUntilNanos = Math.max(busyUntilNanos, endNanos(invocation));
+      busyUntilNanos = Math.max(busyUntilNanos, completionNanosOrMax(invocation));
     }
   }
 
@@ -190,15 +190,15 @@ final class OperationLinker {
 
   private List<Exchange> unassignedDuring(int invocation) {
     return exchanges
-        .subMap(history.timeNanos(invocation), true, endNanos(invocation), true)
+        .subMap(history.timeNanos(invocation), true, completionNanosOrMax(invocation), true)
         .values()
         .stream()
         .flatMap(List::stream)
-        .filter(exchange -> !exchange.isAssigned)
+        .filter(exchange -> !exchange.isAssignedToOperation)
         .toList();
   }
 
-  private long endNanos(int invocation) {
+  private long completionNanosOrMax(int invocation) {
     int completion = history.counterpart(invocation);
     return completion < 0 ? Long.MAX_VALUE : history.timeNanos(completion);
   }
@@ -214,8 +214,8 @@ final class OperationLinker {
   }
 
   private void assign(Exchange exchange, int invocation) {
-    exchange.isAssigned = true;
+    exchange.isAssignedToOperation = true;
     invocationsByConnection.put(exchange.connection, invocation);
-    exchange.messages.forEach(index -> operations[index] = history.place(invocation));
+    exchange.messages.forEach(index -> operationByMessage[index] = history.place(invocation));
   }
 }

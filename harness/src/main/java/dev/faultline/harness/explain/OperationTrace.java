@@ -61,7 +61,7 @@ record OperationTrace(
       MessageLog log,
       DiskLog disk) {
     String node = response.from();
-    long fromNanos = readNanos(request);
+    long fromNanos = readOrSentNanos(request);
     long toNanos = response.sentNanos();
     List<Message> sent = new ArrayList<>();
     List<Message> read = new ArrayList<>();
@@ -77,7 +77,7 @@ record OperationTrace(
         read.add(each);
       } else if (readNanos != null
           && readNanos < fromNanos
-          && (lastPeerMessage == null || readNanos >= readNanos(lastPeerMessage))) {
+          && (lastPeerMessage == null || readNanos >= readOrSentNanos(lastPeerMessage))) {
         lastPeerMessage = each;
       }
     }
@@ -98,13 +98,13 @@ record OperationTrace(
             .toList());
   }
 
-  private static long readNanos(Message message) {
+  private static long readOrSentNanos(Message message) {
     return Objects.requireNonNullElse(message.readNanos(), message.sentNanos());
   }
 
   /** Returns when the node read the request. */
   long startNanos() {
-    return readNanos(request);
+    return readOrSentNanos(request);
   }
 
   String node() {
@@ -119,7 +119,7 @@ record OperationTrace(
    */
   List<String> observations(boolean hasPeers, boolean hasDiskLog) {
     List<String> sentences = new ArrayList<>();
-    String elapsed = duration(response.sentNanos() - readNanos(request));
+    String elapsed = formatDuration(response.sentNanos() - readOrSentNanos(request));
     sentences.add(
         responses == 1
             ? "%s responded %s after it read the request.".formatted(node(), elapsed)
@@ -130,35 +130,40 @@ record OperationTrace(
           sent.isEmpty() && read.isEmpty()
               ? "Meanwhile it exchanged no message with another node."
               : "Meanwhile it sent %s, and read %s."
-                  .formatted(count(sent, "to", Message::to), count(read, "from", Message::from)));
+                  .formatted(
+                      describeMessages(sent, "to", Message::to),
+                      describeMessages(read, "from", Message::from)));
     }
     if (read.isEmpty()) {
       lastPeerMessage.ifPresent(last ->
           sentences.add(
               "It had last heard from %s, %s before the request."
-                  .formatted(last.from(), duration(readNanos(request) - readNanos(last)))));
+                  .formatted(
+                      last.from(),
+                      formatDuration(readOrSentNanos(request) - readOrSentNanos(last)))));
     }
     if (hasDiskLog) {
-      sentences.add(describeDisk());
+      sentences.add(describeSyncState());
     }
     return sentences;
   }
 
-  private String describeDisk() {
+  private String describeSyncState() {
     if (!unsynced.isEmpty()) {
       String verb = unsynced.stream().allMatch(DiskLog.Call::isRename) ? "renamed a file" : "wrote";
-      return "It %s to %s, and responded before that was synced.".formatted(verb, files(unsynced));
+      return "It %s to %s, and responded before that was synced."
+          .formatted(verb, joinFileNames(unsynced));
     }
     List<DiskLog.Call> syncs =
         diskCalls.stream().filter(call -> call.hasSucceededBy(response.sentNanos())).toList();
-    return syncs.isEmpty() ? "It synced no file." : "It synced " + files(syncs) + ".";
+    return syncs.isEmpty() ? "It synced no file." : "It synced " + joinFileNames(syncs) + ".";
   }
 
-  private static String files(List<DiskLog.Call> calls) {
+  private static String joinFileNames(List<DiskLog.Call> calls) {
     return ScreenText.joinWithAnd(calls.stream().map(call -> call.file).distinct().toList());
   }
 
-  private static String count(
+  private static String describeMessages(
       List<Message> messages, String preposition, Function<Message, String> peer) {
     return messages.isEmpty()
         ? "no message " + preposition + " another node"
@@ -169,7 +174,7 @@ record OperationTrace(
                 ScreenText.joinWithAnd(messages.stream().map(peer).distinct().sorted().toList()));
   }
 
-  private static String duration(long nanos) {
+  private static String formatDuration(long nanos) {
     return nanos < NANOS_PER_MILLI / 10 ? "less than 0.1 ms" : NumberText.duration(nanos);
   }
 }

@@ -138,11 +138,11 @@ final class PcapWriter {
         flow.fromPort());
   }
 
-  private void addTcp(long nanos, Flow flow, int flags, int sequence, int acked, byte[] data) {
+  private void addTcp(long nanos, Flow flow, int flags, int sequence, int ackNumber, byte[] data) {
     byte[] options = (flags & SYN) == 0 ? new byte[0] : SYN_OPTIONS;
     int headerBytes = TCP_HEADER_BYTES + options.length;
     ByteBuffer packet = beginPacket(flow, IPPROTO_TCP, headerBytes + data.length);
-    packet.putInt(sequence).putInt(acked).put((byte) (headerBytes << 2)).put((byte) flags);
+    packet.putInt(sequence).putInt(ackNumber).put((byte) (headerBytes << 2)).put((byte) flags);
     packet
         .putShort((short) 0xffff)
         .putInt(0)
@@ -170,11 +170,11 @@ final class PcapWriter {
     ByteBuffer packet = ByteBuffer.allocate(length);
     packet.putShort((short) 0x4500).putShort((short) length).putInt(0x4000); // Do not fragment.
     packet.put(TTL).put(protocol).putShort((short) 0);
-    packet.putInt(address(flow.from())).putInt(address(flow.to()));
+    packet.putInt(ipv4Address(flow.from())).putInt(ipv4Address(flow.to()));
     return packet.putShort((short) flow.fromPort()).putShort((short) flow.toPort());
   }
 
-  private int address(String host) {
+  private int ipv4Address(String host) {
     return nodes.contains(host) ? NODES_NETWORK + nodes.indexOf(host) + 1 : CLIENTS_ADDRESS;
   }
 }

@@ -26,15 +26,15 @@ import tools.jackson.databind.json.JsonMapper;
 final class PerfettoWriter {
 
   private static final List<String> TRACKS = List.of("sent", "received", "disk");
-  private static final int SENT = 0;
-  private static final int RECEIVED = 1;
-  private static final int DISK = 2;
+  private static final int SENT_TRACK = 0;
+  private static final int RECEIVED_TRACK = 1;
+  private static final int DISK_TRACK = 2;
   private static final int MAX_VALUE_LENGTH = 200;
-  private static final String FAULTS = "faults";
+  private static final String FAULTS_PROCESS_NAME = "faults";
 
   private final JsonGenerator out;
   private final List<String> processes = new ArrayList<>();
-  private int spans;
+  private int nextSpanId;
 
   private PerfettoWriter(JsonGenerator out) {
     this.out = out;
@@ -45,29 +45,34 @@ final class PerfettoWriter {
     try (JsonGenerator out = new JsonMapper().createGenerator(file, JsonEncoding.UTF8)) {
       PerfettoWriter writer = new PerfettoWriter(out);
       out.writeStartObject().writeName("traceEvents").writeStartArray();
-      writer.faults(violation);
-      writer.operations(violation.history());
-      messages.forEach(writer::message);
-      writer.disk(disk, violation.history());
+      writer.writeFaults(violation);
+      writer.writeOperations(violation.history());
+      messages.forEach(writer::writeMessage);
+      writer.writeDiskEvents(disk, violation.history());
       out.writeEndArray().writeEndObject();
     }
   }
 
-  private void faults(Violation violation) {
+  private void writeFaults(Violation violation) {
     History history = violation.history();
     for (FaultWindow fault : FaultWindows.of(history).windows()) {
       long endNanos = fault.isStopped() ? fault.stopNanos() : endNanos(history);
       String name = ScreenText.withPlainSpaces(FaultDescription.describe(fault));
-      span(FAULTS, "fault", name, fault.startNanos(), endNanos, fault.detail());
+      span(FAULTS_PROCESS_NAME, "fault", name, fault.startNanos(), endNanos, fault.detail());
     }
-    slice(FAULTS, SENT, "violation", violation.nanos(), violation.finding().claim());
+    slice(
+        FAULTS_PROCESS_NAME,
+        SENT_TRACK,
+        "violation",
+        violation.nanos(),
+        violation.finding().claim());
   }
 
   private static long endNanos(History history) {
     return history.timeNanos(history.size() - 1);
   }
 
-  private void operations(History history) {
+  private void writeOperations(History history) {
     OperationText text = new OperationText(history, MAX_VALUE_LENGTH);
     for (int i = 0; i < history.size(); i++) {
       if (history.process(i) >= 0 && history.type(i) == EventType.INVOKE) {
@@ -83,69 +88,74 @@ final class PerfettoWriter {
     }
   }
 
-  private void message(Message message) {
+  private void writeMessage(Message message) {
     String name = message.type().isEmpty() ? "message" : message.type();
     String deliveryStatus =
         message.deliveryNote().isEmpty() ? "" : " (" + message.deliveryNote() + ")";
     slice(
         message.from(),
-        SENT,
+        SENT_TRACK,
         name + " to " + message.to() + deliveryStatus,
         message.sentNanos(),
         message.text());
     Long arrivedNanos = message.arrivedNanos();
     if (arrivedNanos != null) {
-      begin("s", message.from(), SENT, "message", "message", message.sentNanos());
+      beginEvent("s", message.from(), SENT_TRACK, "message", "message", message.sentNanos());
       out.writeNumberProperty("id", message.id()).writeEndObject();
-      slice(message.to(), RECEIVED, name + " from " + message.from(), arrivedNanos, message.text());
-      begin("f", message.to(), RECEIVED, "message", "message", arrivedNanos);
+      slice(
+          message.to(),
+          RECEIVED_TRACK,
+          name + " from " + message.from(),
+          arrivedNanos,
+          message.text());
+      beginEvent("f", message.to(), RECEIVED_TRACK, "message", "message", arrivedNanos);
       out.writeNumberProperty("id", message.id()).writeStringProperty("bp", "e").writeEndObject();
     }
   }
 
-  private void disk(DiskLog disk, History history) {
+  private void writeDiskEvents(DiskLog disk, History history) {
     for (DiskLog.Call call : disk.calls()) {
       if (call.isSync()) {
         long endNanos = Objects.requireNonNullElse(call.endNanos, endNanos(history));
         span(call.node, "disk", "sync", call.nanos, endNanos, call.describe());
       } else {
-        slice(call.node, DISK, call.name + " " + call.file, call.nanos, call.describe());
+        slice(call.node, DISK_TRACK, call.name + " " + call.file, call.nanos, call.describe());
       }
     }
     for (DiskLog.PowerLoss loss : disk.powerLosses()) {
       List<String> files = loss.losses().stream().map(each -> each.file().summary()).toList();
-      slice(loss.node(), DISK, "power loss", loss.nanos(), String.join(" ", files));
+      slice(loss.node(), DISK_TRACK, "power loss", loss.nanos(), String.join(" ", files));
     }
   }
 
   /** Writes an event without a duration, as a slice so that flow arrows can attach to it. */
   private void slice(String process, int track, String name, long nanos, String details) {
-    begin("X", process, track, TRACKS.get(track), name, nanos);
+    beginEvent("X", process, track, TRACKS.get(track), name, nanos);
     out.writeNumberProperty("dur", 0);
-    end("details", details);
+    endEventWithArgument("details", details);
   }
 
   /** Writes an asynchronous event, which may overlap others. */
   private void span(
       String process, String category, String name, long fromNanos, long toNanos, String details) {
-    int id = spans++;
-    begin("b", process, SENT, category, name, fromNanos);
+    int id = nextSpanId++;
+    beginEvent("b", process, SENT_TRACK, category, name, fromNanos);
     out.writeName("id2").writeStartObject().writeNumberProperty("local", id).writeEndObject();
-    end("details", details);
-    begin("e", process, SENT, category, name, toNanos);
+    endEventWithArgument("details", details);
+    beginEvent("e", process, SENT_TRACK, category, name, toNanos);
     out.writeName("id2").writeStartObject().writeNumberProperty("local", id).writeEndObject();
     out.writeEndObject();
   }
 
-  private void begin(
+  private void beginEvent(
       String phase, String process, int track, String category, String name, long nanos) {
     if (!processes.contains(process)) {
       processes.add(process);
-      begin("M", process, SENT, "", "process_name", 0);
-      end("name", process);
-      for (int each = 0; each < TRACKS.size() && !process.equals(FAULTS); each++) {
-        begin("M", process, each, "", "thread_name", 0);
-        end("name", TRACKS.get(each));
+      beginEvent("M", process, SENT_TRACK, "", "process_name", 0);
+      endEventWithArgument("name", process);
+      for (int each = 0; each < TRACKS.size() && !process.equals(FAULTS_PROCESS_NAME); each++) {
+        beginEvent("M", process, each, "", "thread_name", 0);
+        endEventWithArgument("name", TRACKS.get(each));
       }
     }
     int pid = 10 * (processes.indexOf(process) + 1);
@@ -158,8 +168,8 @@ final class PerfettoWriter {
         .writeNumberProperty("ts", nanos / 1e3);
   }
 
-  private void end(String argument, String value) {
-    out.writeName("args").writeStartObject().writeStringProperty(argument, value);
+  private void endEventWithArgument(String argumentName, String value) {
+    out.writeName("args").writeStartObject().writeStringProperty(argumentName, value);
     out.writeEndObject().writeEndObject();
   }
 }

@@ -44,7 +44,7 @@ record SuspectedFault(String description, Branches without) {
 
   /** Returns the faults before the violation of a replay, with the most likely causes first. */
   static List<SuspectedFault> allIn(Replay replay) {
-    List<SuspectedFault> suspects = new ArrayList<>(planned(replay));
+    List<SuspectedFault> suspects = new ArrayList<>(plannedFaultSuspects(replay));
     for (Kind kind : List.of(Kind.POWER_LOSS, Kind.LOST_WRITE, Kind.STALL, Kind.DROP, Kind.DELAY)) {
       suspects.addAll(injected(replay, kind));
     }
@@ -52,7 +52,7 @@ record SuspectedFault(String description, Branches without) {
     return suspects;
   }
 
-  private static List<SuspectedFault> planned(Replay replay) {
+  private static List<SuspectedFault> plannedFaultSuspects(Replay replay) {
     Violation violation = replay.violation();
     List<String> steps = replay.candidate().plan().steps().stream().map(FaultStep::id).toList();
     List<FaultWindow> faults =
@@ -85,7 +85,7 @@ record SuspectedFault(String description, Branches without) {
     if (isFrequent) {
       suspects.add(
           new SuspectedFault(
-              "all %s %s".formatted(NumberText.count(all.size()), plural(kind)),
+              "all %s %s".formatted(NumberText.count(all.size()), pluralDescription(kind)),
               Branches.withoutFault(
                   replay.candidate(), new FaultSuppressor(kind, null), replay.mainPhaseNanos())));
     }
@@ -103,7 +103,7 @@ record SuspectedFault(String description, Branches without) {
     return suspects;
   }
 
-  private static String plural(Kind kind) {
+  private static String pluralDescription(Kind kind) {
     return switch (kind) {
       case DELAY -> "random message delays";
       case DROP -> "random message losses";
@@ -113,7 +113,7 @@ record SuspectedFault(String description, Branches without) {
     };
   }
 
-  private static String describe(InjectedFault fault, long nanos) {
+  private static String describe(InjectedFault fault, long runClockNanos) {
     String duration = NumberText.duration(fault.durationNanos());
     String link =
         MessageLog.displayName(fault.node()) + " to " + MessageLog.displayName(fault.subject());
@@ -127,7 +127,7 @@ record SuspectedFault(String description, Branches without) {
               "the loss of the unsynced changes to %s on %s"
                   .formatted(fault.subject(), fault.node());
         };
-    return description + " at " + NumberText.seconds(nanos) + " s";
+    return description + " at " + NumberText.seconds(runClockNanos) + " s";
   }
 
   /** Returns the enabled background faults that can only be disabled for a whole run. */

@@ -27,13 +27,13 @@ final class TraceAnalysis {
 
   private static final int MAX_MESSAGES = 30;
   private static final int MAX_OPERATIONS = 6;
-  private static final int MAX_PER_OPERATION = 6;
+  private static final int MAX_PEER_MESSAGES_PER_OPERATION = 6;
   private static final int MAX_CLIENT_MESSAGES = 10;
   private static final int MAX_FAULTY_DELIVERIES = 5;
   private static final int MAX_DISK_CALLS = 10;
   private static final int MAX_POWER_LOSSES = 3;
   private static final int MAX_LOST_FILES = 6;
-  private static final int MAX_SENT_AFTER_WRITE = 4;
+  private static final int MAX_MESSAGES_AFTER_LOST_CHANGE = 4;
   private static final int MAX_STACKS = 6;
   private static final int MAX_CALL_TREES = 2;
 
@@ -67,7 +67,7 @@ final class TraceAnalysis {
     this.disk = disk;
     long endNanos = violation.nanos();
     this.messages = log.messages().stream().filter(each -> each.sentNanos() <= endNanos).toList();
-    messages.forEach(each -> typeCounts.merge(type(each), 1, Integer::sum));
+    messages.forEach(each -> typeCounts.merge(typeOrMaskedPrefix(each), 1, Integer::sum));
     for (int index : shownOperations(violation).stream().map(violation.history()::place).toList()) {
       OperationTrace.of(index, messages, log, disk)
           .ifPresent(trace -> operations.put(index, trace));
@@ -117,8 +117,8 @@ final class TraceAnalysis {
 
   /** Returns the selection. {@code files} are the names of the exported files. */
   Explanation.Trace select(List<Stack> callTrees, List<String> files) {
-    long fromNanos = intervalStart();
-    List<Message> interval =
+    long fromNanos = evidenceIntervalStartNanos();
+    List<Message> messagesInInterval =
         messages.stream()
             .filter(each -> each.sentNanos() >= fromNanos)
             .filter(each -> each.connectsNodes() || each.operation() != null)
@@ -129,17 +129,17 @@ final class TraceAnalysis {
             .count();
     return new Explanation.Trace(
         fromNanos,
-        interval.size(),
-        selectMessages(interval),
+        messagesInInterval.size(),
+        selectMessages(messagesInInterval),
         selectDiskCalls(),
-        powerLosses.reversed().stream().map(this::describe).toList(),
+        powerLosses.reversed().stream().map(this::toReportedPowerLoss).toList(),
         (int) harmless,
         callTrees,
         selectStacks(),
         files);
   }
 
-  private long intervalStart() {
+  private long evidenceIntervalStartNanos() {
     History history = violation.history();
     long evidenceStartNanos =
         shownOperations(violation).stream()
@@ -155,15 +155,15 @@ final class TraceAnalysis {
   }
 
   /** Selects messages in order of importance, and returns them in time order. */
-  private List<Message> selectMessages(List<Message> interval) {
+  private List<Message> selectMessages(List<Message> messagesInInterval) {
     List<Integer> evidence =
         shownOperations(violation).stream().map(violation.history()::place).toList();
     List<String> nodes = violation.nodes();
     List<Message> latestFirst =
-        interval.reversed().stream().filter(Message::connectsNodes).toList();
+        messagesInInterval.reversed().stream().filter(Message::connectsNodes).toList();
     List<Message> ranked = new ArrayList<>();
     for (int operation : evidence) {
-      interval.reversed().stream()
+      messagesInInterval.reversed().stream()
           .filter(each -> Objects.equals(each.operation(), operation))
           .limit(MAX_CLIENT_MESSAGES)
           .forEach(ranked::add);
@@ -173,13 +173,13 @@ final class TraceAnalysis {
           Stream.concat(trace.sent().stream(), trace.read().stream())
               .sorted(Comparator.comparingInt(Message::id))
               .toList();
-      rarestFirst(onePer(during, TraceAnalysis::channel)).stream()
-          .limit(MAX_PER_OPERATION)
+      rarestFirst(onePer(during, TraceAnalysis::linkAndType)).stream()
+          .limit(MAX_PEER_MESSAGES_PER_OPERATION)
           .forEach(ranked::add);
     }
     onePer(
             latestFirst.stream().filter(each -> !each.deliveryNote().isEmpty()).toList(),
-            TraceAnalysis::link)
+            TraceAnalysis::senderAndReceiver)
         .stream()
         .limit(MAX_FAULTY_DELIVERIES)
         .forEach(ranked::add);
@@ -191,8 +191,8 @@ final class TraceAnalysis {
                     .filter(each ->
                         nodes.isEmpty() || nodes.contains(each.to()) || nodes.contains(each.from()))
                     .toList(),
-                each -> nodes.contains(each.to()) + " " + type(each))));
-    Set<Message> candidates = new LinkedHashSet<>(interval);
+                each -> nodes.contains(each.to()) + " " + typeOrMaskedPrefix(each))));
+    Set<Message> candidates = new LinkedHashSet<>(messagesInInterval);
     return ranked.stream()
         .filter(candidates::contains)
         .distinct()
@@ -201,15 +201,15 @@ final class TraceAnalysis {
         .toList();
   }
 
-  private static String link(Message message) {
+  private static String senderAndReceiver(Message message) {
     return message.from() + " " + message.to();
   }
 
-  private static String channel(Message message) {
-    return link(message) + " " + type(message);
+  private static String linkAndType(Message message) {
+    return senderAndReceiver(message) + " " + typeOrMaskedPrefix(message);
   }
 
-  private static String type(Message message) {
+  private static String typeOrMaskedPrefix(Message message) {
     if (!message.type().isEmpty()) {
       return message.type();
     }
@@ -226,7 +226,8 @@ final class TraceAnalysis {
   /** Sorts by how often each type occurs in the run, so that heartbeats come last. */
   private List<Message> rarestFirst(List<Message> candidates) {
     return candidates.stream()
-        .sorted(Comparator.comparingInt(each -> typeCounts.getOrDefault(type(each), 0)))
+        .sorted(
+            Comparator.comparingInt(each -> typeCounts.getOrDefault(typeOrMaskedPrefix(each), 0)))
         .toList();
   }
 
@@ -246,7 +247,7 @@ final class TraceAnalysis {
         .toList();
   }
 
-  private PowerLoss describe(DiskLog.PowerLoss loss) {
+  private PowerLoss toReportedPowerLoss(DiskLog.PowerLoss loss) {
     List<Message> sent = sentAfterLostChange(loss);
     return new PowerLoss(
         loss.nanos(),
@@ -272,9 +273,9 @@ final class TraceAnalysis {
   private List<Message> mostRelevant(List<Message> sent) {
     return Stream.concat(
             sent.stream().filter(each -> operations.containsKey(each.operation())),
-            onePer(sent, TraceAnalysis::channel).stream())
+            onePer(sent, TraceAnalysis::linkAndType).stream())
         .distinct()
-        .limit(MAX_SENT_AFTER_WRITE)
+        .limit(MAX_MESSAGES_AFTER_LOST_CHANGE)
         .toList();
   }
 
@@ -283,7 +284,7 @@ final class TraceAnalysis {
     Optional<Integer> impossible = violation.impossibleInvocation().map(violation.history()::place);
     impossible
         .map(operations::get)
-        .ifPresent(trace -> ranked.add(sendStack(trace.response(), "the impossible result")));
+        .ifPresent(trace -> ranked.add(senderStackOf(trace.response(), "the impossible result")));
     for (DiskLog.PowerLoss powerLoss : powerLosses) {
       for (DiskLog.Loss loss : powerLoss.losses()) {
         loss.change()
@@ -294,7 +295,8 @@ final class TraceAnalysis {
       }
       mostRelevant(sentAfterLostChange(powerLoss)).stream()
           .limit(1)
-          .forEach(message -> ranked.add(sendStack(message, "a message after the lost change")));
+          .forEach(
+              message -> ranked.add(senderStackOf(message, "a message after the lost change")));
     }
     operations.forEach((index, trace) -> {
       String when = "while it handled #" + index;
@@ -303,10 +305,10 @@ final class TraceAnalysis {
               latestFirst.stream().filter(call -> !call.isSync()).limit(1),
               latestFirst.stream().filter(DiskLog.Call::isSync).limit(1))
           .forEach(call -> ranked.add(diskCallStack(call, "used its disk " + when)));
-      ranked.add(sendStack(trace.response(), "the response to #" + index));
+      ranked.add(senderStackOf(trace.response(), "the response to #" + index));
       trace.sent().stream()
           .limit(1)
-          .forEach(each -> ranked.add(sendStack(each, "a message " + when)));
+          .forEach(each -> ranked.add(senderStackOf(each, "a message " + when)));
     });
     Set<List<String>> seen = new LinkedHashSet<>();
     return ranked.stream()
@@ -315,7 +317,7 @@ final class TraceAnalysis {
         .toList();
   }
 
-  private Stack sendStack(Message message, String description) {
+  private Stack senderStackOf(Message message, String description) {
     String title =
         "%s sent %s%s to %s"
             .formatted(
@@ -323,15 +325,16 @@ final class TraceAnalysis {
                 description,
                 message.type().isEmpty() ? "" : " (" + message.type() + ")",
                 message.connectsNodes() ? message.to() : "the client");
-    return new Stack(message.sentNanos(), message.from(), title, frames(log.stack(message)));
+    return new Stack(
+        message.sentNanos(), message.from(), title, resolveAndFormatFrames(log.stack(message)));
   }
 
   private Stack diskCallStack(DiskLog.Call call, String description) {
     String title = "%s %s (%s)".formatted(call.node, description, call.describe());
-    return new Stack(call.nanos, call.node, title, frames(call.stack));
+    return new Stack(call.nanos, call.node, title, resolveAndFormatFrames(call.stack));
   }
 
-  private List<String> frames(List<StackFrame> stack) {
+  private List<String> resolveAndFormatFrames(List<StackFrame> stack) {
     return FrameText.of(sourceLines.resolve(stack));
   }
 }

@@ -37,7 +37,7 @@ final class CommonOptions implements Strategy {
       Workloads.keyOf(WatchWorkload.PROGRESS_REQUESTS);
   static final ScenarioKey<Integer> KEYS = Workloads.keyOf(Option.KEYS);
   static final ScenarioKey<Integer> OPS_PER_KEY = Workloads.keyOf(Option.OPERATIONS_PER_KEY);
-  static final ScenarioKey<Integer> READERS = Workloads.keyOf(RegisterWorkload.READERS);
+  static final ScenarioKey<Integer> READERS = Workloads.keyOf(RegisterWorkload.READER_PERCENT);
   static final ScenarioKey<Boolean> USE_LOCK_SERVICE =
       Workloads.keyOf(ExclusiveResourceWorkload.USE_LOCK_SERVICE);
 
@@ -60,8 +60,9 @@ final class CommonOptions implements Strategy {
           .toList();
 
   /** The workload that exercises etcd's entire API. */
-  private static final String REQUESTS = "requests";
+  private static final String REQUESTS_WORKLOAD = "requests";
 
+  /** One in this many runs uses the {@code requests} workload, if the system supports it. */
   private static final int REQUESTS_ONE_IN = 8;
 
   /** One in this many in-process runs is a {@linkplain #configureLongRun long} one. */
@@ -83,7 +84,7 @@ final class CommonOptions implements Strategy {
     run.choose(LoadSettings.DURATION, random, ofSeconds(10), ofSeconds(20), ofSeconds(30));
     run.choose(
         ClusterSettings.ELECTION, random, ofMillis(200), ofMillis(500), ofSeconds(1), ofSeconds(2));
-    run.setFaults(subset(SearchSpace.FAULTS, random));
+    run.setFaults(subset(SearchSpace.DEFAULT_FAULTS, random));
     run.choose(FaultSettings.EVERY, random, ofSeconds(1), ofSeconds(2), ofSeconds(4), ofSeconds(8));
     run.choose(
         FaultSettings.FAULT_DURATION,
@@ -100,9 +101,9 @@ final class CommonOptions implements Strategy {
         RunDraft.pickOne(List.of(5, 10, 10, 25), random); // Servers commonly reject fewer.
     run.concurrentKeys = RunDraft.pickOne(List.of(1, 4, 4, 12), random);
     run.set(Workloads.WORKLOAD, RunDraft.pickOne(WORKLOADS, random));
-    if (space.workloads().containsKey(REQUESTS)
-        && run.random(REQUESTS).nextInt(REQUESTS_ONE_IN) == 0) {
-      run.set(Workloads.WORKLOAD, REQUESTS);
+    if (space.workloads().containsKey(REQUESTS_WORKLOAD)
+        && run.random(REQUESTS_WORKLOAD).nextInt(REQUESTS_ONE_IN) == 0) {
+      run.set(Workloads.WORKLOAD, REQUESTS_WORKLOAD);
     }
     if (!space.isInProcess()) {
       focusOnCrashes(run, random);

@@ -93,8 +93,8 @@ public final class Corpus {
     this.entries = entries == null ? new ArrayDeque<>() : new ArrayDeque<>(entries);
   }
 
-  private static long block(long number) {
-    return (number - 1) / BLOCK_SIZE;
+  private static long blockIndexOf(long runNumber) {
+    return (runNumber - 1) / BLOCK_SIZE;
   }
 
   /**
@@ -103,7 +103,7 @@ public final class Corpus {
    * earlier runs in the block.
    */
   void add(long number, HuntedRun run) {
-    if (block(number) != block(number - 1)) {
+    if (blockIndexOf(number) != blockIndexOf(number - 1)) {
       reachedPairs.clear();
       closestApproaches.clear();
       entries.clear();
@@ -128,8 +128,8 @@ public final class Corpus {
     entries.removeIf(corpusEntry -> isExpired(corpusEntry, number + 1));
   }
 
-  private static boolean isExpired(CorpusEntry corpusEntry, long number) {
-    return corpusEntry.number() < number - MAX_LAG_RUNS - ENTRY_LIFETIME_RUNS;
+  private static boolean isExpired(CorpusEntry corpusEntry, long currentRunNumber) {
+    return corpusEntry.number() < currentRunNumber - MAX_LAG_RUNS - ENTRY_LIFETIME_RUNS;
   }
 
   /**
@@ -146,7 +146,7 @@ public final class Corpus {
             .filter(corpusEntry ->
                 corpusEntry.number() <= number - minAge
                     && !isExpired(corpusEntry, number)
-                    && block(corpusEntry.number()) == block(number))
+                    && blockIndexOf(corpusEntry.number()) == blockIndexOf(number))
             .toList();
     RandomGenerator random = seed.fork("lead").random();
     if (eligible.isEmpty() || random.nextBoolean()) {

@@ -13,7 +13,8 @@ import java.util.Objects;
  */
 final class CorruptionStrategy implements Strategy {
 
-  private static final int ONE_IN = 4;
+  /** One in this many runs gets the fault, unless it is the system's only one. */
+  private static final int CORRUPTION_ONE_IN = 4;
 
   /** The smallest cluster that has a minority. */
   private static final int MIN_NODES = 3;
@@ -23,7 +24,7 @@ final class CorruptionStrategy implements Strategy {
     SearchSpace space = run.space();
     if (run.choosesFaults()
         && space.faults().containsKey(CORRUPT)
-        && (space.faults().size() == 1 || run.random("corruption").nextInt(ONE_IN) == 0)
+        && (space.faults().size() == 1 || run.random("corruption").nextInt(CORRUPTION_ONE_IN) == 0)
         && run.requireNodes(MIN_NODES)) {
       Objects.requireNonNull(space.faults().get(CORRUPT)).forEach(run::addFault);
     }

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  */
 record Exclusions(List<String> names) implements Strategy {
 
-  private static final String OPTION = "--exclude";
+  private static final String EXCLUDE_OPTION = "--exclude";
 
   /**
    * Returns {@code space} without the excluded workloads and faults.
@@ -38,15 +38,16 @@ record Exclusions(List<String> names) implements Strategy {
     if (names.isEmpty()) {
       return space;
     }
-    names.forEach(name -> validate(name, space));
+    names.forEach(name -> requireExcludableName(name, space));
     Map<String, Set<String>> workloads = Maps.filterKeys(space.workloads(), this::permits);
     Map<FaultKind, List<FaultSpec>> faults =
         Maps.filterKeys(space.faults(), kind -> permits(kind.label()));
     if (workloads.isEmpty()) {
-      throw new UserError(OPTION, "no workload is left for the hunt; exclude fewer");
+      throw new UserError(EXCLUDE_OPTION, "no workload is left for the hunt; exclude fewer");
     }
     if (faults.isEmpty() && !space.faults().isEmpty()) {
-      throw new UserError(OPTION, "no fault is left for the hunt; use --faults none instead");
+      throw new UserError(
+          EXCLUDE_OPTION, "no fault is left for the hunt; use --faults none instead");
     }
     return new SearchSpace(
         space.given(),
@@ -70,7 +71,7 @@ record Exclusions(List<String> names) implements Strategy {
     return !names.contains(name);
   }
 
-  private static void validate(String name, SearchSpace space) {
+  private static void requireExcludableName(String name, SearchSpace space) {
     List<String> known = new ArrayList<>(space.workloads().keySet());
     String workload = name.split(":", 2)[0];
     if (name.contains(":") && known.contains(workload)) {
@@ -87,7 +88,7 @@ record Exclusions(List<String> names) implements Strategy {
     }
     if (!known.contains(name)) {
       throw new UserError(
-          OPTION,
+          EXCLUDE_OPTION,
           "this hunt would not choose '" + name + "'" + NearestName.hintWithChoices(name, known));
     }
   }

@@ -57,23 +57,23 @@ public record ExercisedCounts(
   static ExercisedCounts ofRun(RunRequest run, List<String> variants) {
     SimulatorFaultOptions simulatorOptions = run.scenario().simulatorFaults();
     return new ExercisedCounts(
-        countOnce(Stream.of(run.scenario().workload())),
-        countOnce(run.plan().kinds().stream().map(FaultKind::label)),
-        countOnce(
+        oneRunPerName(Stream.of(run.scenario().workload())),
+        oneRunPerName(run.plan().kinds().stream().map(FaultKind::label)),
+        oneRunPerName(
             simulatorOptions.enabled().stream()
                 .filter(fault -> !simulatorOptions.disabled().contains(fault))
                 .map(SimulatorFault::label)),
-        countOnce(
+        oneRunPerName(
             Stream.concat(
                 run.plan().steps().stream()
                     .map(FaultStep::fault)
                     .filter(fault -> fault.kind() instanceof StandardFault)
                     .map(fault -> fault.kind().label() + ":" + fault.variant().label()),
                 Stream.of(UNTIL_WRITES).filter(unused -> run.plan().waitsForWrites()))),
-        countOnce(variants.stream()));
+        oneRunPerName(variants.stream()));
   }
 
-  private static Map<String, Long> countOnce(Stream<String> names) {
+  private static Map<String, Long> oneRunPerName(Stream<String> names) {
     Map<String, Long> runs = new TreeMap<>();
     names.forEach(name -> runs.put(name, 1L));
     return runs;
@@ -81,14 +81,14 @@ public record ExercisedCounts(
 
   ExercisedCounts plus(ExercisedCounts other) {
     return new ExercisedCounts(
-        sum(workloads, other.workloads),
-        sum(faults, other.faults),
-        sum(simulatorFaults, other.simulatorFaults),
-        sum(faultVariants, other.faultVariants),
-        sum(variants, other.variants));
+        sumByName(workloads, other.workloads),
+        sumByName(faults, other.faults),
+        sumByName(simulatorFaults, other.simulatorFaults),
+        sumByName(faultVariants, other.faultVariants),
+        sumByName(variants, other.variants));
   }
 
-  private static Map<String, Long> sum(Map<String, Long> first, Map<String, Long> second) {
+  private static Map<String, Long> sumByName(Map<String, Long> first, Map<String, Long> second) {
     Map<String, Long> sum = new TreeMap<>(first);
     second.forEach((name, runs) -> sum.merge(name, runs, Long::sum));
     return sum;

@@ -53,7 +53,7 @@ public final class Hunt {
 
   private static final int FIRST_DETERMINISM_CHECK = 10;
 
-  private static final int MAX_REPLACEMENTS = 10;
+  private static final int MAX_EXTRA_RUNS = 10;
 
   /** An option that none of this many runs uses counts as ignored. */
   private static final int OPTION_SAMPLES = 10;
@@ -83,7 +83,7 @@ public final class Hunt {
 
   private final GivenOptions commonOptions;
   private final ScenarioGenerator generator;
-  private final Set<String> accepted;
+  private final Set<String> acceptedFindingIds;
   private final Seed seed;
   private final Limits limits;
   private final Listener listener;
@@ -93,7 +93,7 @@ public final class Hunt {
   /** Completes when the hunt ends, which abandons the runs in progress. */
   private final CompletableFuture<@Nullable Void> stopSignal = new CompletableFuture<>();
 
-  private final Set<String> comparedKinds = new HashSet<>();
+  private final Set<String> kindsComparedWithBaseline = new HashSet<>();
 
   /** The kinds that runs of unmodified servers were reported under. */
   private final Set<FindingKind> reportedKinds = new HashSet<>();
@@ -119,14 +119,14 @@ public final class Hunt {
    * Creates a hunt that steers clear of known bugs.
    *
    * @param excluded the values of {@code --exclude}; see {@link Exclusions}
-   * @param accepted the identifiers of findings that are counted, but not reported
+   * @param acceptedFindingIds the identifiers of findings that are counted, but not reported
    * @param workers execute the runs of unmodified servers; the caller closes them
    * @throws UserError if {@code commonOptions} or {@code excluded} is invalid
    */
   public Hunt(
       GivenOptions commonOptions,
       List<String> excluded,
-      Set<String> accepted,
+      Set<String> acceptedFindingIds,
       Seed seed,
       Limits limits,
       Workers workers,
@@ -134,7 +134,7 @@ public final class Hunt {
     this.workers = workers;
     this.commonOptions = commonOptions;
     this.generator = ScenarioGenerator.of(commonOptions, excluded);
-    this.accepted = accepted;
+    this.acceptedFindingIds = acceptedFindingIds;
     this.seed = seed;
     this.limits = limits;
     this.listener = listener;
@@ -147,13 +147,14 @@ public final class Hunt {
    * @param reproduceCommands maps a run's number and options to the commands that reproduce it
    * @param baseline a baseline version of the system, with which the first run of each kind of
    *     finding is repeated
-   * @param comparedKinds the kinds of findings that have already been compared with the baseline
+   * @param kindsComparedWithBaseline the kinds of findings that have already been compared with the
+   *     baseline
    */
   public record StorageOptions(
       Path runsDirectory,
       BiFunction<Long, SequencedMap<ScenarioKey<?>, String>, List<String>> reproduceCommands,
       Optional<String> baseline,
-      Set<String> comparedKinds) {}
+      Set<String> kindsComparedWithBaseline) {}
 
   /** Returns whether the system file allows no faults and the user has not specified any either. */
   public boolean lacksFaults() {
@@ -166,7 +167,7 @@ public final class Hunt {
    */
   public void enableStorage(StorageOptions storageOptions) {
     storage = storageOptions;
-    comparedKinds.addAll(storageOptions.comparedKinds());
+    kindsComparedWithBaseline.addAll(storageOptions.kindsComparedWithBaseline());
   }
 
   /** Makes this hunt aim at the sites of {@code coverage}, and add those of its runs to it. */
@@ -198,14 +199,14 @@ public final class Hunt {
    *
    * @param threads the number of in-process simulations to execute in parallel
    * @param shard the shard of the hunt's runs to execute here
-   * @param lastCompleted the number of the last run of this shard that was already executed; 0 if
-   *     none was
+   * @param lastCompletedRunNumber the number of the last run of this shard that was already
+   *     executed; 0 if none was
    * @param corpus the corpus of runs to branch from; updated by this method
    * @throws UserError if the options conflict
    */
-  public void run(int threads, Shard shard, long lastCompleted, Corpus corpus)
+  public void run(int threads, Shard shard, long lastCompletedRunNumber, Corpus corpus)
       throws IOException, EnvironmentException {
-    run(threads, shard, lastCompleted, limits.runs(), corpus);
+    run(threads, shard, lastCompletedRunNumber, limits.runs(), corpus);
   }
 
   /**
@@ -218,9 +219,9 @@ public final class Hunt {
         && !stopSignal.isDone()
         && record.findings().isEmpty()
         && record.evidenceGap(commonOptions).isPresent()
-        && record.totals().lastRunNumber() - limits.runs() < MAX_REPLACEMENTS) {
-      long lastCompleted = record.totals().lastRunNumber();
-      run(1, Shard.UNSHARDED, lastCompleted, lastCompleted + 1, hunt.corpus());
+        && record.totals().lastRunNumber() - limits.runs() < MAX_EXTRA_RUNS) {
+      long lastCompletedRunNumber = record.totals().lastRunNumber();
+      run(1, Shard.UNSHARDED, lastCompletedRunNumber, lastCompletedRunNumber + 1, hunt.corpus());
     }
   }
 
@@ -232,27 +233,28 @@ public final class Hunt {
     IgnoredOptions ignored = new IgnoredOptions();
     int number = 1;
     do {
-      try (RunSetup setup = RunSetup.of(scenario(number++))) {
+      try (RunSetup setup = RunSetup.of(generateScenario(number++))) {
         ignored.add(commonOptions.with(ClusterSettings.CLUSTER, "simulated"), setup.request());
       }
     } while (!ignored.isEmpty() && number <= OPTION_SAMPLES);
     return ignored.check();
   }
 
-  private Scenario scenario(int number) {
+  private Scenario generateScenario(int runNumber) {
     return Scenario.resolve(
-        commonOptions.overlaidWith(generator.generate(seed.fork("run " + number))));
+        commonOptions.overlaidWith(generator.generate(seed.fork("run " + runNumber))));
   }
 
   /** Returns a checksum of the build and of the options, which may come from files. */
   public String fingerprint() throws IOException {
-    Scenario first = scenario(1);
+    Scenario first = generateScenario(1);
     return Hashing.sha256()
         .hashUnencodedChars(first.toYaml() + BuildFingerprint.of(List.of(first)))
         .toString();
   }
 
-  private void run(int threads, Shard shard, long lastCompleted, long last, Corpus corpus)
+  private void run(
+      int threads, Shard shard, long lastCompletedRunNumber, long maxRunNumber, Corpus corpus)
       throws IOException, EnvironmentException {
     Scenario common = Scenario.resolve(commonOptions);
     boolean runsPrograms = RunSetup.querySimulator(common, Simulator::runsPrograms);
@@ -260,8 +262,8 @@ public final class Hunt {
         new RunPlanner(
             seed,
             shard,
-            lastCompleted,
-            last,
+            lastCompletedRunNumber,
+            maxRunNumber,
             new RunPlanner.Guidance(corpus, sites, SiteSearch.of(generator.space())),
             runsPrograms);
     RunQueue queue = new RunQueue(planner, IgnoredOptions.unusedSettings(common), runsPrograms);
@@ -394,7 +396,7 @@ public final class Hunt {
   }
 
   private Triage triage(SimulatedRun run, RunRequest request) {
-    return Triage.of(request.scenario(), run.results(), accepted);
+    return Triage.of(request.scenario(), run.results(), acceptedFindingIds);
   }
 
   private static Optional<HuntedRun> toRun(
@@ -440,7 +442,7 @@ public final class Hunt {
       run.triage().firstUnaccepted().ifPresent(violation -> reportedKinds.add(violation.kind()));
       if (storage.baseline().isPresent()
           && run.hasUnacceptedViolation()
-          && comparedKinds.add(run.kind())) {
+          && kindsComparedWithBaseline.add(run.kind())) {
         run =
             new BaselineComparison(storage.baseline().get(), workers, stopSignal)
                 .compare(run, common.overlaidWith(GivenOptions.ofOptions(run.generatedOptions())));

@@ -59,7 +59,7 @@ public record HuntFinding(
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
         Map<String, String> ids) {
 
-  private static final int MAX_OTHERS = 50;
+  private static final int MAX_OTHER_RUNS = 50;
 
   /** Creates a finding with no stored run. */
   HuntFinding(
@@ -136,7 +136,7 @@ public record HuntFinding(
         runs + other.runs,
         shortest.storedDirectory,
         baselineOutcome == null ? other.baselineOutcome : baselineOutcome,
-        all.subList(0, Math.min(all.size(), MAX_OTHERS)),
+        all.subList(0, Math.min(all.size(), MAX_OTHER_RUNS)),
         allIds);
   }
 }

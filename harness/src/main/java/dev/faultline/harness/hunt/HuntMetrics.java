@@ -72,23 +72,24 @@ public final class HuntMetrics {
   /** Adds the metrics of one run. */
   void add(Map<RunMetric, Double> run) {
     run.forEach((metric, value) ->
-        histogram(metric)
+        getOrCreateHistogram(metric)
             .merge((int) Math.round(Math.log(value) / LOG_BUCKET_WIDTH), 1L, Long::sum));
   }
 
   /** Adds the runs of another shard of the same hunt. */
   void add(HuntMetrics other) {
     other.histograms.forEach((metric, values) ->
-        values.forEach((value, count) -> histogram(metric).merge(value, count, Long::sum)));
+        values.forEach(
+            (value, count) -> getOrCreateHistogram(metric).merge(value, count, Long::sum)));
   }
 
-  private SortedMap<Integer, Long> histogram(RunMetric metric) {
+  private SortedMap<Integer, Long> getOrCreateHistogram(RunMetric metric) {
     return histograms.computeIfAbsent(metric, unused -> new TreeMap<>());
   }
 
   /** Returns whether there are enough runs to serve as the baseline for another hunt. */
   boolean hasEnoughRuns() {
-    return histograms.values().stream().anyMatch(values -> count(values) >= MIN_RUNS);
+    return histograms.values().stream().anyMatch(values -> totalRuns(values) >= MIN_RUNS);
   }
 
   /**
@@ -98,8 +99,8 @@ public final class HuntMetrics {
   public List<String> regressionsSince(HuntMetrics baseline) {
     List<String> sentences = new ArrayList<>();
     histograms.forEach((metric, current) -> {
-      SortedMap<Integer, Long> before = baseline.histogram(metric);
-      if (Math.min(count(current), count(before)) >= MIN_RUNS
+      SortedMap<Integer, Long> before = baseline.getOrCreateHistogram(metric);
+      if (Math.min(totalRuns(current), totalRuns(before)) >= MIN_RUNS
           && zScore(current, before) >= MIN_Z_SCORE) {
         double factor = mean(current) / mean(before);
         if (factor >= MIN_REPORTED_RATIO) {
@@ -126,17 +127,17 @@ public final class HuntMetrics {
     return parts.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", parts));
   }
 
-  private static long count(SortedMap<Integer, Long> values) {
-    return values.values().stream().mapToLong(Long::longValue).sum();
+  private static long totalRuns(SortedMap<Integer, Long> runsByBucket) {
+    return runsByBucket.values().stream().mapToLong(Long::longValue).sum();
   }
 
   /** Returns the geometric mean, which is robust against a few outliers. */
-  private static double mean(SortedMap<Integer, Long> values) {
+  private static double mean(SortedMap<Integer, Long> runsByBucket) {
     double sum = 0;
-    for (Map.Entry<Integer, Long> value : values.entrySet()) {
+    for (Map.Entry<Integer, Long> value : runsByBucket.entrySet()) {
       sum += (double) value.getKey() * value.getValue();
     }
-    return Math.exp(LOG_BUCKET_WIDTH * sum / count(values));
+    return Math.exp(LOG_BUCKET_WIDTH * sum / totalRuns(runsByBucket));
   }
 
   /**
@@ -144,7 +145,7 @@ public final class HuntMetrics {
    * sample} ranks higher than {@code baseline}.
    */
   private static double zScore(SortedMap<Integer, Long> sample, SortedMap<Integer, Long> baseline) {
-    double totalCount = (double) count(sample) + count(baseline);
+    double totalCount = (double) totalRuns(sample) + totalRuns(baseline);
     double uStatistic = 0; // The U statistic: pairs in which some is greater; ties count half.
     double ties = 0;
     double below = 0;
@@ -157,7 +158,7 @@ public final class HuntMetrics {
       below += baselineCount;
       ties += Math.pow(sampleCount + baselineCount, 3) - (sampleCount + baselineCount);
     }
-    double pairs = (double) count(sample) * count(baseline);
+    double pairs = (double) totalRuns(sample) * totalRuns(baseline);
     double variance = pairs / 12 * (totalCount + 1 - ties / (totalCount * (totalCount - 1)));
     return variance > 0 ? (uStatistic - pairs / 2) / Math.sqrt(variance) : 0;
   }

@@ -95,6 +95,7 @@ public final class HuntRecord {
   @JsonInclude(JsonInclude.Include.NON_NULL)
   private @Nullable ExercisedCounts exercisedOrNull;
 
+  /** The number of runs that had each accepted finding, by its identifier. */
   @JsonProperty(isRequired = OptBoolean.FALSE)
   @JsonInclude(JsonInclude.Include.NON_EMPTY)
   private Map<String, Long> accepted = new TreeMap<>();
@@ -267,7 +268,7 @@ public final class HuntRecord {
     if (foundInjectedBug || (evidenceOrNull == null && totals.runs() > 0)) {
       return Optional.empty();
     }
-    return evidence().describeGap(faultsOf(given));
+    return evidence().describeGap(explicitlyRequestedFaultKinds(given));
   }
 
   /** Like {@link #evidenceGap(GivenOptions)}, for the faults that were recorded. */
@@ -282,10 +283,10 @@ public final class HuntRecord {
 
   /** Records the faults that {@code given} asks for, so that a merge needs no system file. */
   public void recordRequestedFaults(GivenOptions given) {
-    requestedFaults = faultsOf(given);
+    requestedFaults = explicitlyRequestedFaultKinds(given);
   }
 
-  private static List<String> faultsOf(GivenOptions given) {
+  private static List<String> explicitlyRequestedFaultKinds(GivenOptions given) {
     return given.text(FaultSettings.FAULTS).isEmpty()
         ? List.of()
         : Scenario.resolve(given).faults().requestedKinds();

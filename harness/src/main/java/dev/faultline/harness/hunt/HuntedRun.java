@@ -66,9 +66,9 @@ public record HuntedRun(
         number, generatedOptions, run, directory, baselineSummary, exercised, triage);
   }
 
-  HuntedRun with(ExercisedCounts tried, Triage violations) {
+  HuntedRun with(ExercisedCounts newExercised, Triage newTriage) {
     return new HuntedRun(
-        number, generatedOptions, run, storedDirectory, baselineOutcome, tried, violations);
+        number, generatedOptions, run, storedDirectory, baselineOutcome, newExercised, newTriage);
   }
 
   /**
@@ -95,11 +95,11 @@ public record HuntedRun(
       long number,
       SequencedMap<ScenarioKey<?>, String> generatedOptions,
       EnvironmentException cause,
-      boolean isUnmodified) {
+      boolean isUnmodifiedServer) {
     CheckResult result =
         new CheckResult(
             "start",
-            isUnmodified ? Verdict.unknown("the cluster did not come up") : Verdict.invalid(),
+            isUnmodifiedServer ? Verdict.unknown("the cluster did not come up") : Verdict.invalid(),
             "the cluster did not come up: "
                 + cause.what()
                 + ": "
@@ -233,6 +233,7 @@ public record HuntedRun(
     return triage.firstUnaccepted().map(Identity::kind);
   }
 
+  /** Returns the result of the checker whose finding this run is reported under. */
   private CheckResult worstResult() {
     return run.results().stream()
         .filter(result -> !result.checker().equals(StatsChecker.NAME))

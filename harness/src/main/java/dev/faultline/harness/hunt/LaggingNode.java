@@ -33,6 +33,7 @@ import java.util.random.RandomGenerator;
 /** Makes some runs cut off a node until it has missed so many writes that it needs a snapshot. */
 record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
 
+  /** One in this many eligible runs has a lagging node. */
   private static final int LAG_ONE_IN = 5;
 
   /** In one of this many such runs, the node falls behind again while it installs a snapshot. */
@@ -96,12 +97,12 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
       run.set(FaultSettings.EVERY, ofSeconds(2L * seconds));
       run.set(LoadSettings.DURATION, ofSeconds(5L * seconds / 2));
     }
-    if (random.nextInt(REPEATED_ONE_IN) == 0 && mayStallRenames(run.space())) {
+    if (random.nextInt(REPEATED_ONE_IN) == 0 && allowsSnapshotRenameStall(run.space())) {
       lagTwice(run, profile.snapshotGap().orElse(DEFAULT_SNAPSHOT_GAP), random);
     }
   }
 
-  private boolean mayStallRenames(SearchSpace space) {
+  private boolean allowsSnapshotRenameStall(SearchSpace space) {
     return space.allows(PARTITION)
         && space.allows(PAUSE)
         && space.given().text(FaultSettings.FAILPOINT).isEmpty()

@@ -57,20 +57,22 @@ public final class MethodCoverageFile {
     if (methods.isEmpty()) {
       return; // The servers are not Java programs.
     }
-    SortedMap<String, Boolean> all = read();
+    SortedMap<String, Boolean> all = readHasRunByMethod();
     methods.forEach((name, ran) -> all.merge(name, ran, Boolean::logicalOr));
     Path temporary = file.resolveSibling("." + file.getFileName() + ".tmp");
-    Files.write(temporary, Stream.concat(lines(all, false), lines(all, true)).toList());
+    Files.write(
+        temporary, Stream.concat(linesWithStatus(all, false), linesWithStatus(all, true)).toList());
     Files.move(temporary, file, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  private static Stream<String> lines(SortedMap<String, Boolean> methods, boolean ran) {
-    return methods.entrySet().stream()
+  private static Stream<String> linesWithStatus(
+      SortedMap<String, Boolean> hasRunByMethod, boolean ran) {
+    return hasRunByMethod.entrySet().stream()
         .filter(method -> method.getValue() == ran)
         .map(method -> (ran ? RAN_PREFIX : NEVER_RAN_PREFIX) + method.getKey());
   }
 
-  private SortedMap<String, Boolean> read() throws IOException {
+  private SortedMap<String, Boolean> readHasRunByMethod() throws IOException {
     SortedMap<String, Boolean> methods = new TreeMap<>();
     if (Files.exists(file)) {
       for (String line : Files.readAllLines(file)) {
@@ -85,7 +87,7 @@ public final class MethodCoverageFile {
    * there is no coverage data.
    */
   public Optional<String> summary() throws IOException {
-    SortedMap<String, Boolean> methods = read();
+    SortedMap<String, Boolean> methods = readHasRunByMethod();
     long never = methods.values().stream().filter(ran -> !ran).count();
     return methods.isEmpty()
         ? Optional.empty()

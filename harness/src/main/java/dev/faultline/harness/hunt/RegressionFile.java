@@ -43,9 +43,9 @@ public record RegressionFile(Path path) {
   private static final Pattern SHELL_WORD =
       Pattern.compile("(?s)\\s*((?!#)(?:'[^']*'|\\\\.|[^\\s'\\\\]++)++)");
   private static final Pattern UNCLOSED_QUOTE = Pattern.compile("\\s*[^\\s#]*'");
-  private static final String PLUGIN = "--" + ClusterSettings.PLUGIN.word();
+  private static final String PLUGIN_OPTION = "--" + ClusterSettings.PLUGIN.word();
 
-  private static final Pattern BUILD = Pattern.compile(" # build (\\p{XDigit}+): ");
+  private static final Pattern BUILD_ID_COMMENT = Pattern.compile(" # build (\\p{XDigit}+): ");
 
   /**
    * A listed run.
@@ -73,7 +73,7 @@ public record RegressionFile(Path path) {
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i).strip();
       if (!line.isEmpty() && !line.startsWith("#")) {
-        Matcher build = BUILD.matcher(line);
+        Matcher build = BUILD_ID_COMMENT.matcher(line);
         runs.add(
             new Entry(options(line, path + ":" + (i + 1)), build.find() ? build.group(1) : ""));
       }
@@ -81,26 +81,27 @@ public record RegressionFile(Path path) {
     return runs;
   }
 
-  private static SequencedMap<ScenarioKey<?>, String> options(String line, String location) {
+  /** Parses one listed command into its scenario options. */
+  private static SequencedMap<ScenarioKey<?>, String> options(String line, String errorLocation) {
     if (!line.startsWith(COMMAND_PREFIX)) {
-      throw new UserError(location, "each line must start with '" + COMMAND_PREFIX + "'");
+      throw new UserError(errorLocation, "each line must start with '" + COMMAND_PREFIX + "'");
     }
-    List<String> arguments = splitArguments(line.substring(COMMAND_PREFIX.length()), location);
+    List<String> arguments = splitArguments(line.substring(COMMAND_PREFIX.length()), errorLocation);
     SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>();
     for (int i = 0; i < arguments.size(); i += 2) {
       String argument = arguments.get(i);
       ScenarioKey<?> key = Scenario.keyNamed(argument.replaceFirst("^--", ""));
       boolean isPluginOption = Scenario.key(key.word()).isEmpty();
-      if (!argument.startsWith("--") || (isPluginOption && !arguments.contains(PLUGIN))) {
-        throw new UserError(location, "unknown option " + argument);
+      if (!argument.startsWith("--") || (isPluginOption && !arguments.contains(PLUGIN_OPTION))) {
+        throw new UserError(errorLocation, "unknown option " + argument);
       }
       if (i + 1 == arguments.size()) {
-        throw new UserError(location, argument + " has no value");
+        throw new UserError(errorLocation, argument + " has no value");
       }
       options.put(key, key.storedText(arguments.get(i + 1)));
     }
     if (!options.containsKey(Scenario.SEED)) {
-      throw new UserError(location, "--seed is missing, so the run cannot be reproduced");
+      throw new UserError(errorLocation, "--seed is missing, so the run cannot be reproduced");
     }
     return options;
   }
@@ -109,7 +110,7 @@ public record RegressionFile(Path path) {
    * Splits a shell command line into words, up to a comment. Supports the quoting that {@link
    * ShellCommand} produces.
    */
-  private static List<String> splitArguments(String line, String location) {
+  private static List<String> splitArguments(String line, String errorLocation) {
     List<String> words = new ArrayList<>();
     Matcher matcher = SHELL_WORD.matcher(line);
     while (matcher.lookingAt()) {
@@ -117,7 +118,7 @@ public record RegressionFile(Path path) {
       matcher.region(matcher.end(), line.length());
     }
     if (matcher.usePattern(UNCLOSED_QUOTE).lookingAt()) {
-      throw new UserError(location, "a closing quote is missing");
+      throw new UserError(errorLocation, "a closing quote is missing");
     }
     return words;
   }

@@ -36,12 +36,15 @@ public final class RegressionReplay {
   private static final int MAX_VARIATIONS = 10;
 
   private final Hunt hunt;
+
+  /** The cluster settings that are common to the hunt's runs. */
   private final ClusterSettings hunted;
+
   private final Optional<String> upgradeTarget;
   private final boolean isUnmodifiedServer;
 
-  private int replayed;
-  private int failed;
+  private int replayedRunCount;
+  private int failedRunCount;
   private int passedWithChangedBuild;
   private int variationsTried;
 
@@ -87,40 +90,41 @@ public final class RegressionReplay {
     return Optional.of(
         "replayed %d of %s from %s: %d failed%s"
             .formatted(
-                replayed,
+                replayedRunCount,
                 NumberText.count(applicable, "run"),
                 file.path(),
-                failed,
+                failedRunCount,
                 passedWithChangedBuild == 0 ? "" : variations));
   }
 
-  private void replay(GivenOptions options, Optional<String> recordedBuild)
+  /** Repeats one run, tries variations if it passes with a changed build, and counts the result. */
+  private void replay(GivenOptions options, Optional<String> recordedBuildId)
       throws IOException, EnvironmentException {
     Optional<HuntedRun> run = hunt.repeat(options);
     if (run.isEmpty()) {
       return;
     }
-    replayed++;
-    if (!fails(run)) {
-      Optional<NearbyRuns> variations = variationsIfChanged(options, recordedBuild);
+    replayedRunCount++;
+    if (!hasViolation(run)) {
+      Optional<NearbyRuns> variations = variationsIfBuildChanged(options, recordedBuildId);
       passedWithChangedBuild += variations.isPresent() ? 1 : 0;
-      for (int i = 0; variations.isPresent() && i < MAX_VARIATIONS && !fails(run); i++) {
+      for (int i = 0; variations.isPresent() && i < MAX_VARIATIONS && !hasViolation(run); i++) {
         run = hunt.repeat(options.overlaidWith(variations.get().options(i)));
         variationsTried += run.isPresent() ? 1 : 0;
       }
     }
-    failed += fails(run) ? 1 : 0;
+    failedRunCount += hasViolation(run) ? 1 : 0;
   }
 
-  private static boolean fails(Optional<HuntedRun> run) {
+  private static boolean hasViolation(Optional<HuntedRun> run) {
     return run.filter(done -> done.run().verdict() instanceof Verdict.Invalid).isPresent();
   }
 
-  private static Optional<NearbyRuns> variationsIfChanged(
-      GivenOptions options, Optional<String> recordedBuild) {
+  private static Optional<NearbyRuns> variationsIfBuildChanged(
+      GivenOptions options, Optional<String> recordedBuildId) {
     try (RunSetup setup = RunSetup.of(Scenario.resolve(options))) {
       RunRequest request = setup.request();
-      return recordedBuild.equals(Optional.of(ProgramChecksums.of(request).id()))
+      return recordedBuildId.equals(Optional.of(ProgramChecksums.of(request).id()))
           ? Optional.empty()
           : Optional.of(new NearbyRuns(request.scenario(), request.plan()));
     }

@@ -30,9 +30,9 @@ final class RunDraft {
   private final SearchSpace space;
   private final Seed seed;
 
-  private final Set<ScenarioKey<?>> pinned = new HashSet<>();
+  private final Set<ScenarioKey<?>> pinnedKeys = new HashSet<>();
   private final List<FaultSpec> addedFaults = new ArrayList<>();
-  private final Map<String, String> arguments = new LinkedHashMap<>();
+  private final Map<String, String> addedArgumentsByName = new LinkedHashMap<>();
   private final Map<String, RandomGenerator> randomStreams = new HashMap<>();
   private GivenOptions options = GivenOptions.NONE;
 
@@ -64,14 +64,14 @@ final class RunDraft {
 
   /** Sets an option, unless it is {@linkplain #pin pinned}. */
   <T> void set(ScenarioKey<T> key, T value) {
-    if (!pinned.contains(key)) {
+    if (!pinnedKeys.contains(key)) {
       replace(key, value);
     }
   }
 
   /** Like {@link #set}, for a value in the syntax of the command line. */
   void setText(ScenarioKey<?> key, String text) {
-    if (!pinned.contains(key)) {
+    if (!pinnedKeys.contains(key)) {
       options = options.with(key, text);
     }
   }
@@ -104,13 +104,13 @@ final class RunDraft {
   /** Sets an option to a value that later strategies cannot change. */
   <T> void pin(ScenarioKey<T> key, T value) {
     set(key, value);
-    pinned.add(key);
+    pinnedKeys.add(key);
   }
 
   /** Like {@link #pin}, for a value from a system file. */
   void pinText(ScenarioKey<?> key, String text) {
     setText(key, text);
-    pinned.add(key);
+    pinnedKeys.add(key);
   }
 
   /** Sets the faults, unless the user or a variant of the system has chosen them. */
@@ -165,7 +165,7 @@ final class RunDraft {
 
   /** Adds an argument of the form {@code name=value}, replacing one with the same name. */
   void addArgument(String argument) {
-    arguments.put(SystemVariants.name(argument), argument);
+    addedArgumentsByName.put(SystemVariants.name(argument), argument);
   }
 
   /** Returns the value that an option has so far. A value from the user takes precedence. */
@@ -195,7 +195,7 @@ final class RunDraft {
   }
 
   List<String> addedArguments() {
-    return List.copyOf(arguments.values());
+    return List.copyOf(addedArgumentsByName.values());
   }
 
   List<FaultSpec> addedFaults() {

@@ -88,7 +88,7 @@ public final class ScenarioGenerator {
     }
     all.addAll(space.occasionalFaults());
     if (space.isLinuxProgram() && space.allows(KILL)) {
-      all.add(ScenarioGenerator::restartAtEnd);
+      all.add(ScenarioGenerator::enableFinalRestartIfFilesRewritten);
     }
     return all;
   }
@@ -155,56 +155,60 @@ public final class ScenarioGenerator {
     }
     // Given options take precedence. Values were drawn for them anyway, so that setting one option
     // does not change the others.
-    GivenOptions chosen =
+    GivenOptions generatedOptions =
         withArguments(
             run.options().withoutAll(key -> given.text(key).isPresent()), run.addedArguments());
 
     // The remaining options must be consistent with the given and the generated ones.
-    Scenario scenario = Scenario.resolve(given.overlaidWith(chosen).overlaidWith(SIMULATED));
-    chosen = fitTimes(scenario.cluster().options(), run.heartbeatsPerTimeout, chosen);
-    chosen = fitKeys(scenario.load().concurrency(), run.concurrentKeys, chosen);
+    Scenario scenario =
+        Scenario.resolve(given.overlaidWith(generatedOptions).overlaidWith(SIMULATED));
+    generatedOptions =
+        fitHeartbeatAndElectionTimeout(
+            scenario.cluster().options(), run.heartbeatsPerTimeout, generatedOptions);
+    generatedOptions = fitKeys(scenario.load().concurrency(), run.concurrentKeys, generatedOptions);
     if (given.text(FaultSettings.FAULTS).isEmpty()) {
       List<FaultSpec> faults = fitFaults(scenario, run);
-      chosen =
+      generatedOptions =
           faults.isEmpty()
-              ? chosen.without(FaultSettings.FAULTS)
-              : chosen.withValue(FaultSettings.FAULTS, faults);
+              ? generatedOptions.without(FaultSettings.FAULTS)
+              : generatedOptions.withValue(FaultSettings.FAULTS, faults);
     }
     if (space.faultsDisabled()) {
-      chosen = withOnlyMaintenance(run, chosen);
+      generatedOptions = withOnlyMaintenance(run, generatedOptions);
     }
-    chosen = withoutUnused(scenario, chosen);
+    generatedOptions = withoutUnused(scenario, generatedOptions);
     // Linux programs support none of the optional simulator faults.
     if (!space.isLinuxProgram() && given.text(SimulatorFaultOptions.WITH).isEmpty()) {
-      chosen = chosen.withValue(SimulatorFaultOptions.WITH, simulatorFaults(run));
+      generatedOptions =
+          generatedOptions.withValue(SimulatorFaultOptions.WITH, simulatorFaults(run));
     }
-    GivenOptions all = SIMULATED.overlaidWith(chosen.without(ClusterSettings.CLUSTER));
+    GivenOptions all = SIMULATED.overlaidWith(generatedOptions.without(ClusterSettings.CLUSTER));
     return all.withoutAll(key -> all.text(key).isEmpty()).withValue(Scenario.SEED, seed);
   }
 
   /** Appends the generated arguments to the user's, except those that the user has set. */
-  private GivenOptions withArguments(GivenOptions chosen, List<String> generated) {
+  private GivenOptions withArguments(GivenOptions generatedOptions, List<String> generated) {
     List<String> givenNames = space.arguments().stream().map(SystemVariants::name).toList();
     List<String> arguments = new ArrayList<>(generated);
     arguments.removeIf(argument -> givenNames.contains(SystemVariants.name(argument)));
     if (arguments.isEmpty()) {
-      return chosen;
+      return generatedOptions;
     }
     arguments.addAll(0, space.arguments());
-    return chosen.with(ClusterSettings.ARGUMENTS, String.join(" ", arguments));
+    return generatedOptions.with(ClusterSettings.ARGUMENTS, String.join(" ", arguments));
   }
 
   /**
    * Adds the run's maintenance operations for a system that tolerates no faults. Planning them
    * would enable the simulator's background faults, so those are disabled explicitly.
    */
-  private GivenOptions withOnlyMaintenance(RunDraft run, GivenOptions chosen) {
+  private GivenOptions withOnlyMaintenance(RunDraft run, GivenOptions generatedOptions) {
     List<FaultSpec> operations =
         run.addedFaults().stream().filter(space.maintenance()::contains).toList();
     if (operations.isEmpty()) {
-      return chosen;
+      return generatedOptions;
     }
-    return chosen
+    return generatedOptions
         .withValue(FaultSettings.FAULTS, operations)
         .withValue(
             SimulatorFaultOptions.WITHOUT,
@@ -217,7 +221,7 @@ public final class ScenarioGenerator {
    * A server reads its files only when it starts, so a snapshot or a maintenance operation that has
    * damaged them goes unnoticed without a later restart.
    */
-  private static void restartAtEnd(RunDraft run) {
+  private static void enableFinalRestartIfFilesRewritten(RunDraft run) {
     boolean rewritesFiles =
         run.hasEndCondition()
             || run.addedFaults().stream().anyMatch(run.space().maintenance()::contains);
@@ -237,13 +241,17 @@ public final class ScenarioGenerator {
     int oneIn = space.isInProcess() ? 4 : 2;
     return all.stream()
         .filter(unused -> random.nextInt(oneIn) == 0)
-        .filter(
-            fault -> fault != SimulatorFault.CONCURRENT_RECONFIGURATION || space.changesMembers())
+        .filter(fault ->
+            fault != SimulatorFault.CONCURRENT_RECONFIGURATION || space.allowsMembershipChanges())
         .filter(fault -> fault != SimulatorFault.CRASH_AFTER_WRITE || !space.faultsDisabled())
         .filter(fault -> fault == SimulatorFault.IDLE_CLIENTS || !run.isLong)
         .toList();
   }
 
+  /**
+   * Returns the run's faults, adapted to the node count and the system, followed by its added
+   * faults.
+   */
   private List<FaultSpec> fitFaults(Scenario scenario, RunDraft run) {
     List<FaultSpec> faults = run.faults();
     if (scenario.cluster().nodes() == 1) {
@@ -255,38 +263,44 @@ public final class ScenarioGenerator {
     return Stream.concat(space.allowedAmong(faults).stream(), run.addedFaults().stream()).toList();
   }
 
-  private GivenOptions fitTimes(SystemOptions times, int heartbeats, GivenOptions chosen) {
+  /**
+   * Derives the heartbeat from the election timeout. If the user gave only the heartbeat, raises an
+   * election timeout that is too short instead.
+   */
+  private GivenOptions fitHeartbeatAndElectionTimeout(
+      SystemOptions resolvedOptions, int heartbeatsPerTimeout, GivenOptions generatedOptions) {
     if (space.given().text(ClusterSettings.HEARTBEAT).isEmpty()) {
-      Duration heartbeat = times.electionTimeout().dividedBy(heartbeats);
-      return chosen.withValue(
+      Duration heartbeat = resolvedOptions.electionTimeout().dividedBy(heartbeatsPerTimeout);
+      return generatedOptions.withValue(
           ClusterSettings.HEARTBEAT, ofMillis(Math.max(1, heartbeat.toMillis())));
     }
-    Duration minElectionTimeout = times.heartbeat().multipliedBy(heartbeats);
+    Duration minElectionTimeout = resolvedOptions.heartbeat().multipliedBy(heartbeatsPerTimeout);
     return space.given().text(ClusterSettings.ELECTION).isEmpty()
-            && times.electionTimeout().compareTo(minElectionTimeout) < 0
-        ? chosen.withValue(ClusterSettings.ELECTION, ofMillis(minElectionTimeout.toMillis()))
-        : chosen;
+            && resolvedOptions.electionTimeout().compareTo(minElectionTimeout) < 0
+        ? generatedOptions.withValue(
+            ClusterSettings.ELECTION, ofMillis(minElectionTimeout.toMillis()))
+        : generatedOptions;
   }
 
   /**
    * Makes the number of concurrent keys fit the number of clients, since each active key needs a
    * client.
    */
-  private GivenOptions fitKeys(int concurrency, int keys, GivenOptions chosen) {
+  private GivenOptions fitKeys(int concurrency, int keys, GivenOptions generatedOptions) {
     if (space.given().text(CommonOptions.KEYS).isEmpty()) {
-      return chosen.withValue(CommonOptions.KEYS, Math.min(keys, concurrency));
+      return generatedOptions.withValue(CommonOptions.KEYS, Math.min(keys, concurrency));
     }
     int givenKeys = space.given().value(CommonOptions.KEYS);
-    return givenKeys > concurrency && chosen.text(LoadSettings.CONCURRENCY).isPresent()
-        ? chosen.withValue(LoadSettings.CONCURRENCY, givenKeys)
-        : chosen;
+    return givenKeys > concurrency && generatedOptions.text(LoadSettings.CONCURRENCY).isPresent()
+        ? generatedOptions.withValue(LoadSettings.CONCURRENCY, givenKeys)
+        : generatedOptions;
   }
 
   /** Removes the options that have no effect, such as those of other workloads. */
-  private GivenOptions withoutUnused(Scenario scenario, GivenOptions chosen) {
+  private GivenOptions withoutUnused(Scenario scenario, GivenOptions generatedOptions) {
     Set<String> workloadOptions =
         Objects.requireNonNull(space.workloads().get(scenario.workload()));
-    return chosen.withoutAll(key ->
+    return generatedOptions.withoutAll(key ->
         !scenario.unusedWarnings(List.of(key)).isEmpty()
             || (Workloads.options().contains(key) && !workloadOptions.contains(key.word())));
   }

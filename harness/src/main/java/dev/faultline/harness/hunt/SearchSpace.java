@@ -70,7 +70,7 @@ record SearchSpace(
     List<OccasionalFault> occasionalFaults,
     Map<String, Set<String>> workloads) {
 
-  static final List<FaultSpec> FAULTS =
+  static final List<FaultSpec> DEFAULT_FAULTS =
       specs(PARTITION, KILL, PAUSE, SLOW, LOSSY, RESET, DISCONNECT);
 
   static final FaultSpec LEADER_DISK_STALL = new FaultSpec(DISK, DiskShape.STALL_LEADER);
@@ -133,7 +133,7 @@ record SearchSpace(
       Scenario scenario, GivenOptions systemDefaults) {
     Map<FaultKind, List<FaultSpec>> faults = new LinkedHashMap<>();
     if (!systemDefaults.options().containsKey(FaultSettings.FAULTS)) {
-      FAULTS.forEach(fault -> faults.put(fault.kind(), List.of(fault)));
+      DEFAULT_FAULTS.forEach(fault -> faults.put(fault.kind(), List.of(fault)));
       if (scenario.system().roles().isPresent()) {
         CallFaults.KINDS.forEach(fault -> faults.put(fault.kind(), List.of(fault)));
       }
@@ -175,6 +175,7 @@ record SearchSpace(
         .toList();
   }
 
+  /** Returns the system's maintenance operations that work in simulation. */
   private static List<FaultSpec> maintenance(GivenOptions requested, Scenario scenario) {
     return RunSetup.querySystem(
             scenario,
@@ -189,6 +190,10 @@ record SearchSpace(
         .toList();
   }
 
+  /**
+   * Returns the option names of each usable workload, by its name. {@code given} is the user's
+   * {@code requested} options plus the system file's defaults.
+   */
   private static Map<String, Set<String>> workloads(
       GivenOptions requested, Scenario scenario, GivenOptions given) {
     Map<String, Set<String>> workloads = new TreeMap<>();
@@ -196,12 +201,12 @@ record SearchSpace(
       for (String workload : new TreeSet<>(HuntProfile.WORKLOADS)) {
         if (supportsWorkloadOption(requested, Workloads.WORKLOAD, workload)) {
           Scenario candidate =
-              Scenario.resolve(simulated(requested).with(Workloads.WORKLOAD, workload));
-          workloads.put(workload, WorkloadCatalog.optionsOf(candidate));
+              Scenario.resolve(withSimulatedCluster(requested).with(Workloads.WORKLOAD, workload));
+          workloads.put(workload, WorkloadCatalog.workloadOptionNames(candidate));
         }
       }
     }
-    workloads.put(scenario.workload(), WorkloadCatalog.optionsOf(scenario));
+    workloads.put(scenario.workload(), WorkloadCatalog.workloadOptionNames(scenario));
     return workloads;
   }
 
@@ -209,7 +214,8 @@ record SearchSpace(
   private static boolean supports(GivenOptions requested, FaultSpec fault) {
     // A system may be configured or simulated differently if it gets this fault.
     Scenario scenario =
-        Scenario.resolve(simulated(requested).withValue(FaultSettings.FAULTS, List.of(fault)));
+        Scenario.resolve(
+            withSimulatedCluster(requested).withValue(FaultSettings.FAULTS, List.of(fault)));
     return RunSetup.hasSimulator(scenario, unused -> true)
         && RunSetup.supportedFaults(scenario).includes(fault);
   }
@@ -228,11 +234,11 @@ record SearchSpace(
       GivenOptions given, ScenarioKey<T> key, T value) {
     List<ScenarioKey<?>> specified =
         Scenario.keys().stream().filter(each -> given.text(each).isPresent()).toList();
-    Scenario candidate = Scenario.resolve(simulated(given).withValue(key, value));
+    Scenario candidate = Scenario.resolve(withSimulatedCluster(given).withValue(key, value));
     return candidate.unusedWarnings(specified).isEmpty() && RunSetup.supportsWorkload(candidate);
   }
 
-  private static GivenOptions simulated(GivenOptions options) {
+  private static GivenOptions withSimulatedCluster(GivenOptions options) {
     return options.withValue(ClusterSettings.CLUSTER, ClusterKind.SIMULATED);
   }
 
@@ -263,6 +269,7 @@ record SearchSpace(
         .toList();
   }
 
+  /** Returns {@code fault} if it is allowed, or else the allowed variants of its kind. */
   private List<FaultSpec> allowed(FaultSpec fault) {
     return diskFaults.contains(fault) || allows(fault.kind())
         ? List.of(fault)
@@ -285,7 +292,7 @@ record SearchSpace(
         workloads);
   }
 
-  boolean changesMembers() {
+  boolean allowsMembershipChanges() {
     return occasionalFaults.stream().anyMatch(fault -> fault.kind() == MEMBER);
   }
 }

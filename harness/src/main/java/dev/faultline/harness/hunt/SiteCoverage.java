@@ -61,7 +61,7 @@ public final class SiteCoverage {
   record Example(boolean valid, LinkedHashMap<ScenarioKey<?>, String> options) {
 
     /** A run that has a finding would show it again, and an earlier failpoint adds noise. */
-    private int quality() {
+    private int suitabilityScore() {
       return (valid ? 2 : 0) + (options.containsKey(FaultSettings.FAILPOINT) ? 0 : 1);
     }
   }
@@ -134,12 +134,12 @@ public final class SiteCoverage {
   }
 
   /** Keeps the better example, and the later of two equally good ones. */
-  private void merge(String name, Site added) {
+  private void merge(String siteName, Site added) {
     sites.merge(
-        name,
+        siteName,
         added,
         (known, unused) ->
-            example(added).quality() >= example(known).quality()
+            example(added).suitabilityScore() >= example(known).suitabilityScore()
                 ? added.merge(known)
                 : known.merge(added));
   }

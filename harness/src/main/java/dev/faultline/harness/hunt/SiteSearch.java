@@ -49,7 +49,7 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
 
   private static final List<Duration> DOWNTIMES =
       Stream.of(10, 200, 200, 1000).map(Duration::ofMillis).toList();
-  private static final List<Duration> STALLS =
+  private static final List<Duration> STALL_DURATIONS =
       Stream.of(300, 2000, 2000, 5000).map(Duration::ofMillis).toList();
 
   /**
@@ -97,7 +97,8 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
     if (candidates.isEmpty()) {
       return Optional.empty();
     }
-    Map.Entry<String, Site> first = removeWeighted(candidates, SiteSearch::priority, random);
+    Map.Entry<String, Site> first =
+        removeWeighted(candidates, SiteSearch::siteSelectionWeight, random);
     Site site = first.getValue();
     GivenOptions options = GivenOptions.ofOptions(coverage.example(site).options());
     // A site may be reached only after a failpoint of the example, such as in the repair of a log.
@@ -109,7 +110,8 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
     failpoints.add(failpoint(first, random));
     candidates.removeIf(other -> other.getValue().example() != site.example());
     while (earlier.isEmpty() && failpoints.size() < FAILPOINTS_PER_RUN && !candidates.isEmpty()) {
-      failpoints.add(failpoint(removeWeighted(candidates, SiteSearch::priority, random), random));
+      failpoints.add(
+          failpoint(removeWeighted(candidates, SiteSearch::siteSelectionWeight, random), random));
     }
 
     return Optional.of(
@@ -121,7 +123,7 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
   }
 
   /** Renames and syncs separate the states of a disk that recovery must handle. */
-  private static double priority(Map.Entry<String, Site> entry) {
+  private static double siteSelectionWeight(Map.Entry<String, Site> entry) {
     Site site = entry.getValue();
     double callWeight =
         switch (SitePattern.parse(entry.getKey()).call()) {
@@ -153,14 +155,14 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
         }
       }
     }
-    Failpoint chosen = removeWeighted(kinds, kind -> weight(kind, site), random);
+    Failpoint chosen = removeWeighted(kinds, kind -> failpointSelectionWeight(kind, site), random);
     Duration duration =
-        RunDraft.pickOne(chosen.action() == Action.STALL ? STALLS : DOWNTIMES, random);
+        RunDraft.pickOne(chosen.action() == Action.STALL ? STALL_DURATIONS : DOWNTIMES, random);
     return new FailpointText(chosen, "", Duration.ZERO, duration);
   }
 
   /** Only a power loss shows whether a file was synced before it was renamed. */
-  private static double weight(Failpoint kind, Site site) {
+  private static double failpointSelectionWeight(Failpoint kind, Site site) {
     boolean isNew = !site.hits().contains(kind.action().label() + " " + kind.timing().label());
     boolean testsSync = kind.action() == Action.POWER_LOSS && kind.site().call() == SiteCall.RENAME;
     return (isNew ? 10 : 1) * (testsSync ? 4 : 1);

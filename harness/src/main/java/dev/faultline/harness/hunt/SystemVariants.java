@@ -84,12 +84,14 @@ record SystemVariants(
     List<Setting> settings = new ArrayList<>();
     for (Setting setting : declared.settings()) {
       if (!setting.isArgument()) {
-        validate(setting);
+        validateRunOptionValues(setting);
         settings.add(setting);
       } else if (setting.names().stream().noneMatch(givenNames::contains)) {
         setting.names().stream()
             .filter(name ->
-                values(setting).limit(1).anyMatch(value -> isAccepted.test(name + "=" + value)))
+                nonDefaultValues(setting)
+                    .limit(1)
+                    .anyMatch(value -> isAccepted.test(name + "=" + value)))
             .findFirst()
             .ifPresent(name ->
                 settings.add(new Setting(List.of(name), setting.values(), true, setting.where())));
@@ -103,7 +105,7 @@ record SystemVariants(
         declared.profile());
   }
 
-  private static Stream<String> values(Setting setting) {
+  private static Stream<String> nonDefaultValues(Setting setting) {
     return setting.values().stream().filter(value -> !value.equals(Variants.DEFAULT));
   }
 
@@ -112,7 +114,7 @@ record SystemVariants(
     return argument.split("=", 2)[0];
   }
 
-  private static ScenarioKey<?> key(Setting setting) {
+  private static ScenarioKey<?> requireScenarioKey(Setting setting) {
     String name = setting.names().getFirst();
     return Scenario.key(name)
         .orElseThrow(() ->
@@ -125,9 +127,9 @@ record SystemVariants(
                             name, Scenario.keys().stream().map(ScenarioKey::word).toList()))));
   }
 
-  private static void validate(Setting setting) {
-    ScenarioKey<?> key = key(setting);
-    for (String value : values(setting).toList()) {
+  private static void validateRunOptionValues(Setting setting) {
+    ScenarioKey<?> key = requireScenarioKey(setting);
+    for (String value : nonDefaultValues(setting).toList()) {
       try {
         var unused = Scenario.resolve(GivenOptions.NONE.with(key, value));
       } catch (UserError e) {
@@ -169,7 +171,7 @@ record SystemVariants(
   List<ScenarioKey<?>> keys() {
     return settings.stream()
         .filter(setting -> !setting.isArgument())
-        .<ScenarioKey<?>>map(SystemVariants::key)
+        .<ScenarioKey<?>>map(SystemVariants::requireScenarioKey)
         .toList();
   }
 
@@ -195,7 +197,7 @@ record SystemVariants(
       if (setting.isArgument()) {
         run.addArgument(name + "=" + value);
       } else {
-        run.pinText(key(setting), value);
+        run.pinText(requireScenarioKey(setting), value);
       }
     }
   }

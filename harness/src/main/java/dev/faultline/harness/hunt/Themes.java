@@ -94,13 +94,13 @@ record Themes(HuntProfile profile) implements Strategy {
             .filter(theme -> applies(theme, run))
             .toList();
     switch (usable.isEmpty() ? Theme.CRASHES : RunDraft.pickOne(usable, random)) {
-      case CRASHES -> crashes(run, random);
-      case POWER_CUTS -> powerCuts(run, random);
-      case IDLE_CRASHES -> idleCrashes(run, random);
-      case BAD_LINKS -> badLinks(run, random);
-      case STALE_LEADERS -> staleLeaders(run, random);
-      case ELECTIONS -> elections(run, random);
-      case LEASES -> leases(run, random);
+      case CRASHES -> configureCrashes(run, random);
+      case POWER_CUTS -> configurePowerCuts(run, random);
+      case IDLE_CRASHES -> configureIdleCrashes(run, random);
+      case BAD_LINKS -> configureBadLinks(run, random);
+      case STALE_LEADERS -> configureStaleLeaders(run, random);
+      case ELECTIONS -> configureElections(run, random);
+      case LEASES -> configureLeases(run, random);
     }
   }
 
@@ -122,19 +122,19 @@ record Themes(HuntProfile profile) implements Strategy {
       case CRASHES -> true;
       case POWER_CUTS -> run.space().diskFaults().contains(POWER_CUT);
       case IDLE_CRASHES -> run.space().allows(KILL);
-      case BAD_LINKS -> isReplicated(run, RESET);
-      case STALE_LEADERS -> isReplicated(run, PAUSE);
-      case ELECTIONS -> isReplicated(run, KILL);
-      case LEASES -> hasLeases(run);
+      case BAD_LINKS -> isReplicatedAndAllows(run, RESET);
+      case STALE_LEADERS -> isReplicatedAndAllows(run, PAUSE);
+      case ELECTIONS -> isReplicatedAndAllows(run, KILL);
+      case LEASES -> canTestLeases(run);
     };
   }
 
-  private static boolean isReplicated(RunDraft run, FaultKind allowedFault) {
+  private static boolean isReplicatedAndAllows(RunDraft run, FaultKind allowedFault) {
     return !run.hasOneNode() && run.space().allows(allowedFault);
   }
 
   /** Nodes crash and stay down long enough to miss updates. */
-  private static void crashes(RunDraft run, RandomGenerator random) {
+  private static void configureCrashes(RunDraft run, RandomGenerator random) {
     run.chooseFaults(random, specs(KILL), specs(KILL), specs(KILL, PAUSE), specs(KILL, PARTITION));
     run.choose(FaultSettings.EVERY, random, ofSeconds(1), ofSeconds(2));
     run.choose(FaultSettings.FAULT_DURATION, random, ofMillis(500), ofSeconds(1));
@@ -144,7 +144,7 @@ record Themes(HuntProfile profile) implements Strategy {
    * Nodes crash often under a light load. Under a heavier one, the next request would overwrite the
    * intermediate state of background work, such as a compaction.
    */
-  private void idleCrashes(RunDraft run, RandomGenerator random) {
+  private void configureIdleCrashes(RunDraft run, RandomGenerator random) {
     run.isNearlyIdle = true;
     if (random.nextInt(4) > 0) { // Only this workload compacts often.
       run.chooseWorkload(random, List.of("watch"));
@@ -158,7 +158,7 @@ record Themes(HuntProfile profile) implements Strategy {
   }
 
   /** Nodes lose the writes that they have not synced, which a killed process does not. */
-  private static void powerCuts(RunDraft run, RandomGenerator random) {
+  private static void configurePowerCuts(RunDraft run, RandomGenerator random) {
     run.chooseFaults(
         random, List.of(POWER_CUT), List.of(POWER_CUT), List.of(POWER_CUT, PARTITION.any()));
     run.choose(FaultSettings.EVERY, random, ofSeconds(1), ofSeconds(2));
@@ -167,12 +167,12 @@ record Themes(HuntProfile profile) implements Strategy {
     run.set(LoadSettings.RATE, 300.0); // A power cut matters only while a write is in progress.
     if (run.choosesFaults() && random.nextInt(4) > 0) {
       run.set(FaultSettings.EVERY, ofSeconds(3)); // Leaves time to recover between the cuts.
-      run.set(FaultSettings.FAILPOINT, cutsDuringSyncs(random));
+      run.set(FaultSettings.FAILPOINT, powerLossFailpointsDuringSyncs(random));
     }
   }
 
   /** A power cut at a random time seldom meets a sync, because that takes a millisecond or so. */
-  private static List<FailpointText> cutsDuringSyncs(RandomGenerator random) {
+  private static List<FailpointText> powerLossFailpointsDuringSyncs(RandomGenerator random) {
     Failpoint powerLoss =
         new Failpoint(
             Action.POWER_LOSS,
@@ -187,7 +187,7 @@ record Themes(HuntProfile profile) implements Strategy {
   }
 
   /** Messages are delayed, lost with their connection, and sent again. */
-  private static void badLinks(RunDraft run, RandomGenerator random) {
+  private static void configureBadLinks(RunDraft run, RandomGenerator random) {
     run.chooseFaults(
         random,
         specs(RESET, SLOW),
@@ -200,7 +200,7 @@ record Themes(HuntProfile profile) implements Strategy {
   }
 
   /** A node resumes after a pause, and then receives messages that were sent long ago. */
-  private static void staleLeaders(RunDraft run, RandomGenerator random) {
+  private static void configureStaleLeaders(RunDraft run, RandomGenerator random) {
     run.chooseWorkload(random, List.of("register"));
     run.choose(CommonOptions.READERS, random, 50, 90);
     run.chooseFaults(random, specs(PAUSE, SLOW), specs(PAUSE, PARTITION), specs(PAUSE, LOSSY));
@@ -210,7 +210,7 @@ record Themes(HuntProfile profile) implements Strategy {
   }
 
   /** Nodes restart so quickly that the election in which they voted is still in progress. */
-  private void elections(RunDraft run, RandomGenerator random) {
+  private void configureElections(RunDraft run, RandomGenerator random) {
     run.set(ClusterSettings.ELECTION, shortElectionTimeout());
     run.chooseFaults(
         random, List.of(KILL.any(), new FaultSpec(SLOW, Target.ALL)), specs(KILL, PARTITION));
@@ -220,7 +220,7 @@ record Themes(HuntProfile profile) implements Strategy {
     run.heartbeatsPerTimeout = 5;
   }
 
-  private static boolean hasLeases(RunDraft run) {
+  private static boolean canTestLeases(RunDraft run) {
     return !run.hasOneNode()
         && run.space().diskFaults().contains(LEADER_DISK_STALL)
         && LEASE_WORKLOADS.stream().anyMatch(run.space().workloads()::containsKey);
@@ -230,7 +230,7 @@ record Themes(HuntProfile profile) implements Strategy {
    * The leader stalls for longer than a lease lasts, another node takes over, and then the old
    * leader continues.
    */
-  private static void leases(RunDraft run, RandomGenerator random) {
+  private static void configureLeases(RunDraft run, RandomGenerator random) {
     run.chooseWorkload(random, LEASE_WORKLOADS);
     run.set(ClusterSettings.NODES, 3);
     run.setClientsPerNode(2);

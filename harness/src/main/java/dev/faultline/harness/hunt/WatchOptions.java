@@ -34,20 +34,20 @@ final class WatchOptions implements Strategy {
     RandomGenerator random = run.random("watch options");
     boolean needsSnapshot = run.hasEndCondition();
     if (needsSnapshot && random.nextInt(4) > 0) {
-      keepHistory(run, random);
+      useLongWatchesWithoutCompaction(run, random);
     } else if (run.isNearlyIdle) {
-      compactDeletions(run, random);
+      watchPastRevisionsWithCompaction(run, random);
     } else {
       switch (random.nextInt(8)) {
         case 0 -> run.choose(TRAFFIC, random, Set.of(), EnumSet.of(DELETES, FREQUENT_COMPACTION));
-        case 1, 2 -> keepHistory(run, random);
-        case 3, 4, 5 -> overloadStreams(run, random);
-        default -> compactDeletions(run, random);
+        case 1, 2 -> useLongWatchesWithoutCompaction(run, random);
+        case 3, 4, 5 -> useSlowWatchers(run, random);
+        default -> watchPastRevisionsWithCompaction(run, random);
       }
     }
   }
 
-  private static void keepHistory(RunDraft run, RandomGenerator random) {
+  private static void useLongWatchesWithoutCompaction(RunDraft run, RandomGenerator random) {
     run.choose(
         STYLES,
         random,
@@ -62,7 +62,7 @@ final class WatchOptions implements Strategy {
         EnumSet.of(DELETES, NO_COMPACTION));
   }
 
-  private static void overloadStreams(RunDraft run, RandomGenerator random) {
+  private static void useSlowWatchers(RunDraft run, RandomGenerator random) {
     run.choose(
         STYLES,
         random,
@@ -75,7 +75,7 @@ final class WatchOptions implements Strategy {
         EnumSet.of(DELETES, VARIED_SIZES, FREQUENT_COMPACTION));
   }
 
-  private static void compactDeletions(RunDraft run, RandomGenerator random) {
+  private static void watchPastRevisionsWithCompaction(RunDraft run, RandomGenerator random) {
     run.choose(STYLES, random, EnumSet.of(PAST), EnumSet.of(LONG_LIVED, PAST));
     run.choose(
         TRAFFIC,

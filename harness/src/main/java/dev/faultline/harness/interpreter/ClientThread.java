@@ -92,11 +92,11 @@ final class ClientThread {
     }
   }
 
-  private void onOpened(@Nullable Client opened, @Nullable Throwable thrown) {
+  private void onOpened(@Nullable Client openedClient, @Nullable Throwable thrown) {
     pendingOpen = null;
-    client = opened;
-    if (inFlight != null && opened != null) {
-      send(inFlight, opened);
+    client = openedClient;
+    if (inFlight != null && openedClient != null) {
+      send(inFlight, openedClient);
     } else if (inFlight != null) {
       complete(
           inFlight,
@@ -119,8 +119,8 @@ final class ClientThread {
     }
   }
 
-  private void send(InFlight sent, Client openClient) {
-    Operation operation = sent.operation();
+  private void send(InFlight pendingOperation, Client openClient) {
+    Operation operation = pendingOperation.operation();
     TimedCall.start(
         scheduler,
         source.operationDeadline(),
@@ -128,19 +128,19 @@ final class ClientThread {
         () -> openClient.invoke(operation),
         (outcome, thrown) ->
             complete(
-                sent,
+                pendingOperation,
                 thrown instanceof OverdueException
                     ? Completion.timedOut(operation, thrown.getMessage())
                     : Completion.fromResponse(operation, outcome, thrown)));
   }
 
-  private void complete(InFlight ended, Completion completion) {
+  private void complete(InFlight endedOperation, Completion completion) {
     inFlight = null;
     redirectedTo = client == null ? Optional.empty() : client.redirectedTo();
     if (completion.invalidatesClient()) {
       dropClient();
     }
-    ended.onComplete().accept(completion);
+    endedOperation.onComplete().accept(completion);
     if (switchesNodes && (completion.invalidatesClient() || completion.isRejected())) {
       switchNode();
     }

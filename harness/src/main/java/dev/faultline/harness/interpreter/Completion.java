@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 record Completion(Outcome outcome) {
 
-  private static final String NO_CLIENT = "no-client";
-  private static final String HARNESS_DEADLINE = "harness-deadline";
+  private static final String NO_CLIENT_CODE = "no-client";
+  private static final String HARNESS_DEADLINE_CODE = "harness-deadline";
 
   /**
    * Returns the completion for a client's response, which may be an outcome, an exception, or
@@ -24,16 +24,16 @@ record Completion(Outcome outcome) {
   static Completion fromResponse(
       Operation operation, @Nullable Outcome outcome, @Nullable Throwable thrown) {
     if (thrown != null) {
-      return defect("the client threw " + thrown);
+      return ofClientContractViolation("the client threw " + thrown);
     }
     if (outcome == null) {
-      return defect("the client completed without an outcome");
+      return ofClientContractViolation("the client completed without an outcome");
     }
     if (outcome instanceof Outcome.Fail(OperationError error)
         && !error.definite()
         && !operation.isReadOnly()) {
       // Accepting this would let a checker report a violation if the "failed" write took effect.
-      return defect(
+      return ofClientContractViolation(
           "the client called a %s failed for an error that does not prove it: %s: %s"
               .formatted(operation.f(), error.code(), error.message()));
     }
@@ -45,7 +45,7 @@ record Completion(Outcome outcome) {
    * opened.
    */
   static Completion noClient(String reason) {
-    return new Completion(new Outcome.Fail(new OperationError(NO_CLIENT, reason, true)));
+    return new Completion(new Outcome.Fail(new OperationError(NO_CLIENT_CODE, reason, true)));
   }
 
   /**
@@ -55,15 +55,16 @@ record Completion(Outcome outcome) {
   static Completion timedOut(Operation operation, @Nullable String timeoutText) {
     OperationError error =
         new OperationError(
-            HARNESS_DEADLINE, "no answer from the client within " + timeoutText, false);
+            HARNESS_DEADLINE_CODE, "no answer from the client within " + timeoutText, false);
     return new Completion(
         operation.isReadOnly() ? new Outcome.Fail(error) : new Outcome.Info(error));
   }
 
-  private static Completion defect(String message) {
+  private static Completion ofClientContractViolation(String message) {
     return new Completion(new Outcome.Info(new OperationError(Defects.CODE, message, false)));
   }
 
+  /** Describes how the client violated its contract; null if it did not. */
   @Nullable String clientDefect() {
     return switch (outcome) {
       case Outcome.Info(OperationError error) when error.code().equals(Defects.CODE) ->
@@ -85,7 +86,7 @@ record Completion(Outcome outcome) {
   boolean invalidatesClient() {
     return isIndeterminate()
         || (outcome instanceof Outcome.Fail(OperationError error)
-            && error.code().equals(HARNESS_DEADLINE));
+            && error.code().equals(HARNESS_DEADLINE_CODE));
   }
 
   /**

@@ -31,14 +31,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HistoryRecorder implements Recorder {
 
-  private static final long FLUSH_NANOS = Duration.ofMillis(50).toNanos();
+  private static final long FLUSH_INTERVAL_NANOS = Duration.ofMillis(50).toNanos();
   private static final int DEFAULT_CAPACITY = 1 << 15;
   private static final int CHUNK_CHARS = 1 << 16;
 
   private final OutputStream out;
   private final Consumer<? super IOException> onFailure;
   private final BlockingQueue<Event> queue;
-  private final int halfFull;
+  private final int writerWakeupQueueSize;
   private final Thread writer =
       Thread.ofPlatform().name("faultline-history").daemon().unstarted(this::writeLoop);
 
@@ -47,14 +47,14 @@ public final class HistoryRecorder implements Recorder {
   private volatile @Nullable IOException failure;
 
   // Confined to the writer thread.
-  private final StringBuilder text = new StringBuilder(CHUNK_CHARS + 1024);
+  private final StringBuilder pendingText = new StringBuilder(CHUNK_CHARS + 1024);
   private int nextIndex;
 
   private HistoryRecorder(OutputStream out, int capacity, Consumer<? super IOException> onFailure) {
     this.out = out;
     this.onFailure = onFailure;
     this.queue = new ArrayBlockingQueue<>(capacity);
-    this.halfFull = capacity / 2;
+    this.writerWakeupQueueSize = capacity / 2;
   }
 
   /**
@@ -94,7 +94,7 @@ public final class HistoryRecorder implements Recorder {
     if (failure == null) {
       lastTimeNanos = event.timeNanos();
       Uninterruptibles.putUninterruptibly(queue, event);
-      if (queue.size() == halfFull) {
+      if (queue.size() == writerWakeupQueueSize) {
         LockSupport.unpark(writer);
       }
     }
@@ -122,7 +122,7 @@ public final class HistoryRecorder implements Recorder {
         last = closing; // Everything recorded before the close is already queued.
         drainQueue();
         if (!last) {
-          LockSupport.parkNanos(FLUSH_NANOS);
+          LockSupport.parkNanos(FLUSH_INTERVAL_NANOS);
         }
       }
       if (out instanceof FileOutputStream file) {
@@ -139,19 +139,19 @@ public final class HistoryRecorder implements Recorder {
     List<Event> events = new ArrayList<>();
     queue.drainTo(events);
     for (Event event : events) {
-      HistoryLines.append(text, nextIndex++, event);
-      if (text.length() >= CHUNK_CHARS) {
-        writeText();
+      HistoryLines.append(pendingText, nextIndex++, event);
+      if (pendingText.length() >= CHUNK_CHARS) {
+        flushPendingText();
       }
     }
-    writeText();
+    flushPendingText();
   }
 
-  private void writeText() throws IOException {
-    if (!text.isEmpty()) {
-      out.write(text.toString().getBytes(StandardCharsets.UTF_8));
+  private void flushPendingText() throws IOException {
+    if (!pendingText.isEmpty()) {
+      out.write(pendingText.toString().getBytes(StandardCharsets.UTF_8));
       out.flush();
-      text.setLength(0);
+      pendingText.setLength(0);
     }
   }
 

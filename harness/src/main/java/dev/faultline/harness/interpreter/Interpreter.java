@@ -63,7 +63,7 @@ public final class Interpreter {
   private Consumer<FinishedOperation> observer = unused -> {};
   private ThreadSet freeThreads;
   private Processes processes;
-  private @Nullable Run run;
+  private @Nullable GeneratorRun run;
   private boolean isClosed;
 
   /**
@@ -117,7 +117,7 @@ public final class Interpreter {
         result.completeExceptionally(new IllegalStateException("the interpreter is closed"));
         return;
       }
-      run = new Run(generator, result);
+      run = new GeneratorRun(generator, result);
       for (ClientThread thread : threads) {
         thread.ensureClient();
       }
@@ -166,7 +166,7 @@ public final class Interpreter {
     return closed;
   }
 
-  private final class Run {
+  private final class GeneratorRun {
 
     private final CompletableFuture<Result> result;
     private final SequencedSet<String> keys = new LinkedHashSet<>();
@@ -175,10 +175,10 @@ public final class Interpreter {
     private Generator generator;
     private Scheduler.@Nullable Timer wakeTimer;
     private boolean pollRequested;
-    private boolean done;
+    private boolean stoppedInvoking;
     private @Nullable Throwable failure;
 
-    Run(Generator generator, CompletableFuture<Result> result) {
+    GeneratorRun(Generator generator, CompletableFuture<Result> result) {
       this.generator = generator;
       this.result = result;
     }
@@ -203,7 +203,7 @@ public final class Interpreter {
         wakeTimer.cancel();
         wakeTimer = null;
       }
-      if (done) {
+      if (stoppedInvoking) {
         return;
       }
       try {
@@ -215,10 +215,11 @@ public final class Interpreter {
             invoke(invocation.thread(), invocation.operation());
             requestPoll();
           }
-          case Step.Emit(Invocation invocation, Generator unused) -> wakeAt(invocation.timeNanos());
+          case Step.Emit(Invocation invocation, Generator unused) ->
+              schedulePollAt(invocation.timeNanos());
           case Step.Pending(Generator rest, long untilNanos) -> {
             generator = rest;
-            wakeAt(untilNanos);
+            schedulePollAt(untilNanos);
           }
           case Step.Done unused -> finish();
         }
@@ -227,7 +228,7 @@ public final class Interpreter {
       }
     }
 
-    private void wakeAt(long timeNanos) {
+    private void schedulePollAt(long timeNanos) {
       if (timeNanos != Long.MAX_VALUE) {
         wakeTimer = scheduler.at(timeNanos, this::requestPoll);
       }
@@ -249,7 +250,7 @@ public final class Interpreter {
           generator.update(context(), new OperationEvent.Invoked(now, thread, process, operation));
     }
 
-    // As for pump().
+    // As for pollGenerator().
     @SuppressWarnings("CatchThrowable")
     private void onCompleted(
         int thread, int process, Operation operation, long invokedNanos, Completion completion) {
@@ -273,7 +274,7 @@ public final class Interpreter {
                 completion.outcome(),
                 invokedNanos,
                 now));
-        if (!done) {
+        if (!stoppedInvoking) {
           generator =
               generator.update(
                   context(),
@@ -292,7 +293,7 @@ public final class Interpreter {
     }
 
     private void continueOrFinish() {
-      if (done) {
+      if (stoppedInvoking) {
         finish();
       } else {
         requestPoll();
@@ -308,7 +309,7 @@ public final class Interpreter {
 
     /** Stops invoking operations, and completes the result once none is in progress. */
     private void finish() {
-      done = true;
+      stoppedInvoking = true;
       if (wakeTimer != null) {
         wakeTimer.cancel();
         wakeTimer = null;

@@ -15,7 +15,7 @@ final class AffectedMessages {
   private final ActiveFault fault;
   private final Cluster cluster;
   private final List<LinkEffect> effects;
-  private final OptionalLong initialTotal;
+  private final OptionalLong countAtFaultStart;
 
   /** Starts counting. */
   AffectedMessages(ActiveFault fault, Cluster cluster) {
@@ -31,17 +31,18 @@ final class AffectedMessages {
                   : List.of(LinkEffect.RESET);
           default -> List.of();
         };
-    this.initialTotal = total();
+    this.countAtFaultStart = cumulativeCountOnFaultLinks();
   }
 
   /** Returns the count so far; empty for other kinds of fault, and in real clusters. */
   OptionalLong count() {
-    return initialTotal.isEmpty()
-        ? initialTotal
-        : OptionalLong.of(total().orElseThrow() - initialTotal.getAsLong());
+    return countAtFaultStart.isEmpty()
+        ? countAtFaultStart
+        : OptionalLong.of(
+            cumulativeCountOnFaultLinks().orElseThrow() - countAtFaultStart.getAsLong());
   }
 
-  private OptionalLong total() {
+  private OptionalLong cumulativeCountOnFaultLinks() {
     return fault.links().keySet().stream()
         .flatMapToLong((Link link) ->
             effects.stream()

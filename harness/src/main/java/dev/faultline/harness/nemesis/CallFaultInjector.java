@@ -22,41 +22,41 @@ import org.jspecify.annotations.Nullable;
  * After a crash, the caller stays down for the rest of the duration.
  */
 final class CallFaultInjector extends Injector {
-  private final CallFault call;
-  private boolean isExtended;
+  private final CallFault callFault;
+  private boolean isDurationExtended;
   private boolean hasHit;
-  private CallInjector.@Nullable Trap trap;
+  private CallInjector.@Nullable Trap armedTrap;
 
   /** The kill of the caller, once a crash has hit. */
   private @Nullable ActiveFault kill;
 
-  CallFaultInjector(Step step, CallFault call) {
+  CallFaultInjector(Step step, CallFault callFault) {
     super(step);
-    this.call = call;
+    this.callFault = callFault;
   }
 
   @Override
   void findTargets() {
     // The record of a call fault describes the call, and not how its targets were chosen.
-    new TargetLookup(step, (fault, leaderDetail) -> step.start(fault, "")).find();
+    new TargetLookup(step, (fault, leaderDetail) -> step.start(fault, "")).startLookup();
   }
 
   @Override
   void inject(ActiveFault fault) {
-    trap =
+    armedTrap =
         context
             .access
             .cluster
             .callInjector()
             .orElseThrow()
-            .arm(call, fault.links().keySet(), () -> context.access.loop.post(this::onHit));
+            .arm(callFault, fault.links().keySet(), () -> context.access.loop.post(this::onHit));
     step.setTimer(definition.duration(), this::onDurationElapsed);
     step.notifyStarted();
   }
 
   private void onDurationElapsed() {
-    if (step.isActive() && !hasHit && !isExtended && !step.isKindConfirmed()) {
-      isExtended = true;
+    if (step.isActive() && !hasHit && !isDurationExtended && !step.isKindConfirmed()) {
+      isDurationExtended = true;
       step.setTimer(definition.duration(), this::onDurationElapsed);
     } else {
       step.stop();
@@ -68,12 +68,12 @@ final class CallFaultInjector extends Injector {
       return;
     }
     hasHit = true;
-    Hit hit = Objects.requireNonNull(trap).hit().orElseThrow();
-    if (call.effect() == CallFault.Effect.CRASH) {
+    Hit hit = Objects.requireNonNull(armedTrap).hit().orElseThrow();
+    if (callFault.effect() == CallFault.Effect.CRASH) {
       killCaller(hit);
     } else {
-      confirm(hit);
-      step.setTimer(call.delay(), step::stop);
+      recordAsEffective(hit);
+      step.setTimer(callFault.delay(), step::stop);
     }
   }
 
@@ -84,23 +84,23 @@ final class CallFaultInjector extends Injector {
         result -> {
           step.reportInjectionErrors(result);
           if (result.errors().isEmpty()) {
-            confirm(hit);
+            recordAsEffective(hit);
           } else {
             step.recordEffect(Effect.INEFFECTIVE, result.errors().getFirst());
           }
         });
   }
 
-  private void confirm(Hit hit) {
+  private void recordAsEffective(Hit hit) {
     String caller = hit.link().from();
     String callee = hit.link().to();
     String description =
-        switch (call.effect()) {
+        switch (callFault.effect()) {
           case LOSE_REPLY -> "reply from %s to %s lost".formatted(callee, caller);
           case FAIL -> "call from %s to %s failed".formatted(caller, callee);
           case DELAY ->
               "call from %s to %s delayed by %s"
-                  .formatted(caller, callee, NumberText.duration(call.delay().toNanos()));
+                  .formatted(caller, callee, NumberText.duration(callFault.delay().toNanos()));
           case CRASH -> "%s killed just before a call to %s".formatted(caller, callee);
         };
     step.setOutcome(
@@ -112,16 +112,16 @@ final class CallFaultInjector extends Injector {
 
   @Override
   void remove(ActiveFault fault, Consumer<ReconcileResult> onRemoved) {
-    CallInjector.Trap armed = Objects.requireNonNull(trap);
+    CallInjector.Trap armed = Objects.requireNonNull(armedTrap);
     armed.disarm();
     if (!hasHit) {
       // The notification of a hit may still be on its way.
       Optional<Hit> lateHit = armed.hit();
-      if (lateHit.isPresent() && call.effect() != CallFault.Effect.CRASH) {
-        confirm(lateHit.get());
+      if (lateHit.isPresent() && callFault.effect() != CallFault.Effect.CRASH) {
+        recordAsEffective(lateHit.get());
       } else {
         step.recordEffect(
-            Effect.SKIPPED, "no connection reached call " + call.callNumber() + " in time");
+            Effect.SKIPPED, "no connection reached call " + callFault.callNumber() + " in time");
       }
     }
     if (kill == null) {

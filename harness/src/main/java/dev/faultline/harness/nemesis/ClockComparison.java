@@ -15,7 +15,7 @@ import java.util.Optional;
 final class ClockComparison {
 
   private final ClockState expected;
-  private final Map<String, ClockReading> referenceReadings = new HashMap<>();
+  private final Map<String, ClockReading> earlierReadingByNode = new HashMap<>();
 
   /** Creates a comparison with {@code expected}, the intended faulty clock state. */
   ClockComparison(ClockState expected) {
@@ -28,12 +28,12 @@ final class ClockComparison {
    */
   Optional<String> contradiction(String node, ClockReading reading) {
     if (!expected.offset().isZero()) {
-      return matchesOffset(reading.wallOffset())
+      return reachesHalfOfExpectedOffset(reading.wallOffset())
           ? Optional.empty()
           : Optional.of(
               "the wall clock of " + node + " was " + describeOffset(reading.wallOffset()));
     }
-    ClockReading earlier = referenceReadings.putIfAbsent(node, reading);
+    ClockReading earlier = earlierReadingByNode.putIfAbsent(node, reading);
     if (earlier == null) {
       return Optional.of("the clock of " + node + " was read only once");
     }
@@ -45,13 +45,13 @@ final class ClockComparison {
       return Optional.empty();
     }
     if (drift + error < minDrift) {
-      referenceReadings.put(node, reading); // The earlier reading may predate the fault.
+      earlierReadingByNode.put(node, reading); // The earlier reading may predate the fault.
     }
     return Optional.of(
         String.format(Locale.ROOT, "the clock of %s went %.2f times as fast", node, rate));
   }
 
-  private boolean matchesOffset(Duration observed) {
+  private boolean reachesHalfOfExpectedOffset(Duration observed) {
     return observed.isNegative() == expected.offset().isNegative()
         && observed.abs().multipliedBy(2).compareTo(expected.offset().abs()) >= 0;
   }

@@ -46,7 +46,7 @@ final class ClusterAccess {
     this.customFaults = customFaults;
   }
 
-  boolean reportsStatus(String node) {
+  boolean supportsStatusQueries(String node) {
     return roles.clientNodes().contains(node)
         ? cluster.capabilities().contains(Capability.LEADER)
         : roles.of(node).reportsLeader();
@@ -58,6 +58,7 @@ final class ClusterAccess {
     TimedCall.start(loop, deadline, "no answer within ", call, callback);
   }
 
+  /** Completes with the round-trip time in nanoseconds, and notes that the node has answered. */
   CompletionStage<Long> probe(Link link, int payloadBytes) {
     return cluster
         .probe(link, payloadBytes)

@@ -52,7 +52,11 @@ public final class ClusterFaults implements CustomFaults {
   private final Consumer<String> ledger;
   private final Map<CustomFault, RegisteredFault> registry = new LinkedHashMap<>();
 
-  /** A custom fault and the locations where it is active. */
+  /**
+   * A custom fault and the locations where it is active.
+   *
+   * @param injections by node name, or by {@code CLUSTER_WIDE}
+   */
   private record RegisteredFault(
       FaultProvider provider, OfferedFault offer, Map<String, Injection> injections) {}
 
@@ -110,6 +114,7 @@ public final class ClusterFaults implements CustomFaults {
         providers.stream().map(provider -> offer(provider, platform, system)).toList());
   }
 
+  /** Describes the provider's fault, including why it is unsupported here, if it is. */
   private static OfferedFault offer(
       FaultProvider provider, Platform platform, SystemDescription system) {
     return new OfferedFault(
@@ -163,13 +168,14 @@ public final class ClusterFaults implements CustomFaults {
     List<CompletableFuture<String>> actions = new ArrayList<>();
     for (String name : List.copyOf(registered.injections().keySet())) {
       if (!desired.containsKey(name)) {
-        actions.add(failureMessage(end(registered, name)));
+        actions.add(failureMessageOrEmpty(end(registered, name)));
       }
     }
     desired.forEach((name, targets) -> {
       Injection injection = registered.injections().get(name);
       if (injection == null || injection.needsCleanup) {
-        actions.add(failureMessage(begin(registered, name, new Injection(targets))));
+        actions.add(
+            failureMessageOrEmpty(startInjection(registered, name, new Injection(targets))));
       }
     });
     return CompletableFuture.allOf(actions.toArray(CompletableFuture[]::new))
@@ -195,14 +201,15 @@ public final class ClusterFaults implements CustomFaults {
     }
   }
 
-  private static CompletableFuture<String> failureMessage(CompletionStage<?> action) {
+  private static CompletableFuture<String> failureMessageOrEmpty(CompletionStage<?> action) {
     return action
         .handle((unused, error) -> error == null ? "" : StageFailure.message(error))
         .toCompletableFuture();
   }
 
-  private CompletionStage<?> begin(RegisteredFault registered, String name, Injection injection) {
-    registered.injections().put(name, injection);
+  private CompletionStage<?> startInjection(
+      RegisteredFault registered, String nodeOrClusterWideKey, Injection injection) {
+    registered.injections().put(nodeOrClusterWideKey, injection);
     return setExitAllowed(registered, injection, true)
         .thenCompose(unused -> firstRunningNode(registered, injection.nodes))
         .thenCompose(node -> {
@@ -240,8 +247,9 @@ public final class ClusterFaults implements CustomFaults {
     }
   }
 
-  private CompletionStage<?> end(RegisteredFault registered, String name) {
-    Injection injection = Objects.requireNonNull(registered.injections().get(name));
+  /** Ends one injection and forgets it, or marks it for cleanup if its node is down. */
+  private CompletionStage<?> end(RegisteredFault registered, String nodeOrClusterWideKey) {
+    Injection injection = Objects.requireNonNull(registered.injections().get(nodeOrClusterWideKey));
     return firstRunningNode(registered, injection.nodes)
         .thenCompose(node ->
             registered.offer().mayCrashNodes()
@@ -250,7 +258,7 @@ public final class ClusterFaults implements CustomFaults {
         .thenAccept(isOver -> {
           injection.needsCleanup = !isOver;
           if (isOver) {
-            registered.injections().remove(name, injection);
+            registered.injections().remove(nodeOrClusterWideKey, injection);
             if (injection.ledgerEntry != null) {
               ledger.accept(RunLedger.REMOVED_PREFIX + injection.ledgerEntry);
             }
@@ -295,6 +303,7 @@ public final class ClusterFaults implements CustomFaults {
         .exceptionally(unused -> false);
   }
 
+  /** Forces the fault to end. Completes with true, or fails if its probe still detects it. */
   private CompletionStage<Boolean> forceEnd(RegisteredFault registered, FaultedNode node) {
     return runWithTimeout(
             registered,

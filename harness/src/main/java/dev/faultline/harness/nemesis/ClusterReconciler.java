@@ -60,7 +60,10 @@ final class ClusterReconciler {
     final String name;
     final NodeActuator actuator;
     final Reconciler<NodeCondition> process;
+
+    /** Reconciles whether the node is connected to the network. */
     final Reconciler<Boolean> network;
+
     final Reconciler<ClockState> clock;
     final Reconciler<DiskState> disk;
 
@@ -100,10 +103,11 @@ final class ClusterReconciler {
      */
     void reconcileDisk(Consumer<ReconcileResult> onDone) {
       disk.reconcileTo(
-          faults.disk(name),
+          faults.combinedDiskState(name),
           result -> {
-            NodeCondition condition = faults.condition(name);
-            if (condition == NodeCondition.RUNNING && faults.disk(name).returnsErrors()) {
+            NodeCondition condition = faults.expectedCondition(name);
+            if (condition == NodeCondition.RUNNING
+                && faults.combinedDiskState(name).returnsErrors()) {
               onDone.accept(result);
             } else {
               reconcileProcess(next -> onDone.accept(result.merge(next)));
@@ -115,7 +119,7 @@ final class ClusterReconciler {
      * Reconciles the node's process. It is not restarted while a fault that may crash it is active.
      */
     void reconcileProcess(Consumer<ReconcileResult> onDone) {
-      NodeCondition condition = faults.condition(name);
+      NodeCondition condition = faults.expectedCondition(name);
       if (condition == NodeCondition.RUNNING && faults.mayHaveCrashed(name)) {
         onDone.accept(ReconcileResult.OK);
       } else {
@@ -211,7 +215,7 @@ final class ClusterReconciler {
     for (Node node : nodes) {
       if (changedFault == null
           ? node.network.wasRequested()
-          : changedFault.disconnected().contains(node.name)) {
+          : changedFault.disconnectedNodes().contains(node.name)) {
         requests.add(done -> node.network.reconcileTo(!faults.disconnected(node.name), done));
       }
     }
@@ -219,7 +223,7 @@ final class ClusterReconciler {
       if (changedFault == null
           ? node.clock.wasRequested()
           : changedFault.clockFaultNodes().contains(node.name)) {
-        requests.add(done -> node.clock.reconcileTo(faults.clock(node.name), done));
+        requests.add(done -> node.clock.reconcileTo(faults.combinedClockState(node.name), done));
       }
     }
     if (changedFault == null || !changedFault.links().isEmpty()) {
@@ -265,6 +269,7 @@ final class ClusterReconciler {
             onDone.accept(
                 error == null
                     ? new ReconcileResult(List.of(), value instanceof Long skew ? skew : 0)
-                    : ReconcileResult.failed(errorPrefix + ": " + StageFailure.message(error))));
+                    : ReconcileResult.harnessFailure(
+                        errorPrefix + ": " + StageFailure.message(error))));
   }
 }

@@ -14,7 +14,7 @@ final class ConditionWait {
   private final List<String> targets;
   private final StepContext context;
   private final Runnable whenMet;
-  private final long writesBefore;
+  private final long acknowledgedWritesAtStart;
   private boolean isMet;
   private boolean isStopped;
 
@@ -24,7 +24,7 @@ final class ConditionWait {
     this.targets = targets;
     this.context = context;
     this.whenMet = whenMet;
-    this.writesBefore = context.acknowledgedWrites;
+    this.acknowledgedWritesAtStart = context.acknowledgedWrites;
   }
 
   void poll() {
@@ -32,15 +32,15 @@ final class ConditionWait {
       return;
     }
     switch (condition) {
-      case EndCondition.Writes(int count) -> onPolled(writes() >= count);
+      case EndCondition.Writes(int count) -> onPolled(writesSinceStart() >= count);
       case EndCondition.OtherLeader unused ->
           context.leaderFinder.find(
               leader -> onPolled(leader != null && !targets.contains(leader.node())));
     }
   }
 
-  private void onPolled(boolean holds) {
-    if (holds && !isStopped) {
+  private void onPolled(boolean conditionHolds) {
+    if (conditionHolds && !isStopped) {
       isMet = true;
       whenMet.run();
     } else {
@@ -48,13 +48,13 @@ final class ConditionWait {
     }
   }
 
-  private long writes() {
-    return context.acknowledgedWrites - writesBefore;
+  private long writesSinceStart() {
+    return context.acknowledgedWrites - acknowledgedWritesAtStart;
   }
 
-  long missingWrites() {
+  long writesStillNeeded() {
     return !isStopped && condition instanceof EndCondition.Writes(int count)
-        ? Math.max(0, count - writes())
+        ? Math.max(0, count - writesSinceStart())
         : 0;
   }
 
@@ -63,10 +63,11 @@ final class ConditionWait {
     isStopped = true;
     return switch (condition) {
       case EndCondition.Writes(int count) ->
-          writes() >= count
-              ? "it lasted for " + NumberText.count(writes(), "write")
+          writesSinceStart() >= count
+              ? "it lasted for " + NumberText.count(writesSinceStart(), "write")
               : "it ended after only %s of %s"
-                  .formatted(NumberText.count(writes()), NumberText.count(count, "write"));
+                  .formatted(
+                      NumberText.count(writesSinceStart()), NumberText.count(count, "write"));
       case EndCondition.OtherLeader unused ->
           isMet ? "it lasted until another node was leader" : "no other node became leader";
     };

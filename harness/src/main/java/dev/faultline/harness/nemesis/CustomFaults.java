@@ -25,15 +25,15 @@ public interface CustomFaults {
 
         @Override
         public CompletionStage<Void> apply(CustomFault fault, Set<String> nodes) {
-          return unknown(fault);
+          return failAsUnknownFault(fault);
         }
 
         @Override
         public CompletionStage<ProbeResult> poll(CustomFault fault, String node) {
-          return unknown(fault);
+          return failAsUnknownFault(fault);
         }
 
-        private <T> CompletionStage<T> unknown(CustomFault fault) {
+        private <T> CompletionStage<T> failAsUnknownFault(CustomFault fault) {
           return CompletableFuture.failedFuture(new IllegalArgumentException(fault.label()));
         }
       };
@@ -49,6 +49,7 @@ public interface CustomFaults {
   /** Returns all custom faults, including those that cannot be used in this cluster. */
   List<OfferedFault> offers();
 
+  /** Returns the description of {@code fault}; empty if no provider defines it. */
   default Optional<OfferedFault> offer(CustomFault fault) {
     return offers().stream().filter(offer -> offer.fault().equals(fault)).findFirst();
   }

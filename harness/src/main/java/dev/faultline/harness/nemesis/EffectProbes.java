@@ -30,18 +30,18 @@ import org.jspecify.annotations.Nullable;
  * observation depends on the fault's {@link Symptom}:
  *
  * <ul>
- *   <li>Silence: on every link, two consecutive probes time out. A refused or reset connection is
- *       inconclusive, because some node sent it.
+ *   <li>No response: on every link, two consecutive probes time out. A refused or reset connection
+ *       is inconclusive, because some node sent it.
  *   <li>Condition: every target's process is down or stopped.
  *   <li>Delay: on every link, a probe takes at least the injected delay.
- *   <li>Disturbance: on some link, a probe fails or takes at least half of the stall time. A
+ *   <li>Stall or reset: on some link, a probe fails or takes at least half of the stall time. A
  *       failure does not count if the remote node has not responded since its restart.
- *   <li>Wrong time: every target's clocks show the injected error.
+ *   <li>Clock skew: every target's clocks show the injected error.
  *   <li>Custom fault: its own probe confirms it on every target. Without a probe, it is only known
  *       that the fault started.
- *   <li>Bad disk: a test write on every target is as slow as intended, is rejected, or is lost.
- *   <li>Absence: two consecutive probes time out or fail on every link from or to a target. So do
- *       two status queries to every target, if the nodes report their status.
+ *   <li>Disk fault: a test write on every target is as slow as intended, is rejected, or is lost.
+ *   <li>Unreachable: two consecutive probes time out or fail on every link from or to a target. So
+ *       do two status queries to every target, if the nodes report their status.
  * </ul>
  */
 final class EffectProbes {
@@ -71,7 +71,7 @@ final class EffectProbes {
   private final Duration timeout;
   private final Duration roundInterval;
   private final ClockComparison clocks;
-  private final Map<String, Integer> consecutiveTimeouts = new HashMap<>();
+  private final Map<String, Integer> consecutiveTimeoutsByLinkOrNode = new HashMap<>();
   private final Set<String> skipReasons = new LinkedHashSet<>();
   private String confirmation = "";
 
@@ -118,7 +118,7 @@ final class EffectProbes {
       case Symptom.Condition(NodeCondition condition) ->
           addTargetProbes(
               probes,
-              node -> visibility.hasCondition(node, condition),
+              node -> visibility.faultsImplyCondition(node, condition),
               node -> conditionProbe(node, condition));
       case Symptom.CallHit unused -> {}
       case Symptom.ClockSkew unused ->
@@ -140,8 +140,8 @@ final class EffectProbes {
       }
       case Symptom.Unreachable unused -> {
         probeSilence(visibility, probes);
-        if (fault.targets().stream().allMatch(context.access::reportsStatus)
-            && leavesTimeFor(timeout)) {
+        if (fault.targets().stream().allMatch(context.access::supportsStatusQueries)
+            && checkTimeForTwoProbes(timeout)) {
           addTargetProbes(
               probes,
               visibility::canObserveAbsence,
@@ -155,8 +155,9 @@ final class EffectProbes {
   private void addTargetProbes(
       Map<String, Probe<?>> probes,
       Predicate<String> isObservable,
-      Function<String, Probe<?>> probe) {
-    visible(fault.targets(), isObservable).forEach(node -> probes.put(node, probe.apply(node)));
+      Function<String, Probe<?>> probeForNode) {
+    visible(fault.targets(), isObservable)
+        .forEach(node -> probes.put(node, probeForNode.apply(node)));
   }
 
   private List<Link> observableLinks(FaultVisibility visibility) {
@@ -172,12 +173,13 @@ final class EffectProbes {
     return visible;
   }
 
+  /** Adds to {@code probes} one that expects no response for each observable link of the fault. */
   private void probeSilence(FaultVisibility visibility, Map<String, Probe<?>> probes) {
     for (Link link :
         visible(
             fault.observedLinks(context.access.cluster.nodes()), visibility::canObserveTimeout)) {
       Duration deadline = timeout.plus(visibility.delayByOtherFaults(link));
-      if (leavesTimeFor(deadline)) {
+      if (checkTimeForTwoProbes(deadline)) {
         probes.put(
             link.toString(),
             probeSilence(link.toString(), deadline, () -> context.access.probe(link, 0)));
@@ -185,7 +187,10 @@ final class EffectProbes {
     }
   }
 
-  private boolean leavesTimeFor(Duration deadline) {
+  /**
+   * Returns whether two probes can time out while the fault lasts. If not, records a skip reason.
+   */
+  private boolean checkTimeForTwoProbes(Duration deadline) {
     boolean isEnough = deadline.multipliedBy(2).plus(roundInterval).compareTo(duration) <= 0;
     if (!isEnough) {
       skipReasons.add("it was too short to verify");
@@ -193,17 +198,19 @@ final class EffectProbes {
     return isEnough;
   }
 
+  /** Returns a probe that confirms the fault after two unanswered requests in a row. */
   private <A> Probe<A> probeSilence(
-      String subject, Duration deadline, Supplier<CompletionStage<A>> request) {
+      String linkOrNodeName, Duration deadline, Supplier<CompletionStage<A>> request) {
     boolean anyError = fault.fault().action().symptom() instanceof Symptom.Unreachable;
     return new Probe<>(
         request,
         deadline,
         (response, error) -> {
           boolean silent = response == null && (anyError || StageFailure.isTimeout(error));
-          int inARow = silent ? consecutiveTimeouts.merge(subject, 1, Integer::sum) : 0;
-          consecutiveTimeouts.put(subject, inARow);
-          return response != null ? subject + " still answered" : inARow >= 2 ? "" : null;
+          int inARow =
+              silent ? consecutiveTimeoutsByLinkOrNode.merge(linkOrNodeName, 1, Integer::sum) : 0;
+          consecutiveTimeoutsByLinkOrNode.put(linkOrNodeName, inARow);
+          return response != null ? linkOrNodeName + " still answered" : inARow >= 2 ? "" : null;
         });
   }
 

@@ -39,8 +39,8 @@ final class EffectVerifier {
   private final Duration roundInterval;
   private final Consumer<EffectVerifier> onConfirmed;
 
-  private final Set<String> confirmedSubjects = new LinkedHashSet<>();
-  private final Set<String> pendingSubjects = new HashSet<>();
+  private final Set<String> confirmedLinksOrNodes = new LinkedHashSet<>();
+  private final Set<String> linksOrNodesBeingProbed = new HashSet<>();
   private int probesSent;
   private boolean confirmedByProbes;
   private boolean stopped;
@@ -83,36 +83,36 @@ final class EffectVerifier {
       onConfirmed.accept(this);
       return;
     }
-    probes.keySet().removeAll(confirmedSubjects);
-    probes.keySet().removeAll(pendingSubjects);
+    probes.keySet().removeAll(confirmedLinksOrNodes);
+    probes.keySet().removeAll(linksOrNodesBeingProbed);
     probes.forEach(this::query);
     nextRound = context.access.loop.after(roundInterval.toNanos(), this::poll);
   }
 
   /** Probes one link or node. At most one probe per subject is outstanding. */
-  private <A> void query(String subject, Probe<A> probe) {
-    pendingSubjects.add(subject);
+  private <A> void query(String linkOrNodeName, Probe<A> probe) {
+    linksOrNodesBeingProbed.add(linkOrNodeName);
     probesSent++;
     context.access.call(
         probe.request(),
         probe.deadline(),
         (response, error) -> {
-          pendingSubjects.remove(subject);
+          linksOrNodesBeingProbed.remove(linkOrNodeName);
           String contradiction = probe.check().contradiction(response, error);
           if (contradiction != null && contradiction.isEmpty()) {
-            confirm(subject);
+            confirmUnlessMasked(linkOrNodeName);
           } else if (contradiction != null) {
             lastContradiction = contradiction;
           }
         });
   }
 
-  private void confirm(String subject) {
+  private void confirmUnlessMasked(String linkOrNodeName) {
     Map<String, Probe<?>> probes = effectProbes.currentProbes();
-    if (!probes.containsKey(subject)) {
+    if (!probes.containsKey(linkOrNodeName)) {
       return; // A fault that started meanwhile may have caused the symptom.
     }
-    confirmedSubjects.add(subject);
+    confirmedLinksOrNodes.add(linkOrNodeName);
     if (!stopped && isConfirmedOn(probes)) {
       stop();
       onConfirmed.accept(this);
@@ -124,13 +124,13 @@ final class EffectVerifier {
    * if one is sufficient.
    */
   private boolean isConfirmed() {
-    return !confirmedSubjects.isEmpty() && isConfirmedOn(effectProbes.currentProbes());
+    return !confirmedLinksOrNodes.isEmpty() && isConfirmedOn(effectProbes.currentProbes());
   }
 
-  private boolean isConfirmedOn(Map<String, Probe<?>> probes) {
+  private boolean isConfirmedOn(Map<String, Probe<?>> observableProbes) {
     boolean oneSuffices = fault.fault().action().symptom() instanceof Symptom.StallOrReset;
-    return !confirmedSubjects.isEmpty()
-        && (oneSuffices || confirmedSubjects.containsAll(probes.keySet()));
+    return !confirmedLinksOrNodes.isEmpty()
+        && (oneSuffices || confirmedLinksOrNodes.containsAll(observableProbes.keySet()));
   }
 
   /**
@@ -140,7 +140,7 @@ final class EffectVerifier {
   void stop() {
     confirmedByProbes =
         !stopped
-            && (isConfirmed() || (!confirmedSubjects.isEmpty() && lastContradiction.isEmpty()));
+            && (isConfirmed() || (!confirmedLinksOrNodes.isEmpty() && lastContradiction.isEmpty()));
     stopped = true;
     affectedCount = confirmedByProbes ? OptionalLong.empty() : messages.count();
     if (nextRound != null) {
@@ -155,7 +155,7 @@ final class EffectVerifier {
 
   /** Returns whether probing is still in progress and nothing has confirmed the fault yet. */
   boolean awaitsFirstConfirmation() {
-    return !stopped && confirmedSubjects.isEmpty();
+    return !stopped && confirmedLinksOrNodes.isEmpty();
   }
 
   /** Returns whether probes, rather than the simulator's count, have confirmed the fault. */
@@ -176,7 +176,7 @@ final class EffectVerifier {
     return lastContradiction.isEmpty() ? Effect.SKIPPED : Effect.INEFFECTIVE;
   }
 
-  String detail() {
+  String describeEffect() {
     if (affectedCount.isPresent()
         && (affectedCount.getAsLong() > 0 || !lastContradiction.isEmpty())) {
       long count = affectedCount.getAsLong();

@@ -31,17 +31,17 @@ final class FailpointInjector extends Injector {
 
   @Override
   void findTargets() {
-    List<String> candidates = resolve(definition.fault()).targets();
+    List<String> candidates = resolveTargets(definition.fault()).targets();
     var unused =
         context.access.cluster.arm(definition.id(), failpoint, candidates).thenAccept(this::onHit);
   }
 
   private void onHit(FailpointHit hit) {
     stack = hit.stack();
-    step.start(resolve(Fault.of(failpoint.at(hit.site()), List.of(hit.node()))), "");
+    step.start(resolveTargets(Fault.of(failpoint.at(hit.site()), List.of(hit.node()))), "");
   }
 
-  private ActiveFault resolve(Fault fault) {
+  private ActiveFault resolveTargets(Fault fault) {
     return fault.resolve(definition.id(), context.access.roles, null);
   }
 

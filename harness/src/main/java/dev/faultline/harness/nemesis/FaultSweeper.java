@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 /** Ends custom faults that were still active outside the nodes when a harness was killed. */
 public final class FaultSweeper implements Sweeper {
 
-  private static final String KIND = "own-fault";
+  private static final String LEDGER_ENTRY_KIND = "own-fault";
 
   /**
    * Terminates every ledger line, because running a truncated command could do anything. No encoded
@@ -28,12 +28,12 @@ public final class FaultSweeper implements Sweeper {
     fields.addAll(command);
     return fields.stream()
         .map(field -> URLEncoder.encode(field, StandardCharsets.UTF_8))
-        .collect(Collectors.joining(" ", KIND + " ", " " + END_MARKER));
+        .collect(Collectors.joining(" ", LEDGER_ENTRY_KIND + " ", " " + END_MARKER));
   }
 
   @Override
   public String kind() {
-    return KIND;
+    return LEDGER_ENTRY_KIND;
   }
 
   /**

@@ -82,16 +82,17 @@ final class FaultVisibility {
 
   /** Returns whether the node's clocks can be read and no other fault affects them. */
   boolean canObserveClock(String node) {
-    return faults.shouldRespond(node) && otherFaults.clock(node).equals(ClockState.NORMAL);
+    return faults.shouldRespond(node)
+        && otherFaults.combinedClockState(node).equals(ClockState.NORMAL);
   }
 
   /** Returns whether no other fault affects the node's disk. */
   boolean canObserveDisk(String node) {
-    return otherFaults.disk(node).equals(DiskState.HEALTHY);
+    return otherFaults.combinedDiskState(node).equals(DiskState.HEALTHY);
   }
 
-  boolean hasCondition(String node, NodeCondition condition) {
-    return faults.condition(node) == condition;
+  boolean faultsImplyCondition(String node, NodeCondition condition) {
+    return faults.expectedCondition(node) == condition;
   }
 
   /**
@@ -99,8 +100,8 @@ final class FaultVisibility {
    * rejects writes, may have crashed it.
    */
   boolean shouldBeRunning(String node) {
-    return hasCondition(node, NodeCondition.RUNNING)
+    return faultsImplyCondition(node, NodeCondition.RUNNING)
         && !faults.mayHaveCrashed(node)
-        && !faults.disk(node).returnsErrors();
+        && !faults.combinedDiskState(node).returnsErrors();
   }
 }

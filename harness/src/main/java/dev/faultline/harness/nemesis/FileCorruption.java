@@ -118,7 +118,7 @@ final class FileCorruption implements Corruption {
           switch (shape) {
             case BIT_FLIP -> flipBits(file, channel);
             case TRUNCATE -> truncate(file, channel);
-            case RESTORE -> restore(file, channel);
+            case RESTORE -> restoreOldCopy(file, channel);
           });
     } finally {
       backups.clear();
@@ -156,7 +156,8 @@ final class FileCorruption implements Corruption {
   /** Returns a random offset, moved forward past sectors that contain only zeros. */
   private long offsetInUse(DataFile file, FileChannel channel) throws IOException {
     long offset = random.nextLong(file.usedBytes());
-    while (usedLength(read(channel, offset - offset % SECTOR_BYTES, SECTOR_BYTES)) == 0
+    while (lengthWithoutTrailingZeros(read(channel, offset - offset % SECTOR_BYTES, SECTOR_BYTES))
+            == 0
         && offset < file.usedBytes() - 1) {
       offset = Math.min(offset + SECTOR_BYTES, file.usedBytes() - 1);
     }
@@ -175,7 +176,7 @@ final class FileCorruption implements Corruption {
             .formatted(file.name(), sizeBytes, file.usedBytes()));
   }
 
-  private Damage restore(DataFile file, FileChannel channel) throws IOException {
+  private Damage restoreOldCopy(DataFile file, FileChannel channel) throws IOException {
     Damage.Range changed = changedRange(file).orElseThrow();
     Backup old = Objects.requireNonNull(backups.get(file.name()));
     channel.truncate(0);
@@ -216,22 +217,23 @@ final class FileCorruption implements Corruption {
   private List<DataFile> list(Path directory) throws IOException {
     List<DataFile> found = new ArrayList<>();
     if (Files.isDirectory(directory, NOFOLLOW_LINKS)) {
-      collect(directory, directory, Files.getAttribute(directory, "unix:dev"), found);
+      collectDamageableFiles(
+          directory, directory, Files.getAttribute(directory, "unix:dev"), found);
     }
     found.sort(Comparator.comparing(DataFile::name));
     return found;
   }
 
-  private void collect(Path root, Path path, Object device, List<DataFile> found)
-      throws IOException {
+  private void collectDamageableFiles(
+      Path root, Path path, Object rootDeviceId, List<DataFile> found) throws IOException {
     try {
       Map<String, Object> stat =
           Files.readAttributes(path, "unix:dev,nlink,isDirectory,isRegularFile", NOFOLLOW_LINKS);
       String name = root.relativize(path).toString();
-      if (Boolean.TRUE.equals(stat.get("isDirectory")) && device.equals(stat.get("dev"))) {
+      if (Boolean.TRUE.equals(stat.get("isDirectory")) && rootDeviceId.equals(stat.get("dev"))) {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(path)) {
           for (Path entry : entries) {
-            collect(root, entry, device, found);
+            collectDamageableFiles(root, entry, rootDeviceId, found);
           }
         }
       } else if (Boolean.TRUE.equals(stat.get("isRegularFile"))
@@ -248,10 +250,11 @@ final class FileCorruption implements Corruption {
     }
   }
 
+  /** Returns the offset after the last nonzero byte among the first {@code sizeBytes}. */
   private static long usedBytes(FileChannel channel, long sizeBytes) throws IOException {
     for (long end = sizeBytes; end > 0; end -= BLOCK_BYTES) {
       long start = Math.max(0, end - BLOCK_BYTES);
-      int used = usedLength(read(channel, start, (int) (end - start)));
+      int used = lengthWithoutTrailingZeros(read(channel, start, (int) (end - start)));
       if (used > 0) {
         return start + used;
       }
@@ -259,7 +262,7 @@ final class FileCorruption implements Corruption {
     return 0;
   }
 
-  private static int usedLength(byte[] bytes) {
+  private static int lengthWithoutTrailingZeros(byte[] bytes) {
     int length = Arrays.equals(bytes, new byte[bytes.length]) ? 0 : bytes.length;
     while (length > 0 && bytes[length - 1] == 0) {
       length--;

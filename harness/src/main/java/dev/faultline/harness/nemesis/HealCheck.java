@@ -72,7 +72,8 @@ final class HealCheck {
               visibility -> exited.contains(node) || !visibility.shouldBeRunning(node)));
     }
     for (String node :
-        new TreeSet<>(reconnected).stream().filter(context.access::reportsStatus).toList()) {
+        new TreeSet<>(reconnected)
+            .stream().filter(context.access::supportsStatusQueries).toList()) {
       subjects.add(
           new Subject(
               node + " does not answer status queries",
@@ -85,16 +86,16 @@ final class HealCheck {
     FaultVisibility visibility = new FaultVisibility(context, "");
     subjects.removeIf(subject -> subject.isExempt().test(visibility));
     if (subjects.isEmpty() || context.access.loop.nowNanos() >= deadlineNanos) {
-      finish();
+      reportRemainingProblems();
     }
     if (finished) {
       return;
     }
-    List.copyOf(subjects).stream().filter(inFlight::add).forEach(this::query);
+    List.copyOf(subjects).stream().filter(inFlight::add).forEach(this::probeAndRemoveIfHealthy);
     context.access.loop.after(ClusterAccess.POLL_INTERVAL.toNanos(), this::poll);
   }
 
-  private void query(Subject subject) {
+  private void probeAndRemoveIfHealthy(Subject subject) {
     context.access.call(
         subject.isHealthy(),
         ClusterAccess.QUERY_TIMEOUT,
@@ -103,13 +104,13 @@ final class HealCheck {
           if (isHealthy != null && isHealthy) {
             subjects.remove(subject);
             if (subjects.isEmpty()) {
-              finish();
+              reportRemainingProblems();
             }
           }
         });
   }
 
-  private void finish() {
+  private void reportRemainingProblems() {
     if (!finished) {
       finished = true;
       onDone.accept(subjects.stream().map(Subject::problem).toList());

@@ -29,7 +29,7 @@ abstract class Injector {
 
   /** Finds the targets, and passes them to {@link Step#start} or skips the step. */
   void findTargets() {
-    new TargetLookup(step).find();
+    new TargetLookup(step).startLookup();
   }
 
   /** Must end the step, because the main phase has ended before the targets were found. */

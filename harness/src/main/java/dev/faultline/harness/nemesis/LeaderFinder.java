@@ -23,7 +23,7 @@ record LeaderFinder(ClusterAccess access) {
 
   void find(List<String> candidates, Consumer<@Nullable NodeStatus> onResult) {
     Cluster cluster = access.cluster;
-    Poll poll = new Poll(candidates.size(), onResult);
+    StatusQueryRound poll = new StatusQueryRound(candidates.size(), onResult);
     for (String node : candidates) {
       access.call(
           () -> cluster.status(node),
@@ -32,16 +32,19 @@ record LeaderFinder(ClusterAccess access) {
     }
   }
 
-  private static final class Poll {
+  private static final class StatusQueryRound {
     private final int nodeCount;
     private final Consumer<@Nullable NodeStatus> onResult;
+
+    /** The number of queries that have ended, including those that failed or timed out. */
     private int responseCount;
-    private int statusCount;
+
+    private int successfulResponseCount;
     private long highestTerm = Long.MIN_VALUE;
     private boolean reported;
     private @Nullable NodeStatus leader;
 
-    Poll(int nodeCount, Consumer<@Nullable NodeStatus> onResult) {
+    StatusQueryRound(int nodeCount, Consumer<@Nullable NodeStatus> onResult) {
       this.nodeCount = nodeCount;
       this.onResult = onResult;
     }
@@ -49,14 +52,14 @@ record LeaderFinder(ClusterAccess access) {
     void onResponse(@Nullable NodeStatus status) {
       responseCount++;
       if (status != null) {
-        statusCount++;
+        successfulResponseCount++;
         highestTerm = Math.max(highestTerm, status.term());
         if (status.claimsLeadership() && (leader == null || status.term() > leader.term())) {
           leader = status;
         }
       }
       boolean isConclusive =
-          leader != null && leader.term() >= highestTerm && statusCount > nodeCount / 2;
+          leader != null && leader.term() >= highestTerm && successfulResponseCount > nodeCount / 2;
       if (!reported && (isConclusive || responseCount == nodeCount)) {
         reported = true;
         onResult.accept(leader);
@@ -84,7 +87,7 @@ record LeaderFinder(ClusterAccess access) {
       this.onChange = onChange;
     }
 
-    void query() {
+    void pollLeader() {
       if (!stopped) {
         finder.find(this::onResponse);
       }
@@ -105,7 +108,7 @@ record LeaderFinder(ClusterAccess access) {
         onChange.run();
         return;
       }
-      loop.after(INTERVAL.toNanos(), this::query);
+      loop.after(INTERVAL.toNanos(), this::pollLeader);
     }
   }
 }

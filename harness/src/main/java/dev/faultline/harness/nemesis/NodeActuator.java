@@ -84,7 +84,7 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
   @Override
   public void transitionTo(NodeCondition desired, Consumer<ReconcileResult> onDone) {
     if (cachedCondition == NodeCondition.RUNNING && desired != NodeCondition.RUNNING) {
-      perform(actions(NodeCondition.RUNNING, desired), desired, onDone);
+      performInSequence(planTransitionActions(NodeCondition.RUNNING, desired), desired, onDone);
       return;
     }
     access.call(
@@ -98,11 +98,12 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
           if (observed != null) {
             states.lastObserved.put(node, observed);
           }
-          perform(actions(observed, desired), desired, onDone);
+          performInSequence(planTransitionActions(observed, desired), desired, onDone);
         });
   }
 
-  private List<Action> actions(@Nullable NodeCondition observed, NodeCondition desired) {
+  private List<Action> planTransitionActions(
+      @Nullable NodeCondition observed, NodeCondition desired) {
     if (observed == NodeCondition.EXITED) {
       states.recordExit(node);
       return List.of();
@@ -163,7 +164,7 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
         : List.of(join, start, new Action("resume", () -> cluster.resume(node)));
   }
 
-  private void perform(
+  private void performInSequence(
       List<Action> actions, NodeCondition desired, Consumer<ReconcileResult> onDone) {
     if (actions.isEmpty()) {
       cachedCondition = desired;
@@ -181,7 +182,7 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
             return;
           }
           action.onSuccess().run();
-          perform(actions.subList(1, actions.size()), desired, onDone);
+          performInSequence(actions.subList(1, actions.size()), desired, onDone);
         });
   }
 
@@ -194,7 +195,7 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
       listener.killFailed(message);
     }
     return action.name().equals(JOIN) || action.name().equals(LEAVE)
-        ? ReconcileResult.refused(message)
-        : ReconcileResult.failed(message);
+        ? ReconcileResult.refusedBySystem(message)
+        : ReconcileResult.harnessFailure(message);
   }
 }

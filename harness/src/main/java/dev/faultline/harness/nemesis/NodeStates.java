@@ -61,8 +61,8 @@ final class NodeStates {
   }
 
   /** Returns why {@code node} must keep its version; empty if it may change. */
-  Optional<String> versionChangeBlocker(String node, boolean isForward) {
-    if (upgraded.contains(node) == isForward) {
+  Optional<String> versionChangeBlocker(String node, boolean isUpgrade) {
+    if (upgraded.contains(node) == isUpgrade) {
       return Optional.of(node + " already has that version");
     }
     return firstCrashed
@@ -70,11 +70,11 @@ final class NodeStates {
         .map(other -> other + " has crashed")
         .or(() ->
             firstToRefuseRollback
-                .filter(unused -> !isForward)
+                .filter(unused -> !isUpgrade)
                 .map(other -> other + " refused its rollback"));
   }
 
-  void recordInstall(String node, boolean isUpgraded) {
+  void recordInstalledVersion(String node, boolean isUpgraded) {
     var unused = isUpgraded ? upgraded.add(node) : upgraded.remove(node);
     wereAllUpgraded |= upgraded.containsAll(settings.upgradable());
     log.version(node, isUpgraded, Optional.empty());

@@ -15,9 +15,9 @@ final class PlanClock {
 
   private final Scheduler loop;
   private final List<Scheduler.Timer> timers = new ArrayList<>();
-  private BooleanSupplier isStarting = () -> false;
-  private long maxDelayNanos;
-  private long delayNanos;
+  private BooleanSupplier isSystemStarting = () -> false;
+  private long maxPostponedNanos;
+  private long postponedNanos;
   private boolean hasInjected;
   private boolean stopped;
 
@@ -27,8 +27,8 @@ final class PlanClock {
 
   /** Postpones the first fault, by at most {@code max}, while {@code condition} holds. */
   void postponeWhile(BooleanSupplier condition, Duration max) {
-    isStarting = condition;
-    maxDelayNanos = max.toNanos();
+    isSystemStarting = condition;
+    maxPostponedNanos = max.toNanos();
   }
 
   /**
@@ -38,13 +38,13 @@ final class PlanClock {
     if (stopped) {
       return;
     }
-    long delayBefore = delayNanos;
+    long delayBefore = postponedNanos;
     timers.add(
         loop.after(
             nanos,
             () -> {
-              if (delayNanos > delayBefore) {
-                after(delayNanos - delayBefore, task);
+              if (postponedNanos > delayBefore) {
+                after(postponedNanos - delayBefore, task);
               } else {
                 task.run();
               }
@@ -53,8 +53,8 @@ final class PlanClock {
 
   /** Runs {@code fault} now, or postpones it with the rest of the plan. */
   void inject(Runnable fault) {
-    if (!hasInjected && delayNanos < maxDelayNanos && isStarting.getAsBoolean()) {
-      delayNanos += POLL_NANOS;
+    if (!hasInjected && postponedNanos < maxPostponedNanos && isSystemStarting.getAsBoolean()) {
+      postponedNanos += POLL_NANOS;
       after(POLL_NANOS, () -> inject(fault));
     } else {
       hasInjected = true;

@@ -44,7 +44,7 @@ public final class PlanRunner {
 
   private final FaultPlan plan;
   private final LeaderFinder.ChangeWatcher leaderWatcher;
-  private final Map<String, Step> runs = new LinkedHashMap<>();
+  private final Map<String, Step> stepsById = new LinkedHashMap<>();
   private final CompletableFuture<List<FaultRecord>> finished = new CompletableFuture<>();
   private List<String> failedActions = List.of();
 
@@ -110,13 +110,13 @@ public final class PlanRunner {
   public CompletionStage<List<FaultRecord>> begin() {
     restarts.begin();
     for (FaultStep step : plan.steps()) {
-      add(
+      registerStepAndTrigger(
           step.fault().action() instanceof ChangeAndRestart
               ? new Step(step, context, restarts::createInjector)
-              : create(step));
+              : createStep(step));
     }
     if (plan.waitsForLeaderChange()) {
-      leaderWatcher.query();
+      leaderWatcher.pollLeader();
     }
     finishIfAllEnded();
     return finished.minimalCompletionStage();
@@ -130,20 +130,20 @@ public final class PlanRunner {
    *     has elapsed
    */
   public CompletionStage<FaultRecord> injectNow(FaultStep step, Duration timeout) {
-    Step run = create(step);
-    runs.put(step.id(), run);
+    Step run = createStep(step);
+    stepsById.put(step.id(), run);
     run.begin();
     CompletableFuture<FaultRecord> result = new CompletableFuture<>();
     awaitEffect(run, loop.nowNanos() + timeout.toNanos(), result);
     return result.minimalCompletionStage();
   }
 
-  private void add(Step run) {
-    runs.put(run.definition().id(), run);
-    context.triggers.add(run.definition().trigger(), run::begin);
+  private void registerStepAndTrigger(Step step) {
+    stepsById.put(step.definition().id(), step);
+    context.triggers.add(step.definition().trigger(), step::begin);
   }
 
-  private Step create(FaultStep definition) {
+  private Step createStep(FaultStep definition) {
     return new Step(definition, context, this::createInjector);
   }
 
@@ -158,12 +158,12 @@ public final class PlanRunner {
     };
   }
 
-  private void awaitEffect(Step run, long deadlineNanos, CompletableFuture<FaultRecord> result) {
-    boolean isEffective = run.record().effect() == Effect.EFFECTIVE;
-    if (isEffective || run.ended() || loop.nowNanos() >= deadlineNanos) {
-      result.complete(run.record());
+  private void awaitEffect(Step step, long deadlineNanos, CompletableFuture<FaultRecord> result) {
+    boolean isEffective = step.record().effect() == Effect.EFFECTIVE;
+    if (isEffective || step.ended() || loop.nowNanos() >= deadlineNanos) {
+      result.complete(step.record());
     } else {
-      loop.after(EFFECT_POLL_NANOS, () -> awaitEffect(run, deadlineNanos, result));
+      loop.after(EFFECT_POLL_NANOS, () -> awaitEffect(step, deadlineNanos, result));
     }
   }
 
@@ -179,7 +179,7 @@ public final class PlanRunner {
 
   /** Returns how many more writes the active faults wait for. Must be called on the loop. */
   public long missingWrites() {
-    return runs.values().stream()
+    return stepsById.values().stream()
         .map(Step::injector)
         .mapToLong(Injector::missingWrites)
         .max()
@@ -188,7 +188,7 @@ public final class PlanRunner {
 
   /** Returns the nodes that active faults hold in some state. Must be called on the loop. */
   public List<String> activeTargets() {
-    return runs.values().stream()
+    return stepsById.values().stream()
         .filter(run -> run.isActive() && run.injector() instanceof StateInjector)
         .flatMap(run -> run.record().targets().stream())
         .toList();
@@ -196,7 +196,7 @@ public final class PlanRunner {
 
   /** Returns the current record of every step, in plan order. Must be called on the loop. */
   public List<FaultRecord> records() {
-    return runs.values().stream().map(Step::record).toList();
+    return stepsById.values().stream().map(Step::record).toList();
   }
 
   /**
@@ -221,15 +221,15 @@ public final class PlanRunner {
     return failedActions;
   }
 
-  private void heal(CompletableFuture<List<String>> result) {
-    awaitingHeal.add(result);
+  private void heal(CompletableFuture<List<String>> remainingProblems) {
+    awaitingHeal.add(remainingProblems);
     if (awaitingHeal.size() > 1) {
       return; // Healing is in progress, and all callers share its outcome.
     }
 
     leaderWatcher.stop();
     context.clock.stop();
-    runs.values().forEach(Step::abort);
+    stepsById.values().forEach(Step::abort);
     context.reconciler.clear(reconciled -> verifyHealed(reconciled.errors()));
   }
 
@@ -243,8 +243,8 @@ public final class PlanRunner {
         : List.of();
   }
 
-  private void verifyHealed(List<String> errors) {
-    failedActions = List.copyOf(errors);
+  private void verifyHealed(List<String> actionErrors) {
+    failedActions = List.copyOf(actionErrors);
     new HealCheck(
             context,
             linksToVerify(),
@@ -252,7 +252,7 @@ public final class PlanRunner {
             Set.of(),
             ClusterAccess.HEAL_TIMEOUT,
             unhealed -> {
-              List<String> problems = new ArrayList<>(errors);
+              List<String> problems = new ArrayList<>(actionErrors);
               problems.addAll(unhealed);
               context.nodes.exited.stream()
                   .filter(node -> !context.nodes.mayRefuseToRun(node))
@@ -286,27 +286,27 @@ public final class PlanRunner {
     repeatFaults(period, 2);
   }
 
-  private void repeatFaults(Duration period, int round) {
+  private void repeatFaults(Duration period, int repetitionNumber) {
     for (FaultStep step : plan.steps()) {
-      Step original = runs.get(step.id());
+      Step original = stepsById.get(step.id());
       if (original != null
           && !original.injector().isOneShot()
           && step.trigger() instanceof Trigger.At) {
         FaultStep copy =
             new FaultStep(
-                step.id() + "#" + round,
+                step.id() + "#" + repetitionNumber,
                 step.trigger(),
                 step.duration(),
                 step.fault(),
                 step.until());
-        add(create(copy));
+        registerStepAndTrigger(createStep(copy));
       }
     }
-    schedule(period, () -> repeatFaults(period, round + 1));
+    schedule(period, () -> repeatFaults(period, repetitionNumber + 1));
   }
 
   private void finishIfAllEnded() {
-    if (runs.values().stream().allMatch(Step::ended)) {
+    if (stepsById.values().stream().allMatch(Step::ended)) {
       finished.complete(records());
     }
   }

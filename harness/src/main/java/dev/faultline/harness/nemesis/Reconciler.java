@@ -24,7 +24,7 @@ final class Reconciler<S> {
   private final Actuator<S> actuator;
   private S desired;
   private List<Consumer<ReconcileResult>> waiters = new ArrayList<>();
-  private boolean busy;
+  private boolean isAttemptInProgress;
   private boolean wasRequested;
 
   /** Creates a reconciler for a subject that is in its initial state. */
@@ -41,7 +41,7 @@ final class Reconciler<S> {
     wasRequested = true;
     desired = state;
     waiters.add(onDone);
-    attempt();
+    startAttemptIfIdle();
   }
 
   /**
@@ -51,19 +51,19 @@ final class Reconciler<S> {
     return wasRequested;
   }
 
-  private void attempt() {
-    if (busy || waiters.isEmpty()) {
+  private void startAttemptIfIdle() {
+    if (isAttemptInProgress || waiters.isEmpty()) {
       return;
     }
-    busy = true;
+    isAttemptInProgress = true;
     List<Consumer<ReconcileResult>> served = waiters;
     waiters = new ArrayList<>();
     actuator.transitionTo(
         desired,
         result -> {
-          busy = false;
+          isAttemptInProgress = false;
           served.forEach(waiter -> waiter.accept(result));
-          attempt();
+          startAttemptIfIdle();
         });
   }
 
@@ -88,11 +88,11 @@ final class Reconciler<S> {
       this(errors, errors, skewNanos);
     }
 
-    static ReconcileResult refused(String error) {
+    static ReconcileResult refusedBySystem(String error) {
       return new ReconcileResult(List.of(error), List.of(), 0);
     }
 
-    static ReconcileResult failed(String error) {
+    static ReconcileResult harnessFailure(String error) {
       return new ReconcileResult(List.of(error), 0);
     }
 

@@ -34,7 +34,7 @@ final class RestartInjector extends Injector {
 
   private boolean shutsDownGracefully;
   private boolean hasChangeBegun;
-  private boolean isChanging;
+  private boolean isChangingFiles;
   private boolean isAborted;
 
   RestartInjector(Step step, RestartScheduler restarts, @Nullable FileCorruption corruption) {
@@ -49,15 +49,15 @@ final class RestartInjector extends Injector {
     return node;
   }
 
-  boolean isUpgrade() {
+  boolean changesVersion() {
     return corruption == null;
   }
 
   boolean isRollback() {
-    return isUpgrade() && !isForward();
+    return changesVersion() && !installsNewVersion();
   }
 
-  private boolean isForward() {
+  private boolean installsNewVersion() {
     return definition.fault().variant() == UpgradeShape.FORWARD;
   }
 
@@ -82,8 +82,8 @@ final class RestartInjector extends Injector {
             return;
           }
           Optional<String> blocker =
-              isUpgrade()
-                  ? context.nodes.versionChangeBlocker(node, isForward())
+              changesVersion()
+                  ? context.nodes.versionChangeBlocker(node, installsNewVersion())
                   : Optional.empty();
           if (condition == NodeCondition.EXITED && !context.nodes.hasRefusedRollback(node)) {
             context.nodes.recordExit(node);
@@ -96,7 +96,7 @@ final class RestartInjector extends Injector {
                 Effect.INEFFECTIVE,
                 "called off, because the new version did not serve both writes and reads");
           } else {
-            shutsDownGracefully = isUpgrade() && condition == NodeCondition.RUNNING;
+            shutsDownGracefully = changesVersion() && condition == NodeCondition.RUNNING;
             step.start(fault, "");
           }
         });
@@ -105,8 +105,8 @@ final class RestartInjector extends Injector {
   @Override
   void inject(ActiveFault active) {
     if (!shutsDownGracefully
-        || context.reconciler.faults().condition(node) != NodeCondition.RUNNING) {
-      kill();
+        || context.reconciler.faults().expectedCondition(node) != NodeCondition.RUNNING) {
+      killThenApplyChange();
       return;
     }
     long deadlineNanos = context.access.loop.nowNanos() + SHUTDOWN_TIMEOUT.toNanos();
@@ -116,30 +116,31 @@ final class RestartInjector extends Injector {
             context.access.call(
                 () -> context.access.cluster.terminate(node),
                 ClusterAccess.ACTION_TIMEOUT,
-                (unused, unused2) -> awaitShutdown(deadlineNanos)));
+                (unused, unused2) -> awaitShutdownThenKill(deadlineNanos)));
   }
 
-  private void awaitShutdown(long deadlineNanos) {
+  private void awaitShutdownThenKill(long deadlineNanos) {
     context.access.call(
         () -> context.access.cluster.condition(node),
         ClusterAccess.QUERY_TIMEOUT,
         (condition, unused) -> {
           if (condition == NodeCondition.DOWN || condition == NodeCondition.EXITED) {
-            kill();
+            killThenApplyChange();
           } else if (context.access.loop.nowNanos() >= deadlineNanos) {
             step.recordEffect(
                 Effect.PENDING,
                 "killed, because it did not shut down within "
                     + SHUTDOWN_TIMEOUT.toSeconds()
                     + " s");
-            kill();
+            killThenApplyChange();
           } else if (step.isActive()) {
-            context.access.loop.after(POLL_INTERVAL.toNanos(), () -> awaitShutdown(deadlineNanos));
+            context.access.loop.after(
+                POLL_INTERVAL.toNanos(), () -> awaitShutdownThenKill(deadlineNanos));
           }
         });
   }
 
-  private void kill() {
+  private void killThenApplyChange() {
     if (!step.isActive()) {
       return;
     }
@@ -148,7 +149,7 @@ final class RestartInjector extends Injector {
         result -> {
           step.reportInjectionErrors(result);
           if (step.isActive() && result.errors().isEmpty()) {
-            applyChange();
+            installVersionOrCorruptData();
           } else if (step.isActive()) {
             step.recordEffect(Effect.INEFFECTIVE, node + " could not be stopped");
             step.stop();
@@ -156,17 +157,17 @@ final class RestartInjector extends Injector {
         });
   }
 
-  private void applyChange() {
+  private void installVersionOrCorruptData() {
     hasChangeBegun = true;
-    isChanging = true;
+    isChangingFiles = true;
     FileCorruption fileCorruption = corruption;
     if (fileCorruption == null) {
       context.access.call(
-          () -> context.access.cluster.install(node, isForward()),
+          () -> context.access.cluster.install(node, installsNewVersion()),
           ClusterAccess.LONG_ACTION_TIMEOUT,
           (unused, error) -> {
             if (error == null) {
-              context.nodes.recordInstall(node, isForward());
+              context.nodes.recordInstalledVersion(node, installsNewVersion());
               step.recordEffect(Effect.EFFECTIVE, "");
             }
             onChangeApplied(error);
@@ -190,7 +191,7 @@ final class RestartInjector extends Injector {
   }
 
   private void onChangeApplied(@Nullable Throwable error) {
-    isChanging = false;
+    isChangingFiles = false;
     if (error != null) {
       // The node's data may be in any state now, so the system is not to blame for what follows.
       String failure =
@@ -214,7 +215,7 @@ final class RestartInjector extends Injector {
       // A node that is shutting down still looks healthy, and would not be restarted.
       context.reconciler.add(fault, result -> {});
     }
-    if (!isChanging) { // Otherwise the node would start while its files are being changed.
+    if (!isChangingFiles) { // Otherwise the node would start while its files are being changed.
       step.stop();
     }
   }
@@ -226,7 +227,7 @@ final class RestartInjector extends Injector {
 
   @Override
   void awaitRecovery(ActiveFault active, Consumer<List<String>> onDone) {
-    if (isUpgrade()) {
+    if (changesVersion()) {
       restarts.awaitReady(node, () -> onDone.accept(List.of()));
     } else {
       onDone.accept(List.of());

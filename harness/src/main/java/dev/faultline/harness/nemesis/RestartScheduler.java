@@ -45,7 +45,7 @@ public final class RestartScheduler {
   /** The number of writes that had been acknowledged when the upgrade was complete; 0 before. */
   private long writesBeforeNewVersion;
 
-  private long valuesRead;
+  private long readsWithValueCount;
   private long valuesReadBeforeNewVersion;
   private boolean newVersionDidNotServe;
 
@@ -61,7 +61,7 @@ public final class RestartScheduler {
         .upgradable()
         .forEach(node -> {
           context.log.version(node, false, Optional.empty());
-          queryVersion(node, () -> {});
+          queryAndLogVersion(node, () -> {});
         });
   }
 
@@ -104,10 +104,10 @@ public final class RestartScheduler {
 
   /** Starts the steps that need neither a busy node nor a second upgrade at the same time. */
   private void startNext() {
-    boolean isUpgrading = running.stream().anyMatch(RestartInjector::isUpgrade);
+    boolean isUpgrading = running.stream().anyMatch(RestartInjector::changesVersion);
     for (RestartInjector restart : List.copyOf(queue)) {
       boolean isBusy = running.stream().anyMatch(other -> other.node().equals(restart.node()));
-      if (!isBusy && !(isUpgrading && restart.isUpgrade())) {
+      if (!isBusy && !(isUpgrading && restart.changesVersion())) {
         queue.remove(restart);
         running.add(restart);
         if (restart.isRollback()) {
@@ -116,7 +116,7 @@ public final class RestartScheduler {
           restart.execute();
         }
       }
-      isUpgrading |= restart.isUpgrade(); // The steps of an upgrade keep their order.
+      isUpgrading |= restart.changesVersion(); // The steps of an upgrade keep their order.
     }
   }
 
@@ -131,7 +131,8 @@ public final class RestartScheduler {
     }
     boolean lacksWrite =
         writesBeforeNewVersion > 0 && context.acknowledgedWrites == writesBeforeNewVersion;
-    boolean lacksRead = valuesReadBeforeNewVersion > 0 && valuesRead == valuesReadBeforeNewVersion;
+    boolean lacksRead =
+        valuesReadBeforeNewVersion > 0 && readsWithValueCount == valuesReadBeforeNewVersion;
     if ((lacksWrite || lacksRead) && !nodes.hasCrashed() && !newVersionDidNotServe) {
       if (context.access.loop.nowNanos() < deadlineNanos) {
         context.access.loop.after(
@@ -150,7 +151,7 @@ public final class RestartScheduler {
 
   /** Counts a read that has returned a value. */
   public void valueRead() {
-    valuesRead++;
+    readsWithValueCount++;
   }
 
   private boolean isIdle() {
@@ -161,11 +162,11 @@ public final class RestartScheduler {
     queue.remove(restart);
     running.remove(restart);
     if (nodes.wereAllUpgraded()
-        && restart.isUpgrade()
+        && restart.changesVersion()
         && !restart.isRollback()
         && writesBeforeNewVersion == 0) {
       writesBeforeNewVersion = context.acknowledgedWrites;
-      valuesReadBeforeNewVersion = valuesRead;
+      valuesReadBeforeNewVersion = readsWithValueCount;
     }
     startNext();
     if (isIdle()) {
@@ -211,7 +212,7 @@ public final class RestartScheduler {
         ClusterAccess.QUERY_TIMEOUT.multipliedBy(2),
         (isReady, unused) -> {
           if (Boolean.TRUE.equals(isReady)) {
-            queryVersion(node, onDone);
+            queryAndLogVersion(node, onDone);
           } else {
             context.access.loop.after(
                 ClusterAccess.POLL_INTERVAL.toNanos(),
@@ -222,14 +223,14 @@ public final class RestartScheduler {
 
   private CompletionStage<Boolean> isReady(String node) {
     CompletionStage<Boolean> hasLeader =
-        context.access.reportsStatus(node)
+        context.access.supportsStatusQueries(node)
             ? context.access.cluster.status(node).thenApply(status -> status.leader() != null)
             : CompletableFuture.completedFuture(true);
     return hasLeader.thenCombine(
         context.access.cluster.checkHealth(node), (leaderKnown, unused) -> leaderKnown);
   }
 
-  private void queryVersion(String node, Runnable onDone) {
+  private void queryAndLogVersion(String node, Runnable onDone) {
     boolean isUpgraded = nodes.isUpgraded(node);
     context.access.call(
         () -> context.access.cluster.version(node),

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * observed proves nothing.
  */
 final class StateInjector extends Injector {
-  private boolean isExtended;
+  private boolean isDurationExtended;
 
   /** Whether the extension expired before the fault had been applied. */
   private boolean expiredBeforeApplied;
@@ -52,7 +52,7 @@ final class StateInjector extends Injector {
             stopEarly("the cluster did not agree");
             return;
           }
-          if (isExtended && !result.errors().isEmpty()) {
+          if (isDurationExtended && !result.errors().isEmpty()) {
             step.stop(); // Applying the fault used up its duration and then failed.
             return;
           }
@@ -66,7 +66,7 @@ final class StateInjector extends Injector {
           if (expiredBeforeApplied) {
             extendDuration();
           }
-          verifyEffect(fault);
+          startEffectVerifier(fault);
           definition.until().ifPresent(condition -> await(condition, fault));
           step.notifyStarted();
         });
@@ -80,7 +80,7 @@ final class StateInjector extends Injector {
             fault.targets(),
             context,
             () -> {
-              if (step.isActive() && !isExtended) {
+              if (step.isActive() && !isDurationExtended) {
                 step.cancelTimer();
                 onDurationElapsed();
               }
@@ -90,18 +90,18 @@ final class StateInjector extends Injector {
 
   @Override
   long missingWrites() {
-    return conditionWait == null ? 0 : conditionWait.missingWrites();
+    return conditionWait == null ? 0 : conditionWait.writesStillNeeded();
   }
 
-  private void verifyEffect(ActiveFault fault) {
+  private void startEffectVerifier(ActiveFault fault) {
     EffectVerifier newVerifier =
         new EffectVerifier(
             fault,
             definition.duration(),
             context,
             confirmed -> {
-              step.recordEffect(confirmed.effect(), confirmed.detail());
-              if (isExtended) {
+              step.recordEffect(confirmed.effect(), confirmed.describeEffect());
+              if (isDurationExtended) {
                 step.stop();
               }
             });
@@ -118,7 +118,7 @@ final class StateInjector extends Injector {
   }
 
   private void extendDuration() {
-    isExtended = true;
+    isDurationExtended = true;
     step.setTimer(definition.duration(), this::onExtensionElapsed);
   }
 
@@ -160,9 +160,9 @@ final class StateInjector extends Injector {
     } else if (currentVerifier.effect() == Effect.PENDING) {
       currentVerifier.stop();
       if (currentVerifier.isConfirmedByProbes()) {
-        step.recordEffect(currentVerifier.effect(), currentVerifier.detail());
+        step.recordEffect(currentVerifier.effect(), currentVerifier.describeEffect());
       } else { // The schedule of later faults depends on probes only, in simulation too.
-        step.recordUnconfirmedEffect(currentVerifier.effect(), currentVerifier.detail());
+        step.recordUnconfirmedEffect(currentVerifier.effect(), currentVerifier.describeEffect());
       }
     }
     step.addDetail(stopReason);
@@ -185,8 +185,8 @@ final class StateInjector extends Injector {
     new HealCheck(
             context,
             fault.observedLinks(context.access.cluster.nodes()),
-            affectedNodes(fault),
-            fault.disconnected(),
+            nodesThatMustRecover(fault),
+            fault.disconnectedNodes(),
             ClusterAccess.HEAL_TIMEOUT,
             onDone)
         .poll();
@@ -211,7 +211,7 @@ final class StateInjector extends Injector {
             .allMatch(node -> context.nodes.lastObserved.get(node) == condition);
   }
 
-  private static List<String> affectedNodes(ActiveFault fault) {
+  private static List<String> nodesThatMustRecover(ActiveFault fault) {
     if (fault.mayCrashTargets()) {
       return fault.targets();
     }

@@ -119,7 +119,7 @@ final class Step {
         result -> {
           result.errors().forEach(this::reportProblem);
           result.harnessErrors().forEach(context.log::removalFailed);
-          reportStopped();
+          logStopAndFireTriggers();
           injector.awaitRecovery(active, this::onRecoveryChecked);
         });
   }
@@ -151,7 +151,7 @@ final class Step {
   void endUnapplied(List<String> targets, Effect effect, String reason) {
     setOutcome(targets, effect, reason);
     context.log.started(record);
-    reportStopped();
+    logStopAndFireTriggers();
     end();
   }
 
@@ -168,7 +168,7 @@ final class Step {
     end();
   }
 
-  private void reportStopped() {
+  private void logStopAndFireTriggers() {
     context.log.stopped(record);
     context.triggers.onEvent(new Trigger.FaultStopped(definition.id()));
   }

@@ -40,7 +40,7 @@ final class TargetLookup {
   private final FaultStep definition;
   private final StepContext context;
   private final BiConsumer<ActiveFault, String> onResolved;
-  private boolean waited;
+  private boolean hasAwaitedReachability;
 
   /** Creates a lookup that starts or skips {@code step}, unless that ends first. */
   TargetLookup(Step step) {
@@ -60,20 +60,24 @@ final class TargetLookup {
     this.onResolved = onResolved;
   }
 
-  void find() {
+  void startLookup() {
     if (definition.fault().needsLeader()) {
       Duration timeout = isFirstTimedOfKind() ? FIRST_FAULT_LEADER_TIMEOUT : LEADER_TIMEOUT;
-      findLeader(context.access.loop.nowNanos() + timeout.toNanos());
+      awaitLeaderThenResolve(context.access.loop.nowNanos() + timeout.toNanos());
     } else {
       resolveTargets(null);
     }
   }
 
+  /**
+   * Returns whether the step starts at a fixed time, and no fault of its kind has been confirmed
+   * yet.
+   */
   private boolean isFirstTimedOfKind() {
     return definition.trigger() instanceof Trigger.At && !step.isKindConfirmed();
   }
 
-  private void findLeader(long deadlineNanos) {
+  private void awaitLeaderThenResolve(long deadlineNanos) {
     context.leaderFinder.find(
         FaultScope.of(definition.fault().spec(), context.access.roles).leaderCandidates(),
         leader -> {
@@ -84,7 +88,7 @@ final class TargetLookup {
             resolveTargets(leader);
           } else if (context.access.loop.nowNanos() < deadlineNanos) {
             context.access.loop.after(
-                ClusterAccess.POLL_INTERVAL.toNanos(), () -> findLeader(deadlineNanos));
+                ClusterAccess.POLL_INTERVAL.toNanos(), () -> awaitLeaderThenResolve(deadlineNanos));
           } else {
             step.skip(List.of(), "no leader was found");
           }
@@ -131,7 +135,7 @@ final class TargetLookup {
               conditions.put(node, condition);
             }
             if (--pending[0] == 0) {
-              selectLiveTargets(fault, conditions, leaderDetail);
+              resolveToLiveTargetsOrSkip(fault, conditions, leaderDetail);
             }
           });
     }
@@ -144,26 +148,26 @@ final class TargetLookup {
    * triggered by an event, for which milliseconds matter.
    */
   private void awaitReachable(ActiveFault fault, String leaderDetail) {
-    if (waited || !isFirstTimedOfKind()) {
+    if (hasAwaitedReachability || !isFirstTimedOfKind()) {
       onResolved.accept(fault, leaderDetail);
       return;
     }
-    waited = true;
+    hasAwaitedReachability = true;
     new HealCheck(
             context,
             fault.observedLinks(context.access.cluster.nodes()),
             Set.of(),
-            fault.disconnected(),
+            fault.disconnectedNodes(),
             definition.duration(),
             unused -> {
               if (!step.ended()) {
-                find(); // The leader may have changed meanwhile.
+                startLookup(); // The leader may have changed meanwhile.
               }
             })
         .poll();
   }
 
-  private void selectLiveTargets(
+  private void resolveToLiveTargetsOrSkip(
       ActiveFault fault, Map<String, NodeCondition> conditions, String leaderDetail) {
     if (step.ended()) {
       return;
@@ -177,6 +181,7 @@ final class TargetLookup {
     }
   }
 
+  /** Returns whether the fault applies to a node in this state. Also records an exited node. */
   private boolean canTarget(String node, @Nullable NodeCondition condition) {
     NodeCondition desired = definition.fault().action().condition();
     return switch (condition) {

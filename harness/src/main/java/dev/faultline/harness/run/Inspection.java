@@ -58,7 +58,7 @@ public record Inspection(List<Node> nodes, Optional<Divergence> divergence) {
           try {
             captured.complete(
                 new Inspection(
-                    snapshots(environment.cluster(), directory),
+                    writeNodeSnapshots(environment.cluster(), directory),
                     Divergence.of(stored, replayed)
                         .filter(first -> first.timeNanos() < at.toNanos())));
           } catch (IOException e) {
@@ -86,13 +86,14 @@ public record Inspection(List<Node> nodes, Optional<Divergence> divergence) {
     if (!captured.isDone()) {
       return Optional.empty();
     }
-    Inspection inspection = LocalEnvironment.result(captured);
+    Inspection inspection = LocalEnvironment.joinAndUnwrap(captured);
     inspection.writeStacks(
         directory); // Outside the event loop, since finding source lines is slow.
     return Optional.of(inspection);
   }
 
-  private static List<Node> snapshots(VirtualCluster cluster, Path directory) throws IOException {
+  private static List<Node> writeNodeSnapshots(VirtualCluster cluster, Path directory)
+      throws IOException {
     List<Node> nodes = new ArrayList<>();
     for (String name : cluster.nodes()) {
       Path folder = Files.createDirectories(directory.resolve(name));

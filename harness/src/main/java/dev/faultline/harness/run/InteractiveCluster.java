@@ -86,7 +86,7 @@ public final class InteractiveCluster implements AutoCloseable {
   private InteractiveCluster(RunRequest request, Recorder recorder)
       throws EnvironmentException, IOException {
     this.files = new RunFiles(request, RunListener.SILENT);
-    files.sweepOrphans();
+    files.cleanUpAfterKilledRuns();
     this.directory = files.createDirectory(Instant.now());
     this.environment = new LocalEnvironment(request, directory, new Interruptions());
     environment.allowUnplannedFaults();
@@ -176,7 +176,7 @@ public final class InteractiveCluster implements AutoCloseable {
         .thenComposeAsync(Supplier::get, environment.scheduler()::post);
   }
 
-  private static <T> T result(CompletionStage<T> stage) {
+  private static <T> T awaitResult(CompletionStage<T> stage) {
     return stage.toCompletableFuture().join();
   }
 
@@ -213,7 +213,7 @@ public final class InteractiveCluster implements AutoCloseable {
 
   /** Queries all nodes and returns the current leader; empty if no node claims leadership. */
   public Optional<String> leader() {
-    return result(
+    return awaitResult(
             // One query per node.
             onLoop(() -> new ClusterWatch(environment.scheduler(), cluster).pollStatus()))
         .leader()
@@ -237,7 +237,7 @@ public final class InteractiveCluster implements AutoCloseable {
     FaultStep step =
         new FaultStep(
             "strike-" + injectionCount, new Trigger.At(Duration.ZERO), UNTIL_HEALED, fault);
-    return result(onLoop(() -> nemesis.injectNow(step, EFFECT_TIMEOUT)));
+    return awaitResult(onLoop(() -> nemesis.injectNow(step, EFFECT_TIMEOUT)));
   }
 
   /**
@@ -247,14 +247,14 @@ public final class InteractiveCluster implements AutoCloseable {
    * @return descriptions of the remaining problems; empty if there are none
    */
   public synchronized List<String> heal() {
-    List<String> problems = result(nemesis.healAll());
+    List<String> problems = awaitResult(nemesis.healAll());
     nemesis = newPlanRunner(); // A runner injects no more faults after it has healed everything.
     if (!problems.isEmpty()) {
       return problems;
     }
-    return result(onLoop(setup::finish))
+    return awaitResult(onLoop(setup::finish))
         .map(List::of)
-        .orElseGet(() -> result(onLoop(this::awaitReady)));
+        .orElseGet(() -> awaitResult(onLoop(this::awaitReady)));
   }
 
   /**

@@ -74,7 +74,7 @@ final class LocalEnvironment implements RunEnvironment {
   private final RandomGenerator random;
   private final GcPauses gc = new GcPauses();
   private final ChaosSource chaos;
-  private volatile @Nullable LocalCommandRunner commands;
+  private volatile @Nullable LocalCommandRunner localCommandRunner;
   private final RealScheduler loop;
   private final ExecutorService blocking =
       Executors.newSingleThreadExecutor(
@@ -100,10 +100,10 @@ final class LocalEnvironment implements RunEnvironment {
 
   @Override
   public <T> T await(CompletionStage<T> stage) throws EnvironmentException, IOException {
-    return result(stage);
+    return joinAndUnwrap(stage);
   }
 
-  static <T> T result(CompletionStage<T> stage) throws EnvironmentException, IOException {
+  static <T> T joinAndUnwrap(CompletionStage<T> stage) throws EnvironmentException, IOException {
     try {
       return stage.toCompletableFuture().join();
     } catch (CompletionException e) {
@@ -160,19 +160,19 @@ final class LocalEnvironment implements RunEnvironment {
             request.scenario().cluster().nodeNames(),
             request.links(),
             request.scenario().seed().fork("links").value(),
-            RunFiles.data(directory),
+            RunFiles.dataDirectory(directory),
             directory.logs(),
             request
                 .certificates()
                 .map(certificates ->
-                    new NodeCertificates(certificates, RunFiles.certificates(directory))),
+                    new NodeCertificates(certificates, RunFiles.certificatesDirectory(directory))),
             needs.contains(Capability.DISK),
             allowsUnplannedFaults || needs.contains(Capability.CLOCK_SET),
             request.upgrade());
     try {
       cleanUpFailedStart();
       if (request.certificates().isPresent()) {
-        request.certificates().get().writeClient(RunFiles.certificates(directory));
+        request.certificates().get().writeClient(RunFiles.certificatesDirectory(directory));
       }
       return switch (request.scenario().cluster().kind()) {
         case PROCESS -> ProcessCluster.create(layout, ledger, random, events);
@@ -203,13 +203,13 @@ final class LocalEnvironment implements RunEnvironment {
     List<CommandRunner> runners = new ArrayList<>(cluster.commandRunners());
     Optional<Path> folder = request.scenario().load().commands();
     if (folder.isPresent()) {
-      commands =
+      localCommandRunner =
           new LocalCommandRunner(
               folder.get(),
               CommandFiles.addressVariables(cluster.workloadEndpoints()),
               directory.logs(),
               ledger);
-      runners.add(commands);
+      runners.add(localCommandRunner);
     } else if (!runners.isEmpty()) {
       runners.add(
           new HealthCommandRunner(cluster.nodes(), cluster::checkHealth, List.copyOf(runners)));
@@ -220,8 +220,8 @@ final class LocalEnvironment implements RunEnvironment {
   @Override
   public Map<String, Path> assertions(ManagedCluster cluster) {
     Map<String, Path> files = new LinkedHashMap<>(cluster.assertions());
-    if (commands != null) {
-      files.put(commands.name(), commands.assertions());
+    if (localCommandRunner != null) {
+      files.put(localCommandRunner.name(), localCommandRunner.assertions());
     }
     return files;
   }
@@ -235,7 +235,7 @@ final class LocalEnvironment implements RunEnvironment {
       Files.deleteIfExists(directory.logs(node).resolve("node.log"));
       new ProgramOutput(directory.logs(node)).deleteAssertions();
     }
-    FileTree.delete(RunFiles.data(directory));
+    FileTree.delete(RunFiles.dataDirectory(directory));
   }
 
   @Override
@@ -290,10 +290,10 @@ final class LocalEnvironment implements RunEnvironment {
   @Override
   public void close() throws IOException {
     chaos.close();
-    if (commands != null) {
-      commands.close();
+    if (localCommandRunner != null) {
+      localCommandRunner.close();
     }
-    FileTree.delete(RunFiles.certificates(directory));
+    FileTree.delete(RunFiles.certificatesDirectory(directory));
     loop.close();
     blocking.shutdown();
     gc.close();

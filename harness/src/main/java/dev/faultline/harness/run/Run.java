@@ -93,7 +93,7 @@ public final class Run {
 
     RunFiles files = new RunFiles(request, listener);
     if (!isSimulated()) {
-      files.sweepOrphans();
+      files.cleanUpAfterKilledRuns();
     }
     RunStore store = new RunStore(request, listener);
     RunDirectory directory = store.directory();
@@ -108,11 +108,11 @@ public final class Run {
       RunExecutor.RecordingSource recording =
           () -> {
             chaosWarnings.addAll(ChaosSource.addTo(directory, request.scenario()));
-            return new Recording(read(directory), directory.logs());
+            return new Recording(readHistory(directory), directory.logs());
           };
       run =
           new RunExecutor(request, listener, interruptions, metrics, Optional.empty())
-              .execute(environment, () -> openHistory(directory), recording)
+              .execute(environment, () -> openHistoryAndMarkLatest(directory), recording)
               .orElseThrow();
       performanceMetrics = environment::performanceMetrics;
       SitesFile.write(directory, environment.callSites());
@@ -145,7 +145,7 @@ public final class Run {
     return request.scenario().cluster().kind() == ClusterKind.SIMULATED;
   }
 
-  private Recorder openHistory(RunDirectory directory) throws IOException {
+  private Recorder openHistoryAndMarkLatest(RunDirectory directory) throws IOException {
     HistoryRecorder history =
         HistoryRecorder.create(directory.historyNdjson(), interruptions::abortOnHistoryError);
     directory.makeLatest();
@@ -160,7 +160,7 @@ public final class Run {
     interruptions.interrupt();
   }
 
-  private History read(RunDirectory directory) throws IOException {
+  private History readHistory(RunDirectory directory) throws IOException {
     try {
       return HistoryReader.read(directory.historyNdjson());
     } catch (HistoryFormatException e) {

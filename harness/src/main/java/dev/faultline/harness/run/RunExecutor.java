@@ -75,14 +75,14 @@ record RunExecutor(
     }
     listener.phase("checking");
     Recording recording = source.read();
-    Optional<List<CheckResult>> checked = check(recording);
+    Optional<List<CheckResult>> checked = checkUnlessCancelled(recording);
     listener.ended();
     History history = recording.history();
     return checked.map(results ->
         new RunRecord(history, results, verdict(results, history, cluster.get()), cluster.get()));
   }
 
-  private Optional<List<CheckResult>> check(Recording recording) {
+  private Optional<List<CheckResult>> checkUnlessCancelled(Recording recording) {
     Checker checker = request.workload().checker();
     if (cancellation.isEmpty()) {
       return Optional.of(CheckerSuite.of(checker, request.scenario()).check(recording));

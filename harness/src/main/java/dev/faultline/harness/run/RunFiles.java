@@ -41,7 +41,7 @@ import java.util.function.Function;
 /** Manages the files of a run: ledgers, the run directory, and the nodes' data. */
 public record RunFiles(RunRequest request, RunListener listener) {
 
-  void sweepOrphans() throws EnvironmentException {
+  void cleanUpAfterKilledRuns() throws EnvironmentException {
     try {
       List<String> cleanedUp =
           new OrphanSweeper(
@@ -110,18 +110,18 @@ public record RunFiles(RunRequest request, RunListener listener) {
     }
   }
 
-  static Path data(RunDirectory directory) {
+  static Path dataDirectory(RunDirectory directory) {
     return directory.path().resolve("data");
   }
 
-  static Path certificates(RunDirectory directory) {
+  static Path certificatesDirectory(RunDirectory directory) {
     return directory.path().resolve("tls");
   }
 
   /** Trims the nodes' data to the default size limit. Returns empty if that fails. */
   Optional<RetainedData> trimData(RunDirectory directory) {
     try {
-      return Optional.of(new NodeData(data(directory)).trim());
+      return Optional.of(new NodeData(dataDirectory(directory)).trim());
     } catch (IOException e) {
       listener.phase("could not trim the nodes' data, so all of it is kept: " + e.getMessage());
       return Optional.empty();
@@ -134,7 +134,7 @@ public record RunFiles(RunRequest request, RunListener listener) {
    */
   void deleteData(RunDirectory directory) {
     try {
-      FileTree.delete(data(directory));
+      FileTree.delete(dataDirectory(directory));
     } catch (IOException e) {
       listener.phase("could not delete the nodes' data: " + e.getMessage());
     }
@@ -176,7 +176,7 @@ public record RunFiles(RunRequest request, RunListener listener) {
       for (Path node :
           Files.isDirectory(directory) ? MoreFiles.listFiles(directory) : List.<Path>of()) {
         long nodeBytes = 0;
-        for (DataFile file : latestFirst(node)) {
+        for (DataFile file : listFilesNewestFirst(node)) {
           if (nodeBytes + file.bytes() <= maxBytes) {
             nodeBytes += file.bytes();
             makeSparse(file);
@@ -190,10 +190,10 @@ public record RunFiles(RunRequest request, RunListener listener) {
       return new RetainedData(retainedBytes, deletedBytes);
     }
 
-    private static List<DataFile> latestFirst(Path node) throws IOException {
+    private static List<DataFile> listFilesNewestFirst(Path nodeDirectory) throws IOException {
       List<DataFile> files = new ArrayList<>();
       try {
-        for (Path path : MoreFiles.fileTraverser().breadthFirst(node)) {
+        for (Path path : MoreFiles.fileTraverser().breadthFirst(nodeDirectory)) {
           if (Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
             files.add(new DataFile(path, Files.getLastModifiedTime(path), writtenBytes(path)));
           }

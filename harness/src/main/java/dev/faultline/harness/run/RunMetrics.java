@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
-/** Computes the performance metrics ({@linkplain RunMetric figures}) of a simulated run. */
+/** Computes the performance metrics ({@code RunMetric}) of a simulated run. */
 final class RunMetrics {
 
   /** The names of read-only operations. */
@@ -28,17 +28,18 @@ final class RunMetrics {
    */
   static Map<RunMetric, Double> of(History history, ClusterWorkStats counters) {
     Map<RunMetric, Double> metrics = new EnumMap<>(RunMetric.class);
-    putAverage(metrics, RunMetric.ELECTION_TERMS, counters.terms(), counters.elections());
-    putAverage(metrics, RunMetric.ELECTION_NANOS, counters.electionNanos(), counters.elections());
+    putAverageIfPositive(metrics, RunMetric.ELECTION_TERMS, counters.terms(), counters.elections());
+    putAverageIfPositive(
+        metrics, RunMetric.ELECTION_NANOS, counters.electionNanos(), counters.elections());
     long writes = acknowledgedWrites(history);
-    putAverage(metrics, RunMetric.WRITE_MESSAGES, counters.messages(), writes);
-    putAverage(metrics, RunMetric.WRITE_SYNCS, counters.syncs(), writes);
+    putAverageIfPositive(metrics, RunMetric.WRITE_MESSAGES, counters.messages(), writes);
+    putAverageIfPositive(metrics, RunMetric.WRITE_SYNCS, counters.syncs(), writes);
     meanNanosToFirstSuccess(history)
         .ifPresent(nanos -> metrics.put(RunMetric.FIRST_ANSWER_NANOS, Math.max(1, nanos)));
     return metrics;
   }
 
-  private static void putAverage(
+  private static void putAverageIfPositive(
       Map<RunMetric, Double> metrics, RunMetric metric, long total, long count) {
     if (count > 0 && total > 0) {
       metrics.put(metric, (double) total / count);

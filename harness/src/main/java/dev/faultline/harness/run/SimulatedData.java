@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedData implements Closeable {
 
   private @Nullable VirtualCluster cluster;
+
+  /** Releases the cluster's files when it is closed. */
   private Closeable retention = () -> {};
 
   /** Retains the files of a new cluster. Those of an earlier one must have been released. */
@@ -32,7 +34,7 @@ final class SimulatedData implements Closeable {
     }
     try {
       for (String node : cluster.nodes()) {
-        cluster.copyData(node, RunFiles.data(directory).resolve(node));
+        cluster.copyData(node, RunFiles.dataDirectory(directory).resolve(node));
       }
     } catch (IOException e) {
       listener.phase("could not keep the nodes' data: " + e);

@@ -57,7 +57,7 @@ final class SimulatedEnvironment implements RunEnvironment {
 
   private Optional<CommandFiles> commands = Optional.empty();
   private List<CommandRunner> runners = List.of();
-  private @Nullable SimulatedData data;
+  private @Nullable SimulatedData dataRetainer;
 
   /**
    * Creates an environment.
@@ -82,7 +82,7 @@ final class SimulatedEnvironment implements RunEnvironment {
 
   /** Makes {@code holder} retain the nodes' files when the cluster is closed. Returns this. */
   SimulatedEnvironment retaining(SimulatedData holder) {
-    data = holder;
+    dataRetainer = holder;
     return this;
   }
 
@@ -94,7 +94,7 @@ final class SimulatedEnvironment implements RunEnvironment {
   @Override
   public <T> T await(CompletionStage<T> stage) throws EnvironmentException, IOException {
     runUntil(stage.toCompletableFuture()::isDone);
-    return LocalEnvironment.result(stage);
+    return LocalEnvironment.joinAndUnwrap(stage);
   }
 
   /**
@@ -107,7 +107,7 @@ final class SimulatedEnvironment implements RunEnvironment {
     CompletableFuture<T> future = stage.toCompletableFuture();
     runUntil(() -> future.isDone() || cancellation.isDone());
     if (future.isDone()) {
-      return Optional.of(LocalEnvironment.result(stage));
+      return Optional.of(LocalEnvironment.joinAndUnwrap(stage));
     }
     CompletableFuture<Boolean> closed = new CompletableFuture<>();
     scheduler.post(() -> { // The cluster is confined to the scheduler.
@@ -121,7 +121,7 @@ final class SimulatedEnvironment implements RunEnvironment {
       }
     });
     runUntil(closed::isDone);
-    var unused = LocalEnvironment.result(closed);
+    var unused = LocalEnvironment.joinAndUnwrap(closed);
     return Optional.empty();
   }
 
@@ -186,8 +186,8 @@ final class SimulatedEnvironment implements RunEnvironment {
       throws EnvironmentException, IOException {
     Scenario scenario = request.scenario();
     List<String> nodes = scenario.cluster().nodeNames();
-    if (data != null) {
-      data.close(); // An earlier attempt holds the directory that the new one needs.
+    if (dataRetainer != null) {
+      dataRetainer.close(); // An earlier attempt holds the directory that the new one needs.
     }
     VirtualCluster created =
         simulator.create(
@@ -204,8 +204,8 @@ final class SimulatedEnvironment implements RunEnvironment {
                 isEnabled(SimulatorFeature.WRITE_TRACKING),
                 request.certificates()));
     cluster = Optional.of(created);
-    if (data != null) {
-      data.retain(created);
+    if (dataRetainer != null) {
+      dataRetainer.retain(created);
     }
     request.upgrade().ifPresent(created::prepareUpgrade);
     Optional<Path> folder = scenario.load().commands();

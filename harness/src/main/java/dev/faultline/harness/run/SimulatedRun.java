@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
  * The result of a simulated run that is executed synchronously and stores nothing; its history
  * stays in memory. {@link Run} can repeat the same run and store it.
  *
+ * @param events the number of events that the simulator's scheduler has run
  * @param coveragePoints the hit count of each coverage point that the nodes declare, and of each
  *     assertion that should be reached in some run; 0 if it was not reached
  * @param coveragePairs for each pair of coverage points, the simulated time at which one first
@@ -128,7 +129,7 @@ public record SimulatedRun(
         results,
         run.verdict(),
         environment.scheduler().nowNanos(),
-        environment.scheduler().events(),
+        environment.scheduler().executedTaskCount(),
         coveragePoints,
         coveragePairs,
         closestApproaches,

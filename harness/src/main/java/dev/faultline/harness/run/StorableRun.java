@@ -70,14 +70,14 @@ final class StorableRun {
     if (run.isEmpty() || run.get().foundNothing() || !shouldStore.test(run.get())) {
       FileTree.delete(directory.path());
     } else {
-      write(run.get().history());
+      writeHistoryAndMarkLatest(run.get().history());
       SitesFile.write(directory, run.get().sites());
       var unused = store.store(record.orElseThrow(), data, false);
     }
     return run;
   }
 
-  private void write(History history) throws IOException {
+  private void writeHistoryAndMarkLatest(History history) throws IOException {
     try (HistoryRecorder file = HistoryRecorder.create(directory.historyNdjson(), unused -> {})) {
       for (int i = 0; i < history.size(); i++) {
         file.record(history.event(i));

@@ -57,7 +57,7 @@ public record ClusterSettings(
           "JARS",
           "",
           "Comma-separated jars with custom systems, drivers, workloads or faults.",
-          (given, unused) -> given.elements().map(given::file).toList(),
+          (given, unused) -> given.commaSeparatedElements().map(given::file).toList(),
           jars ->
               jars.isEmpty()
                   ? ""
@@ -74,7 +74,7 @@ public record ClusterSettings(
           "Inject a known bug into the system. See 'list deviations'.",
           (given, all) -> {
             String system = SYSTEM.read(all);
-            return given.optional().map(name -> Systems.canonicalBugName(name, system));
+            return given.nonEmptyText().map(name -> Systems.canonicalBugName(name, system));
           },
           name -> name.orElse(""));
 
@@ -95,8 +95,9 @@ public record ClusterSettings(
           "How network faults are injected: proxies (a TCP proxy on each link), packets (a packet filter) or direct (no network faults). Default: the first that supports the faults.",
           (given, unused) ->
               given
-                  .optional()
-                  .map(text -> ScenarioKey.choose(text, LinkBackend.values(), LinkBackend::label)),
+                  .nonEmptyText()
+                  .map(text ->
+                      ScenarioKey.parseChoice(text, LinkBackend.values(), LinkBackend::label)),
           links -> links.map(LinkBackend::label).orElse(""));
 
   public static final ScenarioKey<Optional<String>> PROGRAM =
@@ -134,7 +135,7 @@ public record ClusterSettings(
           "NAMES",
           "",
           "Comma-separated services of a compose file to inject faults into. Default: all but one-off jobs and clients.",
-          (given, unused) -> given.elements().toList(),
+          (given, unused) -> given.commaSeparatedElements().toList(),
           names ->
               names.isEmpty() ? "" : names.stream().map(ScenarioKey::quoted).toList().toString());
 
@@ -159,10 +160,10 @@ public record ClusterSettings(
           "Use TLS for client and peer connections, with certificates generated for the run. Not available in the in-process simulator.");
 
   public static final ScenarioKey<Duration> HEARTBEAT =
-      ScenarioKey.time("heartbeat", "100ms", "Leader heartbeat interval.");
+      ScenarioKey.positiveDurationKey("heartbeat", "100ms", "Leader heartbeat interval.");
 
   public static final ScenarioKey<Duration> ELECTION =
-      ScenarioKey.time("election", "1s", "Minimum election timeout.");
+      ScenarioKey.positiveDurationKey("election", "1s", "Minimum election timeout.");
 
   static final List<ScenarioKey<?>> KEYS =
       Stream.concat(

@@ -63,8 +63,9 @@ public record FaultSettings(
     }
   }
 
-  private static List<String> patterns(GivenOptions.RawValue given) {
-    List<String> patterns = given.elements().map(text -> text.replaceFirst("/$", "")).toList();
+  private static List<String> parseCorruptFilePatterns(GivenOptions.RawValue given) {
+    List<String> patterns =
+        given.commaSeparatedElements().map(text -> text.replaceFirst("/$", "")).toList();
     for (String pattern : patterns) {
       var unused = glob(pattern);
       if (pattern.isEmpty()
@@ -106,17 +107,17 @@ public record FaultSettings(
                       ? List.of()
                       : specs(given, all),
               kinds -> kinds.isEmpty() ? NONE : kinds.toString())
-          .unusedWhen(FaultSettings::unusedWithPlan);
+          .unusedWhen(FaultSettings::unusedReasonIfPlanGiven);
 
   public static final ScenarioKey<Duration> EVERY =
-      ScenarioKey.time(
+      ScenarioKey.positiveDurationKey(
               "every",
               "6s",
               "Interval between faults of each kind. It is lengthened if it would leave no time between faults.")
           .unusedWhen(FaultSettings::timingUnusedReason);
 
   public static final ScenarioKey<Duration> FAULT_DURATION =
-      ScenarioKey.time("fault-duration", "3s", "How long each fault lasts.")
+      ScenarioKey.positiveDurationKey("fault-duration", "3s", "How long each fault lasts.")
           .unusedWhen(FaultSettings::timingUnusedReason);
 
   public static final ScenarioKey<Optional<EndCondition>> UNTIL =
@@ -125,7 +126,7 @@ public record FaultSettings(
               "CONDITION",
               "",
               "End each fault as soon as a condition holds: 'N writes' (that many more are acknowledged) or other-leader. --fault-duration is then the upper limit.",
-              (given, unused) -> given.optional().map(EndCondition::parse),
+              (given, unused) -> given.nonEmptyText().map(EndCondition::parse),
               until -> until.map(EndCondition::toString).orElse(""))
           .unusedWhen(FaultSettings::timingUnusedReason);
 
@@ -135,14 +136,14 @@ public record FaultSettings(
           "FILE",
           "",
           "Inject exactly the faults of this plan instead of random ones: a file such as a run's plan.json, or its JSON text.",
-          (given, unused) -> given.optional().map(PlanSource::parse),
+          (given, unused) -> given.nonEmptyText().map(PlanSource::parse),
           plan -> plan.map(source -> ScenarioKey.quoted(source.text())).orElse(""));
 
   public static final ScenarioKey<Boolean> FINAL_RESTART =
       ScenarioKey.flag(
               "final-restart",
               "Kill and restart all nodes at the end of the workload, so that damage to their files shows in the final reads.")
-          .unusedWhen(FaultSettings::unusedWithPlan);
+          .unusedWhen(FaultSettings::unusedReasonIfPlanGiven);
 
   public static final ScenarioKey<Boolean> WIPE_ON_RESTART =
       ScenarioKey.flag(
@@ -155,7 +156,7 @@ public record FaultSettings(
           "PATTERNS",
           "",
           "Comma-separated patterns, such as *.wal, of the files or directories that the fault corrupt may damage. Default: all in a node's data directory.",
-          (given, unused) -> patterns(given),
+          (given, unused) -> parseCorruptFilePatterns(given),
           patterns ->
               patterns.isEmpty()
                   ? ""
@@ -169,7 +170,7 @@ public record FaultSettings(
               "Add a fault at a system call of a simulated program, such as 'crash after fsync:db:defrag call 2 on n1'. The action is crash, power-loss, error or stall. A run's sites.txt lists the call sites. Separate several with commas.",
               (given, unused) -> parseFailpoints(given.text()),
               all -> all.isEmpty() ? "" : ScenarioKey.quoted(formatFailpoints(all)))
-          .unusedWhen(FaultSettings::unusedWithPlan);
+          .unusedWhen(FaultSettings::unusedReasonIfPlanGiven);
 
   static final List<ScenarioKey<?>> KEYS =
       List.of(
@@ -236,7 +237,7 @@ public record FaultSettings(
     }
   }
 
-  private static Optional<String> unusedWithPlan(Scenario scenario) {
+  private static Optional<String> unusedReasonIfPlanGiven(Scenario scenario) {
     return Scenario.reasonIf(
         scenario.faults().plan().isPresent(), "the plan (--plan) determines the faults");
   }

@@ -63,11 +63,11 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
       return String.join(",", parts).strip();
     }
 
-    Optional<String> optional() {
+    Optional<String> nonEmptyText() {
       return Optional.of(text()).filter(text -> !text.isEmpty());
     }
 
-    Stream<String> elements() {
+    Stream<String> commaSeparatedElements() {
       return Arrays.stream(text().split(","))
           .map(String::strip)
           .filter(element -> !element.isEmpty());
@@ -125,7 +125,9 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
    */
   public static GivenOptions of(ScenarioKey<?> key, YamlNode value, Path file) {
     return new GivenOptions(
-        Map.of(key, new RawValue(parts(key, value), value.location(), directory(file))));
+        Map.of(
+            key,
+            new RawValue(parts(key, value), value.location(), parentOrWorkingDirectory(file))));
   }
 
   /**
@@ -145,14 +147,16 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
     return StoredScenario.relocate(given, file);
   }
 
-  private static GivenOptions of(YamlNode content, String description, Path file) {
+  private static GivenOptions of(YamlNode content, String contentNameForErrors, Path file) {
     Map<ScenarioKey<?>, RawValue> options = new LinkedHashMap<>();
     for (Map.Entry<String, YamlNode.Entry> entry :
-        content.mapping(description, List.of()).entries().entrySet()) {
+        content.mapping(contentNameForErrors, List.of()).entries().entrySet()) {
       ScenarioKey<?> key = Scenario.keyNamed(entry.getKey());
       YamlNode value = entry.getValue().value();
       String position = Scenario.isPluginKey(key) ? entry.getValue().location() : value.location();
-      if (options.put(key, new RawValue(parts(key, value), position, directory(file))) != null) {
+      if (options.put(
+              key, new RawValue(parts(key, value), position, parentOrWorkingDirectory(file)))
+          != null) {
         throw new UserError(
             entry.getValue().location(),
             "'" + key.word() + "' is set twice; remove one of the two");
@@ -213,6 +217,7 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
     return all;
   }
 
+  /** Returns the texts of a scalar or a list of scalars, and rejects any other value. */
   private static List<String> parts(ScenarioKey<?> key, YamlNode value) {
     List<String> parts = new ArrayList<>();
     for (YamlNode each :
@@ -226,7 +231,7 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
     return List.copyOf(parts);
   }
 
-  private static Path directory(Path file) {
+  private static Path parentOrWorkingDirectory(Path file) {
     return Objects.requireNonNullElse(file.getParent(), WORKING_DIRECTORY);
   }
 
@@ -267,7 +272,10 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
         .derive(merged);
   }
 
-  /** Options that name no system, such as the constant {@link #NONE}, pass on no cache. */
+  /**
+   * Returns options with the values {@code changed} that share this system cache. Options that name
+   * no system, such as the constant {@link #NONE}, pass on no cache.
+   */
   private GivenOptions derive(Map<ScenarioKey<?>, RawValue> changed) {
     return changed.containsKey(ClusterSettings.SYSTEM)
         ? new GivenOptions(changed, systemCache)
@@ -280,7 +288,7 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
 
   /** Returns the value given for {@code key}; empty if it is missing or blank. */
   public Optional<String> text(ScenarioKey<?> key) {
-    return Optional.ofNullable(options.get(key)).flatMap(RawValue::optional);
+    return Optional.ofNullable(options.get(key)).flatMap(RawValue::nonEmptyText);
   }
 
   /**
@@ -302,7 +310,7 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
       boolean isStored =
           given.position().contains(run.scenarioYaml().getFileName() + ":")
               && Files.exists(run.planJson());
-      if (!isStored && given.optional().isPresent() && key.isSetIn(this)) {
+      if (!isStored && given.nonEmptyText().isPresent() && key.isSetIn(this)) {
         chosen.add(key);
       }
     });

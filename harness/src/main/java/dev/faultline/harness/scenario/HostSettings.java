@@ -50,7 +50,7 @@ public record HostSettings(
               "NAME",
               "",
               "User to log in as. Default: from the SSH configuration.",
-              (given, unused) -> given.optional().map(HostSettings::user),
+              (given, unused) -> given.nonEmptyText().map(HostSettings::user),
               user -> user.map(ScenarioKey::quoted).orElse(""))
           .unusedWhen(HostSettings::unusedReason);
 
@@ -60,7 +60,7 @@ public record HostSettings(
               "FILE",
               "",
               "SSH configuration file to use instead of ~/.ssh/config.",
-              (given, unused) -> given.optional().map(given::file),
+              (given, unused) -> given.nonEmptyText().map(given::file),
               file -> file.map(path -> ScenarioKey.quoted(path.toString())).orElse(""))
           .unusedWhen(HostSettings::unusedReason);
 
@@ -76,7 +76,8 @@ public record HostSettings(
               "ADDRS",
               "",
               "Comma-separated client addresses for --cluster existing, such as 10.0.0.1:2379.",
-              (given, unused) -> given.elements().map(HostSettings::endpoint).distinct().toList(),
+              (given, unused) ->
+                  given.commaSeparatedElements().map(HostSettings::endpoint).distinct().toList(),
               all ->
                   all.isEmpty()
                       ? ""
@@ -97,6 +98,7 @@ public record HostSettings(
         scenario.cluster().kind() != ClusterKind.SSH, "it requires --cluster ssh");
   }
 
+  /** Returns {@code name} if it is a valid user name, and throws otherwise. */
   private static String user(String name) {
     if (!USER_NAME.matcher(name).matches()) {
       throw new IllegalArgumentException("'" + name + "' is not a valid user name");
@@ -104,10 +106,11 @@ public record HostSettings(
     return name;
   }
 
+  /** Parses {@code --hosts}, reads any host files, and rejects invalid or repeated hosts. */
   private static List<String> hosts(GivenOptions.RawValue given) {
     List<String> hosts = new ArrayList<>();
     given
-        .elements()
+        .commaSeparatedElements()
         .forEach(name ->
             hosts.addAll(name.contains("/") ? readHostsFile(given.file(name)) : List.of(name)));
     LinkedHashSet<String> seen = new LinkedHashSet<>();

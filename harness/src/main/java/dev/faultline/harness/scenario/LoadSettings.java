@@ -53,10 +53,11 @@ public record LoadSettings(
           rate -> rate == Math.rint(rate) ? Long.toString((long) (double) rate) : rate.toString());
 
   public static final ScenarioKey<Duration> DURATION =
-      ScenarioKey.time("duration", "30s", "How long clients run while faults are injected.");
+      ScenarioKey.positiveDurationKey(
+          "duration", "30s", "How long clients run while faults are injected.");
 
   public static final ScenarioKey<Duration> TIMEOUT =
-      ScenarioKey.time("timeout", "1s", "Timeout for each client request.");
+      ScenarioKey.positiveDurationKey("timeout", "1s", "Timeout for each client request.");
 
   public static final ScenarioKey<List<String>> SKIP_OPERATIONS =
       new ScenarioKey<>(
@@ -64,7 +65,7 @@ public record LoadSettings(
           "NAMES",
           "",
           "Comma-separated operations of the workload, such as txn, that clients do not send. The final reads are not affected.",
-          (given, unused) -> given.elements().toList(),
+          (given, unused) -> given.commaSeparatedElements().toList(),
           names ->
               names.isEmpty() ? "" : names.stream().map(ScenarioKey::quoted).toList().toString());
 
@@ -74,7 +75,7 @@ public record LoadSettings(
           "DIR",
           "",
           "Directory of Antithesis-style test commands to run instead of a workload.",
-          (given, unused) -> given.optional().map(given::file),
+          (given, unused) -> given.nonEmptyText().map(given::file),
           folder -> folder.map(path -> ScenarioKey.quoted(path.toString())).orElse(""));
 
   static final List<ScenarioKey<?>> KEYS =
@@ -95,6 +96,7 @@ public record LoadSettings(
     return clients;
   }
 
+  /** Parses a rate in operations per second, and checks its range. */
   private static double rate(String text) {
     double rate;
     try {

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 public final class MovedFiles {
   private final Optional<Path> originalProject;
   private final boolean hasRunMoved;
-  private final Set<Path> projects = new LinkedHashSet<>();
-  private final Map<String, String> checksums;
+  private final Set<Path> candidateProjectDirectories = new LinkedHashSet<>();
+  private final Map<String, String> recordedChecksumsByPath;
 
   /** Prepares to look for the files of {@code run}. */
   public MovedFiles(RunDirectory run) throws IOException {
@@ -36,22 +36,22 @@ public final class MovedFiles {
     Optional<RunOrigin> origin = RunOrigin.read(run);
     originalProject = origin.map(known -> Path.of(known.workingDirectory()));
     hasRunMoved = origin.isPresent() && !location.equals(Path.of(origin.get().run()));
-    checksums = Checksums.read(run.checksums());
+    recordedChecksumsByPath = Checksums.read(run.checksums());
     origin
         .flatMap(known -> known.projectOf(location))
-        .filter(project -> !isShared(project))
-        .ifPresent(projects::add);
-    projects.add(workingDirectory);
+        .filter(project -> !isWorldWritable(project))
+        .ifPresent(candidateProjectDirectories::add);
+    candidateProjectDirectories.add(workingDirectory);
     for (Path start : List.of(location, workingDirectory)) {
       for (Path each = start.getParent(); each != null; each = each.getParent()) {
-        if (!isShared(each)) {
-          projects.add(each);
+        if (!isWorldWritable(each)) {
+          candidateProjectDirectories.add(each);
         }
       }
     }
   }
 
-  private static boolean isShared(Path directory) {
+  private static boolean isWorldWritable(Path directory) {
     try {
       return Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OTHERS_WRITE);
     } catch (IOException | UnsupportedOperationException unused) {
@@ -75,7 +75,7 @@ public final class MovedFiles {
     return originalProject
         .filter(project ->
             project.getNameCount() > 0 && original.startsWith(project) && !original.equals(project))
-        .flatMap(project -> inProjects(project.relativize(original)).findFirst())
+        .flatMap(project -> existingInCandidateProjects(project.relativize(original)).findFirst())
         .or(() -> inPlace)
         .or(() -> findByTrailingNames(original));
   }
@@ -92,18 +92,18 @@ public final class MovedFiles {
    * Only a run of an earlier release may lack one.
    */
   private Optional<Path> findByTrailingNames(Path original) {
-    String checksum = checksums.get(original.toString());
+    String checksum = recordedChecksumsByPath.get(original.toString());
     int names = original.getNameCount();
     return IntStream.range(0, names)
         .mapToObj(first -> original.subpath(first, names))
-        .flatMap(this::inProjects)
+        .flatMap(this::existingInCandidateProjects)
         .filter(file ->
             checksum == null ? originalProject.isEmpty() : checksum.equals(Checksums.of(file)))
         .findFirst();
   }
 
-  private Stream<Path> inProjects(Path relative) {
-    return projects.stream()
+  private Stream<Path> existingInCandidateProjects(Path relative) {
+    return candidateProjectDirectories.stream()
         .filter(project -> project.getNameCount() > 0)
         .map(project -> project.resolve(relative))
         .filter(Files::exists);

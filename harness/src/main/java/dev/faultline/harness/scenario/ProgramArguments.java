@@ -13,10 +13,12 @@ import java.util.regex.Pattern;
  */
 final class ProgramArguments {
 
-  private static final String NAME = "[A-Za-z_][\\w.-]*=";
-  private static final Pattern SETTING = Pattern.compile(NAME + ".*");
-  private static final Pattern SETTINGS = Pattern.compile(NAME + "[^=]*(," + NAME + "[^=]*)*");
-  private static final Pattern SETTING_SEPARATOR = Pattern.compile(",(?=" + NAME + ")");
+  private static final String SETTING_PREFIX_REGEX = "[A-Za-z_][\\w.-]*=";
+  private static final Pattern SETTING = Pattern.compile(SETTING_PREFIX_REGEX + ".*");
+  private static final Pattern COMMA_JOINED_SETTINGS =
+      Pattern.compile(SETTING_PREFIX_REGEX + "[^=]*(," + SETTING_PREFIX_REGEX + "[^=]*)*");
+  private static final Pattern SETTING_SEPARATOR =
+      Pattern.compile(",(?=" + SETTING_PREFIX_REGEX + ")");
 
   private ProgramArguments() {}
 
@@ -26,7 +28,7 @@ final class ProgramArguments {
     for (int i = 0; i < tokens.size(); i++) {
       String token = tokens.get(i);
       boolean isValueOfFlag = i > 0 && tokens.get(i - 1).matches("-[^=]*");
-      if (isValueOfFlag || !SETTINGS.matcher(token).matches()) {
+      if (isValueOfFlag || !COMMA_JOINED_SETTINGS.matcher(token).matches()) {
         arguments.add(token);
         continue;
       }

@@ -91,13 +91,14 @@ public record Scenario(
           seed -> ScenarioKey.quoted(seed.toString()));
 
   public static final ScenarioKey<Duration> START_TIMEOUT =
-      ScenarioKey.time("start-timeout", "1m", "Maximum time for the cluster to become ready.");
+      ScenarioKey.positiveDurationKey(
+          "start-timeout", "1m", "Maximum time for the cluster to become ready.");
 
   public static final ScenarioKey<Duration> RECOVERY =
-      ScenarioKey.time(
+      ScenarioKey.positiveDurationKey(
           "recovery", "1m", "Maximum time for the cluster to recover after all faults are healed.");
   private static final ScenarioKey<Duration> CHECK_TIME =
-      ScenarioKey.time(
+      ScenarioKey.positiveDurationKey(
           "check-time",
           "60s",
           "Time limit for each checker. If it is exceeded, the verdict is UNKNOWN.");
@@ -190,13 +191,14 @@ public record Scenario(
     }
     if (system instanceof SystemChoice.Composed(ComposeFile compose)
         && given.text(ClusterSettings.SERVICES).isEmpty()) {
-      return read(withServices(given, compose.nodes(UNINSPECTED)), system, Optional.of(given));
+      return parseAllKeys(
+          withServices(given, compose.nodes(UNINSPECTED)), system, Optional.of(given));
     }
     Optional<RoleLayout> roles = system.roles();
     if (roles.isPresent() && given.text(ClusterSettings.SERVICES).isEmpty()) {
       given = withServices(given, roles.get().nodes());
     }
-    return read(given, system, Optional.empty());
+    return parseAllKeys(given, system, Optional.empty());
   }
 
   /** Makes a number of clients per node, such as {@code 4n}, count only nodes that get clients. */
@@ -227,7 +229,7 @@ public record Scenario(
       return this;
     }
     GivenOptions given = provisionalOptions.get().with(SEED, seed().toString());
-    return read(withServices(given, compose.nodes(images)), system, Optional.empty());
+    return parseAllKeys(withServices(given, compose.nodes(images)), system, Optional.empty());
   }
 
   /** Returns this scenario with exactly the faults of {@code plan}. */
@@ -248,7 +250,7 @@ public record Scenario(
     return given.with(ClusterSettings.SERVICES, String.join(",", services));
   }
 
-  private static Scenario read(
+  private static Scenario parseAllKeys(
       GivenOptions options, SystemChoice system, Optional<GivenOptions> provisionalOptions) {
     GivenOptions given = withClientsPerClientNode(options, system);
     Map<String, Object> values = new HashMap<>();
@@ -285,8 +287,8 @@ public record Scenario(
     return composed;
   }
 
-  static Optional<String> reasonIf(boolean holds, String reason) {
-    return holds ? Optional.of(reason) : Optional.empty();
+  static Optional<String> reasonIf(boolean condition, String reason) {
+    return condition ? Optional.of(reason) : Optional.empty();
   }
 
   <T> T get(ScenarioKey<T> key) {
@@ -440,7 +442,7 @@ public record Scenario(
 
   /** Returns this scenario as YAML that {@link GivenOptions#read} accepts. */
   public String toYaml() {
-    return yaml(KEYS.stream().map(this::storedLine));
+    return joinWithPluginOptionLines(KEYS.stream().map(this::storedYamlLine));
   }
 
   /** Returns the command-line text of every key, even if it is empty, to override all defaults. */
@@ -457,15 +459,16 @@ public record Scenario(
   /** Returns the YAML lines of this scenario, omitting keys that have no effect on it. */
   public Stream<String> usedLines() {
     List<ScenarioKey<?>> workloadKeys = Workloads.options();
-    Set<String> known = WorkloadCatalog.optionsOf(this);
-    return yaml(KEYS.stream()
-            .filter(key -> key.unused().apply(this).isEmpty())
-            .filter(key -> !workloadKeys.contains(key) || known.contains(key.word()))
-            .map(this::line))
+    Set<String> known = WorkloadCatalog.workloadOptionNames(this);
+    return joinWithPluginOptionLines(
+            KEYS.stream()
+                .filter(key -> key.unused().apply(this).isEmpty())
+                .filter(key -> !workloadKeys.contains(key) || known.contains(key.word()))
+                .map(this::displayYamlLine))
         .lines();
   }
 
-  private String yaml(Stream<String> lines) {
+  private String joinWithPluginOptionLines(Stream<String> lines) {
     Stream<String> pluginLines =
         pluginOptions.options().entrySet().stream()
             .sorted(Comparator.comparing(entry -> entry.getKey().word()))
@@ -474,11 +477,11 @@ public record Scenario(
     return Stream.concat(lines, pluginLines).collect(Collectors.joining());
   }
 
-  <T> String storedLine(ScenarioKey<T> key) {
+  <T> String storedYamlLine(ScenarioKey<T> key) {
     return key.storedLine(get(key));
   }
 
-  private <T> String line(ScenarioKey<T> key) {
+  private <T> String displayYamlLine(ScenarioKey<T> key) {
     return key.line(get(key));
   }
 

@@ -45,10 +45,10 @@ public record ScenarioKey<T>(
     /**
      * Parses the value.
      *
-     * @param all all given options, for a value that depends on another one
+     * @param allOptions all given options, for a value that depends on another one
      * @throws IllegalArgumentException if the value is invalid; the message explains why
      */
-    T read(GivenOptions.RawValue given, GivenOptions all);
+    T read(GivenOptions.RawValue given, GivenOptions allOptions);
 
     /** Returns the value that other options dictate, whatever is given for this key. */
     default Optional<T> impliedBy(GivenOptions all) {
@@ -98,16 +98,18 @@ public record ScenarioKey<T>(
         name, "", "", "", (given, unused) -> given.text(), ScenarioKey::quoted);
   }
 
+  /** Creates a key whose value is an optional string. */
   static ScenarioKey<Optional<String>> text(String name, String placeholder, String description) {
     return new ScenarioKey<>(
         name,
         placeholder,
         "",
         description,
-        (given, unused) -> given.optional(),
+        (given, unused) -> given.nonEmptyText(),
         text -> text.map(ScenarioKey::quoted).orElse(""));
   }
 
+  /** Creates a boolean key that is false by default. */
   static ScenarioKey<Boolean> flag(String name, String description) {
     return new ScenarioKey<>(
         name,
@@ -125,7 +127,8 @@ public record ScenarioKey<T>(
         on -> on ? "true" : "");
   }
 
-  static ScenarioKey<Duration> time(String name, String defaultText, String description) {
+  static ScenarioKey<Duration> positiveDurationKey(
+      String name, String defaultText, String description) {
     return new ScenarioKey<>(
         name,
         "TIME",
@@ -147,18 +150,18 @@ public record ScenarioKey<T>(
       T defaultValue,
       String description,
       T[] choices,
-      Function<T, String> name) {
+      Function<T, String> labelOf) {
     return new ScenarioKey<>(
         keyName,
         placeholder,
-        name.apply(defaultValue),
+        labelOf.apply(defaultValue),
         description,
-        (given, unused) -> choose(given.text(), choices, name),
-        name);
+        (given, unused) -> parseChoice(given.text(), choices, labelOf),
+        labelOf);
   }
 
-  public static <T> T choose(String text, T[] choices, Function<T, String> name) {
-    List<String> names = Arrays.stream(choices).map(name).toList();
+  public static <T> T parseChoice(String text, T[] choices, Function<T, String> labelOf) {
+    List<String> names = Arrays.stream(choices).map(labelOf).toList();
     return NearestName.matchNormalized(text, names)
         .map(match -> choices[names.indexOf(match)])
         .orElseThrow(() ->
@@ -247,13 +250,13 @@ public record ScenarioKey<T>(
   }
 
   @SuppressWarnings("unchecked") // GivenOptions.withValue accepts only a value of this key's type.
-  T read(GivenOptions all) {
-    GivenOptions.RawValue given = all.valueOrDefault(this);
+  T read(GivenOptions allOptions) {
+    GivenOptions.RawValue given = allOptions.valueOrDefault(this);
     try {
       Object typed = given.typed();
       return reader
-          .impliedBy(all)
-          .orElseGet(() -> typed == null ? reader.read(given, all) : (T) typed);
+          .impliedBy(allOptions)
+          .orElseGet(() -> typed == null ? reader.read(given, allOptions) : (T) typed);
     } catch (IllegalArgumentException e) {
       throw new UserError(given.position(), String.valueOf(e.getMessage()));
     } catch (PlanException e) {

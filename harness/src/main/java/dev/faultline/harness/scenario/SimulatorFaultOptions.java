@@ -22,10 +22,10 @@ public record SimulatorFaultOptions(
           "with",
           "FAULTS",
           "Enable optional simulator faults: "
-              + labels(SimulatorFault.OPT_IN)
+              + joinLabels(SimulatorFault.OPT_IN)
               + ". See 'list simulator-faults'.",
           text ->
-              ScenarioKey.choose(
+              ScenarioKey.parseChoice(
                   StoredNames.documentedFaults(text),
                   SimulatorFault.OPT_IN.toArray(SimulatorFault[]::new),
                   SimulatorFault::label),
@@ -37,7 +37,7 @@ public record SimulatorFaultOptions(
           "FAULTS",
           "Disable simulator faults, such as power-loss. See 'list simulator-faults'.",
           text ->
-              ScenarioKey.choose(
+              ScenarioKey.parseChoice(
                   StoredNames.documentedFaults(text),
                   SimulatorFault.values(),
                   SimulatorFault::label),
@@ -56,7 +56,7 @@ public record SimulatorFaultOptions(
           "always",
           "FEATURES",
           "Simulate background-faults or write-tracking for an unmodified server even if the fault plan does not need them. Set by shrink.",
-          text -> ScenarioKey.choose(text, SimulatorFeature.values(), SimulatorFeature::label),
+          text -> ScenarioKey.parseChoice(text, SimulatorFeature.values(), SimulatorFeature::label),
           SimulatorFeature::label);
 
   public static final ScenarioKey<Optional<ProgramKind>> SIMULATED_AS =
@@ -67,36 +67,37 @@ public record SimulatorFaultOptions(
               "Simulator for an unmodified server: java (in this JVM) or linux (ptrace). Default: detected from its program.",
               (given, unused) ->
                   given
-                      .optional()
+                      .nonEmptyText()
                       .map(text ->
-                          ScenarioKey.choose(text, ProgramKind.values(), ProgramKind::word)),
+                          ScenarioKey.parseChoice(text, ProgramKind.values(), ProgramKind::word)),
               kind -> kind.map(ProgramKind::word).orElse(""))
-          .unusedWhen(SimulatorFaultOptions::unlessSimulated);
+          .unusedWhen(SimulatorFaultOptions::unusedReason);
 
   static final List<ScenarioKey<?>> KEYS = List.of(WITH, WITHOUT, BRANCH, ALWAYS, SIMULATED_AS);
 
-  private static Optional<String> unlessSimulated(Scenario scenario) {
+  private static Optional<String> unusedReason(Scenario scenario) {
     return Scenario.reasonIf(
         scenario.cluster().kind() != ClusterKind.SIMULATED, "it requires --cluster simulated");
   }
 
-  private static String labels(List<SimulatorFault> faults) {
+  private static String joinLabels(List<SimulatorFault> faults) {
     return faults.stream().map(SimulatorFault::label).collect(Collectors.joining(", "));
   }
 
   private static <T> ScenarioKey<List<T>> simulatorListKey(
       String name,
-      String argument,
+      String helpPlaceholder,
       String description,
-      Function<String, T> reader,
-      Function<T, String> writer) {
+      Function<String, T> elementParser,
+      Function<T, String> elementFormatter) {
     return new ScenarioKey<List<T>>(
             name,
-            argument,
+            helpPlaceholder,
             "",
             description,
-            (given, unused) -> given.elements().map(reader).distinct().toList(),
-            all -> all.isEmpty() ? "" : all.stream().map(writer).toList().toString())
-        .unusedWhen(SimulatorFaultOptions::unlessSimulated);
+            (given, unused) ->
+                given.commaSeparatedElements().map(elementParser).distinct().toList(),
+            all -> all.isEmpty() ? "" : all.stream().map(elementFormatter).toList().toString())
+        .unusedWhen(SimulatorFaultOptions::unusedReason);
   }
 }

@@ -38,7 +38,7 @@ public final class StoredScenario {
     StringBuilder yaml = new StringBuilder(scenario.toYaml());
     for (ScenarioKey<?> key :
         GivenOptions.NONE.withDefaultsOf(scenario.system()).options().keySet()) {
-      if (!Scenario.isPluginKey(key) && scenario.storedLine(key).isEmpty()) {
+      if (!Scenario.isPluginKey(key) && scenario.storedYamlLine(key).isEmpty()) {
         yaml.append(key.storedName())
             .append(": ''\n"); // Otherwise the system's default would apply again.
       }
@@ -63,16 +63,18 @@ public final class StoredScenario {
     UnaryOperator<String> findInProject =
         path -> files.wasInProject(Path.of(path)) ? find.apply(path) : path;
     Map<ScenarioKey<?>, GivenOptions.RawValue> values = new LinkedHashMap<>(options.options());
-    replace(values, FILE_KEYS, text -> text.startsWith("/") ? find.apply(text) : text);
-    replace(values, List.of(HostSettings.SSH_CONFIG), findInProject);
+    rewriteValuesOfKeys(values, FILE_KEYS, text -> text.startsWith("/") ? find.apply(text) : text);
+    rewriteValuesOfKeys(values, List.of(HostSettings.SSH_CONFIG), findInProject);
     String plan = run.planJson().toRealPath().toString(); // The link 'latest' is about to move.
-    replace(values, List.of(FaultSettings.PLAN), text -> text.startsWith("{") ? text : plan);
+    rewriteValuesOfKeys(
+        values, List.of(FaultSettings.PLAN), text -> text.startsWith("{") ? text : plan);
     ClusterKind cluster = ClusterSettings.CLUSTER.read(options);
     if (cluster == ClusterKind.PROCESS || cluster == ClusterKind.SIMULATED) {
-      replace(values, PROGRAM_KEYS, text -> text.contains("/") ? find.apply(text) : text);
+      rewriteValuesOfKeys(
+          values, PROGRAM_KEYS, text -> text.contains("/") ? find.apply(text) : text);
     }
     if (cluster == ClusterKind.SIMULATED) { // A real process might write to what an argument names.
-      replace(
+      rewriteValuesOfKeys(
           values,
           List.of(ClusterSettings.ARGUMENTS),
           text ->
@@ -83,13 +85,13 @@ public final class StoredScenario {
     return new GivenOptions(values);
   }
 
-  private static void replace(
+  private static void rewriteValuesOfKeys(
       Map<ScenarioKey<?>, GivenOptions.RawValue> values,
       List<ScenarioKey<?>> keys,
       UnaryOperator<String> replacement) {
     for (ScenarioKey<?> key : keys) {
       GivenOptions.RawValue value = values.get(key);
-      if (value != null && value.optional().isPresent()) {
+      if (value != null && value.nonEmptyText().isPresent()) {
         values.put(
             key,
             new GivenOptions.RawValue(
@@ -135,11 +137,11 @@ public final class StoredScenario {
    * use.
    */
   public static boolean hasSameSettings(Scenario stored, Scenario other) {
-    return settings(stored).equals(settings(other))
+    return settingsWithoutNamePlanAndFiles(stored).equals(settingsWithoutNamePlanAndFiles(other))
         && stored.pluginOptions().equals(other.pluginOptions());
   }
 
-  private static Map<String, Object> settings(Scenario scenario) {
+  private static Map<String, Object> settingsWithoutNamePlanAndFiles(Scenario scenario) {
     Map<String, Object> settings = new LinkedHashMap<>(scenario.values());
     Stream.of(FILE_KEYS, PROGRAM_KEYS, List.of(Scenario.NAME, FaultSettings.PLAN))
         .flatMap(List::stream)

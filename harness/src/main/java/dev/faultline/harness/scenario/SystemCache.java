@@ -31,21 +31,22 @@ public final class SystemCache {
   public record Settings(List<Path> plugins, List<String> arguments, List<String> nodes) {}
 
   private final SequencedMap<Settings, Instance> instances = new LinkedHashMap<>();
-  private @Nullable SystemChoice choice;
-  private Optional<String> argumentsOfChoice = Optional.empty();
+  private @Nullable SystemChoice resolvedSystem;
+  private Optional<String> argumentsWhenResolved = Optional.empty();
 
   SystemCache() {}
 
   /** Resolves {@code --system}. A Compose file is read again if its variables have changed. */
   synchronized SystemChoice choose(GivenOptions options) {
     Optional<String> arguments = options.text(ClusterSettings.ARGUMENTS);
-    if (choice == null
-        || choice instanceof SystemChoice.Unreadable
-        || (choice instanceof SystemChoice.Composed && !arguments.equals(argumentsOfChoice))) {
-      choice = SystemChoice.of(ClusterSettings.SYSTEM.read(options), options);
-      argumentsOfChoice = arguments;
+    if (resolvedSystem == null
+        || resolvedSystem instanceof SystemChoice.Unreadable
+        || (resolvedSystem instanceof SystemChoice.Composed
+            && !arguments.equals(argumentsWhenResolved))) {
+      resolvedSystem = SystemChoice.of(ClusterSettings.SYSTEM.read(options), options);
+      argumentsWhenResolved = arguments;
     }
-    return choice;
+    return resolvedSystem;
   }
 
   /**

@@ -23,7 +23,7 @@ public record UpgradeSettings(Optional<String> target, Rollback rollback) {
               Rollback.NONE.label(),
               "When upgraded nodes return to the original version: none, mixed (before all are upgraded) or full (afterwards, which the system may refuse).",
               (given, unused) ->
-                  ScenarioKey.choose(given.text(), Rollback.values(), Rollback::label),
+                  ScenarioKey.parseChoice(given.text(), Rollback.values(), Rollback::label),
               rollback -> rollback == Rollback.NONE ? "" : rollback.label())
           .unusedWhen(scenario ->
               Scenario.reasonIf(scenario.upgrade().target().isEmpty(), "it requires --upgrade-to")

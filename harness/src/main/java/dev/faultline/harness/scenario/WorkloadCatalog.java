@@ -73,10 +73,11 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
     Workloads.ALL.forEach(builtIn -> sourceByName.put(builtIn.name(), "Faultline itself"));
     try {
       for (WorkloadProvider provider : ServiceLoader.load(WorkloadProvider.class, loader)) {
-        String source = provider.getClass().getName();
+        String providerName = provider.getClass().getName();
         for (WorkloadFactory factory : provider.workloads()) {
-          rejectDuplicateName(factory, source, sourceByName.put(factory.name(), source));
-          rejectBuiltInOptions(factory, source);
+          rejectDuplicateName(
+              factory, providerName, sourceByName.put(factory.name(), providerName));
+          rejectBuiltInOptions(factory, providerName);
           all.add(factory);
         }
       }
@@ -87,12 +88,12 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
   }
 
   private static void rejectDuplicateName(
-      WorkloadFactory factory, String source, @Nullable String other) {
-    if (other != null) {
+      WorkloadFactory factory, String providerName, @Nullable String earlierProviderName) {
+    if (earlierProviderName != null) {
       throw new UserError(
           "plugin",
           "the workload '%s' is defined by both %s and %s; rename one of them, or remove its plugin"
-              .formatted(factory.name(), other, source));
+              .formatted(factory.name(), earlierProviderName, providerName));
     }
   }
 
@@ -100,13 +101,13 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
    * Rejects workload options that clash with built-in scenario keys. A plugin may reuse an option
    * of a built-in workload, with the same meaning.
    */
-  private static void rejectBuiltInOptions(WorkloadFactory factory, String source) {
+  private static void rejectBuiltInOptions(WorkloadFactory factory, String providerName) {
     for (Option<?> option : factory.options()) {
       if (Scenario.key(option.name()).isPresent() && !Workloads.have(option)) {
         throw new UserError(
             "plugin",
             "the workload '%s' of %s defines the option '%s', which is a built-in scenario key; rename the option"
-                .formatted(factory.name(), source, option.name()));
+                .formatted(factory.name(), providerName, option.name()));
       }
     }
   }
@@ -123,10 +124,10 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
    * {@code given} names.
    */
   public static List<ScenarioKey<?>> customWorkloadKeys(GivenOptions given) {
-    return ofPlugins(ClusterSettings.PLUGIN.read(given)).keys();
+    return ofPlugins(ClusterSettings.PLUGIN.read(given)).customOptionKeys();
   }
 
-  public static Set<String> optionsOf(Scenario scenario) {
+  public static Set<String> workloadOptionNames(Scenario scenario) {
     return ofPlugins(scenario.cluster().plugins()).named(scenario.workload()).options().stream()
         .map(option -> StoredNames.documentedKey(option.name()))
         .collect(Collectors.toCollection(LinkedHashSet::new));
@@ -147,7 +148,7 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
     }
   }
 
-  private List<ScenarioKey<?>> keys() {
+  private List<ScenarioKey<?>> customOptionKeys() {
     Map<String, ScenarioKey<?>> keys = new LinkedHashMap<>();
     for (WorkloadFactory factory : all) {
       for (Option<?> option : factory.options()) {
@@ -164,7 +165,9 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
       return;
     }
     Collection<String> known =
-        Stream.concat(Scenario.keys().stream(), keys().stream()).map(ScenarioKey::word).toList();
+        Stream.concat(Scenario.keys().stream(), customOptionKeys().stream())
+            .map(ScenarioKey::word)
+            .toList();
     for (Map.Entry<ScenarioKey<?>, RawValue> option : given.options().entrySet()) {
       String name = option.getKey().word();
       if (!known.contains(name)) {
@@ -190,7 +193,7 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
       }
     }
     Scenario resolved = scenario.withPluginOptions(pluginOptions);
-    return new ResolvedWorkload(create(factory, resolved), resolved);
+    return new ResolvedWorkload(instantiateOrThrowUserError(factory, resolved), resolved);
   }
 
   /** Returns the factory of the workload called {@code name}. */
@@ -219,7 +222,7 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
     return pluginOptions.with(key, option.writer().apply(key.read(pluginOptions)));
   }
 
-  private static Workload create(WorkloadFactory factory, Scenario scenario) {
+  private static Workload instantiateOrThrowUserError(WorkloadFactory factory, Scenario scenario) {
     String location = "workload " + factory.name();
     try {
       return instantiate(factory, scenario);
@@ -241,12 +244,12 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
 
   /** By their contract, workloads throw IllegalArgumentException if the settings do not fit. */
   private static Workload instantiate(WorkloadFactory factory, Scenario scenario) {
-    Workload workload = factory.constructor().apply(values(factory, scenario));
+    Workload workload = factory.constructor().apply(declaredOptionValues(factory, scenario));
     var unused = workload.mainPhase(scenario.clientNodes(), scenario.load().concurrency());
     return workload;
   }
 
-  private static Option.Values values(WorkloadFactory factory, Scenario scenario) {
+  private static Option.Values declaredOptionValues(WorkloadFactory factory, Scenario scenario) {
     return new Option.Values() {
       @Override
       public <T> T of(Option<T> option) {

@@ -49,7 +49,7 @@ public final class Workloads {
           RegisterWorkload.FACTORY.name(),
           "Operations that the clients run. See 'list workloads'.",
           (given, all) ->
-              all.text(LoadSettings.COMMANDS).isPresent() && all.text(workload()).isEmpty()
+              all.text(LoadSettings.COMMANDS).isPresent() && all.text(workloadKey()).isEmpty()
                   ? CommandsWorkload.NAME
                   : NearestName.matchNormalized(given.text(), names()).orElse(given.text()),
           name -> name);
@@ -65,7 +65,7 @@ public final class Workloads {
 
   private Workloads() {}
 
-  private static ScenarioKey<String> workload() {
+  private static ScenarioKey<String> workloadKey() {
     return WORKLOAD;
   }
 

@@ -33,8 +33,8 @@ import java.util.stream.Stream;
 public final class FindingMatcher {
 
   private final Violation original;
-  private final boolean isGeneric;
-  private final boolean needsRestart;
+  private final boolean kindMayMatchUnrelatedBugs;
+  private final boolean matchRequiresRestart;
 
   /**
    * Creates a matcher for the first violation of a run.
@@ -43,8 +43,9 @@ public final class FindingMatcher {
    */
   public FindingMatcher(History history, List<CheckResult> results) {
     this.original = Violation.first(history, results).orElseThrow();
-    this.isGeneric = original.kind().mayMatchUnrelatedBugs();
-    this.needsRestart = hasRestart(original, isGeneric ? List.of() : original.nodes());
+    this.kindMayMatchUnrelatedBugs = original.kind().mayMatchUnrelatedBugs();
+    this.matchRequiresRestart =
+        hasRestart(original, kindMayMatchUnrelatedBugs ? List.of() : original.nodes());
   }
 
   /** Replaces the addresses, identifiers and numbers in a log line with {@code #}. */
@@ -61,8 +62,10 @@ public final class FindingMatcher {
   public boolean matches(History history, List<CheckResult> results) {
     return Violation.first(history, results)
         .filter(other -> other.kind().matches(original.kind()))
-        .filter(other -> !needsRestart || hasRestart(other, List.of()))
-        .filter(other -> !isGeneric || function(other).equals(function(original)))
+        .filter(other -> !matchRequiresRestart || hasRestart(other, List.of()))
+        .filter(other ->
+            !kindMayMatchUnrelatedBugs
+                || impossibleOperationName(other).equals(impossibleOperationName(original)))
         .isPresent();
   }
 
@@ -74,7 +77,7 @@ public final class FindingMatcher {
     return FindingKind.allIn(results).stream().anyMatch(original.kind()::matches);
   }
 
-  private static String function(Violation violation) {
+  private static String impossibleOperationName(Violation violation) {
     return violation.impossibleInvocation().map(violation.history()::f).orElse("");
   }
 
@@ -85,10 +88,10 @@ public final class FindingMatcher {
   private boolean hasRestart(Violation violation, List<String> nodes) {
     History history = violation.history();
     List<Integer> invocations = violation.invocations();
-    if (invocations.isEmpty() && !isGeneric) {
+    if (invocations.isEmpty() && !kindMayMatchUnrelatedBugs) {
       return false; // An invariant, an assertion or a crash message identifies the bug.
     }
-    long fromNanos = isGeneric ? 0 : history.timeNanos(invocations.getFirst());
+    long fromNanos = kindMayMatchUnrelatedBugs ? 0 : history.timeNanos(invocations.getFirst());
     long toNanos = violation.nanos();
     FaultWindows faults = FaultWindows.of(history);
     Stream<List<String>> planned =
@@ -114,7 +117,7 @@ public final class FindingMatcher {
   /** Returns the reasons why the matching violation {@code other} may still be a different bug. */
   List<String> caveats(Violation other) {
     List<String> caveats = new ArrayList<>();
-    if (isGeneric) {
+    if (kindMayMatchUnrelatedBugs) {
       caveats.add("unrelated bugs can all be reported as '%s'".formatted(original.kind().title()));
     }
     if (followsFault(original) && !followsFault(other) && !other.invocations().isEmpty()) {

@@ -29,7 +29,7 @@ public final class FindingShrinker {
    */
   private static final int MAX_SEEDS = 64;
 
-  private static final int INITIAL_ATTEMPTS = 20;
+  private static final int INITIAL_SIMULATED_ATTEMPTS = 20;
 
   /** The checker name under which a stored run keeps the warnings of the search. */
   public static final String WARNING_SOURCE = "shrink";
@@ -38,7 +38,7 @@ public final class FindingShrinker {
   private final StoredFinding original;
   private final Candidate candidate;
   private final boolean simulated;
-  private final Path out;
+  private final Path runsDirectory;
   private final int realClusterAttempts;
   private final TimeLimit limit;
   private final Consumer<String> progress;
@@ -48,7 +48,7 @@ public final class FindingShrinker {
   /**
    * Creates a shrinker.
    *
-   * @param out the directory in which the smallest run is stored
+   * @param runsDirectory the directory in which the smallest run is stored
    * @param realClusterAttempts the number of runs on a real cluster before a candidate counts as
    *     not reproducing the finding
    * @param progress receives a short description of the smallest reproducing run so far, and a note
@@ -56,7 +56,7 @@ public final class FindingShrinker {
    */
   public FindingShrinker(
       StoredFinding finding,
-      Path out,
+      Path runsDirectory,
       int realClusterAttempts,
       TimeLimit limit,
       Workers workers,
@@ -65,11 +65,11 @@ public final class FindingShrinker {
     this.original = finding;
     this.candidate = finding.candidate();
     this.simulated = finding.isSimulated();
-    this.out = out;
+    this.runsDirectory = runsDirectory;
     this.realClusterAttempts = realClusterAttempts;
     this.limit = limit;
     this.progress = progress;
-    this.runner = new ExperimentRunner(Optional.of(out), workers, limit.expiration());
+    this.runner = new ExperimentRunner(Optional.of(runsDirectory), workers, limit.expiration());
     this.reproducer = new Reproducer(matcher, candidate, runner);
   }
 
@@ -79,16 +79,18 @@ public final class FindingShrinker {
    * @return the smallest run found; empty if the finding could not be reproduced
    */
   public Optional<MinimizedFinding> shrink() throws IOException, EnvironmentException {
-    candidate.prepare(out).close(); // Reports missing prerequisites, such as a plugin.
+    candidate.prepare(runsDirectory).close(); // Reports missing prerequisites, such as a plugin.
     Optional<Reproduction> first =
         reproducer.reproduce(
-            candidate, simulated ? INITIAL_ATTEMPTS : realClusterAttempts, Long.MAX_VALUE);
+            candidate,
+            simulated ? INITIAL_SIMULATED_ATTEMPTS : realClusterAttempts,
+            Long.MAX_VALUE);
     Optional<Divergence> divergence = reproducer.divergenceFrom(original.report().history());
     if (divergence.isPresent()) {
       progress.accept(original.explain(divergence.get()));
     }
     if (first.isEmpty()) {
-      original.restoreLatest(out);
+      original.restoreLatest(runsDirectory);
       return Optional.empty();
     }
     var attempts =

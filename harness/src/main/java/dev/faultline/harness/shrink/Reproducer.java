@@ -77,18 +77,18 @@ final class Reproducer {
   }
 
   private Optional<Reproduction> reproduce(
-      Candidate candidate, int maxRuns, long minNanos, long maxCost)
+      Candidate candidate, int maxRuns, long minSearchNanos, long maxCost)
       throws IOException, EnvironmentException {
     Repetition repetition =
         new Repetition(
             candidate,
             maxRuns,
-            minNanos,
+            minSearchNanos,
             run ->
                 matcher.matches(run.history(), run.results())
                     && new Reproduction(run).cost() < maxCost);
     try {
-      Optional<RunOutcome> found = repetition.find();
+      Optional<RunOutcome> found = repetition.runUntilWantedOutcome();
       if (found.isPresent()) {
         reproductionNanos = runner.lastRunNanos();
       }
@@ -110,11 +110,11 @@ final class Reproducer {
   boolean hasOtherCause(Candidate candidate) throws IOException, EnvironmentException {
     try {
       if (Objects.equals(needsFaults, false)
-          || occursWithoutFaults(candidate, run -> !fails(run))) {
+          || anyFaultFreeRunMatches(candidate, run -> !hasOriginalFindingKind(run))) {
         return false;
       }
       if (needsFaults == null) {
-        needsFaults = !occursWithoutFaults(original, this::fails);
+        needsFaults = !anyFaultFreeRunMatches(original, this::hasOriginalFindingKind);
       }
       return needsFaults;
     } catch (UserError unused) {
@@ -123,14 +123,15 @@ final class Reproducer {
   }
 
   /** One cause can show as several anomalies, so a control need not match exactly. */
-  private boolean fails(RunOutcome control) {
+  private boolean hasOriginalFindingKind(RunOutcome control) {
     return matcher.original().kind().isIn(control.results());
   }
 
-  private boolean occursWithoutFaults(Candidate candidate, Predicate<RunOutcome> isWanted)
+  private boolean anyFaultFreeRunMatches(Candidate candidate, Predicate<RunOutcome> isWanted)
       throws IOException, EnvironmentException {
     Optional<RunOutcome> found =
-        new Repetition(candidate.with(FaultPlan.EMPTY), CONTROL_RUNS, 0, isWanted).find();
+        new Repetition(candidate.with(FaultPlan.EMPTY), CONTROL_RUNS, 0, isWanted)
+            .runUntilWantedOutcome();
     if (found.isPresent()) {
       found.get().discard();
     }
@@ -147,7 +148,7 @@ final class Reproducer {
     return runs;
   }
 
-  long reproductionNanos() {
+  long lastReproductionNanos() {
     return reproductionNanos;
   }
 
@@ -161,14 +162,15 @@ final class Reproducer {
     private int finished;
     private Optional<RunOutcome> found = Optional.empty();
 
-    Repetition(Candidate candidate, int maxRuns, long minNanos, Predicate<RunOutcome> isWanted) {
+    Repetition(
+        Candidate candidate, int maxRuns, long minSearchNanos, Predicate<RunOutcome> isWanted) {
       this.candidate = candidate;
       this.maxRuns = maxRuns;
-      this.untilNanos = System.nanoTime() + minNanos;
+      this.untilNanos = System.nanoTime() + minSearchNanos;
       this.isWanted = isWanted;
     }
 
-    Optional<RunOutcome> find() throws IOException, EnvironmentException {
+    Optional<RunOutcome> runUntilWantedOutcome() throws IOException, EnvironmentException {
       runner.run(this);
       return found;
     }

@@ -68,7 +68,7 @@ record Reproduction(RunOutcome outcome, Scenario scenario) {
   /** Returns the number of operations invoked before the finding was established. */
   int operations() {
     int operations = 0;
-    int last = lastEvent();
+    int last = lastEvidenceEventIndex();
     for (int i = 0; i <= last; i++) {
       if (history().process(i) >= 0 && history().type(i) == EventType.INVOKE) {
         operations++;
@@ -80,10 +80,10 @@ record Reproduction(RunOutcome outcome, Scenario scenario) {
   /** Returns the time from the start of the main phase until the finding was established. */
   Duration timeToFinding() {
     long beginNanos = FaultWindows.of(history()).phase(Phase.MAIN).map(Phase::timeNanos).orElse(0L);
-    return Duration.ofNanos(history().timeNanos(lastEvent()) - beginNanos);
+    return Duration.ofNanos(history().timeNanos(lastEvidenceEventIndex()) - beginNanos);
   }
 
-  private int lastEvent() {
+  private int lastEvidenceEventIndex() {
     return violation().lastEvent();
   }
 
@@ -93,6 +93,6 @@ record Reproduction(RunOutcome outcome, Scenario scenario) {
 
   /** Returns the ids of the plan's steps that had not begun when the violation was complete. */
   List<String> stepsAfterViolation() {
-    return candidate().stepsAfter(history(), lastEvent());
+    return candidate().stepsAfter(history(), lastEvidenceEventIndex());
   }
 }

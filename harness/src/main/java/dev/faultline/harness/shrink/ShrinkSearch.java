@@ -73,7 +73,7 @@ final class ShrinkSearch {
   private final TimeLimit limit;
   private final Consumer<String> progress;
   private final List<Integer> nodeCounts;
-  private Reproduction best;
+  private Reproduction smallestReproduction;
   private int runsPerCandidate;
 
   /**
@@ -87,7 +87,7 @@ final class ShrinkSearch {
       Attempts attempts,
       TimeLimit limit,
       Consumer<String> progress) {
-    this.best = reproduction;
+    this.smallestReproduction = reproduction;
     this.reproducer = reproducer;
     this.attempts = attempts;
     this.limit = limit;
@@ -126,9 +126,9 @@ final class ShrinkSearch {
   Reproduction search() throws IOException, EnvironmentException {
     dropLateFaults();
     while (hasTime()) {
-      long before = best.cost();
-      reduceOnce();
-      if (best.cost() == before) {
+      long before = smallestReproduction.cost();
+      tryEachReductionOnce();
+      if (smallestReproduction.cost() == before) {
         if (runsPerCandidate >= attempts.max()) {
           break;
         }
@@ -136,35 +136,37 @@ final class ShrinkSearch {
       }
     }
     dropLateFaults();
-    return best;
+    return smallestReproduction;
   }
 
   /** Returns whether another reduction leaves time for the two runs that remove late faults. */
   private boolean hasTime() {
     return !limit.expiresWithin(
-        best.stepsAfterViolation().isEmpty() ? 0 : 2 * reproducer.reproductionNanos());
+        smallestReproduction.stepsAfterViolation().isEmpty()
+            ? 0
+            : 2 * reproducer.lastReproductionNanos());
   }
 
   /** Removes the faults that begin after the violation, which cannot have caused it. */
   private void dropLateFaults() throws IOException, EnvironmentException {
-    for (List<String> late = best.stepsAfterViolation();
+    for (List<String> late = smallestReproduction.stepsAfterViolation();
         !late.isEmpty() && !limit.isExpired();
-        late = best.stepsAfterViolation()) {
-      Candidate candidate = best.candidate();
+        late = smallestReproduction.stepsAfterViolation()) {
+      Candidate candidate = smallestReproduction.candidate();
       boolean isDropped =
           isSimulated()
               ? accept(reproducer.replay(candidate.withoutSteps(late)))
                   || accept(reproducer.replay(candidate.withoutStepsInSameSetup(late)))
               : accept(
                   reproducer.reproduce(
-                      candidate.withoutSteps(late), runsPerCandidate, best.cost()));
+                      candidate.withoutSteps(late), runsPerCandidate, smallestReproduction.cost()));
       if (!isDropped) {
         return;
       }
     }
   }
 
-  private void reduceOnce() throws IOException, EnvironmentException {
+  private void tryEachReductionOnce() throws IOException, EnvironmentException {
     shortenRun();
     reduceAll();
     reduce(LoadSettings.RATE, RATES);
@@ -172,20 +174,27 @@ final class ShrinkSearch {
     reduce(KEYS_OPTION, KEY_COUNTS);
     reduce(LoadSettings.CONCURRENCY, CLIENT_COUNTS);
     minimize(
-        best.candidate().plan().steps(),
-        steps -> tryCandidate(best.candidate().with(new FaultPlan(steps))));
+        smallestReproduction.candidate().plan().steps(),
+        steps ->
+            adoptIfSmallerReproduction(
+                smallestReproduction.candidate().with(new FaultPlan(steps))));
     startFaultsEarlier();
     shortenRun();
     if (isSimulated()) {
       minimize(
-          backgroundFaults()
-              .filter(fault -> !best.scenario().simulatorFaults().disabled().contains(fault))
+          defaultAndOptedInSimulatorFaults()
+              .filter(fault ->
+                  !smallestReproduction.scenario().simulatorFaults().disabled().contains(fault))
               .toList(),
           faults ->
-              tryCandidate(best.candidate().with(SimulatorFaultOptions.WITHOUT, allBut(faults))));
+              adoptIfSmallerReproduction(
+                  smallestReproduction
+                      .candidate()
+                      .with(SimulatorFaultOptions.WITHOUT, backgroundFaultsExcept(faults))));
     }
-    shortenFaults();
-    tryCandidate(best.candidate()); // Another seed may give a smaller run.
+    tryHalvingEachFault();
+    adoptIfSmallerReproduction(
+        smallestReproduction.candidate()); // Another seed may give a smaller run.
   }
 
   /**
@@ -193,21 +202,21 @@ final class ShrinkSearch {
    * Repeats while either succeeds.
    */
   private void shortenRun() throws IOException, EnvironmentException {
-    Duration current = best.scenario().load().duration();
-    Duration sufficient = rounded(best.timeToFinding().plus(MARGIN));
-    if (sufficient.compareTo(current) < 0 && tryCandidate(withDuration(sufficient))) {
+    Duration current = smallestReproduction.scenario().load().duration();
+    Duration sufficient = roundedUp(smallestReproduction.timeToFinding().plus(MARGIN));
+    if (sufficient.compareTo(current) < 0 && adoptIfSmallerReproduction(withDuration(sufficient))) {
       shortenRun();
     } else if (current.compareTo(MIN_RUN_DURATION) > 0
-        && tryCandidate(withDuration(rounded(current.dividedBy(2))))) {
+        && adoptIfSmallerReproduction(withDuration(roundedUp(current.dividedBy(2))))) {
       shortenRun();
     }
   }
 
   private Candidate withDuration(Duration duration) {
-    return best.candidate().with(LoadSettings.DURATION, duration);
+    return smallestReproduction.candidate().with(LoadSettings.DURATION, duration);
   }
 
-  private static Duration rounded(Duration duration) {
+  private static Duration roundedUp(Duration duration) {
     return Duration.ofMillis(Math.ceilDiv(duration.toMillis(), ROUNDING_MILLIS) * ROUNDING_MILLIS);
   }
 
@@ -216,7 +225,7 @@ final class ShrinkSearch {
    * amount.
    */
   private void startFaultsEarlier() throws IOException, EnvironmentException {
-    List<FaultStep> steps = best.candidate().plan().steps();
+    List<FaultStep> steps = smallestReproduction.candidate().plan().steps();
     Duration shift =
         steps.stream()
             .flatMap(
@@ -225,26 +234,29 @@ final class ShrinkSearch {
             .orElse(Duration.ZERO)
             .minus(EARLIEST_FAULT_TIME);
     if (shift.isPositive()) {
-      tryCandidate(
-          best.candidate()
-              .with(new FaultPlan(steps.stream().map(step -> earlier(step, shift)).toList())));
+      adoptIfSmallerReproduction(
+          smallestReproduction
+              .candidate()
+              .with(
+                  new FaultPlan(
+                      steps.stream().map(step -> withEarlierStart(step, shift)).toList())));
     }
   }
 
-  private static FaultStep earlier(FaultStep step, Duration by) {
+  private static FaultStep withEarlierStart(FaultStep step, Duration shift) {
     return step.trigger() instanceof Trigger.At(Duration at)
-        ? step.withTrigger(new Trigger.At(at.minus(by)))
+        ? step.withTrigger(new Trigger.At(at.minus(shift)))
         : step;
   }
 
-  private void shortenFaults() throws IOException, EnvironmentException {
-    for (int i = 0; i < best.candidate().plan().steps().size(); i++) {
-      List<FaultStep> steps = new ArrayList<>(best.candidate().plan().steps());
+  private void tryHalvingEachFault() throws IOException, EnvironmentException {
+    for (int i = 0; i < smallestReproduction.candidate().plan().steps().size(); i++) {
+      List<FaultStep> steps = new ArrayList<>(smallestReproduction.candidate().plan().steps());
       FaultStep step = steps.get(i);
       Duration half = Duration.ofMillis(step.duration().toMillis() / 2);
       if (half.compareTo(MIN_FAULT_DURATION) >= 0) {
         steps.set(i, step.withDuration(half));
-        tryCandidate(best.candidate().with(new FaultPlan(steps)));
+        adoptIfSmallerReproduction(smallestReproduction.candidate().with(new FaultPlan(steps)));
       }
     }
   }
@@ -253,7 +265,9 @@ final class ShrinkSearch {
   private <N extends Number> void reduce(ScenarioKey<N> key, List<N> numbers)
       throws IOException, EnvironmentException {
     for (N number : numbers) {
-      if (isReduction(key, number) && tryCandidate(reduced(best.candidate(), key, number))) {
+      if (isReduction(key, number)
+          && adoptIfSmallerReproduction(
+              withValueIfSmaller(smallestReproduction.candidate(), key, number))) {
         return;
       }
     }
@@ -261,11 +275,13 @@ final class ShrinkSearch {
 
   /** Returns whether {@code key} applies to the best run, and is greater than {@code number}. */
   private <N extends Number> boolean isReduction(ScenarioKey<N> key, N number) {
-    return best.scenario().unusedWarnings(List.of(key)).isEmpty()
-        && number.doubleValue() < best.candidate().options().value(key).doubleValue();
+    return smallestReproduction.scenario().unusedWarnings(List.of(key)).isEmpty()
+        && number.doubleValue()
+            < smallestReproduction.candidate().options().value(key).doubleValue();
   }
 
-  private <N extends Number> Candidate reduced(Candidate candidate, ScenarioKey<N> key, N number) {
+  private <N extends Number> Candidate withValueIfSmaller(
+      Candidate candidate, ScenarioKey<N> key, N number) {
     if (!isReduction(key, number)) {
       return candidate;
     }
@@ -279,36 +295,38 @@ final class ShrinkSearch {
    */
   private void reduceAll() throws IOException, EnvironmentException {
     if (isReduction(LoadSettings.RATE, SMALL_RATE)) {
-      Candidate small = reduced(best.candidate(), LoadSettings.RATE, SMALL_RATE);
-      small = reduced(small, KEYS_OPTION, KEY_COUNTS.getLast());
-      small = reduced(small, LoadSettings.CONCURRENCY, SMALL_CONCURRENCY);
-      tryCandidate(
+      Candidate small =
+          withValueIfSmaller(smallestReproduction.candidate(), LoadSettings.RATE, SMALL_RATE);
+      small = withValueIfSmaller(small, KEYS_OPTION, KEY_COUNTS.getLast());
+      small = withValueIfSmaller(small, LoadSettings.CONCURRENCY, SMALL_CONCURRENCY);
+      adoptIfSmallerReproduction(
           nodeCounts.isEmpty()
               ? small
-              : reduced(small, ClusterSettings.NODES, nodeCounts.getFirst()));
+              : withValueIfSmaller(small, ClusterSettings.NODES, nodeCounts.getFirst()));
     }
   }
 
   private boolean isSimulated() {
-    return best.scenario().cluster().kind() == ClusterKind.SIMULATED;
+    return smallestReproduction.scenario().cluster().kind() == ClusterKind.SIMULATED;
   }
 
-  private Stream<SimulatorFault> backgroundFaults() {
+  private Stream<SimulatorFault> defaultAndOptedInSimulatorFaults() {
     return Arrays.stream(SimulatorFault.values())
         .filter(fault ->
             !SimulatorFault.OPT_IN.contains(fault)
-                || best.scenario().simulatorFaults().enabled().contains(fault));
+                || smallestReproduction.scenario().simulatorFaults().enabled().contains(fault));
   }
 
-  private List<SimulatorFault> allBut(List<SimulatorFault> faults) {
-    return backgroundFaults().filter(fault -> !faults.contains(fault)).toList();
+  private List<SimulatorFault> backgroundFaultsExcept(List<SimulatorFault> faults) {
+    return defaultAndOptedInSimulatorFaults().filter(fault -> !faults.contains(fault)).toList();
   }
 
-  private boolean tryCandidate(Candidate candidate) throws IOException, EnvironmentException {
+  private boolean adoptIfSmallerReproduction(Candidate candidate)
+      throws IOException, EnvironmentException {
     if (!hasTime()) {
       return false;
     }
-    return accept(reproducer.reproduce(candidate, runsPerCandidate, best.cost()));
+    return accept(reproducer.reproduce(candidate, runsPerCandidate, smallestReproduction.cost()));
   }
 
   /** Makes a successful trial the best run so far, and returns whether it was successful. */
@@ -322,17 +340,17 @@ final class ShrinkSearch {
       smaller.outcome().discard();
       return false;
     }
-    if (!smaller.describeSize().equals(best.describeSize())) {
+    if (!smaller.describeSize().equals(smallestReproduction.describeSize())) {
       progress.accept(smaller.describeSize() + " (run " + reproducer.runs() + ")");
     }
-    best.outcome().discard();
-    best = smaller;
+    smallestReproduction.outcome().discard();
+    smallestReproduction = smaller;
     return true;
   }
 
   /** Returns whether {@code smaller} changes the cluster or the load, or removes the last fault. */
   private boolean needsControlRun(Candidate smaller) {
-    Candidate before = best.candidate();
+    Candidate before = smallestReproduction.candidate();
     return (smaller.plan().steps().isEmpty() && !before.plan().steps().isEmpty())
         || Stream.of(
                 ClusterSettings.NODES, LoadSettings.RATE, LoadSettings.CONCURRENCY, KEYS_OPTION)

@@ -22,10 +22,11 @@ public record Violation(History history, FindingKind kind, Finding finding) {
     return results.stream()
         .filter(result -> result.verdict() instanceof Verdict.Invalid)
         .findFirst()
-        .map(result -> new Violation(history, FindingKind.of(result), firstFinding(result)));
+        .map(result ->
+            new Violation(history, FindingKind.of(result), firstViolationOrSummary(result)));
   }
 
-  private static Finding firstFinding(CheckResult result) {
+  private static Finding firstViolationOrSummary(CheckResult result) {
     return result.violations().isEmpty()
         ? new Finding(Finding.Severity.VIOLATION, result.summary(), null, List.of(), List.of())
         : result.violations().getFirst();
@@ -66,11 +67,11 @@ public record Violation(History history, FindingKind kind, Finding finding) {
         .findFirst()
         .or(() ->
             all.stream()
-                .filter(this::hasResult)
+                .filter(this::hasDefiniteOutcome)
                 .max(Comparator.comparingInt(history::counterpart)));
   }
 
-  private boolean hasResult(int invocation) {
+  private boolean hasDefiniteOutcome(int invocation) {
     int completion = history.counterpart(invocation);
     return completion >= 0 && history.type(completion) != EventType.INFO;
   }

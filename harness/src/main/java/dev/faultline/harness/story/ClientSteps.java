@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** Produces the client steps of a story (an annotated trace): the operations of the finding. */
-record ClientSteps(History history, StorySubject subject, ListAbbreviator lists) {
+record ClientSteps(History history, StorySubject subject, ListAbbreviator listAbbreviator) {
 
   /** The number of ranges of consecutive revisions shown on each side of a watch's anomaly. */
   private static final int CONTEXT_RANGES = 3;
@@ -47,7 +47,7 @@ record ClientSteps(History history, StorySubject subject, ListAbbreviator lists)
           Importance.ESSENTIAL,
           "%s asks %s to %s, and never learns the outcome"
               .formatted(
-                  client(invocation),
+                  clientName(invocation),
                   OperationText.route(history, invocation),
                   describeRequest(invocation)));
     }
@@ -57,13 +57,13 @@ record ClientSteps(History history, StorySubject subject, ListAbbreviator lists)
         "%s tells %s, which asked at %s s to %s: %s"
             .formatted(
                 OperationText.route(history, invocation),
-                client(invocation),
+                clientName(invocation),
                 NumberText.seconds(history.timeNanos(invocation)),
                 describeRequest(invocation),
                 describeResponse(invocation, completion)));
   }
 
-  private String client(int invocation) {
+  private String clientName(int invocation) {
     return history.clientName(history.process(invocation));
   }
 
@@ -105,9 +105,9 @@ record ClientSteps(History history, StorySubject subject, ListAbbreviator lists)
     }
     String queueKey = RecordedOperations.queueKey(history, invocation);
     return switch (history.f(invocation)) {
-      case "read", "txn" -> lists.text(history.value(completion));
+      case "read", "txn" -> listAbbreviator.text(history.value(completion));
       case RulesChecker.EXPECT ->
-          RulesChecker.describe(history, completion) + roleOfQuery(completion);
+          RulesChecker.describe(history, completion) + ruleFirstFailsOrLastHoldsSuffix(completion);
       case RevisionChecker.POLL_WATCHES -> describePoll(history.value(completion));
       case "watch" -> describeRevisions(history.value(completion));
       default ->
@@ -118,7 +118,7 @@ record ClientSteps(History history, StorySubject subject, ListAbbreviator lists)
     };
   }
 
-  private String roleOfQuery(int completion) {
+  private String ruleFirstFailsOrLastHoldsSuffix(int completion) {
     Integer violation = subject.finding().impossibleEvent();
     if (violation == null) {
       return "";
@@ -210,45 +210,48 @@ record ClientSteps(History history, StorySubject subject, ListAbbreviator lists)
     private static final int COMMON_ELEMENTS_SHOWN = 2;
     private static final int DIFFERING_ELEMENTS_SHOWN = 4;
 
-    private final List<List<Json>> all = new ArrayList<>();
+    private final List<List<Json>> observedLists = new ArrayList<>();
 
     ListAbbreviator(List<Json> values) {
-      values.forEach(this::gather);
+      values.forEach(this::collectLists);
     }
 
-    private void gather(Json value) {
+    private void collectLists(Json value) {
       if (value instanceof Json.Array(List<Json> elements)) {
-        if (isList(elements)) {
-          all.add(elements);
+        if (isFlatList(elements)) {
+          observedLists.add(elements);
         } else {
-          elements.forEach(this::gather);
+          elements.forEach(this::collectLists);
         }
       }
     }
 
-    private static boolean isList(List<Json> elements) {
+    private static boolean isFlatList(List<Json> elements) {
       return elements.size() > 1
           && elements.stream().noneMatch(element -> element instanceof Json.Array);
     }
 
     /** Formats {@code value}, replacing the omitted parts of its lists with their length. */
     String text(Json value) {
-      return RecordedOperations.text(shortened(value)).replaceAll("\"(… [^\"]*)\"", "$1");
+      return RecordedOperations.text(withLongListsAbbreviated(value))
+          .replaceAll("\"(… [^\"]*)\"", "$1");
     }
 
-    private Json shortened(Json value) {
+    private Json withLongListsAbbreviated(Json value) {
       if (!(value instanceof Json.Array(List<Json> elements))) {
         return value;
       }
-      if (!isList(elements)) {
-        return new Json.Array(elements.stream().map(this::shortened).toList());
+      if (!isFlatList(elements)) {
+        return new Json.Array(elements.stream().map(this::withLongListsAbbreviated).toList());
       }
-      return elements.size() <= MAX_FULL_LENGTH ? value : new Json.Array(excerpt(elements));
+      return elements.size() <= MAX_FULL_LENGTH
+          ? value
+          : new Json.Array(excerptAroundFirstDifference(elements));
     }
 
-    private List<Json> excerpt(List<Json> list) {
+    private List<Json> excerptAroundFirstDifference(List<Json> list) {
       int commonPrefixLength =
-          all.stream()
+          observedLists.stream()
               .filter(other -> other.getFirst().equals(list.getFirst()) && !other.equals(list))
               .mapToInt(other -> commonPrefixLength(list, other))
               .min()

@@ -62,14 +62,14 @@ public final class Story {
    */
   public static List<StoryStep> of(
       History history, List<CheckResult> results, NodeEventCollector nodes) {
-    StorySubject subject = subject(history, results);
+    StorySubject subject = subjectOfFirstViolation(history, results);
     long endNanos = subject.endNanos() + subject.offsetNanos();
     FaultWindows nemesis = FaultWindows.of(history);
     List<StoryStep> steps = new ArrayList<>(ClientSteps.of(subject));
     steps.addAll(nodes.steps(subject));
     IdentityHashMap<StoryStep, StoryStep> faultStarts = new IdentityHashMap<>();
     for (FaultWindow fault : nemesis.windows()) {
-      List<StoryStep> startAndEnd = stepsOf(fault);
+      List<StoryStep> startAndEnd = faultStartAndEndSteps(fault);
       steps.addAll(startAndEnd);
       if (startAndEnd.size() == 2) {
         faultStarts.put(startAndEnd.getLast(), startAndEnd.getFirst());
@@ -104,7 +104,7 @@ public final class Story {
     return selected;
   }
 
-  private static StorySubject subject(History history, List<CheckResult> results) {
+  private static StorySubject subjectOfFirstViolation(History history, List<CheckResult> results) {
     Finding first =
         results.stream()
             .filter(result -> result.verdict() instanceof Verdict.Invalid)
@@ -143,7 +143,7 @@ public final class Story {
         .orElse(0L);
   }
 
-  private static List<StoryStep> stepsOf(FaultWindow fault) {
+  private static List<StoryStep> faultStartAndEndSteps(FaultWindow fault) {
     if (fault.startEvent() == fault.stopEvent()
         || (fault.isStopped() && fault.startNanos() == fault.stopNanos())) {
       return List.of(); // It never started. A fault too short to be observed may still matter.
@@ -192,7 +192,7 @@ public final class Story {
   static List<StoryStep> select(
       List<StoryStep> candidates,
       Function<StoryStep, @Nullable StoryStep> faultStart,
-      long finalWindowNanos) {
+      long finalWindowStartNanos) {
     Map<String, Integer> repeatCounts = new HashMap<>();
     List<StoryStep> withoutRepeats =
         candidates.reversed().stream()
@@ -206,7 +206,7 @@ public final class Story {
                 withoutRepeats.stream()
                     .filter(step ->
                         importance
-                            == (step.nanos() >= finalWindowNanos
+                            == (step.nanos() >= finalWindowStartNanos
                                 ? Importance.ESSENTIAL
                                 : step.importance())))
             .limit(MAX_STEPS)

@@ -36,7 +36,7 @@ import java.util.Set;
  */
 public record Candidate(GivenOptions options, FaultPlan plan) {
 
-  private static final List<ScenarioKey<?>> OMITTED_KEYS =
+  private static final List<ScenarioKey<?>> KEYS_OMITTED_FROM_COMMAND =
       List.of(Scenario.NAME, FaultSettings.PLAN);
 
   /** Returns a copy with {@code key} set to {@code value}. */
@@ -48,11 +48,13 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
     return new Candidate(options, other);
   }
 
-  /** Returns the ids of the steps that had not begun at the index {@code event} of a run. */
-  public List<String> stepsAfter(History history, int event) {
+  /**
+   * Returns the ids of the steps that had not begun at {@code eventIndex} in the history of a run.
+   */
+  public List<String> stepsAfter(History history, int eventIndex) {
     List<String> begun =
         FaultWindows.of(history).windows().stream()
-            .filter(fault -> fault.startEvent() <= event)
+            .filter(fault -> fault.startEvent() <= eventIndex)
             .map(FaultWindow::id)
             .toList();
     return plan.steps().stream().map(FaultStep::id).filter(id -> !begun.contains(id)).toList();
@@ -63,16 +65,17 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
     List<FaultStep> remaining =
         plan.steps().stream().filter(step -> !ids.contains(step.id())).toList();
     List<String> orphans =
-        remaining.stream().filter(step -> waitsFor(step, ids)).map(FaultStep::id).toList();
+        remaining.stream().filter(step -> isTriggeredByAny(step, ids)).map(FaultStep::id).toList();
     Candidate smaller = with(new FaultPlan(remaining));
     return orphans.isEmpty() ? smaller : smaller.withoutSteps(orphans);
   }
 
-  private static boolean waitsFor(FaultStep step, Collection<String> ids) {
+  private static boolean isTriggeredByAny(FaultStep step, Collection<String> stepIds) {
     return step.trigger() instanceof Trigger.After after
-        && ((after.event() instanceof Trigger.FaultStarted(String started) && ids.contains(started))
+        && ((after.event() instanceof Trigger.FaultStarted(String started)
+                && stepIds.contains(started))
             || (after.event() instanceof Trigger.FaultStopped(String ended)
-                && ids.contains(ended)));
+                && stepIds.contains(ended)));
   }
 
   /**
@@ -96,10 +99,11 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
   /** Returns a copy without the faults that need more nodes than the cluster has. */
   public Candidate withPlanThatFits() {
     List<String> nodes = scenario().cluster().nodeNames();
-    return with(new FaultPlan(plan.steps().stream().filter(step -> fits(step, nodes)).toList()));
+    return with(
+        new FaultPlan(plan.steps().stream().filter(step -> isValidForNodes(step, nodes)).toList()));
   }
 
-  private static boolean fits(FaultStep step, List<String> nodes) {
+  private static boolean isValidForNodes(FaultStep step, List<String> nodes) {
     try {
       step.fault().check(nodes);
       return true;
@@ -139,7 +143,7 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
           !scenario.unusedWarnings(List.of(key)).isEmpty()
               || (key.equals(UpgradeSettings.UPGRADE_TO)
                   && !plan.kinds().contains(StandardFault.UPGRADE));
-      if (!isDefault && !OMITTED_KEYS.contains(key) && !isUnused) {
+      if (!isDefault && !KEYS_OMITTED_FROM_COMMAND.contains(key) && !isUnused) {
         arguments.addAll(key.arguments(text.get()));
       }
     }

@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class ExperimentRunner {
 
-  private final Optional<Path> out;
+  private final Optional<Path> runsDirectory;
   private final CompletableFuture<?> cancellation;
   private final Workers workers;
   private long lastRunNanos;
@@ -38,12 +38,13 @@ public final class ExperimentRunner {
   /**
    * Creates a runner.
    *
-   * @param out the parent of run directories; may be empty if all runs are simulated, and none is
-   *     stored
+   * @param runsDirectory the parent of run directories; may be empty if all runs are simulated, and
+   *     none is stored
    * @param cancellation abandons the run in progress, and ends every experiment, when it completes
    */
-  public ExperimentRunner(Optional<Path> out, Workers workers, CompletableFuture<?> cancellation) {
-    this.out = out;
+  public ExperimentRunner(
+      Optional<Path> runsDirectory, Workers workers, CompletableFuture<?> cancellation) {
+    this.runsDirectory = runsDirectory;
     this.cancellation = cancellation;
     this.workers = workers;
   }
@@ -126,7 +127,7 @@ public final class ExperimentRunner {
             new PendingRun(
                 key.candidate,
                 variation.watch(),
-                out,
+                runsDirectory,
                 outcome ->
                     outcome.verdict() instanceof Verdict.Invalid
                         && experiment.shouldRetain(variation, outcome),
@@ -152,7 +153,7 @@ public final class ExperimentRunner {
       outcome.stored().get().report().directory().makeLatest();
       return outcome.stored().get();
     }
-    try (RunSetup setup = outcome.candidate().prepare(out.orElseThrow())) {
+    try (RunSetup setup = outcome.candidate().prepare(runsDirectory.orElseThrow())) {
       NodeEventCollector nodeEvents = NodeEventCollector.of(setup.request());
       return RunOutcome.Stored.of(
           new Run(setup.request().with(nodeEvents), RunListener.SILENT).execute(), nodeEvents);

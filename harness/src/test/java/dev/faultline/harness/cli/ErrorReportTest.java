@@ -21,22 +21,25 @@ class ErrorReportTest {
 
   @Test
   void aFileThatIsNotThereOrNotForUsIsBadInput() {
-    assertThat(ErrorReport.text(new NoSuchFileException("h"))).isEqualTo("there is no file h");
+    assertThat(ErrorReport.userMessage(new NoSuchFileException("h")))
+        .isEqualTo("there is no file h");
     assertThat(ErrorReport.exitCode(new NoSuchFileException("h"))).isEqualTo(ExitCode.BAD_INPUT);
-    assertThat(ErrorReport.text(new AccessDeniedException("h"))).isEqualTo("permission denied: h");
+    assertThat(ErrorReport.userMessage(new AccessDeniedException("h")))
+        .isEqualTo("permission denied: h");
     assertThat(ErrorReport.exitCode(new AccessDeniedException("h"))).isEqualTo(ExitCode.BAD_INPUT);
   }
 
   @Test
   void aMissingPrerequisiteIsNotBadInput() {
     Exception missing = new UserError(new EnvironmentException("there is no 'mvn'", "Install it."));
-    assertThat(ErrorReport.text(missing)).isEqualTo("there is no 'mvn'\n  Install it.");
+    assertThat(ErrorReport.userMessage(missing)).isEqualTo("there is no 'mvn'\n  Install it.");
     assertThat(ErrorReport.exitCode(missing)).isEqualTo(ExitCode.NOT_READY);
   }
 
   @Test
   void ioErrorsGiveUnknown() {
-    assertThat(ErrorReport.text(new FileSystemException("h", null, "No space left on device")))
+    assertThat(
+            ErrorReport.userMessage(new FileSystemException("h", null, "No space left on device")))
         .isEqualTo(
             "the disk is full: h: No space left on device. Free space, or keep runs elsewhere with"
                 + " --out.");
@@ -58,7 +61,7 @@ class ErrorReportTest {
                     (unused, unused2, unused3) -> {
                       throw new OutOfMemoryError();
                     }));
-    assertThat(ErrorReport.text(tooLarge))
+    assertThat(ErrorReport.userMessage(tooLarge))
         .contains("does not fit in the")
         .doesNotContain("-Xmx", "NDJSON")
         .endsWith("; to give Faultline more memory, set FAULTLINE_HEAP, for example to 8g");
@@ -76,7 +79,7 @@ class ErrorReportTest {
 
   @Test
   void anInternalErrorIsReported() {
-    assertThat(ErrorReport.text(new IllegalStateException("no")))
+    assertThat(ErrorReport.userMessage(new IllegalStateException("no")))
         .isEqualTo("java.lang.IllegalStateException: no");
     assertThat(ErrorReport.exitCode(new IllegalStateException("no")))
         .isEqualTo(ExitCode.INTERNAL_ERROR);

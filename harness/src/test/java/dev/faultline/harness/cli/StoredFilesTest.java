@@ -77,7 +77,7 @@ class StoredFilesTest {
   }
 
   private static Map<String, String> accepted() throws IOException {
-    return AcceptedFindings.of(CAMPAIGN).reasons();
+    return AcceptedFindings.of(CAMPAIGN).reasonsByFindingId();
   }
 
   private static void assertAllAccepted(CampaignComparison comparison) throws IOException {

@@ -24,7 +24,7 @@ class ComparisonPlanTest {
 
   @Test
   void systemsMayDifferInFaultsThatWereNotRequested() throws Exception {
-    assertThat(plan(GivenOptions.NONE, "raft", "paxos", "etcd").names())
+    assertThat(plan(GivenOptions.NONE, "raft", "paxos", "etcd").systemNames())
         .containsExactly("raft", "paxos", "etcd");
   }
 
@@ -74,7 +74,7 @@ class ComparisonPlanTest {
     Set<Integer> nodes = new HashSet<>();
     for (int round = 1; round <= 8; round++) {
       List<Scenario> runs = new ArrayList<>();
-      for (String system : plan.names()) {
+      for (String system : plan.systemNames()) {
         try (RunSetup run = plan.prepareRun(plan.seedOf(round), system, directory)) {
           runs.add(run.request().scenario());
         }

@@ -48,7 +48,7 @@ public @interface NeedsDocker {
       try (var lock = FileChannel.open(Path.of("target", "images.lock"), CREATE, WRITE);
           var unused = lock.lock()) {
         Images images = new Images(new EngineImages(engine.client(), unused2 -> {}), unused3 -> {});
-        images.ensure(Pod.IMAGE, Optional.of(Pod.RECIPE));
+        images.ensure(Pod.IMAGE, Optional.of(Pod.IMAGE_RECIPE));
         images.ensure("faultline/etcd:latest", Optional.of("etcd"));
         images.ensure("faultline/raft-server:latest", Optional.of("raft"));
       } catch (IOException | EnvironmentException unused) {

@@ -47,7 +47,7 @@ class SecuredClusterIT {
       try (InteractiveCluster cluster = InteractiveCluster.start(request, unused -> {});
           var known = request.system().clients(cluster.addresses(), PATIENCE);
           var stranger = new JetcdClientFactory(cluster.addresses(), Duration.ofSeconds(2), null)) {
-        keys = RunFiles.certificates(cluster.directory());
+        keys = RunFiles.certificatesDirectory(cluster.directory());
         assertThat(keys.resolve("client.key")).exists();
         assertThat(write(known)).isInstanceOf(Outcome.Ok.class);
         assertThat(write(stranger)).isNotInstanceOf(Outcome.Ok.class);

@@ -24,7 +24,7 @@ public final class ExternalCommand {
 
   private final ProcessBuilder builder;
   private final Duration timeout;
-  private @Nullable Path log;
+  private @Nullable Path outputFile;
   private boolean isCancellable;
 
   /**
@@ -84,7 +84,7 @@ public final class ExternalCommand {
 
   /** Writes the output to {@code file}, which the caller owns, instead of a temporary file. */
   public ExternalCommand logTo(Path file) {
-    log = file;
+    outputFile = file;
     return this;
   }
 
@@ -108,32 +108,32 @@ public final class ExternalCommand {
   public Result run() throws IOException {
     try (TemporaryFile temporary = new TemporaryFile();
         TemporaryFile errors = new TemporaryFile()) {
-      Path output = log == null ? temporary.path() : log;
+      Path output = outputFile == null ? temporary.path() : outputFile;
       Process process =
           builder.redirectOutput(output.toFile()).redirectError(errors.path().toFile()).start();
       process.getOutputStream().close();
-      if (!exitsInTime(process)) {
-        stop(process);
+      if (!awaitExit(process)) {
+        stopProcessTree(process);
         throw new TimedOutException(builder.command().getFirst(), timeout, read(output));
       }
       return new Result(process.exitValue(), read(output), read(errors.path()));
     }
   }
 
-  private boolean exitsInTime(Process process) throws InterruptedIOException {
+  private boolean awaitExit(Process process) throws InterruptedIOException {
     if (!isCancellable) {
-      return exitsWithin(process, timeout);
+      return awaitExitUninterruptibly(process, timeout);
     }
     try {
       return process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException unused) {
-      stop(process);
+      stopProcessTree(process);
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted");
     }
   }
 
-  private static boolean exitsWithin(Process process, Duration limit) {
+  private static boolean awaitExitUninterruptibly(Process process, Duration limit) {
     return process
         .onExit()
         .thenApply(unused -> true)
@@ -141,7 +141,7 @@ public final class ExternalCommand {
         .join();
   }
 
-  private void stop(Process process) {
+  private void stopProcessTree(Process process) {
     // List the descendants first: once their parent has exited, they can no longer be found.
     List<ProcessHandle> descendants = process.descendants().toList();
     if (isCancellable) {
@@ -151,7 +151,7 @@ public final class ExternalCommand {
       process.destroyForcibly();
       descendants.forEach(ProcessHandle::destroyForcibly);
       // Even SIGKILL cannot end a process that is blocked on a hung file system.
-      var unused = exitsWithin(process, KILL_TIMEOUT);
+      var unused = awaitExitUninterruptibly(process, KILL_TIMEOUT);
     }
   }
 

@@ -24,7 +24,7 @@ public final class SparseFiles {
   private static final int BUFFER_BYTES = 16 * BLOCK_BYTES;
 
   /** Reading a smaller file completely is faster than loading JNA. */
-  private static final long MIN_SEEK_BYTES = 1L << 24;
+  private static final long MIN_BYTES_FOR_HOLE_DETECTION = 1L << 24;
 
   private static final int O_RDONLY = 0;
   private static final int O_CLOEXEC = 0x80000;
@@ -49,7 +49,7 @@ public final class SparseFiles {
 
   /** Returns the total size of the file's 4 KiB blocks that are not all zeros. */
   public static long writtenBytes(Path file) throws IOException {
-    return scan(file, null);
+    return scanNonZeroBlocks(file, null);
   }
 
   /**
@@ -59,7 +59,7 @@ public final class SparseFiles {
    */
   public static void copy(Path from, Path to) throws IOException {
     try (RandomAccessFile out = new RandomAccessFile(Files.createFile(to).toFile(), "rw")) {
-      long unused = scan(from, out);
+      long unused = scanNonZeroBlocks(from, out);
       out.setLength(Files.size(from));
     }
   }
@@ -71,7 +71,8 @@ public final class SparseFiles {
   }
 
   /** Returns the {@link #writtenBytes}, and writes those blocks to {@code copy} if it is given. */
-  private static long scan(Path file, @Nullable RandomAccessFile copy) throws IOException {
+  private static long scanNonZeroBlocks(Path file, @Nullable RandomAccessFile copy)
+      throws IOException {
     byte[] zeros = new byte[BLOCK_BYTES];
     byte[] buffer = new byte[BUFFER_BYTES];
     long written = 0;
@@ -102,7 +103,7 @@ public final class SparseFiles {
   private static List<Extent> extents(Path file) throws IOException {
     long size = Files.size(file);
     List<Extent> entireFile = List.of(new Extent(0, size));
-    if (size < MIN_SEEK_BYTES || !Platform.isLinux() || !Platform.is64Bit()) {
+    if (size < MIN_BYTES_FOR_HOLE_DETECTION || !Platform.isLinux() || !Platform.is64Bit()) {
       return entireFile;
     }
     int fd;

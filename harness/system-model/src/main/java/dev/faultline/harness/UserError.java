@@ -11,10 +11,7 @@ public class UserError extends RuntimeException {
   private final String location;
   private final String problem;
 
-  /**
-   * Creates an error from its location {@code location} (an option, or a file with line and column)
-   * and the problem {@code problem}.
-   */
+  /** Creates an error at {@code location}: an option, or a file with line and column. */
   public UserError(String location, String problem) {
     super(location + ": " + problem);
     this.location = location;

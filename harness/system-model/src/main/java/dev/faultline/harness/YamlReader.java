@@ -31,7 +31,7 @@ final class YamlReader {
   private static final List<String> NULL_LITERALS = List.of("~", "null", "Null", "NULL");
 
   /** A pattern template for a whole value enclosed in typographic quotes. */
-  private static final String QUOTED =
+  private static final String TYPOGRAPHIC_QUOTES_TEMPLATE =
       "(?m)((?:^|[:\\[{,-]) *)[%1$s]([^%1$s\"'\n]*)[%1$s]( *(?:$|[,\\]}]| #))";
 
   private static final Pattern POSITION_IN_MESSAGE = Pattern.compile("line (\\d+), column (\\d+)");
@@ -56,19 +56,22 @@ final class YamlReader {
   private static final int MAX_CHARACTERS = 16_000_000;
 
   /** An anchored value, with its nesting depth and its size after expansion. */
-  private record Anchored(YamlNode node, int depth, long values, long characters) {}
+  private record Anchored(
+      YamlNode node, int depth, long expandedValueCount, long expandedCharacterCount) {}
 
   private final Path file;
   private final String text;
   private final YAMLParser yaml;
   private final Map<String, Anchored> anchors = new LinkedHashMap<>();
 
-  /** The nesting depth of the current value, and the greatest one within it so far. */
+  /** The nesting depth of the current value. */
   private int depth;
 
-  private int deepest;
-  private long values;
-  private long characters;
+  /** The greatest nesting depth within the current value so far. */
+  private int maxDepthReached;
+
+  private long expandedValueCount;
+  private long expandedCharacterCount;
 
   private YamlReader(Path file, String text, YAMLParser yaml) {
     this.file = file;
@@ -83,7 +86,7 @@ final class YamlReader {
         return new Mapping(file + ":1:1", Map.of());
       }
       YamlReader reader = new YamlReader(file, text, (YAMLParser) yaml);
-      YamlNode content = reader.value();
+      YamlNode content = reader.readValue();
       if (yaml.nextToken() != null) {
         throw new UserError(
             reader.location(),
@@ -151,8 +154,8 @@ final class YamlReader {
             .replaceAll("[\u200b\u2060\ufeff]", "")
             .replaceFirst("\\A(\\s*)(```|~~~)[^`\n]*", "$1")
             .replaceFirst("(\n[ \t]*)(```|~~~)(\\s*)\\z", "$1$3")
-            .replaceAll(QUOTED.formatted("\u201c\u201d\u201e"), "$1\"$2\"$3")
-            .replaceAll(QUOTED.formatted("\u2018\u2019\u201a"), "$1'$2'$3");
+            .replaceAll(TYPOGRAPHIC_QUOTES_TEMPLATE.formatted("\u201c\u201d\u201e"), "$1\"$2\"$3")
+            .replaceAll(TYPOGRAPHIC_QUOTES_TEMPLATE.formatted("\u2018\u2019\u201a"), "$1'$2'$3");
     // YAML forbids indenting with tabs, but they are unambiguous if no line is indented with
     // spaces.
     return INDENTED_WITH_SPACES.matcher(plain).find()
@@ -160,7 +163,7 @@ final class YamlReader {
         : INDENTING_TAB.matcher(plain).replaceAll("  ");
   }
 
-  private YamlNode value() {
+  private YamlNode readValue() {
     if (yaml.isCurrentAlias()) {
       Anchored anchored = anchors.get(yaml.getString());
       if (anchored == null) {
@@ -170,37 +173,43 @@ final class YamlReader {
                 + yaml.getString()
                 + "' before this value");
       }
-      addExpandedSize(depth + anchored.depth(), anchored.values(), anchored.characters());
+      addExpandedSize(
+          depth + anchored.depth(),
+          anchored.expandedValueCount(),
+          anchored.expandedCharacterCount());
       return anchored.node();
     }
     @Nullable String anchor = anchor();
-    int deepestBefore = deepest;
-    long valuesBefore = values;
-    long charactersBefore = characters;
-    deepest = 0;
+    int deepestBefore = maxDepthReached;
+    long valuesBefore = expandedValueCount;
+    long charactersBefore = expandedCharacterCount;
+    maxDepthReached = 0;
     addExpandedSize(++depth, 1, yaml.currentToken().isScalarValue() ? yaml.getStringLength() : 0);
-    YamlNode value = plainValue();
+    YamlNode value = readNonAliasValue();
     depth--;
     if (anchor != null) {
       anchors.put(
           anchor,
           new Anchored(
-              value, deepest - depth, values - valuesBefore, characters - charactersBefore));
+              value,
+              maxDepthReached - depth,
+              expandedValueCount - valuesBefore,
+              expandedCharacterCount - charactersBefore));
     }
-    deepest = Math.max(deepest, deepestBefore);
+    maxDepthReached = Math.max(maxDepthReached, deepestBefore);
     return value;
   }
 
   /** Adds to the size of the expanded document, and rejects it if it exceeds a limit. */
   private void addExpandedSize(int depthReached, long moreValues, long moreCharacters) {
-    deepest = Math.max(deepest, depthReached);
-    values += moreValues;
-    characters += moreCharacters;
-    if (deepest > MAX_DEPTH) {
+    maxDepthReached = Math.max(maxDepthReached, depthReached);
+    expandedValueCount += moreValues;
+    expandedCharacterCount += moreCharacters;
+    if (maxDepthReached > MAX_DEPTH) {
       throw new UserError(
           location(), "values are nested deeper than the limit of " + MAX_DEPTH + " levels");
     }
-    if (values > MAX_VALUES || characters > MAX_CHARACTERS) {
+    if (expandedValueCount > MAX_VALUES || expandedCharacterCount > MAX_CHARACTERS) {
       throw new UserError(
           location(),
           String.format(
@@ -221,31 +230,31 @@ final class YamlReader {
       return objectId;
     }
     Matcher matcher =
-        ANCHOR.matcher(text).region(offset(yaml.currentTokenLocation()), text.length());
+        ANCHOR.matcher(text).region(charOffset(yaml.currentTokenLocation()), text.length());
     return matcher.lookingAt() ? matcher.group(1) : null;
   }
 
-  private YamlNode plainValue() {
+  private YamlNode readNonAliasValue() {
     String location = location();
     return switch (yaml.currentToken()) {
-      case START_OBJECT -> mapping(location);
-      case START_ARRAY -> items(location);
+      case START_OBJECT -> readMapping(location);
+      case START_ARRAY -> readList(location);
       case VALUE_NULL -> new Text(location, "");
       default -> {
         String value = yaml.getString();
         boolean isNull =
             NULL_LITERALS.contains(value)
-                && text.startsWith(value, offset(yaml.currentTokenLocation()));
+                && text.startsWith(value, charOffset(yaml.currentTokenLocation()));
         yield new Text(location, isNull ? "" : value);
       }
     };
   }
 
-  private static int offset(TokenStreamLocation position) {
+  private static int charOffset(TokenStreamLocation position) {
     return Math.toIntExact(Math.max(0, position.getCharOffset()));
   }
 
-  private YamlNode mapping(String location) {
+  private YamlNode readMapping(String location) {
     Map<String, Entry> entries = new LinkedHashMap<>();
     List<Mapping> merged = new ArrayList<>();
     while (yaml.nextToken() == JsonToken.PROPERTY_NAME) {
@@ -253,7 +262,7 @@ final class YamlReader {
       String key = yaml.currentName();
       yaml.nextToken();
       YamlNode.Style style = style();
-      YamlNode value = value();
+      YamlNode value = readValue();
       if (key.equals(MERGE)) {
         merged.addAll(mappings(value));
       } else if (entries.put(key, new Entry(keyLocation, value, style)) != null) {
@@ -290,11 +299,11 @@ final class YamlReader {
     String value = yaml.getString();
     TokenStreamLocation start = yaml.currentTokenLocation();
     if (value.isEmpty()) {
-      return offset(start) == offset(yaml.currentLocation())
+      return charOffset(start) == charOffset(yaml.currentLocation())
           ? YamlNode.Style.NULL
           : YamlNode.Style.OTHER;
     }
-    if (!text.startsWith(value, offset(start))) {
+    if (!text.startsWith(value, charOffset(start))) {
       return YamlNode.Style.OTHER;
     }
     return NULL_LITERALS.contains(value) ? YamlNode.Style.NULL : YamlNode.Style.PLAIN;
@@ -312,10 +321,10 @@ final class YamlReader {
     return mappings;
   }
 
-  private YamlNode items(String location) {
+  private YamlNode readList(String location) {
     List<YamlNode> items = new ArrayList<>();
     while (yaml.nextToken() != JsonToken.END_ARRAY) {
-      items.add(value());
+      items.add(readValue());
     }
     return new Items(location, items);
   }

@@ -55,7 +55,7 @@ public record ActiveFault(
     return condition() == NodeCondition.RUNNING ? List.of() : targets;
   }
 
-  public List<String> disconnected() {
+  public List<String> disconnectedNodes() {
     return fault.action().disconnectsTargets() ? targets : List.of();
   }
 
@@ -72,10 +72,11 @@ public record ActiveFault(
    * Returns the links on which this fault is observable: those that it cuts or degrades, and those
    * of disconnected nodes.
    */
-  public Set<Link> observedLinks(List<String> cluster) {
+  public Set<Link> observedLinks(List<String> clusterNodes) {
     Set<Link> observed = new LinkedHashSet<>(links.keySet());
-    Fault.allLinks(cluster).stream()
-        .filter(link -> disconnected().contains(link.from()) || disconnected().contains(link.to()))
+    Fault.allLinks(clusterNodes).stream()
+        .filter(link ->
+            disconnectedNodes().contains(link.from()) || disconnectedNodes().contains(link.to()))
         .forEach(observed::add);
     return observed;
   }

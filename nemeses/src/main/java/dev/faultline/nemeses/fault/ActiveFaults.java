@@ -68,20 +68,20 @@ public record ActiveFaults(SortedMap<String, ActiveFault> byId) {
     return links;
   }
 
-  public NodeCondition condition(String node) {
+  public NodeCondition expectedCondition(String node) {
     return faultsOn(node)
         .map(ActiveFault::condition)
         .max(Comparator.naturalOrder())
         .orElse(NodeCondition.RUNNING);
   }
 
-  public ClockState clock(String node) {
+  public ClockState combinedClockState(String node) {
     return faultsOn(node)
         .map(fault -> fault.fault().action().clock())
         .reduce(ClockState.NORMAL, ClockState::and);
   }
 
-  public DiskState disk(String node) {
+  public DiskState combinedDiskState(String node) {
     return faultsOn(node)
         .map(fault -> fault.fault().action().disk())
         .reduce(DiskState.HEALTHY, DiskState::and);
@@ -93,7 +93,7 @@ public record ActiveFaults(SortedMap<String, ActiveFault> byId) {
 
   /** Returns whether any fault keeps {@code node} disconnected, whether or not it is running. */
   public boolean disconnected(String node) {
-    return byId.values().stream().anyMatch(fault -> fault.disconnected().contains(node));
+    return byId.values().stream().anyMatch(fault -> fault.disconnectedNodes().contains(node));
   }
 
   /** Returns whether an active fault may have made {@code node} exit. */
@@ -122,9 +122,9 @@ public record ActiveFaults(SortedMap<String, ActiveFault> byId) {
    * disk that returns no errors.
    */
   public boolean shouldRespond(String node) {
-    return condition(node) == NodeCondition.RUNNING
+    return expectedCondition(node) == NodeCondition.RUNNING
         && !mayHaveCrashed(node)
         && !disconnected(node)
-        && !disk(node).returnsErrors();
+        && !combinedDiskState(node).returnsErrors();
   }
 }

@@ -173,7 +173,7 @@ public sealed interface FaultAction {
       return new Delay(Duration.ofMillis(millis), Duration.ofMillis(millis / 2));
     }
 
-    static Delay read(FaultParameters values) {
+    static Delay fromParameters(FaultParameters values) {
       return new Delay(values.getDuration(LATENCY), values.getDuration(JITTER));
     }
 
@@ -200,7 +200,10 @@ public sealed interface FaultAction {
     }
   }
 
-  /** Drops packets, or imitates the stalls and resets that result. */
+  /**
+   * Drops packets, or imitates the stalls and resets that result. A link is stalled for the
+   * fraction {@code probability} of the time, and each stall lasts {@code stall}.
+   */
   record DropPackets(double probability, Duration stall, Duration resetEvery)
       implements FaultAction {
     public DropPackets {
@@ -223,7 +226,7 @@ public sealed interface FaultAction {
       return new DropPackets(probability, stall, resetEvery);
     }
 
-    static DropPackets read(FaultParameters values) {
+    static DropPackets fromParameters(FaultParameters values) {
       return new DropPackets(
           values.getDouble(STALL_PROBABILITY),
           values.getDuration(STALL),
@@ -263,7 +266,7 @@ public sealed interface FaultAction {
       return new Reset(Duration.ofMillis(250L * (3 + random.nextInt(6))));
     }
 
-    static Reset read(FaultParameters values) {
+    static Reset fromParameters(FaultParameters values) {
       return new Reset(values.getDuration(RESET_EVERY));
     }
 
@@ -300,7 +303,7 @@ public sealed interface FaultAction {
       return new Throttle(4_000L * (1 + random.nextInt(16)));
     }
 
-    static Throttle read(FaultParameters values) {
+    static Throttle fromParameters(FaultParameters values) {
       return new Throttle(values.getLong(BYTES_PER_SECOND));
     }
 
@@ -337,7 +340,7 @@ public sealed interface FaultAction {
       return new Fragment(32 << random.nextInt(4), Duration.ofMillis(1L + random.nextInt(10)));
     }
 
-    static Fragment read(FaultParameters values) {
+    static Fragment fromParameters(FaultParameters values) {
       return new Fragment(values.getInt(PIECE_BYTES), values.getDuration(PIECE_DELAY));
     }
 
@@ -377,7 +380,7 @@ public sealed interface FaultAction {
     private static final List<Integer> PERIODS_MILLIS = List.of(13, 70, 130, 310, 710);
 
     public SkewClock {
-      clock = FaultChecks.validateClock(shape, clock);
+      clock = FaultChecks.validateAndNormalizeClock(shape, clock);
     }
 
     /** The offset is positive or negative, and log-uniform between 100 ms and almost five days. */
@@ -387,11 +390,11 @@ public sealed interface FaultAction {
           (ClockShape) variant,
           new ClockState(
               random.nextBoolean() ? offset : offset.negated(),
-              Duration.ofMillis(pick(PERIODS_MILLIS, random)),
-              pick(CLOCK_RATES, random)));
+              Duration.ofMillis(pickRandom(PERIODS_MILLIS, random)),
+              pickRandom(CLOCK_RATES, random)));
     }
 
-    static SkewClock read(FaultKind kind, Variant variant, FaultParameters values) {
+    static SkewClock fromParameters(FaultKind kind, Variant variant, FaultParameters values) {
       return new SkewClock(
           (ClockShape) variant,
           new ClockState(
@@ -420,10 +423,11 @@ public sealed interface FaultAction {
     @Override
     public String description() {
       String offset =
-          format(clock.offset().abs()) + (clock.offset().isNegative() ? " behind" : " ahead");
+          formatDuration(clock.offset().abs())
+              + (clock.offset().isNegative() ? " behind" : " ahead");
       return switch (shape) {
         case OFFSET -> offset;
-        case JUMP -> offset + " and back every " + format(clock.period());
+        case JUMP -> offset + " and back every " + formatDuration(clock.period());
         case RATE -> clock.rate() + " times as fast";
       };
     }
@@ -449,7 +453,7 @@ public sealed interface FaultAction {
       return new DegradeDisk((DiskShape) variant, Duration.ofMillis(20L << random.nextInt(7)));
     }
 
-    static DegradeDisk read(FaultKind kind, Variant variant, FaultParameters values) {
+    static DegradeDisk fromParameters(FaultKind kind, Variant variant, FaultParameters values) {
       return new DegradeDisk((DiskShape) variant, values.getDuration(LATENCY));
     }
 
@@ -475,7 +479,7 @@ public sealed interface FaultAction {
 
     @Override
     public String description() {
-      return syncDelay.isZero() ? "" : "each sync takes " + format(syncDelay);
+      return syncDelay.isZero() ? "" : "each sync takes " + formatDuration(syncDelay);
     }
   }
 
@@ -506,10 +510,10 @@ public sealed interface FaultAction {
 
     @Override
     public FaultAction afterTargetsChosen(RandomGenerator random) {
-      return new HitCall(kind, pick(CALL_NUMBERS, random), delay);
+      return new HitCall(kind, pickRandom(CALL_NUMBERS, random), delay);
     }
 
-    static HitCall read(FaultKind kind, Variant variant, FaultParameters values) {
+    static HitCall fromParameters(FaultKind kind, Variant variant, FaultParameters values) {
       return new HitCall(kind, values.getInt(CALL_NUMBER), values.getDuration(LATENCY));
     }
 
@@ -543,7 +547,7 @@ public sealed interface FaultAction {
 
     @Override
     public String description() {
-      return "call " + callNumber + (delay.isZero() ? "" : ", by " + format(delay));
+      return "call " + callNumber + (delay.isZero() ? "" : ", by " + formatDuration(delay));
     }
   }
 
@@ -557,7 +561,7 @@ public sealed interface FaultAction {
           "Use an option such as --failpoint 'crash after fsync', or 'site' in a plan.");
     }
 
-    static ArmFailpoint read(FaultKind kind, Variant variant, FaultParameters values) {
+    static ArmFailpoint fromParameters(FaultKind kind, Variant variant, FaultParameters values) {
       return new ArmFailpoint(
           new Failpoint(
               ((FailpointShape) variant).action(),
@@ -614,7 +618,7 @@ public sealed interface FaultAction {
     }
   }
 
-  private static String format(Duration time) {
+  private static String formatDuration(Duration time) {
     if (time.toSeconds() < 10) {
       return time.toMillis() + " ms";
     }
@@ -629,7 +633,7 @@ public sealed interface FaultAction {
     }
   }
 
-  private static <T> T pick(List<T> choices, RandomGenerator random) {
+  private static <T> T pickRandom(List<T> choices, RandomGenerator random) {
     return choices.get(random.nextInt(choices.size()));
   }
 }

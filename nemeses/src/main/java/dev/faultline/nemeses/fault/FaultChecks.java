@@ -19,7 +19,7 @@ final class FaultChecks {
 
   private FaultChecks() {}
 
-  static ClockState validateClock(ClockShape shape, ClockState clock) {
+  static ClockState validateAndNormalizeClock(ClockShape shape, ClockState clock) {
     double rate = clock.rate();
     if (shape == ClockShape.RATE
         && (!(rate >= MIN_CLOCK_RATE && rate <= MAX_CLOCK_RATE) || rate == 1)) {
@@ -38,7 +38,7 @@ final class FaultChecks {
     if (shape == ClockShape.JUMP) {
       requirePositive("period", clock.period());
     }
-    return shape.clockState(clock);
+    return shape.retainApplicableProperties(clock);
   }
 
   static void requirePositive(String parameter, Duration duration) {
@@ -51,8 +51,8 @@ final class FaultChecks {
    * Checks that the cluster is large enough, and that the fault names the right number of its
    * nodes.
    */
-  static void check(Fault fault, List<String> cluster) {
-    int n = cluster.size();
+  static void check(Fault fault, List<String> clusterNodes) {
+    int n = clusterNodes.size();
     boolean targetsWholeCluster =
         fault.target().isEmpty(); // A target's links may lead to other nodes.
     if (fault.kind().isNetworkFault() && n < 2 && targetsWholeCluster) {
@@ -62,11 +62,12 @@ final class FaultChecks {
     if (fault.kind() == StandardFault.MEMBER
         || fault.kind() == StandardFault.CORRUPT
         || fault.variant() instanceof PartitionShape) {
-      requireNodes(fault, fault.kind().minNodes(fault.variant()), n, "or remove this fault.");
+      requireMinClusterSize(
+          fault, fault.kind().minNodes(fault.variant()), n, "or remove this fault.");
     } else if (fault.variant() == Target.MINORITY) {
-      requireNodes(fault, 3, n, "or " + new FaultSpec(fault.kind(), Target.ONE) + ".");
+      requireMinClusterSize(fault, 3, n, "or " + new FaultSpec(fault.kind(), Target.ONE) + ".");
     }
-    checkNames(fault, cluster);
+    requireKnownDistinctNodes(fault, clusterNodes);
     int listedCount = fault.nodes().size();
     int min = fault.variant().choice().minTargets(n);
     int max = fault.variant().choice().maxTargets(n);
@@ -75,30 +76,31 @@ final class FaultChecks {
       throw new PlanException(
           "%s requires %s nodes in a cluster of %s, but %s are listed"
               .formatted(fault.name(), expected, n, listedCount),
-          "List " + expected + " of " + String.join(", ", cluster) + ".");
+          "List " + expected + " of " + String.join(", ", clusterNodes) + ".");
     }
   }
 
-  private static void requireNodes(Fault fault, int min, int nodes, String alternative) {
-    if (nodes < min) {
+  private static void requireMinClusterSize(
+      Fault fault, int min, int clusterSize, String remedySuffix) {
+    if (clusterSize < min) {
       throw new PlanException(
-          fault.name() + " needs " + min + " nodes, but the cluster has " + nodes,
-          "Use more nodes, " + alternative);
+          fault.name() + " needs " + min + " nodes, but the cluster has " + clusterSize,
+          "Use more nodes, " + remedySuffix);
     }
   }
 
-  private static void checkNames(Fault fault, List<String> cluster) {
+  private static void requireKnownDistinctNodes(Fault fault, List<String> clusterNodes) {
     Set<String> seen = new HashSet<>();
     for (String node : fault.nodes()) {
-      if (!cluster.contains(node)) {
+      if (!clusterNodes.contains(node)) {
         throw new PlanException(
             "%s names node '%s', which %s does not have%s"
                 .formatted(
                     fault.name(),
                     node,
                     fault.target().isEmpty() ? "the cluster" : "'" + fault.target() + "'",
-                    NearestName.hint(node, cluster)),
-            "The nodes are " + String.join(", ", cluster) + ".");
+                    NearestName.hint(node, clusterNodes)),
+            "The nodes are " + String.join(", ", clusterNodes) + ".");
       }
       if (!seen.add(node)) {
         throw new PlanException(

@@ -33,7 +33,7 @@ public final class FaultGenerator {
   }
 
   /**
-   * Generates one random fault that matches {@code spec}.
+   * Generates one random fault that matches {@code requested}.
    *
    * @throws dev.faultline.nemeses.PlanException if the cluster does not support the requested fault
    */
@@ -43,44 +43,48 @@ public final class FaultGenerator {
     RoleFaults byRole = new RoleFaults(supported, supported.roles());
     List<FaultScope> scopes = byRole.scopes(spec);
     if (scopes.isEmpty()) {
-      Variant variant = spec.variant().orElseGet(() -> pick(supported.variants(spec.kind())));
+      Variant variant = spec.variant().orElseGet(() -> pickRandom(supported.variants(spec.kind())));
       boolean clientNodesOnly =
           spec.kind() == StandardFault.CORRUPT && !supported.roles().supporting().isEmpty();
       return generate(
           spec.kind(), variant, "", clientNodesOnly ? supported.roles().clientNodes() : nodes);
     }
-    FaultScope scope = pick(scopes);
+    FaultScope scope = pickRandom(scopes);
     return generate(
-        spec.kind(), pick(byRole.candidateVariants(spec, scope)), scope.name(), scope.nodes());
+        spec.kind(),
+        pickRandom(byRole.candidateVariants(spec, scope)),
+        scope.name(),
+        scope.nodes());
   }
 
-  private Fault generate(FaultKind kind, Variant variant, String target, List<String> candidates) {
+  private Fault generate(
+      FaultKind kind, Variant variant, String scopeName, List<String> candidateNodes) {
     // Choose the severity, then the nodes, then the call. Changing this order would change the
     // plans of existing seeds.
     FaultAction action = kind.randomAction(variant, random);
-    int count = variant.choice().chooseTargetCount(candidates.size(), random);
+    int count = variant.choice().chooseTargetCount(candidateNodes.size(), random);
     List<String> pool =
         new ArrayList<>(
             kind == StandardFault.CORRUPT
-                ? minorities.computeIfAbsent(candidates, this::minority)
-                : candidates);
+                ? minorities.computeIfAbsent(candidateNodes, this::chooseRandomMinority)
+                : candidateNodes);
 
     List<String> chosen = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       chosen.add(pool.remove(random.nextInt(pool.size())));
     }
-    Fault fault = new Fault(action.afterTargetsChosen(random), variant, chosen, target);
-    fault.check(candidates);
+    Fault fault = new Fault(action.afterTargetsChosen(random), variant, chosen, scopeName);
+    fault.check(candidateNodes);
     return fault;
   }
 
-  private List<String> minority(List<String> replicas) {
+  private List<String> chooseRandomMinority(List<String> replicas) {
     List<String> shuffled = new ArrayList<>(replicas);
     Collections.shuffle(shuffled, random);
     return shuffled.subList(0, Math.max(1, (replicas.size() - 1) / 2));
   }
 
-  private <T> T pick(List<T> choices) {
+  private <T> T pickRandom(List<T> choices) {
     return choices.get(random.nextInt(choices.size()));
   }
 }

@@ -47,20 +47,20 @@ public record FaultScope(String name, List<String> nodes, List<String> peers, Ro
    * @throws PlanException if the cluster has no such role or node
    */
   public static FaultScope of(FaultSpec spec, Roles roles) {
-    return find(spec.target(), roles).orElseThrow(() -> unknown(spec, roles));
+    return find(spec.target(), roles).orElseThrow(() -> unknownTargetError(spec, roles));
   }
 
-  private static List<String> nodesOf(String name, Roles roles) {
+  private static List<String> nodesOf(String roleOrNodeName, Roles roles) {
     return roles.named().stream()
-        .filter(role -> role.name().equals(name))
+        .filter(role -> role.name().equals(roleOrNodeName))
         .map(Role::nodes)
         .findFirst()
-        .orElse(roles.nodes().contains(name) ? List.of(name) : List.of());
+        .orElse(roles.nodes().contains(roleOrNodeName) ? List.of(roleOrNodeName) : List.of());
   }
 
-  private static PlanException unknown(FaultSpec spec, Roles roles) {
+  private static PlanException unknownTargetError(FaultSpec spec, Roles roles) {
     if (roles.named().isEmpty()) {
-      return FaultSpec.unknownVariant(spec.kind(), spec.kind().label() + ":" + spec.target());
+      return FaultSpec.unknownVariantError(spec.kind(), spec.kind().label() + ":" + spec.target());
     }
     Set<String> targets = new LinkedHashSet<>();
     roles.named().forEach(role -> targets.add(role.name()));
@@ -101,11 +101,13 @@ public record FaultScope(String name, List<String> nodes, List<String> peers, Ro
   /** Returns the links of {@code targets} in this scope that faults can affect. */
   List<Link> linksOf(List<String> targets) {
     return roles.links().stream()
-        .filter(link -> isOutgoing(link, targets) || isOutgoing(link.reverse(), targets))
+        .filter(link ->
+            leadsFromTargetWithinScope(link, targets)
+                || leadsFromTargetWithinScope(link.reverse(), targets))
         .toList();
   }
 
-  private boolean isOutgoing(Link link, List<String> targets) {
+  private boolean leadsFromTargetWithinScope(Link link, List<String> targets) {
     return targets.contains(link.from()) && (peers.isEmpty() || peers.contains(link.to()));
   }
 

@@ -87,7 +87,7 @@ public record FaultSpec(FaultKind kind, Optional<Variant> variant, String target
       return new FaultSpec(kind, variant);
     }
     if (variant.isPresent() || parts[0].isEmpty()) {
-      throw unknownVariant(kind, name);
+      throw unknownVariantError(kind, name);
     }
     if (parts.length == 1) {
       return new FaultSpec(kind, Optional.empty(), parts[0]);
@@ -96,7 +96,7 @@ public record FaultSpec(FaultKind kind, Optional<Variant> variant, String target
         kind,
         Optional.of(
             variant(kind, parts[0], parts[1])
-                .orElseThrow(() -> unknownVariant(kind, kind.label() + ":" + parts[1]))),
+                .orElseThrow(() -> unknownVariantError(kind, kind.label() + ":" + parts[1]))),
         parts[0]);
   }
 
@@ -117,7 +117,7 @@ public record FaultSpec(FaultKind kind, Optional<Variant> variant, String target
         .findFirst();
   }
 
-  static PlanException unknownVariant(FaultKind kind, String name) {
+  static PlanException unknownVariantError(FaultKind kind, String name) {
     return new PlanException(
         "unknown variant of %s '%s'%s"
             .formatted(kind.label(), name, NearestName.hint(name, kind.variantNames())),
@@ -134,11 +134,13 @@ public record FaultSpec(FaultKind kind, Optional<Variant> variant, String target
   }
 
   /** Returns the error for an unknown fault {@code name}. */
-  static PlanException unknown(String name, List<String> names) {
+  static PlanException unknown(String name, List<String> knownNames) {
     return new PlanException(
-        "unknown fault '" + name + "'" + NearestName.hint(name, names),
+        "unknown fault '" + name + "'" + NearestName.hint(name, knownNames),
         "The faults are "
-            + names.stream().filter(each -> !each.contains(":")).collect(Collectors.joining(", "))
+            + knownNames.stream()
+                .filter(each -> !each.contains(":"))
+                .collect(Collectors.joining(", "))
             + "; 'list faults' describes them.");
   }
 }

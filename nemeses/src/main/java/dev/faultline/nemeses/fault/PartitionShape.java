@@ -99,20 +99,21 @@ public enum PartitionShape implements Variant {
   Set<Link> affectedLinks(List<String> nodes, List<String> chosen) {
     return switch (this) {
       case ISOLATE_ONE, ISOLATE_LEADER, HALVES, MAJORITY_MINORITY ->
-          between(chosen, without(nodes, chosen));
-      case MUTE, MUTE_LEADER, DROP_OUT -> oneWay(chosen, without(nodes, chosen));
-      case DEAF, DEAF_LEADER, DROP_IN, LAGGING_LEADER -> oneWay(without(nodes, chosen), chosen);
+          linksInBothDirections(chosen, without(nodes, chosen));
+      case MUTE, MUTE_LEADER, DROP_OUT -> oneWayLinks(chosen, without(nodes, chosen));
+      case DEAF, DEAF_LEADER, DROP_IN, LAGGING_LEADER ->
+          oneWayLinks(without(nodes, chosen), chosen);
       case BRIDGE -> {
         List<String> others = chosen.subList(1, chosen.size());
         int half = others.size() / 2;
-        yield between(others.subList(0, half), others.subList(half, others.size()));
+        yield linksInBothDirections(others.subList(0, half), others.subList(half, others.size()));
       }
-      case MAJORITIES_RING -> ring(chosen);
+      case MAJORITIES_RING -> linksCutByRing(chosen);
     };
   }
 
-  private static Set<Link> ring(List<String> order) {
-    int n = order.size();
+  private static Set<Link> linksCutByRing(List<String> ringOrder) {
+    int n = ringOrder.size();
     int neighboursNeeded = n / 2; // Together with the node itself, a majority.
     int before = n == 3 ? 1 : (neighboursNeeded + 1) / 2;
     int after = n == 3 ? 0 : before;
@@ -121,7 +122,7 @@ public enum PartitionShape implements Variant {
       for (int from = 0; from < n; from++) {
         int distance = Math.floorMod(to - from, n);
         if (from != to && distance > before && n - distance > after) {
-          cuts.add(new Link(order.get(from), order.get(to)));
+          cuts.add(new Link(ringOrder.get(from), ringOrder.get(to)));
         }
       }
     }
@@ -134,13 +135,13 @@ public enum PartitionShape implements Variant {
     return rest;
   }
 
-  private static Set<Link> between(List<String> left, List<String> right) {
-    Set<Link> links = oneWay(left, right);
-    links.addAll(oneWay(right, left));
+  private static Set<Link> linksInBothDirections(List<String> left, List<String> right) {
+    Set<Link> links = oneWayLinks(left, right);
+    links.addAll(oneWayLinks(right, left));
     return links;
   }
 
-  private static Set<Link> oneWay(List<String> senders, List<String> receivers) {
+  private static Set<Link> oneWayLinks(List<String> senders, List<String> receivers) {
     Set<Link> links = new LinkedHashSet<>();
     for (String from : senders) {
       for (String to : receivers) {

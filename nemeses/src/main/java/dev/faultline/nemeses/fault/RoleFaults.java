@@ -17,9 +17,10 @@ import java.util.stream.Collectors;
  * Determines which faults a cluster supports for a role, a node or a link, and which of these
  * targets a fault may get if the user names none.
  */
-record RoleFaults(SupportedFaults cluster, Roles roles) {
+record RoleFaults(SupportedFaults clusterFaults, Roles roles) {
 
-  private static final List<Variant> LINK_TARGETS = List.of(Target.ALL, Target.ONE, Target.LEADER);
+  private static final List<Variant> LINK_FAULT_VARIANTS =
+      List.of(Target.ALL, Target.ONE, Target.LEADER);
 
   /** Returns the supported variants of {@code kind} within {@code scope}. */
   List<Variant> variants(FaultKind kind, FaultScope scope) {
@@ -28,7 +29,7 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
     SupportedFaults scoped = restrictedTo(scope);
     List<Variant> variants = new ArrayList<>();
     if (!kind.affectsLinks()) {
-      if (scope.peers().isEmpty() && isAvailable(kind, role)) {
+      if (scope.peers().isEmpty() && isAvailableToRole(kind, role)) {
         for (Variant variant : scoped.variants(kind)) {
           List<String> supportingRoles = rolesSupporting(kind, variant);
           if (supportingRoles.isEmpty() || supportingRoles.contains(role.name())) {
@@ -40,7 +41,7 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
       if (kind == StandardFault.PARTITION && scope.peers().isEmpty() && role.hasPeers()) {
         variants.addAll(scoped.variants(kind));
       }
-      for (Variant variant : LINK_TARGETS) {
+      for (Variant variant : LINK_FAULT_VARIANTS) {
         List<String> targets = variant == Target.ALL ? scope.nodes() : scope.nodes().subList(0, 1);
         List<Link> links =
             kind == StandardFault.PARTITION ? scope.boundaryOf(targets) : scope.linksOf(targets);
@@ -70,7 +71,7 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
     return meansAll && variants.contains(Target.ALL) ? List.of(Target.ALL) : variants;
   }
 
-  private boolean isAvailable(FaultKind kind, Role role) {
+  private boolean isAvailableToRole(FaultKind kind, Role role) {
     return !isOptional(kind) || role.optionalFaults().contains(kind.label());
   }
 
@@ -83,7 +84,10 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
         .toList();
   }
 
-  /** A custom fault that no role lists comes from a plugin, and applies to any role. */
+  /**
+   * Returns whether {@code kind} is restricted to the roles that list it. A custom fault that no
+   * role lists comes from a plugin, and applies to any role.
+   */
   private boolean isOptional(FaultKind kind) {
     return roles.all().stream().anyMatch(role -> role.optionalFaults().contains(kind.label()));
   }
@@ -98,13 +102,13 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
 
   /** Describes the nodes of {@code scope} as a separate cluster. */
   private SupportedFaults restrictedTo(FaultScope scope) {
-    Set<Capability> capabilities = new TreeSet<>(cluster.capabilities());
+    Set<Capability> capabilities = new TreeSet<>(clusterFaults.capabilities());
     if (scope.role().reportsLeader() && scope.nodes().equals(scope.role().nodes())) {
       capabilities.add(Capability.LEADER);
     } else if (!scope.nodes().equals(roles.clientNodes())) {
       capabilities.remove(Capability.LEADER);
     }
-    return new SupportedFaults(scope.nodes().size(), capabilities, cluster.custom());
+    return new SupportedFaults(scope.nodes().size(), capabilities, clusterFaults.custom());
   }
 
   /**
@@ -116,7 +120,7 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
    */
   List<FaultScope> scopes(FaultSpec spec) {
     if (!spec.target().isEmpty()) {
-      return List.of(require(spec));
+      return List.of(requireSupportedScope(spec));
     }
     FaultKind kind = spec.kind();
     boolean affectsAll = spec.variant().equals(Optional.of(Target.ALL));
@@ -134,7 +138,7 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
         .toList();
   }
 
-  private FaultScope require(FaultSpec spec) {
+  private FaultScope requireSupportedScope(FaultSpec spec) {
     FaultScope scope = FaultScope.of(spec, roles);
     if (!candidateVariants(spec, scope).isEmpty()) {
       return scope;
@@ -155,7 +159,7 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
           "%s names a link, but %s affects nodes".formatted(spec, kind.label()),
           "Name a role or a node, as in %s:%s.".formatted(kind.label(), scope.role().name()));
     }
-    cluster.require(
+    clusterFaults.require(
         new FaultSpec(kind, Optional.empty()),
         kind.requiredCapabilities(kind.variants().getFirst(), 1));
     if (kind == StandardFault.CLOCK) {

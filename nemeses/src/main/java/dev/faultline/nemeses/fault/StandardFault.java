@@ -49,27 +49,27 @@ public enum StandardFault implements FaultKind {
       Capability.SLOW,
       "Add 20 to 300 ms of latency, with jitter, between nodes.",
       Target.LINK_VARIANTS,
-      ActionFactory.of(Delay::random, Delay::read)),
+      ActionFactory.of(Delay::random, Delay::fromParameters)),
   LOSSY(
       Capability.LOSSY,
       "Drop 5 to 30% of the packets between nodes. A TCP proxy cannot drop packets, so it imitates retransmission stalls and occasional resets.",
       Target.LINK_VARIANTS,
-      ActionFactory.of(DropPackets::random, DropPackets::read)),
+      ActionFactory.of(DropPackets::random, DropPackets::fromParameters)),
   RESET(
       Capability.RESET,
       "Reset the connections between nodes every 0.75 to 2 s.",
       Target.LINK_VARIANTS,
-      ActionFactory.of(Reset::random, Reset::read)),
+      ActionFactory.of(Reset::random, Reset::fromParameters)),
   BANDWIDTH(
       Capability.BANDWIDTH,
       "Limit links between nodes to between 4 and 64 kB/s.",
       Target.LINK_VARIANTS,
-      ActionFactory.of(Throttle::random, Throttle::read)),
+      ActionFactory.of(Throttle::random, Throttle::fromParameters)),
   SLICE(
       Capability.SLICE,
       "Deliver data between nodes in fragments of 32 to 256 bytes, with a pause after each.",
       Target.LINK_VARIANTS,
-      ActionFactory.of(Fragment::random, Fragment::read)),
+      ActionFactory.of(Fragment::random, Fragment::fromParameters)),
   DISCONNECT(
       Capability.DISCONNECT,
       "Disconnect running nodes from both peers and clients.",
@@ -79,7 +79,7 @@ public enum StandardFault implements FaultKind {
       Capability.CLOCK_RATE,
       "Skew the clocks of some nodes.",
       List.of(ClockShape.values()),
-      new ActionFactory(SkewClock::random, SkewClock::read)),
+      new ActionFactory(SkewClock::random, SkewClock::fromParameters)),
   MEMBER(
       Capability.MEMBERS,
       "Remove nodes from the cluster, then add them back as new members with empty disks.",
@@ -89,7 +89,7 @@ public enum StandardFault implements FaultKind {
       Capability.DISK,
       "Make the disks of some nodes slow, full or faulty.",
       List.of(DiskShape.values()),
-      new ActionFactory(DegradeDisk::random, DegradeDisk::read)),
+      new ActionFactory(DegradeDisk::random, DegradeDisk::fromParameters)),
   UPGRADE(
       Capability.UPGRADE,
       "Restart the nodes one by one on the version given by --upgrade-to.",
@@ -104,40 +104,43 @@ public enum StandardFault implements FaultKind {
       Capability.CALLS,
       "Deliver one request between nodes, but drop its reply and reset the connection.",
       Target.LINK_VARIANTS,
-      new ActionFactory(HitCall::random, HitCall::read)),
+      new ActionFactory(HitCall::random, HitCall::fromParameters)),
   FAILED_CALL(
       Capability.CALLS,
       "Drop one request between nodes, and reset its connection.",
       Target.LINK_VARIANTS,
-      new ActionFactory(HitCall::random, HitCall::read)),
+      new ActionFactory(HitCall::random, HitCall::fromParameters)),
   SLOW_CALL(
       Capability.CALLS,
       "Delay one request between nodes by 0.2 to 6.4 s.",
       Target.LINK_VARIANTS,
-      new ActionFactory(HitCall::random, HitCall::read)),
+      new ActionFactory(HitCall::random, HitCall::fromParameters)),
   CALL_CRASH(
       Capability.CALLS,
       "Kill a node between two of its outgoing calls, then restart it with its data.",
       Target.LINK_VARIANTS,
-      new ActionFactory(HitCall::random, HitCall::read)),
+      new ActionFactory(HitCall::random, HitCall::fromParameters)),
   FAILPOINT(
       Capability.FAILPOINTS,
       "Act once, at a system call of a simulated program. Set by --failpoint, not by --faults.",
       List.of(FailpointShape.values()),
-      new ActionFactory(ArmFailpoint::random, ArmFailpoint::read));
+      new ActionFactory(ArmFailpoint::random, ArmFailpoint::fromParameters));
 
   private final String label = name().toLowerCase(Locale.ROOT).replace('_', '-');
   private final Capability capability;
   private final String description;
   private final List<Variant> variants;
-  private final ActionFactory actions;
+  private final ActionFactory actionFactory;
 
   StandardFault(
-      Capability capability, String description, List<Variant> variants, ActionFactory actions) {
+      Capability capability,
+      String description,
+      List<Variant> variants,
+      ActionFactory actionFactory) {
     this.capability = capability;
     this.description = description;
     this.variants = variants;
-    this.actions = actions;
+    this.actionFactory = actionFactory;
   }
 
   @Override
@@ -269,11 +272,11 @@ public enum StandardFault implements FaultKind {
 
   @Override
   public FaultAction action(Variant variant, FaultParameters parameters) {
-    return actions.reader().create(this, variant, parameters);
+    return actionFactory.reader().create(this, variant, parameters);
   }
 
   @Override
   public FaultAction randomAction(Variant variant, RandomGenerator random) {
-    return actions.generator().create(this, variant, random);
+    return actionFactory.generator().create(this, variant, random);
   }
 }

@@ -75,8 +75,8 @@ public record SupportedFaults(
   }
 
   /**
-   * Returns whether the cluster supports the variant of {@code spec}, or at least one variant if
-   * none is specified.
+   * Returns whether the cluster supports the variant of {@code requested}, or at least one variant
+   * if none is specified.
    */
   public boolean includes(FaultSpec requested) {
     FaultSpec spec = resolve(requested);
@@ -97,8 +97,8 @@ public record SupportedFaults(
   }
 
   /**
-   * Checks that the cluster supports the variant of {@code spec}, or at least one variant if none
-   * is specified.
+   * Checks that the cluster supports the variant of {@code requested}, or at least one variant if
+   * none is specified.
    *
    * @throws PlanException if it does not; the exception names the fault, its requirements and the
    *     supported alternatives
@@ -140,7 +140,7 @@ public record SupportedFaults(
     missing.addAll(needed);
     missing.removeAll(capabilities);
     if (missing.isEmpty()) {
-      requireTargetIfRestricted(spec);
+      requireTargetIfOnlySomeRolesSupport(spec);
       return;
     }
     throw new PlanException(
@@ -152,7 +152,7 @@ public record SupportedFaults(
             .formatted(String.join(", ", names())));
   }
 
-  private void requireTargetIfRestricted(FaultSpec spec) {
+  private void requireTargetIfOnlySomeRolesSupport(FaultSpec spec) {
     if (spec.target().isEmpty() && spec.variant().isPresent()) {
       List<String> supportingRoles =
           new RoleFaults(this, roles).rolesSupporting(spec.kind(), spec.variant().get());
@@ -165,7 +165,7 @@ public record SupportedFaults(
     }
   }
 
-  private static PlanException unknownFaultError(FaultSpec spec, List<String> names) {
+  private static PlanException unknownFaultError(FaultSpec spec, List<String> knownFaultNames) {
     return Arrays.stream(StandardFault.values())
         .filter(kind -> kind.label().equals(spec.kind().label()))
         .findFirst()
@@ -176,8 +176,8 @@ public record SupportedFaults(
                         + kind.label()
                         + " needs the number of the call to hit",
                     "For example, add \"exchange\": 3.")
-                : FaultSpec.unknownVariant(kind, spec.toString()))
-        .orElseGet(() -> FaultSpec.unknown(spec.kind().label(), names));
+                : FaultSpec.unknownVariantError(kind, spec.toString()))
+        .orElseGet(() -> FaultSpec.unknown(spec.kind().label(), knownFaultNames));
   }
 
   private void requireCustomSupported(CustomFault fault, FaultSpec spec) {

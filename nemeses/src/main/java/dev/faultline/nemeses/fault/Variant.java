@@ -87,7 +87,7 @@ public sealed interface Variant
       return this == RATE ? Capability.CLOCK_RATE : Capability.CLOCK_SET;
     }
 
-    ClockState clockState(ClockState state) {
+    ClockState retainApplicableProperties(ClockState state) {
       return switch (this) {
         case OFFSET -> ClockState.offsetBy(state.offset());
         case JUMP -> ClockState.jumping(state.offset(), state.period());
@@ -118,10 +118,10 @@ public sealed interface Variant
       return this == STALL_LEADER ? Capability.DISK_STALL : Capability.DISK;
     }
 
-    DiskState diskState(Duration latency) {
+    DiskState diskState(Duration slowSyncDelay) {
       Duration syncDelay =
           switch (this) {
-            case SLOW -> latency;
+            case SLOW -> slowSyncDelay;
             case STALL_LEADER -> DiskState.STALL_DELAY;
             case FULL, ERROR, LOST_WRITES -> Duration.ZERO;
           };
@@ -240,13 +240,16 @@ public sealed interface Variant
      *
      * @throws IllegalArgumentException if the target is the leader and that is null
      */
-    List<String> resolve(List<String> named, List<String> cluster, @Nullable String leader) {
+    List<String> resolve(
+        List<String> listedNodes, List<String> clusterNodes, @Nullable String leader) {
       if (this == LEADER && leader == null) {
         throw new IllegalArgumentException(
             "this fault targets the leader, but no leader was given");
       }
-      boolean isEveryNode = this == ALL || (this == ANY && named.isEmpty());
-      return leader != null && this == LEADER ? List.of(leader) : isEveryNode ? cluster : named;
+      boolean isEveryNode = this == ALL || (this == ANY && listedNodes.isEmpty());
+      return leader != null && this == LEADER
+          ? List.of(leader)
+          : isEveryNode ? clusterNodes : listedNodes;
     }
   }
 }

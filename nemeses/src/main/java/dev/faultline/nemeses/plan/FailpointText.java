@@ -27,7 +27,7 @@ public record FailpointText(Failpoint failpoint, String node, Duration from, Dur
   public static final Duration DEFAULT_DURATION = Duration.ofSeconds(2);
 
   private static final List<String> KEYWORDS = List.of("call", "on", "from", "for", "optional");
-  private static final String EXAMPLE =
+  private static final String EXAMPLE_REMEDY =
       "For example, write 'crash after fsync:db:defrag call 2 on n1 for 1s'.";
 
   /**
@@ -38,7 +38,8 @@ public record FailpointText(Failpoint failpoint, String node, Duration from, Dur
   public static FailpointText parse(String text) {
     List<String> parts = List.of(text.strip().split("\\s+"));
     if (parts.size() < 3) {
-      throw new PlanException("'" + text + "' needs an action, a timing and a call site", EXAMPLE);
+      throw new PlanException(
+          "'" + text + "' needs an action, a timing and a call site", EXAMPLE_REMEDY);
     }
     int call = 1;
     String node = "";
@@ -85,14 +86,14 @@ public record FailpointText(Failpoint failpoint, String node, Duration from, Dur
 
   private static String nextValue(String keyword, Iterator<String> tokens) {
     if (!tokens.hasNext()) {
-      throw new PlanException("'" + keyword + "' needs a value", EXAMPLE);
+      throw new PlanException("'" + keyword + "' needs a value", EXAMPLE_REMEDY);
     }
     return tokens.next();
   }
 
   private static int parseCallNumber(String token) {
     if (!token.matches("\\d{1,9}")) {
-      throw new PlanException("'" + token + "' is not the number of a call", EXAMPLE);
+      throw new PlanException("'" + token + "' is not the number of a call", EXAMPLE_REMEDY);
     }
     return Integer.parseInt(token);
   }

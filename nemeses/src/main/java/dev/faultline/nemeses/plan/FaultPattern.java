@@ -68,7 +68,7 @@ record FaultPattern(List<Part> parts) {
       Set<FaultKind> kinds, SupportedFaults supported, boolean includeStaggeredRestarts) {
     List<FaultPattern> known = new ArrayList<>();
     FaultPattern staleMinority = staleMinoritySurvives(supported.nodes());
-    if (staleMinority.isPossible(kinds, supported)) {
+    if (staleMinority.isAllowedAndSupported(kinds, supported)) {
       known.add(staleMinority);
     } else {
       known.add(of(StandardFault.PARTITION, PartitionShape.HALVES));
@@ -97,7 +97,7 @@ record FaultPattern(List<Part> parts) {
                     SINGLE_FAULT_DURATION_FACTOR / 2,
                     false))));
     known.add(replaceAllNodes(supported.nodes()));
-    known.removeIf(pattern -> !pattern.isPossible(kinds, supported));
+    known.removeIf(pattern -> !pattern.isAllowedAndSupported(kinds, supported));
     return List.copyOf(known);
   }
 
@@ -170,7 +170,7 @@ record FaultPattern(List<Part> parts) {
       List<FaultSpec> requested,
       SupportedFaults supported,
       boolean includeStaggeredRestarts,
-      ToLongFunction<FaultPattern> slotNanos,
+      ToLongFunction<FaultPattern> patternDurationNanos,
       long availableNanos) {
     Set<FaultKind> unrestrictedKinds = new LinkedHashSet<>();
     requested.stream()
@@ -192,12 +192,12 @@ record FaultPattern(List<Part> parts) {
                 .orElseGet(() -> of(spec)));
       }
     }
-    long usedNanos = chosen.stream().mapToLong(slotNanos).sum();
+    long usedNanos = chosen.stream().mapToLong(patternDurationNanos).sum();
     if (usedNanos > availableNanos) {
       return List.of();
     }
     for (FaultPattern pattern : known) {
-      long slot = slotNanos.applyAsLong(pattern);
+      long slot = patternDurationNanos.applyAsLong(pattern);
       if (!chosen.contains(pattern) && usedNanos + slot <= availableNanos) {
         chosen.add(pattern);
         usedNanos += slot;
@@ -215,9 +215,10 @@ record FaultPattern(List<Part> parts) {
     return order;
   }
 
-  private boolean isPossible(Set<FaultKind> kinds, SupportedFaults supported) {
+  private boolean isAllowedAndSupported(Set<FaultKind> allowedKinds, SupportedFaults supported) {
     return parts.stream()
-        .allMatch(part -> kinds.contains(part.fault().kind()) && supported.includes(part.fault()));
+        .allMatch(
+            part -> allowedKinds.contains(part.fault().kind()) && supported.includes(part.fault()));
   }
 
   /** Returns whether this pattern kills so many nodes that the cluster has to start up again. */
@@ -261,6 +262,7 @@ record FaultPattern(List<Part> parts) {
     return faults;
   }
 
+  /** Returns the fault of {@code part} on nodes that none of {@code earlierFaults} names. */
   private static Fault onRemainingNodes(Part part, List<Fault> earlierFaults, List<String> nodes) {
     Set<String> named = new HashSet<>();
     earlierFaults.forEach(fault -> named.addAll(fault.nodes()));

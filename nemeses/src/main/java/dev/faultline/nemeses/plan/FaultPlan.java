@@ -48,10 +48,11 @@ public record FaultPlan(List<FaultStep> steps) {
    * if each of them is optional.
    */
   public Set<FaultKind> requiredKinds() {
-    return new FaultPlan(steps.stream().filter(step -> !isOptional(step)).toList()).kinds();
+    return new FaultPlan(steps.stream().filter(step -> !isOptionalFailpoint(step)).toList())
+        .kinds();
   }
 
-  private static boolean isOptional(FaultStep step) {
+  private static boolean isOptionalFailpoint(FaultStep step) {
     Failpoint failpoint = step.fault().failpoint();
     return failpoint != null && failpoint.isOptional();
   }
@@ -113,23 +114,23 @@ public record FaultPlan(List<FaultStep> steps) {
    * @throws PlanException if a step is invalid or unsupported; the message names the step
    */
   public void check(List<String> nodes, SupportedFaults supported) {
-    Set<String> ids = new LinkedHashSet<>();
+    Set<String> allStepIds = new LinkedHashSet<>();
     for (FaultStep step : steps) {
-      if (!ids.add(step.id())) {
+      if (!allStepIds.add(step.id())) {
         throw new PlanException("two steps have the id '" + step.id() + "'", "Rename one of them.");
       }
     }
     for (FaultStep step : steps) {
       try {
-        checkStep(step, ids, nodes, supported);
+        checkStep(step, allStepIds, nodes, supported);
       } catch (PlanException e) {
         throw new PlanException("step " + step.id() + ": " + e.getMessage(), e.remedy());
       }
     }
     // The nodes that get clients are replicas of each other, even as separate Compose services.
     List<Role> supporting = supported.roles().supporting();
-    checkCorruption(supporting.isEmpty() ? nodes : supported.roles().clientNodes());
-    supporting.forEach(role -> checkCorruption(role.nodes()));
+    requireOnlyMinorityCorrupted(supporting.isEmpty() ? nodes : supported.roles().clientNodes());
+    supporting.forEach(role -> requireOnlyMinorityCorrupted(role.nodes()));
     for (StandardFault kind : List.of(StandardFault.UPGRADE, StandardFault.CORRUPT)) {
       // Both rely on a fixed set of members: one for its minority, and the other to know when no
       // member of the original version is left.
@@ -149,20 +150,20 @@ public record FaultPlan(List<FaultStep> steps) {
     return nodes;
   }
 
-  private void checkCorruption(List<String> nodes) {
+  private void requireOnlyMinorityCorrupted(List<String> replicas) {
     Set<String> damaged = nodesOf(StandardFault.CORRUPT);
-    damaged.retainAll(nodes);
-    int max = (nodes.size() - 1) / 2;
+    damaged.retainAll(replicas);
+    int max = (replicas.size() - 1) / 2;
     if (!damaged.isEmpty() && damaged.size() > max) {
       throw new PlanException(
           "the plan corrupts the data of %s, which is not a minority of %s"
-              .formatted(String.join(", ", damaged), String.join(", ", nodes)),
+              .formatted(String.join(", ", damaged), String.join(", ", replicas)),
           "All corrupt steps together must leave a majority of the replicas undamaged.");
     }
   }
 
   private static void checkStep(
-      FaultStep step, Set<String> ids, List<String> nodes, SupportedFaults supported) {
+      FaultStep step, Set<String> allStepIds, List<String> nodes, SupportedFaults supported) {
     FaultSpec spec = step.fault().spec();
     if (spec.target().isEmpty()) {
       supported.require(spec, requiredCapabilities(step, nodes.size()));
@@ -183,34 +184,36 @@ public record FaultPlan(List<FaultStep> steps) {
       throw new PlanException("its duration must be greater than zero", "For example, use 5s.");
     }
     if (step.trigger() instanceof Trigger.After after) {
-      checkEvent(after.event(), step.id(), ids, nodes);
+      checkTriggerEvent(after.event(), step.id(), allStepIds, nodes);
     }
   }
 
-  private static void checkEvent(
-      Trigger.Event event, String stepId, Set<String> ids, List<String> nodes) {
+  private static void checkTriggerEvent(
+      Trigger.Event event, String stepId, Set<String> allStepIds, List<String> nodes) {
     switch (event) {
       case Trigger.LeaderChanged unused -> {}
-      case Trigger.FaultStarted(String step) -> checkName("step", step, stepId, ids);
-      case Trigger.FaultStopped(String step) -> checkName("step", step, stepId, ids);
+      case Trigger.FaultStarted(String step) ->
+          checkTriggerReference("step", step, stepId, allStepIds);
+      case Trigger.FaultStopped(String step) ->
+          checkTriggerReference("step", step, stepId, allStepIds);
       case Trigger.NodeRestarted(var node) -> {
         if (node != null) {
-          checkName("node", node, "", nodes);
+          checkTriggerReference("node", node, "", nodes);
         }
       }
     }
   }
 
-  private static void checkName(
-      String noun, String name, String selfName, Collection<String> known) {
-    if (name.equals(selfName)) {
+  private static void checkTriggerReference(
+      String referenceKind, String name, String ownStepId, Collection<String> knownNames) {
+    if (name.equals(ownStepId)) {
       throw new PlanException("it waits for itself", "Name another step.");
     }
-    if (!known.contains(name)) {
+    if (!knownNames.contains(name)) {
       throw new PlanException(
           "it waits for %s '%s', which does not exist%s"
-              .formatted(noun, name, NearestName.hint(name, List.copyOf(known))),
-          "Choose one of " + String.join(", ", known) + ".");
+              .formatted(referenceKind, name, NearestName.hint(name, List.copyOf(knownNames))),
+          "Choose one of " + String.join(", ", knownNames) + ".");
     }
   }
 }

@@ -31,12 +31,12 @@ public final class MaintenancePlan {
 
   private static final long MIN_GAP_MILLIS = 250;
   private static final int MAX_CRASH_DELAY_MILLIS = 250;
-  private static final Duration DOWNTIME = Duration.ofMillis(200);
+  private static final Duration CRASH_DOWNTIME = Duration.ofMillis(200);
 
   /** The longest time from the end of a fault to an operation on its node. */
   private static final int MAX_CATCH_UP_GAP_MILLIS = 200;
 
-  private static final Failpoint NEXT_RENAME =
+  private static final Failpoint STALL_NEXT_RENAME =
       new Failpoint(
           Failpoint.Action.STALL,
           Failpoint.Timing.BEFORE,
@@ -53,7 +53,7 @@ public final class MaintenancePlan {
   /** One in this many faults of a fixed duration is followed by an operation. */
   private static final int OPERATION_AFTER_FAULT_ONE_IN = 4;
 
-  private static final int QUIET_TIME_TRIES = 20;
+  private static final int MAX_FAULT_FREE_TIME_DRAWS = 20;
 
   private final RandomGenerator random;
   private final PlanGenerator.Settings settings;
@@ -61,7 +61,7 @@ public final class MaintenancePlan {
   private final List<FaultStep> faults;
   private final FaultGenerator generator;
 
-  private final List<FaultStep> added = new ArrayList<>();
+  private final List<FaultStep> addedSteps = new ArrayList<>();
 
   private MaintenancePlan(
       FaultPlan plan,
@@ -92,15 +92,15 @@ public final class MaintenancePlan {
     }
     MaintenancePlan maintenance = new MaintenancePlan(plan, operations, settings, random);
     maintenance.addAtRandomTimes();
-    plan.steps().forEach(maintenance::addAfter);
+    plan.steps().forEach(maintenance::maybeAddOperationsAfter);
     List<FaultStep> steps = new ArrayList<>(plan.steps());
-    steps.addAll(maintenance.added);
+    steps.addAll(maintenance.addedSteps);
     return new FaultPlan(steps);
   }
 
   /**
-   * Adds two operations per {@code every}. The first of each kind runs undisturbed if there is
-   * room, because a run in which an operation never succeeded proves nothing about it.
+   * Adds two operations per {@code settings.interval()}. The first of each kind runs undisturbed if
+   * there is room, because a run in which an operation never succeeded proves nothing about it.
    */
   private void addAtRandomTimes() {
     long gapMillis = Math.max(MIN_GAP_MILLIS, settings.interval().toMillis() / 2);
@@ -108,19 +108,23 @@ public final class MaintenancePlan {
         Math.max(operations.size(), settings.mainPhaseDuration().toMillis() * 3 / 4 / gapMillis);
     for (int i = 0; i < count; i++) {
       boolean isFirst = i < operations.size();
-      Duration time = isFirst ? quietTime() : randomTime();
+      Duration time = isFirst ? randomTimePreferringNoFault() : randomTime();
       Fault operation = generateOperation(operations.get(i % operations.size()));
       add(new Trigger.At(time), TIMEOUT, operation);
       if (!isFirst && !operation.nodes().isEmpty() && random.nextBoolean()) {
         Duration delay =
             Duration.ofMillis((long) Math.pow(MAX_CRASH_DELAY_MILLIS, random.nextDouble()));
         crash(operation.nodes())
-            .ifPresent(crash -> add(new Trigger.At(time.plus(delay)), DOWNTIME, crash));
+            .ifPresent(crash -> add(new Trigger.At(time.plus(delay)), CRASH_DOWNTIME, crash));
       }
     }
   }
 
-  private void addAfter(FaultStep fault) {
+  /**
+   * Adds operations on a single-node fault's node after it ends: all if it lasts for a number of
+   * writes, and otherwise sometimes one.
+   */
+  private void maybeAddOperationsAfter(FaultStep fault) {
     List<String> nodes = fault.fault().nodes();
     boolean isFarBehind = fault.until().filter(EndCondition.Writes.class::isInstance).isPresent();
     if (nodes.size() != 1 || !(isFarBehind || random.nextInt(OPERATION_AFTER_FAULT_ONE_IN) == 0)) {
@@ -151,7 +155,7 @@ public final class MaintenancePlan {
    * of an operation which began on the old data, and now finishes after the snapshot is installed.
    */
   private Trigger.Event stallSnapshot(Trigger.Event healed, List<String> nodes) {
-    Fault stall = Fault.of(NEXT_RENAME, nodes);
+    Fault stall = Fault.of(STALL_NEXT_RENAME, nodes);
     String first = add(new Trigger.After(healed, Duration.ZERO), SNAPSHOT_STALL, stall);
     Trigger.Event arrived = new Trigger.FaultStarted(first);
     add(new Trigger.After(arrived, Duration.ZERO), OPERATION_STALL, stall);
@@ -191,9 +195,9 @@ public final class MaintenancePlan {
     return Duration.ofMillis(totalMillis / 8 + random.nextLong(1 + totalMillis * 3 / 4));
   }
 
-  private Duration quietTime() {
+  private Duration randomTimePreferringNoFault() {
     Duration time = randomTime();
-    for (int i = 1; i < QUIET_TIME_TRIES && overlapsFault(time); i++) {
+    for (int i = 1; i < MAX_FAULT_FREE_TIME_DRAWS && overlapsFault(time); i++) {
       time = randomTime();
     }
     return time;
@@ -204,13 +208,13 @@ public final class MaintenancePlan {
         .anyMatch(step ->
             step.trigger() instanceof Trigger.At(Duration start)
                 && start.compareTo(time) <= 0
-                && time.compareTo(start.plus(step.duration()).plus(DOWNTIME)) <= 0);
+                && time.compareTo(start.plus(step.duration()).plus(CRASH_DOWNTIME)) <= 0);
   }
 
   /** Adds a step, and returns its id. */
   private String add(Trigger trigger, Duration duration, Fault fault) {
-    String id = "m" + (added.size() + 1);
-    added.add(new FaultStep(id, trigger, duration, fault));
+    String id = "m" + (addedSteps.size() + 1);
+    addedSteps.add(new FaultStep(id, trigger, duration, fault));
     return id;
   }
 }

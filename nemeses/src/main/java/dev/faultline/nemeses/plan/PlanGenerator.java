@@ -20,10 +20,10 @@ import java.util.random.RandomGenerator;
  * expose bugs, such as an isolated or paused leader, a leader that receives nothing, or a cluster
  * split in half.
  *
- * <p>The rest is random. A fault of each kind starts about once per {@code every} and lasts about
- * {@code duration}, but the rate is limited so that usually at most one is active. Start times are
- * jittered by a quarter of the interval, so that faults do not synchronize with the system's own
- * periodic behavior.
+ * <p>The rest is random. A fault of each kind starts about once per {@code interval} and lasts
+ * about {@code duration}, but the rate is limited so that usually at most one is active. Start
+ * times are jittered by a quarter of the interval, so that faults do not synchronize with the
+ * system's own periodic behavior.
  *
  * <p>The requested kinds are drawn without replacement, so each occurs once before any repeats.
  * Without an opening, the first fault of each kind runs alone: a fault that is masked by others
@@ -39,7 +39,7 @@ public final class PlanGenerator {
   /** The minimum interval between two faults at which their effects can still be distinguished. */
   private static final Duration MIN_GAP = Duration.ofMillis(500);
 
-  private static final Duration MIN_DURATION = Duration.ofMillis(200);
+  private static final Duration MIN_FAULT_DURATION = Duration.ofMillis(200);
 
   /**
    * The inputs for generating a plan.
@@ -78,7 +78,7 @@ public final class PlanGenerator {
   private final RandomGenerator random;
   private final Settings settings;
   private final FaultGenerator faultGenerator;
-  private final long endNanos;
+  private final long latestFaultEndNanos;
   private final List<FaultStep> steps = new ArrayList<>();
 
   private PlanGenerator(RandomGenerator random, Settings settings) {
@@ -86,14 +86,14 @@ public final class PlanGenerator {
     this.settings = settings;
     this.faultGenerator = new FaultGenerator(random, settings.nodes(), settings.supported());
     long total = settings.mainPhaseDuration().toNanos();
-    this.endNanos = total - Math.min(total / 8, Duration.ofSeconds(5).toNanos());
+    this.latestFaultEndNanos = total - Math.min(total / 8, Duration.ofSeconds(5).toNanos());
   }
 
   /**
    * Generates a plan.
    *
-   * @throws PlanException if {@code every}, {@code duration} or {@code total} is not positive, or
-   *     if the cluster does not support a requested kind
+   * @throws PlanException if {@code interval}, {@code duration} or {@code mainPhaseDuration} is not
+   *     positive, or if the cluster does not support a requested kind
    */
   public static GeneratedPlan generate(RandomGenerator random, Settings settings) {
     requirePositive("--every", settings.interval());
@@ -121,7 +121,7 @@ public final class PlanGenerator {
             settings.supported(),
             settings.includeStaggeredRestarts(),
             this::slotNanos,
-            endNanos - openingNanos);
+            latestFaultEndNanos - openingNanos);
     if (opening.isEmpty()) {
       addRandomFaults(leadIn, kinds.size(), missing);
     } else {
@@ -143,7 +143,8 @@ public final class PlanGenerator {
    * random.
    */
   private long addOpening(List<FaultPattern> patterns, long beginNanos) {
-    long spare = endNanos - beginNanos - patterns.stream().mapToLong(this::slotNanos).sum();
+    long spare =
+        latestFaultEndNanos - beginNanos - patterns.stream().mapToLong(this::slotNanos).sum();
     long lengthNanos = settings.duration().toNanos();
     long now = beginNanos;
     for (FaultPattern pattern : patterns) {
@@ -152,7 +153,7 @@ public final class PlanGenerator {
       List<Fault> generated = pattern.generateFaults(faultGenerator, settings.nodes());
       for (int i = 0; i < generated.size(); i++) {
         FaultPattern.Part part = pattern.parts().get(i);
-        add(
+        addStepWithClampedDuration(
             now + (long) (part.startFactor() * lengthNanos),
             (long) (part.durationFactor() * lengthNanos),
             generated.get(i));
@@ -165,12 +166,13 @@ public final class PlanGenerator {
   /**
    * Adds random faults until the end of the main phase.
    *
+   * @param soloFaultCount how many of the first faults are kept from overlapping with others
    * @param missing the requested faults that have not been scheduled yet; scheduled ones are
    *     removed from it
    */
   private void addRandomFaults(long beginNanos, int soloFaultCount, List<FaultSpec> missing) {
     List<FaultSpec> kinds = settings.kinds();
-    long usable = endNanos - MIN_DURATION.toNanos() - beginNanos;
+    long usable = latestFaultEndNanos - MIN_FAULT_DURATION.toNanos() - beginNanos;
     long gap = gapNanos();
     if (soloFaultCount > 0) {
       // Jitter delays a fault by at most a quarter of the gap, so this margin lets all kinds fit.
@@ -186,27 +188,28 @@ public final class PlanGenerator {
       if (start > beginNanos + usable || (!alone && isTooLate(start))) {
         break;
       }
-      FaultSpec spec = takeRandomKind(remainingKinds);
+      FaultSpec spec = takeRandomKindRefillingIfEmpty(remainingKinds);
       missing.remove(spec);
       // The next fault starts at least three quarters of a gap later.
       long lengthNanos =
           alone ? Math.min(randomDurationNanos(), gap * 5 / 8) : randomDurationNanos();
-      add(start, lengthNanos, faultGenerator.generate(spec));
+      addStepWithClampedDuration(start, lengthNanos, faultGenerator.generate(spec));
       if (!alone && kinds.size() > 1 && i % 3 == 2) {
         long companionStart =
             start + lengthNanos / 4 + random.nextLong(Math.max(1, lengthNanos / 2));
         if (!isTooLate(companionStart)) {
           FaultSpec companion = randomKindExcept(spec);
           missing.remove(companion);
-          add(companionStart, randomDurationNanos(), faultGenerator.generate(companion));
+          addStepWithClampedDuration(
+              companionStart, randomDurationNanos(), faultGenerator.generate(companion));
         }
       }
     }
   }
 
   /**
-   * Returns the interval between fault starts. Ideally each kind starts once per {@code every}. The
-   * interval is lengthened to keep faults apart, but never beyond {@code every}.
+   * Returns the gap between fault starts. Ideally each kind starts once per {@code interval}. The
+   * gap is lengthened to keep faults apart, but never beyond {@code interval}.
    */
   private long gapNanos() {
     long interval = settings.interval().toNanos();
@@ -219,8 +222,8 @@ public final class PlanGenerator {
    * which may be too short to verify it.
    */
   private boolean isTooLate(long startNanos) {
-    return endNanos - startNanos
-        < Math.max(MIN_DURATION.toNanos(), settings.duration().toNanos() / 2);
+    return latestFaultEndNanos - startNanos
+        < Math.max(MIN_FAULT_DURATION.toNanos(), settings.duration().toNanos() / 2);
   }
 
   /** Returns a random fault duration between 75% and 125% of the requested one. */
@@ -229,7 +232,7 @@ public final class PlanGenerator {
     return requestedNanos * 3 / 4 + random.nextLong(Math.max(1, requestedNanos / 2));
   }
 
-  private FaultSpec takeRandomKind(List<FaultSpec> remainingKinds) {
+  private FaultSpec takeRandomKindRefillingIfEmpty(List<FaultSpec> remainingKinds) {
     if (remainingKinds.isEmpty()) {
       remainingKinds.addAll(settings.kinds());
     }
@@ -242,9 +245,11 @@ public final class PlanGenerator {
     return others.get(random.nextInt(others.size()));
   }
 
-  private void add(long startNanos, long durationNanos, Fault fault) {
+  private void addStepWithClampedDuration(long startNanos, long durationNanos, Fault fault) {
     long lengthNanos =
-        Math.max(MIN_DURATION.toNanos(), Math.min(durationNanos, endNanos - startNanos));
+        Math.max(
+            MIN_FAULT_DURATION.toNanos(),
+            Math.min(durationNanos, latestFaultEndNanos - startNanos));
     steps.add(
         new FaultStep(
             "",

@@ -76,42 +76,45 @@ public final class PlanJson {
    *
    * @throws PlanException if the text is not a valid plan; the message gives the location
    */
-  public FaultPlan read(String json, String source) {
+  public FaultPlan read(String json, String sourceName) {
     SerializedPlan serialized;
     try {
       serialized = MAPPER.readValue(json, SerializedPlan.class);
     } catch (UnrecognizedPropertyException e) {
-      List<String> known =
+      List<String> validKeys =
           Objects.requireNonNullElse(e.getKnownPropertyIds(), List.of()).stream()
               .map(String::valueOf)
               .toList();
-      throw unknownKey(errorPrefix(source, location(json, pointer(e))), e.getPropertyName(), known);
+      throw unknownKeyError(
+          errorPrefix(sourceName, location(json, jsonPointerOfUnknownKey(e))),
+          e.getPropertyName(),
+          validKeys);
     } catch (JacksonException e) {
       throw new PlanException(
-          errorPrefix(source, e.getLocation()) + e.getOriginalMessage(),
+          errorPrefix(sourceName, e.getLocation()) + e.getOriginalMessage(),
           "Correct the file, or generate a new plan.");
     }
     // Jackson gives null for the text "null".
     if (serialized == null || serialized.version() == null || serialized.version() != VERSION) {
       throw new PlanException(
-          source + ": a plan must contain \"version\": " + VERSION,
+          sourceName + ": a plan must contain \"version\": " + VERSION,
           "If it was written by a newer release, use that release.");
     }
     List<FaultStep> steps = new ArrayList<>();
     JsonNode stepNodes = MAPPER.readTree(json).path("steps");
     for (@Nullable SerializedStep step :
         Objects.requireNonNullElse(serialized.steps(), List.<@Nullable SerializedStep>of())) {
-      String stepLocation = source + ": step " + (steps.size() + 1);
+      String stepLocation = sourceName + ": step " + (steps.size() + 1);
       if (step == null) {
         throw new PlanException(stepLocation + " is null", "Remove it.");
       }
       String pointer = "/steps/" + steps.size() + "/";
       Function<String, String> keyPrefix =
-          key -> errorPrefix(source, location(json, pointer + key));
+          key -> errorPrefix(sourceName, location(json, pointer + key));
       // Jackson accepts any key in a step, because it collects the parameters in a map.
       for (String key : stepNodes.path(steps.size()).propertyNames()) {
         if (!SerializedStep.KEYS.contains(key)) {
-          throw unknownKey(keyPrefix.apply(key), key, SerializedStep.KEYS);
+          throw unknownKeyError(keyPrefix.apply(key), key, SerializedStep.KEYS);
         }
       }
       steps.add(step.step(stepLocation, parameters(step, keyPrefix)));
@@ -143,19 +146,20 @@ public final class PlanJson {
     return values;
   }
 
-  private static PlanException unknownKey(String prefix, String key, List<String> known) {
+  private static PlanException unknownKeyError(
+      String locationPrefix, String key, List<String> validKeys) {
     return new PlanException(
-        prefix + "unknown key '" + key + "'" + NearestName.hint(key, known),
-        "Valid keys: " + String.join(", ", known) + ".");
+        locationPrefix + "unknown key '" + key + "'" + NearestName.hint(key, validKeys),
+        "Valid keys: " + String.join(", ", validKeys) + ".");
   }
 
-  private static String errorPrefix(String source, @Nullable TokenStreamLocation location) {
+  private static String errorPrefix(String sourceName, @Nullable TokenStreamLocation location) {
     return location == null || location.getLineNr() < 1
-        ? source + ": "
-        : source + ":" + location.getLineNr() + ":" + location.getColumnNr() + ": ";
+        ? sourceName + ": "
+        : sourceName + ":" + location.getLineNr() + ":" + location.getColumnNr() + ": ";
   }
 
-  private static String pointer(UnrecognizedPropertyException e) {
+  private static String jsonPointerOfUnknownKey(UnrecognizedPropertyException e) {
     StringBuilder pointer = new StringBuilder();
     for (JacksonException.Reference step : e.getPath()) {
       Object name = step.getPropertyName() == null ? step.getIndex() : step.getPropertyName();

@@ -51,7 +51,7 @@ record SerializedStep(
           FaultParameter.SITE_CALL_NUMBER,
           FaultParameter.OPTIONAL);
 
-  private static final List<String> EVENTS =
+  private static final List<String> TRIGGER_EVENT_NAMES =
       List.of("leader-changed", "fault-started", "fault-stopped", "node-restarted");
 
   /** The JSON representation of an event trigger. */
@@ -118,26 +118,27 @@ record SerializedStep(
    *     text
    * @throws PlanException if it is invalid
    */
-  FaultStep step(String location, Map<FaultParameter, Object> values) {
-    String name = required(id, "id", location);
-    String namedLocation = location + " ('" + name + "')";
+  FaultStep step(String errorLocation, Map<FaultParameter, Object> values) {
+    String name = requireNonBlank(id, "id", errorLocation);
+    String namedLocation = errorLocation + " ('" + name + "')";
     try {
       return new FaultStep(
           name,
-          trigger(),
-          HumanDuration.parse(required(length, "for", namedLocation)),
+          parseTrigger(),
+          HumanDuration.parse(requireNonBlank(length, "for", namedLocation)),
           fault(namedLocation, parseDurations(values)),
           Optional.ofNullable(until).map(EndCondition::parse));
     } catch (PlanException e) {
       String message = String.valueOf(e.getMessage());
-      throw message.startsWith(location)
+      throw message.startsWith(errorLocation)
           ? e
           : new PlanException(namedLocation + ": " + message, e.remedy());
     }
   }
 
-  private Fault fault(String location, FaultParameters given) {
-    FaultSpec spec = FaultSpec.parse(required(fault, "fault", location));
+  /** Parses and validates this step's fault. */
+  private Fault fault(String errorLocation, FaultParameters givenParameters) {
+    FaultSpec spec = FaultSpec.parse(requireNonBlank(fault, "fault", errorLocation));
     Optional<Variant> variant = spec.variant().or(() -> impliedVariant(spec));
     if (variant.isEmpty()) {
       throw new PlanException(
@@ -147,11 +148,11 @@ record SerializedStep(
     List<String> targetNodes = Objects.requireNonNullElse(nodes, List.of());
     // Without its parameter, the name of a call fault can only be that of a custom fault.
     FaultKind kind =
-        spec.kind().isCallFault() && !given.contains(FaultParameter.CALL_NUMBER)
+        spec.kind().isCallFault() && !givenParameters.contains(FaultParameter.CALL_NUMBER)
             ? new CustomFault(spec.kind().label())
             : spec.kind();
-    FaultAction action = kind.action(variant.get(), given);
-    rejectInapplicable(given, action.parameters(), spec);
+    FaultAction action = kind.action(variant.get(), givenParameters);
+    rejectInapplicable(givenParameters, action.parameters(), spec);
     return new Fault(action, variant.get(), targetNodes, spec.target());
   }
 
@@ -185,22 +186,23 @@ record SerializedStep(
    * Rejects keys that do not apply to the step's fault, which are as misleading as misspelled ones.
    */
   private static void rejectInapplicable(
-      FaultParameters given, FaultParameters applied, FaultSpec spec) {
+      FaultParameters givenParameters, FaultParameters actionParameters, FaultSpec spec) {
     if (FAILPOINT_PARAMETERS.stream()
-        .anyMatch(key -> given.contains(key) && !applied.contains(key))) {
+        .anyMatch(key -> givenParameters.contains(key) && !actionParameters.contains(key))) {
       throw new PlanException(
           "'timing', 'site', 'call' and 'optional' apply only to failpoints", "Remove them.");
     }
     for (FaultParameter parameter : FaultParameter.values()) {
       Object absent = parameter.defaultValue();
-      if (!given.get(parameter).equals(absent) && applied.get(parameter).equals(absent)) {
+      if (!givenParameters.get(parameter).equals(absent)
+          && actionParameters.get(parameter).equals(absent)) {
         throw new PlanException(
             "'" + parameter.key() + "' does not apply to " + spec, "Remove it.");
       }
     }
   }
 
-  private Trigger trigger() {
+  private Trigger parseTrigger() {
     String time = at;
     SerializedTrigger eventTrigger = after;
     if ((time == null) == (eventTrigger == null)) {
@@ -211,19 +213,19 @@ record SerializedStep(
       return new Trigger.At(HumanDuration.parse(time));
     }
     Objects.requireNonNull(eventTrigger);
-    String name = required(eventTrigger.event(), "event", "after");
+    String name = requireNonBlank(eventTrigger.event(), "event", "after");
     Trigger.Event event =
         switch (name) {
           case "leader-changed" -> new Trigger.LeaderChanged();
           case "fault-started" ->
-              new Trigger.FaultStarted(required(eventTrigger.step(), "step", "after"));
+              new Trigger.FaultStarted(requireNonBlank(eventTrigger.step(), "step", "after"));
           case "fault-stopped" ->
-              new Trigger.FaultStopped(required(eventTrigger.step(), "step", "after"));
+              new Trigger.FaultStopped(requireNonBlank(eventTrigger.step(), "step", "after"));
           case "node-restarted" -> new Trigger.NodeRestarted(eventTrigger.node());
           default ->
               throw new PlanException(
-                  "unknown event '" + name + "'" + NearestName.hint(name, EVENTS),
-                  "Choose one of " + String.join(", ", EVENTS) + ".");
+                  "unknown event '" + name + "'" + NearestName.hint(name, TRIGGER_EVENT_NAMES),
+                  "Choose one of " + String.join(", ", TRIGGER_EVENT_NAMES) + ".");
         };
     return new Trigger.After(event, parseOrZero(eventTrigger.delay()));
   }
@@ -232,9 +234,9 @@ record SerializedStep(
     return text == null ? Duration.ZERO : HumanDuration.parse(text);
   }
 
-  private static String required(@Nullable String value, String key, String location) {
+  private static String requireNonBlank(@Nullable String value, String key, String errorLocation) {
     if (value == null || value.isBlank()) {
-      throw new PlanException(location + ": '" + key + "' is missing", "Add \"" + key + "\".");
+      throw new PlanException(errorLocation + ": '" + key + "' is missing", "Add \"" + key + "\".");
     }
     return value;
   }

@@ -69,21 +69,21 @@ public final class UpgradePlan {
     if (rollback == Rollback.MIXED) {
       List<String> rolledBackNodes =
           shuffled(nodes, random).subList(0, random.nextInt(1, nodes.size()));
-      upgrade.restart(rolledBackNodes, UpgradeShape.FORWARD);
-      upgrade.pause();
-      upgrade.restart(shuffled(rolledBackNodes, random), UpgradeShape.ROLLBACK);
+      upgrade.scheduleRestarts(rolledBackNodes, UpgradeShape.FORWARD);
+      upgrade.skipIdleSlots();
+      upgrade.scheduleRestarts(shuffled(rolledBackNodes, random), UpgradeShape.ROLLBACK);
     }
     List<String> order = shuffled(nodes, random);
     int firstBatchSize = random.nextInt(1, Math.max(2, nodes.size()));
-    upgrade.restart(order.subList(0, firstBatchSize), UpgradeShape.FORWARD);
-    upgrade.pause();
-    upgrade.restart(order.subList(firstBatchSize, order.size()), UpgradeShape.FORWARD);
+    upgrade.scheduleRestarts(order.subList(0, firstBatchSize), UpgradeShape.FORWARD);
+    upgrade.skipIdleSlots();
+    upgrade.scheduleRestarts(order.subList(firstBatchSize, order.size()), UpgradeShape.FORWARD);
     if (rollback == Rollback.FULL) {
-      upgrade.pause();
-      upgrade.restart(shuffled(nodes, random), UpgradeShape.ROLLBACK);
+      upgrade.skipIdleSlots();
+      upgrade.scheduleRestarts(shuffled(nodes, random), UpgradeShape.ROLLBACK);
     }
     List<FaultStep> steps = new ArrayList<>(plan.steps());
-    steps.addAll(upgrade.steps(mainPhaseDuration, random));
+    steps.addAll(upgrade.buildTimedSteps(mainPhaseDuration, random));
     return new FaultPlan(steps);
   }
 
@@ -93,18 +93,18 @@ public final class UpgradePlan {
     return order;
   }
 
-  private void restart(List<String> nodes, UpgradeShape direction) {
+  private void scheduleRestarts(List<String> nodes, UpgradeShape direction) {
     for (String node : nodes) {
       restarts.add(new Fault(StandardFault.UPGRADE, direction, List.of(node)));
       slots.add(nextSlot++);
     }
   }
 
-  private void pause() {
+  private void skipIdleSlots() {
     nextSlot += PAUSE_SLOTS;
   }
 
-  private List<FaultStep> steps(Duration mainPhaseDuration, RandomGenerator random) {
+  private List<FaultStep> buildTimedSteps(Duration mainPhaseDuration, RandomGenerator random) {
     long slotMillis = mainPhaseDuration.toMillis() / (nextSlot + 1);
     long maxDownMillis = Math.clamp(slotMillis / 3, MIN_DOWN_MILLIS, MAX_DOWN_MILLIS);
     List<FaultStep> steps = new ArrayList<>();

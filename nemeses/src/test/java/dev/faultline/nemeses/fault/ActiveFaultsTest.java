@@ -57,10 +57,10 @@ class ActiveFaultsTest {
   @Test
   void aKillOutlivesAPauseOfTheSameNodeAndTheOtherWayRound() {
     ActiveFaults both = ActiveFaults.NONE.with(kill("k", "n1")).with(pause("p", "n1"));
-    assertThat(both.condition("n1")).isEqualTo(NodeCondition.DOWN);
-    assertThat(both.without("p").condition("n1")).isEqualTo(NodeCondition.DOWN);
-    assertThat(both.without("k").condition("n1")).isEqualTo(NodeCondition.PAUSED);
-    assertThat(both.condition("n2")).isEqualTo(NodeCondition.RUNNING);
+    assertThat(both.expectedCondition("n1")).isEqualTo(NodeCondition.DOWN);
+    assertThat(both.without("p").expectedCondition("n1")).isEqualTo(NodeCondition.DOWN);
+    assertThat(both.without("k").expectedCondition("n1")).isEqualTo(NodeCondition.PAUSED);
+    assertThat(both.expectedCondition("n2")).isEqualTo(NodeCondition.RUNNING);
   }
 
   @Test
@@ -68,9 +68,9 @@ class ActiveFaultsTest {
     ActiveFault disconnect = active("d", new Fault(DISCONNECT, Target.ONE, List.of("n1")));
     ActiveFaults both = ActiveFaults.NONE.with(kill("k", "n1")).with(disconnect);
     assertThat(both.disconnected("n1")).isTrue();
-    assertThat(both.condition("n1")).isEqualTo(NodeCondition.DOWN);
+    assertThat(both.expectedCondition("n1")).isEqualTo(NodeCondition.DOWN);
     ActiveFaults started = both.without("k");
-    assertThat(started.condition("n1")).isEqualTo(NodeCondition.RUNNING);
+    assertThat(started.expectedCondition("n1")).isEqualTo(NodeCondition.RUNNING);
     assertThat(started.shouldRespond("n1")).isFalse();
     assertThat(started.shouldRespond("n2")).isTrue();
     assertThat(started.links()).isEmpty();
@@ -131,9 +131,9 @@ class ActiveFaultsTest {
       assertThat(set).isEqualTo(kept);
       assertThat(set.links()).isEqualTo(kept.links());
       for (String node : NODES) {
-        assertThat(set.condition(node)).isEqualTo(kept.condition(node));
+        assertThat(set.expectedCondition(node)).isEqualTo(kept.expectedCondition(node));
         assertThat(set.disconnected(node)).isEqualTo(kept.disconnected(node));
-        assertThat(set.disk(node)).isEqualTo(kept.disk(node));
+        assertThat(set.combinedDiskState(node)).isEqualTo(kept.combinedDiskState(node));
       }
     }
   }
@@ -180,13 +180,25 @@ class ActiveFaultsTest {
     ActiveFault slow = clock("s", ClockShape.RATE, ClockState.runningAt(0.5));
     ActiveFault fast = clock("f", ClockShape.RATE, ClockState.runningAt(1.5));
     ClockState worst = new ClockState(Duration.ofSeconds(-9), Duration.ZERO, 0.5);
-    assertThat(ActiveFaults.NONE.with(ahead).with(behind).with(slow).with(fast).clock("n1"))
+    assertThat(
+            ActiveFaults.NONE
+                .with(ahead)
+                .with(behind)
+                .with(slow)
+                .with(fast)
+                .combinedClockState("n1"))
         .isEqualTo(worst);
-    assertThat(ActiveFaults.NONE.with(fast).with(slow).with(behind).with(ahead).clock("n1"))
+    assertThat(
+            ActiveFaults.NONE
+                .with(fast)
+                .with(slow)
+                .with(behind)
+                .with(ahead)
+                .combinedClockState("n1"))
         .isEqualTo(worst);
-    assertThat(ActiveFaults.NONE.with(ahead).with(slow).without("s").clock("n1"))
+    assertThat(ActiveFaults.NONE.with(ahead).with(slow).without("s").combinedClockState("n1"))
         .isEqualTo(ClockState.offsetBy(Duration.ofSeconds(3)));
-    assertThat(ActiveFaults.NONE.with(ahead).clock("n2")).isEqualTo(ClockState.NORMAL);
+    assertThat(ActiveFaults.NONE.with(ahead).combinedClockState("n2")).isEqualTo(ClockState.NORMAL);
   }
 
   private static ActiveFault clock(String id, ClockShape shape, ClockState state) {

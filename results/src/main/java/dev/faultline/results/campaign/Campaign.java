@@ -30,9 +30,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name the campaign's name; campaigns with the same name are compared with each other
  * @param seed the seed from which the cells' seeds were derived; null if each shard chose its own
+ * @param faultlineVersion the version of Faultline
  * @param label the user's description of what was tested, such as a commit, or null
  * @param ended when the campaign finished; null while it is running, and if it was interrupted or
  *     killed
+ * @param budgetNanos the total time limit; null if there is none
+ * @param cells the planned runs of all shards
  * @param accepted the reason for each accepted finding, by its {@linkplain Identity#shortName short
  *     name}; omitted from the file if empty
  * @param skipped describes the configurations of the file that have no cells, and why
@@ -98,6 +101,7 @@ public record Campaign(
     return selectedCells.stream().map(CampaignCell::outcome).filter(Objects::nonNull).toList();
   }
 
+  /** Returns a copy in which {@code cell} replaces the cell of the same name. */
   public Campaign with(CampaignCell cell) {
     List<CampaignCell> changed = new ArrayList<>(cells);
     changed.replaceAll(each -> each.name().equals(cell.name()) ? cell : each);
@@ -121,7 +125,7 @@ public record Campaign(
 
   private Campaign copy(
       @Nullable Instant end,
-      @Nullable Long budget,
+      @Nullable Long newBudgetNanos,
       List<CampaignCell> newCells,
       Map<String, String> newAccepted) {
     return new Campaign(
@@ -132,7 +136,7 @@ public record Campaign(
         label,
         started,
         end,
-        budget,
+        newBudgetNanos,
         shard,
         newCells,
         newAccepted,
@@ -140,6 +144,9 @@ public record Campaign(
         inputs);
   }
 
+  /**
+   * Reports whether {@code finding} is listed as accepted, so that it does not fail the campaign.
+   */
   boolean accepts(Identity finding) {
     return acceptanceReason(finding) != null;
   }

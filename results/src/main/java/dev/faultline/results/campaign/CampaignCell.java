@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param configuration the configuration's descriptive name, which is stable across campaigns
  * @param repetition the number of this run within the configuration, from 1
  * @param options the scenario, as command-line options without the leading dashes
+ * @param deviation the bug that is injected on purpose; null if none is
  * @param expectedNanos the estimated duration, which is used to balance shards
  * @param replacedAttempts the inconclusive attempts with other seeds that preceded the outcome
  */
@@ -101,7 +102,7 @@ public record CampaignCell(
   }
 
   private CampaignCell copy(
-      Map<String, String> newOptions, long nanos, @Nullable RunOutcome newOutcome) {
+      Map<String, String> newOptions, long newExpectedNanos, @Nullable RunOutcome newOutcome) {
     return new CampaignCell(
         configuration,
         repetition,
@@ -113,7 +114,7 @@ public record CampaignCell(
         nodes,
         workload,
         faults,
-        nanos,
+        newExpectedNanos,
         newOutcome,
         replacedAttempts);
   }

@@ -42,7 +42,7 @@ public final class CampaignComparison {
     this.current = current;
     this.campaigns = Stream.concat(earlier.stream(), Stream.of(current)).toList();
     this.configurationTrends = computeTrends();
-    this.findings = compare();
+    this.findings = computeFindings();
   }
 
   public StoredCampaign current() {
@@ -96,7 +96,7 @@ public final class CampaignComparison {
     return findings;
   }
 
-  private List<CampaignFinding> compare() {
+  private List<CampaignFinding> computeFindings() {
     Map<Identity, Identity> renamed = new HashMap<>();
     campaigns.stream()
         .flatMap(stored -> stored.campaign().cells().stream())
@@ -120,7 +120,8 @@ public final class CampaignComparison {
       }
     }
     return occurrences.entrySet().stream()
-        .flatMap(found -> finding(representative(found.getKey()), found.getValue()).stream())
+        .flatMap(
+            found -> findingIfReportable(representative(found.getKey()), found.getValue()).stream())
         .sorted(
             Comparator.comparing(CampaignFinding::status)
                 .thenComparing(finding -> finding.otherMainFinding().isPresent())
@@ -202,7 +203,8 @@ public final class CampaignComparison {
         .findFirst();
   }
 
-  private Optional<CampaignFinding> finding(Identity identity, List<Occurrence> occurrences) {
+  private Optional<CampaignFinding> findingIfReportable(
+      Identity identity, List<Occurrence> occurrences) {
     StoredCampaign last = occurrences.getLast().stored();
     List<CampaignCell> failingCells =
         occurrences.stream()

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
  */
 public record CampaignDirectory(Path path) {
 
-  private static final String JSON = "campaign.json";
-  private static final String LOCK = "campaign.lock";
+  private static final String JSON_FILE_NAME = "campaign.json";
+  private static final String LOCK_FILE_NAME = "campaign.lock";
 
   public record StoredCampaign(CampaignDirectory directory, Campaign campaign) {}
 
@@ -52,7 +52,7 @@ public record CampaignDirectory(Path path) {
    */
   public static StoredCampaign open(Path path) throws IOException {
     Path directory = RunDirectory.resolvePointer(path);
-    if (Files.isRegularFile(directory.resolve(JSON))) {
+    if (Files.isRegularFile(directory.resolve(JSON_FILE_NAME))) {
       return read(directory);
     }
     List<StoredCampaign> campaigns = Files.isDirectory(directory) ? readAll(directory) : List.of();
@@ -61,7 +61,7 @@ public record CampaignDirectory(Path path) {
     }
     throw new StoredResultsException(
         campaigns.isEmpty()
-            ? path + " is not a campaign's directory: it has no " + JSON
+            ? path + " is not a campaign's directory: it has no " + JSON_FILE_NAME
             : "%s holds %s campaigns; give one of them, such as %s"
                 .formatted(path, campaigns.size(), campaigns.getLast().directory().path()));
   }
@@ -72,7 +72,7 @@ public record CampaignDirectory(Path path) {
    */
   public static Optional<Path> lastFinding(Path path) throws IOException {
     Path directory = RunDirectory.resolvePointer(path);
-    return Files.isRegularFile(directory.resolve(JSON))
+    return Files.isRegularFile(directory.resolve(JSON_FILE_NAME))
         ? read(directory).campaign().outcomes().stream()
             .filter(RunOutcome::failed)
             .max(Comparator.comparing(RunOutcome::started))
@@ -83,7 +83,7 @@ public record CampaignDirectory(Path path) {
 
   private static StoredCampaign read(Path directory) throws IOException {
     return new StoredCampaign(
-        new CampaignDirectory(directory), Campaign.read(directory.resolve(JSON)));
+        new CampaignDirectory(directory), Campaign.read(directory.resolve(JSON_FILE_NAME)));
   }
 
   /** Returns the campaigns in {@code base}, oldest first. Fails if one cannot be read. */
@@ -103,7 +103,8 @@ public record CampaignDirectory(Path path) {
       try (DirectoryStream<Path> entries = Files.newDirectoryStream(base)) {
         for (Path entry : entries) {
           // An archive may have replaced the link with a copy of its target.
-          if (!entry.endsWith(RunDirectory.LATEST) && Files.isRegularFile(entry.resolve(JSON))) {
+          if (!entry.endsWith(RunDirectory.LATEST)
+              && Files.isRegularFile(entry.resolve(JSON_FILE_NAME))) {
             try {
               campaigns.add(read(entry));
             } catch (StoredResultsException e) {
@@ -144,7 +145,7 @@ public record CampaignDirectory(Path path) {
   }
 
   public Path json() {
-    return path.resolve(JSON);
+    return path.resolve(JSON_FILE_NAME);
   }
 
   public Path html() {
@@ -168,6 +169,6 @@ public record CampaignDirectory(Path path) {
    * Returns empty if the lock is already held.
    */
   public Optional<Closeable> tryLock() throws IOException {
-    return LockFile.tryLock(path.resolve(LOCK));
+    return LockFile.tryLock(path.resolve(LOCK_FILE_NAME));
   }
 }

@@ -88,9 +88,9 @@ public record CampaignFinding(
 
   /**
    * The identity of a finding in hunts and campaigns. Equality and the identifier ignore the
-   * system's version, and the workload if the kind {@linkplain FindingKind#spansWorkloads spans
-   * workloads}. The components keep both, because the identifiers of earlier releases included
-   * them.
+   * system's version, and the workload if the kind {@linkplain FindingKind#isWorkloadIndependent
+   * spans workloads}. The components keep both, because the identifiers of earlier releases
+   * included them.
    */
   public record Identity(String system, String workload, FindingKind kind) {
 
@@ -111,7 +111,7 @@ public record CampaignFinding(
 
     /** Returns the workload to which the identifier applies, or {@code any}. */
     public String workloadScope() {
-      return kind.spansWorkloads() ? "any" : workload;
+      return kind.isWorkloadIndependent() ? "any" : workload;
     }
 
     /** Returns {@code etcd with bug} for {@code etcd:3.4.23 with bug}. */
@@ -169,20 +169,25 @@ public record CampaignFinding(
       return names(unused -> true).distinct().toList();
     }
 
-    private Stream<String> names(Predicate<String> violations) {
+    /**
+     * Returns the short name, then the identifiers of the current and legacy kinds that pass {@code
+     * violationFilter}.
+     */
+    private Stream<String> names(Predicate<String> violationFilter) {
       return Stream.concat(
           Stream.of(shortName()),
           Stream.concat(Stream.of(kind.violation()), kind.legacyViolations().stream())
-              .filter(violations)
+              .filter(violationFilter)
               .flatMap(violation ->
                   Stream.of(withoutVersion(system), system)
                       .map(name -> shortName(name, workload, violation))));
     }
 
-    private String shortName(String systemName, String scope, String violation) {
+    /** Returns {@code F-} followed by the CRC-32 of the arguments and the checker's name. */
+    private String shortName(String systemName, String workloadScope, String violation) {
       CRC32 sum = new CRC32();
       sum.update(
-          String.join("\n", systemName, scope, kind.checker(), violation)
+          String.join("\n", systemName, workloadScope, kind.checker(), violation)
               .getBytes(StandardCharsets.UTF_8));
       return String.format("F-%08x", sum.getValue());
     }

@@ -66,7 +66,7 @@ public record CampaignMerge(List<StoredCampaign> parts) {
     for (StoredCampaign part : parts) {
       for (RunOutcome outcome :
           part.campaign().cells().stream().flatMap(cell -> cell.attempts().stream()).toList()) {
-        copy(part.directory().path(), outcome.directory(), directory.path());
+        copyRunDirectory(part.directory().path(), outcome.directory(), directory.path());
       }
     }
     campaign.write(directory.json());
@@ -124,16 +124,19 @@ public record CampaignMerge(List<StoredCampaign> parts) {
   }
 
   /** Copies a run's directory. Does nothing if it has been deleted, for example to save space. */
-  private static void copy(Path from, @Nullable String run, Path to) throws IOException {
-    if (run == null || !Files.isDirectory(from.resolve(run), LinkOption.NOFOLLOW_LINKS)) {
+  private static void copyRunDirectory(
+      Path shardDirectory, @Nullable String relativeRunPath, Path mergedDirectory)
+      throws IOException {
+    if (relativeRunPath == null
+        || !Files.isDirectory(shardDirectory.resolve(relativeRunPath), LinkOption.NOFOLLOW_LINKS)) {
       return;
     }
-    Path source = from.resolve(run);
-    Path target = to.resolve(run).normalize();
-    if (!target.startsWith(to.normalize())) {
+    Path source = shardDirectory.resolve(relativeRunPath);
+    Path target = mergedDirectory.resolve(relativeRunPath).normalize();
+    if (!target.startsWith(mergedDirectory.normalize())) {
       throw new StoredResultsException(
           "%s names a run outside of its own directory: %s. It was not written by Faultline."
-              .formatted(from, run));
+              .formatted(shardDirectory, relativeRunPath));
     }
     new RunDirectory(source).copyTo(target);
   }

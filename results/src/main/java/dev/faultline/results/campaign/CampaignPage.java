@@ -75,33 +75,33 @@ final class CampaignPage {
   }
 
   String render() {
-    header();
+    addHeader();
     if (!findings.isEmpty()) {
-      section("Findings");
+      openSection("Findings");
       String cause = CommonCause.sentence(campaign);
       if (!cause.isEmpty()) {
         page.leaf("p", cause);
       }
-      findings.forEach(this::finding);
-      acceptanceSection();
+      findings.forEach(this::addFinding);
+      addAcceptanceSection();
       page.close();
     }
-    inconclusiveSection();
-    systems();
-    configurationsSection();
+    addInconclusiveSection();
+    addSystemsSection();
+    addConfigurationsSection();
     if (comparison.campaigns().size() > 1) {
-      section("Trend across campaigns");
+      openSection("Trend across campaigns");
       new TrendChart(comparison.totals(), page).draw();
       page.close();
     }
-    runs();
+    addRunsSection();
     return page.document();
   }
 
-  private void header() {
+  private void addHeader() {
     page.open("header");
     String subtitle =
-        campaign.name() + " · " + CampaignText.formatMinute(campaign.started()) + " UTC";
+        campaign.name() + " · " + CampaignText.formatUtcToMinute(campaign.started()) + " UTC";
     page.leaf("p", subtitle, "class", "about");
     page.verdict(CampaignText.verdict(campaign));
     String sentence = CampaignText.headline(campaign, findings);
@@ -109,30 +109,30 @@ final class CampaignPage {
     page.open("p", "class", "facts");
     String runs = CampaignText.describeRuns(campaign);
     if (!sentence.startsWith(runs)) {
-      fact(runs, "");
+      addHeaderItem(runs, "");
     }
-    fact(CampaignText.describeUnstartedRuns(campaign), "unsure");
-    fact(CampaignText.describeUnreachedAssertions(campaign), "unsure");
-    CampaignText.notes(campaign).forEach(note -> fact(note, "unsure"));
+    addHeaderItem(CampaignText.describeUnstartedRuns(campaign), "unsure");
+    addHeaderItem(CampaignText.describeUnreachedAssertions(campaign), "unsure");
+    CampaignText.notes(campaign).forEach(note -> addHeaderItem(note, "unsure"));
     String tested = CampaignText.testedVersions(campaign);
-    fact(tested.isEmpty() ? "" : "tested: " + tested, "");
+    addHeaderItem(tested.isEmpty() ? "" : "tested: " + tested, "");
     int earlier = comparison.campaigns().size() - 1;
-    fact(
+    addHeaderItem(
         earlier == 0
             ? "no earlier campaign to compare with"
             : "compared with " + NumberText.count(earlier, "earlier campaign"),
         "");
-    fact(campaign.seed() == null ? "" : "seed " + campaign.seed(), "");
+    addHeaderItem(campaign.seed() == null ? "" : "seed " + campaign.seed(), "");
     page.close().close();
   }
 
-  private void fact(String text, String cssClass) {
+  private void addHeaderItem(String text, String cssClass) {
     if (!text.isEmpty()) {
       page.leaf("span", text, "class", cssClass);
     }
   }
 
-  private void finding(CampaignFinding finding) {
+  private void addFinding(CampaignFinding finding) {
     String status = finding.status().name().toLowerCase(Locale.ROOT);
     page.open("article", "class", status, "id", finding.identity().shortName());
     page.leaf("p", finding.status().label(), "class", "status").open("div");
@@ -142,7 +142,7 @@ final class CampaignPage {
     page.leaf("p", CampaignText.describeHistory(finding));
     reportUrl(comparison, finding.exampleCampaign(), finding.example())
         .ifPresent(link -> page.open("p").link("Open the run's report", link).close());
-    String reproduceCommand = CampaignText.outcome(finding).reproduceCommand();
+    String reproduceCommand = CampaignText.exampleOutcome(finding).reproduceCommand();
     if (reproduceCommand != null
         && finding.status().isOpen()
         && finding.otherMainFinding().isEmpty()) {
@@ -151,7 +151,7 @@ final class CampaignPage {
     page.close().close();
   }
 
-  private void acceptanceSection() {
+  private void addAcceptanceSection() {
     List<String> lines = CampaignText.acceptanceLines(comparison);
     if (!lines.isEmpty()) {
       page.open("details").leaf("summary", "Accept findings");
@@ -163,19 +163,19 @@ final class CampaignPage {
     }
   }
 
-  private void inconclusiveSection() {
+  private void addInconclusiveSection() {
     List<List<String>> rows = new ArrayList<>();
     CampaignText.inconclusiveReasons(campaign)
         .forEach((reason, runs) -> rows.add(List.of(NumberText.count(runs), reason)));
     if (!rows.isEmpty()) {
-      section("Inconclusive runs");
+      openSection("Inconclusive runs");
       page.table(List.of("runs", "reason"), rows);
       page.close();
     }
   }
 
   /** Renders a table that compares the systems, if there are several. */
-  private void systems() {
+  private void addSystemsSection() {
     Map<String, List<CampaignCell>> systems = new LinkedHashMap<>();
     campaign
         .shardCells()
@@ -196,14 +196,14 @@ final class CampaignPage {
               NumberText.count(tally.inconclusive()),
               tally.formatRecovery()));
     });
-    section("Systems");
+    openSection("Systems");
     page.table(
         List.of("system", "runs", "passed", "failed", "inconclusive", "median recovery"), rows);
     page.close();
   }
 
-  private void configurationsSection() {
-    section("Configurations");
+  private void addConfigurationsSection() {
+    openSection("Configurations");
     page.open("p", "class", "legend");
     for (Mark mark : Mark.values()) {
       page.open("span")
@@ -223,7 +223,7 @@ final class CampaignPage {
     List<ConfigurationTrend> trends = comparison.configurationTrends();
     List<ConfigurationTrend> withRuns =
         trends.stream().filter(trend -> trend.current().tally().runs() > 0).toList();
-    withRuns.forEach(this::configurationRow);
+    withRuns.forEach(this::addConfigurationRow);
     page.close().close();
     if (withRuns.size() < trends.size()) {
       String omitted = NumberText.count(trends.size() - withRuns.size(), "configuration");
@@ -232,7 +232,7 @@ final class CampaignPage {
     page.close();
   }
 
-  private void configurationRow(ConfigurationTrend trend) {
+  private void addConfigurationRow(ConfigurationTrend trend) {
     CampaignCell first = trend.cells().getFirst();
     page.open("tr").open("td").leaf("b", first.configuration());
     page.leaf(
@@ -245,7 +245,7 @@ final class CampaignPage {
                 first.workload(),
                 first.describeFaults()));
     page.close().open("td", "class", "strip");
-    trend.cells().forEach(this::runMarker);
+    trend.cells().forEach(this::addRunMarker);
     page.close().leaf("td", trend.current().tally().formatRecovery());
     page.leaf("td", earlierPassCount(trend));
     page.leaf(
@@ -269,7 +269,7 @@ final class CampaignPage {
     return runs == 0 ? "–" : passed + " of " + runs;
   }
 
-  private void runMarker(CampaignCell cell) {
+  private void addRunMarker(CampaignCell cell) {
     Mark mark = Mark.of(campaign, cell);
     RunOutcome outcome = cell.outcome();
     String summary = outcome == null ? mark.meaning : outcome.headline();
@@ -280,7 +280,7 @@ final class CampaignPage {
     page.text(mark.symbol).close();
   }
 
-  private void runs() {
+  private void addRunsSection() {
     List<CampaignCell> cells = campaign.shardCells();
     page.open("section").open("details").leaf("summary", "All runs and their seeds");
     page.table(
@@ -302,7 +302,7 @@ final class CampaignPage {
     page.close().close();
   }
 
-  private void section(String title) {
+  private void openSection(String title) {
     page.open("section").leaf("h2", title);
   }
 

@@ -23,7 +23,7 @@ import java.util.Optional;
 /** Renders a campaign as terminal text, JUnit XML, Markdown and HTML. */
 public final class CampaignReports {
 
-  private static final int MAX_ON_SCREEN = 10;
+  private static final int MAX_FINDINGS_ON_SCREEN = 10;
 
   /**
    * The maximum length of lists and tables. GitHub discards a job summary larger than 1 MiB, and
@@ -62,9 +62,10 @@ public final class CampaignReports {
         new ResultScreen(
             style, CampaignText.verdict(campaign), CampaignText.summaryLine(comparison));
     screen.text("cause", CommonCause.of(campaign));
-    findings.stream().limit(MAX_ON_SCREEN).forEach(finding -> finding(screen, finding));
-    if (findings.size() > MAX_ON_SCREEN) {
-      screen.text("…", "and " + (findings.size() - MAX_ON_SCREEN) + " more, in campaign.html");
+    findings.stream().limit(MAX_FINDINGS_ON_SCREEN).forEach(finding -> addFinding(screen, finding));
+    if (findings.size() > MAX_FINDINGS_ON_SCREEN) {
+      screen.text(
+          "…", "and " + (findings.size() - MAX_FINDINGS_ON_SCREEN) + " more, in campaign.html");
     }
     comparison.broadAcceptances().forEach(warning -> screen.text("warning", warning));
     comparison
@@ -98,7 +99,7 @@ public final class CampaignReports {
         "report", ShellCommand.portablePath(comparison.current().directory().html()));
   }
 
-  private static void finding(ResultScreen screen, CampaignFinding finding) {
+  private static void addFinding(ResultScreen screen, CampaignFinding finding) {
     screen.text(
         finding.status().label(),
         finding.identity().shortName() + " " + CampaignText.claim(finding));
@@ -111,7 +112,7 @@ public final class CampaignReports {
   private static List<String> commands(CampaignFinding finding) {
     List<String> commands = new ArrayList<>();
     if (finding.status().isOpen() && finding.otherMainFinding().isEmpty()) {
-      Optional.ofNullable(CampaignText.outcome(finding).reproduceCommand())
+      Optional.ofNullable(CampaignText.exampleOutcome(finding).reproduceCommand())
           .ifPresent(commands::add);
       finding
           .directory()
@@ -151,7 +152,7 @@ public final class CampaignReports {
     if (!cause.isEmpty()) {
       document.paragraph(cause);
     }
-    findings.stream().limit(MAX_ROWS).forEach(finding -> finding(document, comparison, finding));
+    findings.stream().limit(MAX_ROWS).forEach(finding -> addFinding(document, comparison, finding));
     List<String> acceptanceLines = CampaignText.acceptanceLines(comparison);
     if (!acceptanceLines.isEmpty()) {
       document.heading("Accepting findings");
@@ -171,12 +172,12 @@ public final class CampaignReports {
         List.of("configuration", "passed", "median recovery", "last passed"),
         comparison.configurationTrends().stream()
             .limit(MAX_ROWS)
-            .map(CampaignReports::row)
+            .map(CampaignReports::configurationRow)
             .toList());
     return document.toString();
   }
 
-  private static void finding(
+  private static void addFinding(
       MarkdownDocument document, CampaignComparison comparison, CampaignFinding finding) {
     document.heading(finding.identity().shortName() + " (" + finding.status().label() + ")");
     document.paragraph(CampaignText.claim(finding));
@@ -190,7 +191,7 @@ public final class CampaignReports {
     }
   }
 
-  private static List<String> row(ConfigurationTrend trend) {
+  private static List<String> configurationRow(ConfigurationTrend trend) {
     Tally tally = trend.current().tally();
     return List.of(
         trend.cells().getFirst().configuration(),

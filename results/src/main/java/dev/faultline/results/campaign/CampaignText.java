@@ -37,7 +37,7 @@ public final class CampaignText {
   private static final DateTimeFormatter MINUTE_FORMAT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-  private static final int MAX_CONFIGURATIONS = 3;
+  private static final int MAX_LISTED_CONFIGURATIONS = 3;
   private static final double MIN_REPORTED_SLOWDOWN = 1.25;
 
   private CampaignText() {}
@@ -51,6 +51,7 @@ public final class CampaignText {
             : campaign.exitCode() == ExitCode.VALID ? "VALID" : "UNKNOWN";
   }
 
+  /** Returns the number of runs that had only accepted findings. */
   private static int accepted(Campaign campaign) {
     return (int) campaign.cells().stream().filter(campaign::accepts).count();
   }
@@ -212,7 +213,7 @@ public final class CampaignText {
     return finding
         .otherMainFinding()
         .map(main -> finding.identity().kind().title() + ", in the same run as " + main.shortName())
-        .orElseGet(() -> outcome(finding).headline());
+        .orElseGet(() -> exampleOutcome(finding).headline());
   }
 
   /**
@@ -243,7 +244,7 @@ public final class CampaignText {
         .toList();
   }
 
-  static RunOutcome outcome(CampaignFinding finding) {
+  static RunOutcome exampleOutcome(CampaignFinding finding) {
     return Objects.requireNonNull(finding.example().outcome());
   }
 
@@ -263,11 +264,14 @@ public final class CampaignText {
 
   /** Names the first few of {@code all} configurations, and counts the others. */
   public static String configurations(List<String> all) {
-    int more = all.size() - MAX_CONFIGURATIONS;
+    int more = all.size() - MAX_LISTED_CONFIGURATIONS;
     return (all.size() == 1 ? "configuration " : "configurations ")
         + (more <= 1
             ? String.join(", ", all)
-            : String.join(", ", all.subList(0, MAX_CONFIGURATIONS)) + " and " + more + " others");
+            : String.join(", ", all.subList(0, MAX_LISTED_CONFIGURATIONS))
+                + " and "
+                + more
+                + " others");
   }
 
   /**
@@ -300,7 +304,7 @@ public final class CampaignText {
   /** Identifies a campaign for readers, by its start time and what was tested. */
   static String describeCampaign(StoredCampaign stored) {
     String tested = testedVersions(stored.campaign());
-    return formatMinute(stored.campaign().started())
+    return formatUtcToMinute(stored.campaign().started())
         + (tested.isEmpty() ? "" : " (" + tested + ")");
   }
 
@@ -315,7 +319,7 @@ public final class CampaignText {
             .collect(Collectors.joining(", "));
   }
 
-  static String formatMinute(Instant instant) {
+  static String formatUtcToMinute(Instant instant) {
     return MINUTE_FORMAT.format(instant);
   }
 }

@@ -34,7 +34,7 @@ final class CommonCause {
 
   /** Reports whether exactly one run failed. */
   static boolean hasOneFailedRun(Campaign campaign) {
-    return finishedCells(campaign, true).size() == 1;
+    return failedOrPassedCells(campaign, true).size() == 1;
   }
 
   /**
@@ -42,7 +42,7 @@ final class CommonCause {
    * nothing distinguishes them.
    */
   static String of(Campaign campaign) {
-    List<CampaignCell> failed = finishedCells(campaign, true);
+    List<CampaignCell> failed = failedOrPassedCells(campaign, true);
     if (failed.isEmpty()) {
       return "";
     }
@@ -56,12 +56,12 @@ final class CommonCause {
       return "";
     }
     String subject = "all " + NumberText.count(failed.size()) + " failed runs";
-    Set<String> sharedFailures = shared(failed, CommonCause::nodeFailures);
+    Set<String> sharedFailures = attributesSharedByAll(failed, CommonCause::nodeFailures);
     if (!sharedFailures.isEmpty()) {
       return subject + " have the same finding (" + sharedFailures.iterator().next() + ")";
     }
-    List<CampaignCell> passed = finishedCells(campaign, false);
-    Set<String> traits = shared(failed, CommonCause::traits);
+    List<CampaignCell> passed = failedOrPassedCells(campaign, false);
+    Set<String> traits = attributesSharedByAll(failed, CommonCause::traits);
     passed.forEach(cell -> traits.removeAll(traits(cell)));
     return passed.isEmpty() || traits.isEmpty()
         ? ""
@@ -72,11 +72,11 @@ final class CommonCause {
                 NumberText.count(passed.size()));
   }
 
-  private static List<CampaignCell> finishedCells(Campaign campaign, boolean failed) {
+  private static List<CampaignCell> failedOrPassedCells(Campaign campaign, boolean selectFailed) {
     return campaign.cells().stream()
         .filter(cell -> {
           RunOutcome outcome = cell.outcome();
-          return outcome != null && (failed ? outcome.failed() : outcome.passed());
+          return outcome != null && (selectFailed ? outcome.failed() : outcome.passed());
         })
         .toList();
   }
@@ -103,7 +103,7 @@ final class CommonCause {
         .toList();
   }
 
-  private static Set<String> shared(
+  private static Set<String> attributesSharedByAll(
       List<CampaignCell> cells, Function<CampaignCell, List<String>> attributesOf) {
     Set<String> shared = new LinkedHashSet<>(attributesOf.apply(cells.getFirst()));
     cells.forEach(cell -> shared.retainAll(attributesOf.apply(cell)));

@@ -32,11 +32,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param verdict {@code VALID}, {@code INVALID}, {@code UNKNOWN}, or {@link #NOT_STARTED}
  * @param exitCode the status with which {@code faultline run} would have exited
+ * @param headline the headline that explains the verdict
  * @param kinds the kinds of its findings, the most important first; empty unless it is INVALID
  * @param durationNanos the run's duration, including checking
  * @param directory the run's directory, relative to the campaign's; null if it has none
  * @param reproduceCommand the command that reproduces the run; null if it can only be reproduced
  *     from its own directory
+ * @param terminalOutput the run's final terminal output; null if it passed
  * @param assertions for each of the system's own assertions that should be reached in some run,
  *     whether this run reached it
  * @param evidence null if the run was not checked, or an earlier release stored it
@@ -76,7 +78,8 @@ public record RunOutcome(
   }
 
   /** Returns the outcome of a run that was checked. */
-  public static RunOutcome of(FinishedRun run, Path campaign, @Nullable String reproduceCommand) {
+  public static RunOutcome of(
+      FinishedRun run, Path campaignDirectory, @Nullable String reproduceCommand) {
     RunSummary summary = run.summary();
     VersionTimeline versions = VersionTimeline.of(FaultWindows.of(run.history()));
     Map<String, Boolean> assertions = new TreeMap<>();
@@ -91,7 +94,7 @@ public record RunOutcome(
         summary.durationNanos(),
         summary.measurements().operations(),
         summary.measurements().recoveryNanos(),
-        relativePath(campaign, run.directory()),
+        relativePath(campaignDirectory, run.directory()),
         reproduceCommand,
         summary.exitCode() == 0 ? null : run.screen(ScreenStyle.STORED),
         assertions,
@@ -102,11 +105,11 @@ public record RunOutcome(
   }
 
   /**
-   * Returns {@code run} relative to {@code campaign}. Both are made absolute first, because often
-   * only one of them is.
+   * Returns {@code run} relative to {@code campaignDirectory}. Both are made absolute first,
+   * because often only one of them is.
    */
-  private static String relativePath(Path campaign, Path run) {
-    Path from = campaign.toAbsolutePath().normalize();
+  private static String relativePath(Path campaignDirectory, Path run) {
+    Path from = campaignDirectory.toAbsolutePath().normalize();
     return from.relativize(run.toAbsolutePath().normalize()).toString().replace('\\', '/');
   }
 

@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
  * whole job, so the machines need not communicate. Immutable.
  *
  * @param number the shard's number, from 1
+ * @param shardCount the total number of shards
  */
 public record Shard(
     int number, @JsonProperty(value = StoredNames.SHARD_COUNT, required = true) int shardCount) {
@@ -27,7 +28,7 @@ public record Shard(
   public static final Shard UNSHARDED = new Shard(1, 1);
 
   private static final int MAX_SHARDS = 10_000;
-  private static final Pattern FORM = Pattern.compile("(\\d{1,5})/(\\d{1,5})");
+  private static final Pattern SHARD_PATTERN = Pattern.compile("(\\d{1,5})/(\\d{1,5})");
 
   public Shard {
     if (shardCount < 1 || shardCount > MAX_SHARDS || number < 1 || number > shardCount) {
@@ -52,13 +53,15 @@ public record Shard(
     return parse(text, 0, "2/8 for the third of eight, counted from 0", "counted from 0, ");
   }
 
-  private static Shard parse(String text, int firstNumber, String example, String numberingHint) {
-    Matcher parts = FORM.matcher(text.strip());
+  private static Shard parse(
+      String text, int firstShardNumber, String exampleForError, String numberingHintForError) {
+    Matcher parts = SHARD_PATTERN.matcher(text.strip());
     int count = parts.matches() ? Integer.parseInt(parts.group(2)) : 0;
     if (count == 0) {
-      throw new IllegalArgumentException("'" + text + "' is not a valid shard; write " + example);
+      throw new IllegalArgumentException(
+          "'" + text + "' is not a valid shard; write " + exampleForError);
     }
-    int number = Integer.parseInt(parts.group(1)) - firstNumber + 1;
+    int number = Integer.parseInt(parts.group(1)) - firstShardNumber + 1;
     if (number == 0) {
       throw new IllegalArgumentException(
           "'" + text + "' counts from 0; write 1/" + count + ", or --shard-index " + text);
@@ -66,7 +69,7 @@ public record Shard(
     if (number > count || count > MAX_SHARDS) {
       throw new IllegalArgumentException(
           "there is no shard %s; %sthe last one is %s/%s"
-              .formatted(text, numberingHint, count - 1 + firstNumber, count));
+              .formatted(text, numberingHintForError, count - 1 + firstShardNumber, count));
     }
     return new Shard(number, count);
   }

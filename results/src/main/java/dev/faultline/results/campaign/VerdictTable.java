@@ -30,7 +30,7 @@ public record VerdictTable(Campaign campaign) {
     List<List<String>> rows = new ArrayList<>();
     cellsByRow.forEach((rowKey, cells) -> {
       List<String> row = new ArrayList<>(rowKey);
-      row.add(1, versions(cells));
+      row.add(1, formatSystemVersions(cells));
       for (String workload : workloads) {
         row.add(verdict(cells.stream().filter(cell -> cell.workload().equals(workload)).toList()));
       }
@@ -49,7 +49,7 @@ public record VerdictTable(Campaign campaign) {
         cell.describeFaults());
   }
 
-  private static String versions(List<CampaignCell> cells) {
+  private static String formatSystemVersions(List<CampaignCell> cells) {
     String versionText =
         Campaign.outcomes(cells).stream()
             .map(RunOutcome::systemVersion)

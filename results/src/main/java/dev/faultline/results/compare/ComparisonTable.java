@@ -35,7 +35,7 @@ final class ComparisonTable {
   private static final String NOT_REPORTED = "not reported";
   private static final int MAX_ERRORS = 3;
   private static final int MAX_TEXT_LENGTH = 240;
-  private static final List<String> WORST_FIRST =
+  private static final List<String> VERDICTS_WORST_FIRST =
       List.of("INVALID", "UNKNOWN", NOT_STARTED, "VALID");
 
   private final SystemComparison comparison;
@@ -51,16 +51,16 @@ final class ComparisonTable {
   static SideBySideTable<SystemStatistics> of(SystemComparison comparison) {
     ComparisonTable rows = new ComparisonTable(comparison);
     rows.verdicts();
-    rows.operations();
-    rows.latencies();
-    rows.slowdowns();
-    rows.simulatedMetrics();
-    rows.faults();
-    rows.servers();
-    rows.settings(false);
-    rows.perFaultSections();
-    rows.settings(true);
-    rows.runs();
+    rows.addOperationsSection();
+    rows.addLatencySections();
+    rows.addSlowdownSection();
+    rows.addSimulatedMetricsSection();
+    rows.addFaultSections();
+    rows.addServerMetricsSection();
+    rows.addSettingsSection(false);
+    rows.addPerFaultSections();
+    rows.addSettingsSection(true);
+    rows.addRunsSection();
     return rows.table;
   }
 
@@ -69,6 +69,7 @@ final class ComparisonTable {
     return text.length() > MAX_TEXT_LENGTH ? text.substring(0, MAX_TEXT_LENGTH) + "…" : text;
   }
 
+  /** Adds the section that counts rounds by verdict, overall and for each checker. */
   private void verdicts() {
     table.section("rounds by verdict");
     table.row("overall", system -> verdicts(system::runsWith));
@@ -90,7 +91,7 @@ final class ComparisonTable {
 
   /** Formats verdict counts, worst first: {@code INVALID 1, VALID 2}. */
   private static String verdicts(ToIntFunction<String> runsWith) {
-    return WORST_FIRST.stream()
+    return VERDICTS_WORST_FIRST.stream()
         .filter(verdict -> runsWith.applyAsInt(verdict) > 0)
         .map(verdict -> verdict + " " + runsWith.applyAsInt(verdict))
         .collect(joining(", "));
@@ -110,17 +111,18 @@ final class ComparisonTable {
         .orElse("");
   }
 
-  private void operations() {
+  private void addOperationsSection() {
     table.section("operations; rates are the median (min–max) of all rounds");
     addRow("outcomes", system -> system.allOperations().format());
-    addRow("ok per second", system -> throughput(system, MAIN_PHASE));
-    addRow("  without faults", system -> throughput(system, OUTSIDE_FAULTS));
+    addRow("ok per second", system -> formatThroughput(system, MAIN_PHASE));
+    addRow("  without faults", system -> formatThroughput(system, OUTSIDE_FAULTS));
     addRow("failed with", system -> errors(system.errors(), true));
     addRow("unknown after", system -> errors(system.errors(), false));
   }
 
-  private static String throughput(SystemStatistics system, String condition) {
-    return format(system.condition(condition).map(ConditionRow::okPerSecond).orElse(null));
+  private static String formatThroughput(SystemStatistics system, String phaseOrFault) {
+    return textOrEmptyCell(
+        system.condition(phaseOrFault).map(ConditionRow::okPerSecond).orElse(null));
   }
 
   /** Formats the most frequent errors: {@code not-leader 12, timeout 3}. */
@@ -136,55 +138,64 @@ final class ComparisonTable {
             + (omitted > 0 ? ", … " + omitted + " more" : "");
   }
 
-  private void latencies() {
+  private void addLatencySections() {
     table.section("latency of successful operations in ms: p50 / p99 / max");
-    functions().forEach(f -> latency(f, f, MAIN_PHASE, ConditionRow::raw));
+    operationNames()
+        .forEach(operationName ->
+            addLatencyRow(operationName, operationName, MAIN_PHASE, ConditionRow::raw));
     table.section("latency in ms, corrected for coordinated omission: p50 / p99 / max", false);
-    functions().forEach(f -> latency(f, f, MAIN_PHASE, ConditionRow::corrected));
+    operationNames()
+        .forEach(operationName ->
+            addLatencyRow(operationName, operationName, MAIN_PHASE, ConditionRow::corrected));
   }
 
-  private void latency(
-      String label, String f, String condition, Function<ConditionRow, Quantiles> quantiles) {
+  private void addLatencyRow(
+      String label,
+      String operationName,
+      String phaseOrFault,
+      Function<ConditionRow, Quantiles> quantiles) {
     addRow(
         label,
         system ->
             system
-                .function(f, condition)
+                .function(operationName, phaseOrFault)
                 .filter(row -> row.raw().count() > 0)
-                .map(row -> millis(quantiles.apply(row)))
+                .map(row -> formatMillis(quantiles.apply(row)))
                 .orElse("none succeeded"));
   }
 
-  private static String millis(Quantiles quantiles) {
+  private static String formatMillis(Quantiles quantiles) {
     return ScreenText.nonBreaking(
         Stream.of(quantiles.p50Nanos(), quantiles.p99Nanos(), quantiles.maxNanos())
             .map(nanos -> NumberText.rounded(nanos / 1e6))
             .collect(joining(" / ")));
   }
 
-  private void slowdowns() {
+  private void addSlowdownSection() {
     if (comparison.slowdowns().stream().anyMatch(slowdown -> slowdown.rounds() > 0)) {
-      factors(
+      addRatioSection(
           "slowdown relative to ",
           comparison.slowdowns(),
           metric -> metric.equals(Slowdown.THROUGHPUT) ? metric : metric + " latency");
     }
   }
 
-  private void simulatedMetrics() {
+  private void addSimulatedMetricsSection() {
     if (!comparison.metricRatios().isEmpty()) {
-      factors("ratio to ", comparison.metricRatios(), metric -> RunMetric.of(metric).label());
+      addRatioSection(
+          "ratio to ", comparison.metricRatios(), metric -> RunMetric.of(metric).label());
     }
   }
 
-  private void factors(String titlePrefix, List<Slowdown> factors, UnaryOperator<String> label) {
+  private void addRatioSection(
+      String titlePrefix, List<Slowdown> factors, UnaryOperator<String> labelOfMetric) {
     table.section(titlePrefix + systems.getFirst().system() + " (confidence interval)");
     factors.stream()
         .map(Slowdown::metric)
         .distinct()
         .forEach(metric ->
             addRow(
-                label.apply(metric),
+                labelOfMetric.apply(metric),
                 system ->
                     factors.stream()
                         .filter(slowdown ->
@@ -195,17 +206,18 @@ final class ComparisonTable {
                         .orElse("1")));
   }
 
-  private void faults() {
+  private void addFaultSections() {
     table.section("availability during faults (operations that got a response)");
     faultKinds().forEach(kind -> addRow(kind, system -> responseRate(system, kind)));
-    recovery("first success after a fault: median (min–max)", row -> row.afterEnd().toString());
-    recovery("longest outage", row -> formatMax(row.outage()));
+    addRecoverySection(
+        "first success after a fault: median (min–max)", row -> row.afterEnd().toString());
+    addRecoverySection("longest outage", row -> formatMax(row.outage()));
   }
 
-  private void recovery(String title, Function<RecoveryRow, String> cell) {
+  private void addRecoverySection(String title, Function<RecoveryRow, String> cellText) {
     table.section(title);
     for (String kind : faultKinds()) {
-      addRow(kind, system -> system.recoveryFrom(kind).map(cell).orElse("no such fault"));
+      addRow(kind, system -> system.recoveryFrom(kind).map(cellText).orElse("no such fault"));
     }
   }
 
@@ -223,27 +235,28 @@ final class ComparisonTable {
         .orElse(EMPTY_CELL);
   }
 
-  private void servers() {
+  private void addServerMetricsSection() {
     table.section("servers, per run");
-    addRow("leader changes", system -> format(system.leaderChanges()));
-    metric("peak memory", system -> system.metrics().memoryBytes(), NumberText::bytes);
-    metric("CPU time", mean(ServerMetrics::processorNanos), NumberText::duration);
-    metric("log bytes written", mean(ServerMetrics::writtenBytes), NumberText::bytes);
-    metric("fsyncs", mean(ServerMetrics::fsyncs), NumberText::count);
-    metric("fsync p99", system -> system.metrics().walFsyncP99(), Object::toString);
+    addRow("leader changes", system -> textOrEmptyCell(system.leaderChanges()));
+    addServerMetricRow("peak memory", system -> system.metrics().memoryBytes(), NumberText::bytes);
+    addServerMetricRow("CPU time", meanPerRun(ServerMetrics::processorNanos), NumberText::duration);
+    addServerMetricRow(
+        "log bytes written", meanPerRun(ServerMetrics::writtenBytes), NumberText::bytes);
+    addServerMetricRow("fsyncs", meanPerRun(ServerMetrics::fsyncs), NumberText::count);
+    addServerMetricRow("fsync p99", system -> system.metrics().walFsyncP99(), Object::toString);
   }
 
-  private static Function<SystemStatistics, @Nullable Long> mean(
-      Function<ServerMetrics, @Nullable Long> sum) {
+  private static Function<SystemStatistics, @Nullable Long> meanPerRun(
+      Function<ServerMetrics, @Nullable Long> totalOverRuns) {
     return system -> {
-      Long total = sum.apply(system.metrics());
+      Long total = totalOverRuns.apply(system.metrics());
       int runs = system.runs().size() - system.runsWith(NOT_STARTED);
       return total == null || runs == 0 ? null : total / runs;
     };
   }
 
   /** Adds a row for a server metric, if any system reports it. */
-  private <F> void metric(
+  private <F> void addServerMetricRow(
       String label,
       Function<SystemStatistics, @Nullable F> extractor,
       Function<F, String> formatter) {
@@ -257,10 +270,11 @@ final class ComparisonTable {
     }
   }
 
-  private void settings(boolean same) {
-    table.section(same ? "common settings" : "settings that differ", !same);
+  private void addSettingsSection(boolean showsCommonSettings) {
+    table.section(
+        showsCommonSettings ? "common settings" : "settings that differ", !showsCommonSettings);
     for (Setting setting : comparison.settings()) {
-      if (setting.differs() != same) {
+      if (setting.differs() != showsCommonSettings) {
         table.row(
             setting.name(),
             system ->
@@ -272,23 +286,26 @@ final class ComparisonTable {
     }
   }
 
-  private void perFaultSections() {
+  private void addPerFaultSections() {
     table.section("successful operations per second, by phase or fault", false);
     unionOf(system -> system.conditions().stream().map(ConditionRow::condition).toList())
-        .forEach(condition -> addRow(condition, system -> throughput(system, condition)));
+        .forEach(
+            phaseOrFault -> addRow(phaseOrFault, system -> formatThroughput(system, phaseOrFault)));
     table.section("latency in ms during faults: p50 / p99 / max", false);
-    latenciesDuringFaults(ConditionRow::raw);
+    addFaultLatencyRows(ConditionRow::raw);
     table.section("latency in ms during faults, corrected for coordinated omission", false);
-    latenciesDuringFaults(ConditionRow::corrected);
+    addFaultLatencyRows(ConditionRow::corrected);
   }
 
-  private void latenciesDuringFaults(Function<ConditionRow, Quantiles> quantiles) {
-    for (String f : functions()) {
-      faultKinds().forEach(kind -> latency(f + ", " + kind, f, kind, quantiles));
+  private void addFaultLatencyRows(Function<ConditionRow, Quantiles> quantiles) {
+    for (String operationName : operationNames()) {
+      faultKinds()
+          .forEach(
+              kind -> addLatencyRow(operationName + ", " + kind, operationName, kind, quantiles));
     }
   }
 
-  private void runs() {
+  private void addRunsSection() {
     table.section("runs", false);
     for (Integer round :
         new TreeSet<>(unionOf(system -> system.runs().stream().map(RunRow::round).toList()))) {
@@ -297,13 +314,13 @@ final class ComparisonTable {
           system ->
               system.runs().stream()
                   .filter(run -> run.round() == round)
-                  .map(ComparisonTable::run)
+                  .map(ComparisonTable::formatRun)
                   .findFirst()
                   .orElse(EMPTY_CELL));
     }
   }
 
-  private static String run(RunRow run) {
+  private static String formatRun(RunRow run) {
     return run.verdict()
         + (run.reason() == null ? "" : ": " + truncate(run.reason()))
         + (run.seed() == null ? "" : ", seed " + run.seed())
@@ -311,14 +328,16 @@ final class ComparisonTable {
   }
 
   /** Adds a row, which shows a dash for any system whose runs all failed to start. */
-  private void addRow(String label, Function<SystemStatistics, String> cell) {
+  private void addRow(String label, Function<SystemStatistics, String> cellText) {
     table.row(
         label,
         system ->
-            system.runsWith(NOT_STARTED) == system.runs().size() ? EMPTY_CELL : cell.apply(system));
+            system.runsWith(NOT_STARTED) == system.runs().size()
+                ? EMPTY_CELL
+                : cellText.apply(system));
   }
 
-  private Set<String> functions() {
+  private Set<String> operationNames() {
     return unionOf(system -> system.functions().keySet());
   }
 
@@ -337,7 +356,7 @@ final class ComparisonTable {
     return max == null ? EMPTY_CELL : NumberText.duration(max);
   }
 
-  private static String format(@Nullable Object value) {
+  private static String textOrEmptyCell(@Nullable Object value) {
     return value == null ? EMPTY_CELL : value.toString();
   }
 }

@@ -63,13 +63,13 @@ record Conclusion(
         .forEach(sentences::add);
     sentences.addFirst(
         systems.stream()
-            .map(system -> system.system() + " " + outcomes(system))
+            .map(system -> system.system() + " " + describeVerdicts(system))
             .collect(joining("; ", "", ".")));
     boolean limitsDecide =
         verdict == ExitCode.LIMIT_MISSED
             || (verdict == ExitCode.UNKNOWN
                 && systems.stream().allMatch(system -> system.runsWith("UNKNOWN") == 0));
-    sentences.addAll(limitsDecide ? 0 : sentences.size(), limits(limits));
+    sentences.addAll(limitsDecide ? 0 : sentences.size(), limitSentences(limits));
     unconfirmedLimitsWarning(limits)
         .ifPresent(sentence ->
             sentences.add(
@@ -102,18 +102,22 @@ record Conclusion(
             slowdown.baseline());
   }
 
-  private static String outcomes(SystemStatistics system) {
+  private static String describeVerdicts(SystemStatistics system) {
     return ScreenText.joinWithAnd(
         Stream.of(
-                clause(system, "INVALID", "had violations in"),
-                clause(system, "UNKNOWN", "was inconclusive in"),
-                clause(system, NOT_STARTED, "failed to start in"),
-                clause(system, "VALID", "passed"))
+                verdictClause(system, "INVALID", "had violations in"),
+                verdictClause(system, "UNKNOWN", "was inconclusive in"),
+                verdictClause(system, NOT_STARTED, "failed to start in"),
+                verdictClause(system, "VALID", "passed"))
             .filter(clause -> !clause.isEmpty())
             .toList());
   }
 
-  private static String clause(SystemStatistics system, String verdict, String verb) {
+  /**
+   * Returns a clause such as {@code passed 2 of 3 rounds}, or an empty string if no run has {@code
+   * verdict}.
+   */
+  private static String verdictClause(SystemStatistics system, String verdict, String verb) {
     int runs = system.runsWith(verdict);
     int all = system.runs().size();
     if (runs == 0) {
@@ -171,10 +175,10 @@ record Conclusion(
    * Returns a format string such as {@code 4.0 times slower%s at writes and 1.6 times in
    * throughput}. The placeholder is for the baseline.
    */
-  private static String formatFactors(List<Slowdown> all, String direction) {
+  private static String formatFactors(List<Slowdown> significantSlowdowns, String slowerOrFaster) {
     List<String> parts = new ArrayList<>();
-    for (Slowdown slowdown : all.stream().sorted(GREATEST_FIRST).toList()) {
-      String directionPhrase = parts.isEmpty() ? direction + "%s " : "";
+    for (Slowdown slowdown : significantSlowdowns.stream().sorted(GREATEST_FIRST).toList()) {
+      String directionPhrase = parts.isEmpty() ? slowerOrFaster + "%s " : "";
       parts.add(
           NumberText.rounded(magnitude(slowdown))
               + " times "
@@ -292,7 +296,7 @@ record Conclusion(
                 ScreenText.joinWithAnd(sizes)));
   }
 
-  private List<String> limits(List<SlowdownLimits.Row> limits) {
+  private List<String> limitSentences(List<SlowdownLimits.Row> limits) {
     List<String> sentences = new ArrayList<>();
     List<SlowdownLimits.Row> missed = withOutcome(LimitOutcome.MISSED, limits);
     if (!missed.isEmpty()) {

@@ -40,11 +40,11 @@ public final class Latencies {
    */
   public record Quantiles(long count, long p50Nanos, long p90Nanos, long p99Nanos, long maxNanos) {}
 
-  private static final long LOWEST_NANOS = 1_000;
+  private static final long RESOLUTION_NANOS = 1_000;
   private static final int SIGNIFICANT_DIGITS = 3;
 
-  private final Histogram raw = empty();
-  private final Histogram corrected = empty();
+  private final Histogram raw = newHistogram();
+  private final Histogram corrected = newHistogram();
 
   /** Returns the combined distribution of all {@code parts}. */
   public static Latencies merged(Collection<Latencies> parts) {
@@ -56,8 +56,8 @@ public final class Latencies {
     return sum;
   }
 
-  private static Histogram empty() {
-    Histogram histogram = new Histogram(LOWEST_NANOS, 2 * LOWEST_NANOS, SIGNIFICANT_DIGITS);
+  private static Histogram newHistogram() {
+    Histogram histogram = new Histogram(RESOLUTION_NANOS, 2 * RESOLUTION_NANOS, SIGNIFICANT_DIGITS);
     histogram.setAutoResize(true);
     return histogram;
   }

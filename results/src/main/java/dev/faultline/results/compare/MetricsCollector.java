@@ -24,14 +24,20 @@ public final class MetricsCollector {
   private static final String FSYNC_BUCKET = "etcd_disk_wal_fsync_duration_seconds_bucket";
   private static final String WAL_WRITE_BYTES = "etcd_disk_wal_write_bytes_total";
   private static final String CPU_SECONDS = "process_cpu_seconds_total";
-  private static final String MEMORY = "process_resident_memory_bytes";
+  private static final String RESIDENT_MEMORY_BYTES = "process_resident_memory_bytes";
 
   /** Matches a sample of one of the collected series: {@code name{le="0.001"} 5}. */
   private static final Pattern SAMPLE =
       Pattern.compile(
           "^((?:"
               + String.join(
-                  "|", LEADER_CHANGES, FSYNCS, FSYNC_BUCKET, WAL_WRITE_BYTES, CPU_SECONDS, MEMORY)
+                  "|",
+                  LEADER_CHANGES,
+                  FSYNCS,
+                  FSYNC_BUCKET,
+                  WAL_WRITE_BYTES,
+                  CPU_SECONDS,
+                  RESIDENT_MEMORY_BYTES)
               + ")(?:\\{le=\"(?:\\+Inf|[\\d.e-]+)\"})?)\\s+(\\d+(?:\\.\\d+)?(?:[eE][-+]?\\d+)?)(?=\\s|$)",
           Pattern.MULTILINE);
 
@@ -60,16 +66,16 @@ public final class MetricsCollector {
     synchronized (scrapes) {
       // Take the number of leader changes from the node that saw the most.
       return ServerMetrics.of(
-          scrapes.values().stream().map(MetricsCollector::ofNode).toList(), Math::max);
+          scrapes.values().stream().map(MetricsCollector::summarizeNode).toList(), Math::max);
     }
   }
 
-  private static ServerMetrics ofNode(SortedMap<Long, Map<String, Double>> scrapes) {
+  private static ServerMetrics summarizeNode(SortedMap<Long, Map<String, Double>> scrapes) {
     Map<String, Double> last = new HashMap<>();
     Map<String, Double> increases = new HashMap<>();
     double memory = 0;
     for (Map<String, Double> scrape : scrapes.values()) {
-      memory = Math.max(memory, scrape.getOrDefault(MEMORY, 0.0));
+      memory = Math.max(memory, scrape.getOrDefault(RESIDENT_MEMORY_BYTES, 0.0));
       scrape.forEach((series, value) -> {
         Double before = last.put(series, value);
         double delta = before == null ? 0 : value >= before ? value - before : value;
@@ -89,14 +95,14 @@ public final class MetricsCollector {
   /**
    * Scales and rounds a counter's increase. Returns null if the node does not export the counter.
    */
-  private static @Nullable Long scaled(@Nullable Double increase, double unit) {
-    return increase == null ? null : Math.round(increase * unit);
+  private static @Nullable Long scaled(@Nullable Double increase, double multiplier) {
+    return increase == null ? null : Math.round(increase * multiplier);
   }
 
   /** Returns the 99th percentile of the fsync latency, or null if there were no fsyncs. */
-  private static @Nullable Quantile fsyncP99(Map<String, Double> increases) {
+  private static @Nullable Quantile fsyncP99(Map<String, Double> increaseBySeries) {
     SortedMap<Double, Double> cumulativeCounts = new TreeMap<>();
-    increases.forEach((series, count) -> {
+    increaseBySeries.forEach((series, count) -> {
       if (series.startsWith(FSYNC_BUCKET + "{")) {
         String upperBound = series.split("\"", 3)[1].replace("+Inf", "Infinity");
         cumulativeCounts.put(Double.valueOf(upperBound), count);

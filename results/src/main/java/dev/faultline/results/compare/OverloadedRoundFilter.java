@@ -22,10 +22,10 @@ final class OverloadedRoundFilter {
   /** The maximum scheduling lag of each overloaded round, in nanoseconds. */
   private final Map<Integer, Long> lagNanosByRound = new TreeMap<>();
 
-  private final int rounds;
+  private final int roundCount;
 
   OverloadedRoundFilter(List<ComparedRun> runs) {
-    this.rounds = (int) runs.stream().map(ComparedRun::round).distinct().count();
+    this.roundCount = (int) runs.stream().map(ComparedRun::round).distinct().count();
     for (ComparedRun run : runs) {
       if (run instanceof Checked checked) {
         HarnessHealth harness = checked.summary().harness();
@@ -41,7 +41,7 @@ final class OverloadedRoundFilter {
    * be detected.
    */
   boolean hasTooFewValidRounds() {
-    return !lagNanosByRound.isEmpty() && rounds - lagNanosByRound.size() < 2;
+    return !lagNanosByRound.isEmpty() && roundCount - lagNanosByRound.size() < 2;
   }
 
   /** Returns those of {@code runs} that are used to compare speed. */

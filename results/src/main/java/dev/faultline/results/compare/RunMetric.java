@@ -15,6 +15,8 @@ public enum RunMetric {
   FIRST_ANSWER_NANOS("the first answer after a fault", "");
 
   private final String subject;
+
+  /** The plural noun for what is counted; empty for a duration in nanoseconds. */
   private final String unit;
 
   RunMetric(String subject, String unit) {

@@ -22,9 +22,11 @@ import org.jspecify.annotations.Nullable;
  * never removed lasts until the end of the main phase. Fault-free time includes the recovery after
  * a fault, whose duration is reported by {@link #faults}.
  *
+ * @param operations the outcome counts by function, such as {@code read}
  * @param conditions the statistics for the whole {@linkplain SystemStatistics#MAIN_PHASE main
  *     phase}, for the time {@linkplain SystemStatistics#OUTSIDE_FAULTS outside of faults}, and for
  *     each kind of effective fault
+ * @param functions the same statistics by function, and then by condition
  * @param faults the recovery times of each effective fault, ordered by start time
  * @param leaderChanges the number of leader changes; null if the history records no leader
  */
@@ -45,8 +47,11 @@ public record RunStatistics(
    * and never towards both a fault and the fault-free time. Throughput instead counts operations by
    * their completion time, because it is divided by the condition's duration.
    *
+   * @param nanos the total time for which the condition held
+   * @param okCompleted the number of {@code ok} operations that completed in that time
    * @param answered the number of operations that got a response: {@code ok}, or a compare-and-set
    *     that did not match
+   * @param total the number of operations in flight under the condition
    */
   public record ConditionStatistics(
       long nanos, long okCompleted, long answered, long total, Latencies latencies) {

@@ -53,10 +53,10 @@ final class RunStatisticsReader {
   private final Duration expectedInterval;
   private final FaultWindows faults;
 
-  /** The start of the main phase. {@code heal} marks its exclusive end. */
-  private final Phase main;
+  /** The start of the main phase. {@code healPhase} marks its exclusive end. */
+  private final Phase mainPhase;
 
-  private final Phase heal;
+  private final Phase healPhase;
 
   /** The intervals in which any fault was applied, whether or not it was effective. */
   private final IntervalSet appliedIntervals = new IntervalSet();
@@ -71,12 +71,12 @@ final class RunStatisticsReader {
     this.expectedInterval = expectedInterval;
     this.faults = FaultWindows.of(history);
     int size = history.size();
-    this.main = phase(Phase.MAIN, 0, 0);
-    this.heal = phase(Phase.HEAL, size == 0 ? 0 : history.timeNanos(size - 1), size);
+    this.mainPhase = phaseOrDefault(Phase.MAIN, 0, 0);
+    this.healPhase = phaseOrDefault(Phase.HEAL, size == 0 ? 0 : history.timeNanos(size - 1), size);
     for (FaultWindow window : faults.windows()) {
       if (window.effect() != Effect.SKIPPED) {
         long start = window.startNanos();
-        long end = window.isStopped() ? window.stopNanos() : Math.max(heal.timeNanos(), start);
+        long end = window.isStopped() ? window.stopNanos() : Math.max(healPhase.timeNanos(), start);
         faultStarts.add(start);
         appliedIntervals.add(start, end);
         if (window.effect() == Effect.EFFECTIVE) {
@@ -92,7 +92,7 @@ final class RunStatisticsReader {
    * Returns the named phase, or a default that starts at {@code nanos} and {@code event} if the
    * history has none.
    */
-  private Phase phase(String name, long nanos, int event) {
+  private Phase phaseOrDefault(String name, long nanos, int event) {
     return faults.phase(name).orElse(new Phase(name, nanos, event, new Json.Obj(Map.of())));
   }
 
@@ -107,22 +107,24 @@ final class RunStatisticsReader {
     invocations.stream()
         .filter(i -> isInMainPhase(i) || isInMainPhase(history.counterpart(i)))
         .collect(groupingBy(history::f, () -> new TreeMap<>(FUNCTION_ORDER), toList()))
-        .forEach((f, functionInvocations) -> functions.put(f, conditions(functionInvocations)));
+        .forEach((f, functionInvocations) ->
+            functions.put(f, statisticsByCondition(functionInvocations)));
     int leaders =
         (int) faults.phases().stream().filter(phase -> phase.name().equals("leader")).count();
     return new RunStatistics(
         OutcomeCounts.byFunction(history),
-        conditions(invocations),
+        statisticsByCondition(invocations),
         functions,
         Availability.of(history, faults).stream()
             .filter(availability -> availability.window().effect() == Effect.EFFECTIVE)
             .map(this::recovery)
             .toList(),
         leaders == 0 ? null : leaders - 1,
-        ErrorCount.sum(invocations.stream().flatMap(i -> error(i).stream()).toList()));
+        ErrorCount.sum(invocations.stream().flatMap(i -> errorCountOf(i).stream()).toList()));
   }
 
-  private SequencedMap<String, ConditionStatistics> conditions(List<Integer> invocations) {
+  private SequencedMap<String, ConditionStatistics> statisticsByCondition(
+      List<Integer> invocations) {
     SequencedMap<String, ConditionStatistics> conditions = new LinkedHashMap<>();
     conditions.put(
         SystemStatistics.MAIN_PHASE, statisticsOf(invocations, new IntervalSet(), false));
@@ -148,7 +150,7 @@ final class RunStatisticsReader {
       boolean ok = completion >= 0 && history.type(completion) == EventType.OK;
       long from = history.timeNanos(invocation);
       // An operation that never completed counts as in flight until the phase ends.
-      long to = completion < 0 ? heal.timeNanos() : history.timeNanos(completion);
+      long to = completion < 0 ? healPhase.timeNanos() : history.timeNanos(completion);
       if (ok && isInMainPhase(completion) && spans.overlaps(to, to) == within) {
         okCompleted++;
       }
@@ -160,13 +162,13 @@ final class RunStatisticsReader {
         }
       }
     }
-    long covered = spans.coveredNanos(main.timeNanos(), heal.timeNanos());
-    long nanos = within ? covered : heal.timeNanos() - main.timeNanos() - covered;
+    long covered = spans.coveredNanos(mainPhase.timeNanos(), healPhase.timeNanos());
+    long nanos = within ? covered : healPhase.timeNanos() - mainPhase.timeNanos() - covered;
     return new ConditionStatistics(nanos, okCompleted, answered, total, latencies);
   }
 
   private boolean isInMainPhase(int event) {
-    return event >= main.event() && event < heal.event();
+    return event >= mainPhase.event() && event < healPhase.event();
   }
 
   private boolean isCompareFailure(int completion) {
@@ -176,7 +178,7 @@ final class RunStatisticsReader {
         && history.type(completion) == EventType.FAIL;
   }
 
-  private Optional<ErrorCount> error(int invocation) {
+  private Optional<ErrorCount> errorCountOf(int invocation) {
     int completion = history.counterpart(invocation);
     EventType outcome = completion < 0 ? EventType.INFO : history.type(completion);
     if (outcome == EventType.OK || isCompareFailure(completion)) {
@@ -194,17 +196,18 @@ final class RunStatisticsReader {
         window.fault(),
         Availability.nanosToFirstOk(history, window.startEvent(), window.startNanos()),
         availability.nanosToFirstOk(),
-        outageNanos(window, availability.nanosToFirstOk()));
+        longestOutageNanos(window, availability.nanosToFirstOk()));
   }
 
-  private long outageNanos(FaultWindow window, OptionalLong afterEnd) {
+  private long longestOutageNanos(FaultWindow window, OptionalLong firstOkAfterEndNanos) {
     long watchedUntil =
-        afterEnd.isPresent()
-            ? Math.max(window.stopNanos() + afterEnd.getAsLong(), attributionEndNanos(window))
+        firstOkAfterEndNanos.isPresent()
+            ? Math.max(
+                window.stopNanos() + firstOkAfterEndNanos.getAsLong(), attributionEndNanos(window))
             : Long.MAX_VALUE;
     // The regular load ends at the final phase, whose operations start only after recovery.
-    int loadEnd = phase(Phase.FINAL, 0, history.size()).event();
-    long lastNanos = heal.timeNanos();
+    int loadEnd = phaseOrDefault(Phase.FINAL, 0, history.size()).event();
+    long lastNanos = healPhase.timeNanos();
     long outage = 0;
     long lastOk = window.startNanos();
     for (int i = window.startEvent() + 1; i < loadEnd; i++) {

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param leaderChanges the number of leader changes, according to the node that saw the most
  * @param walFsyncP99 the 99th percentile of the write-ahead log's fsync latency, on the slowest
  *     node
+ * @param writtenBytes the bytes written to the write-ahead logs
+ * @param processorNanos the total CPU time
  * @param memoryBytes the peak resident memory of any single node
  * @param former obsolete members of {@code compare.json}, which earlier releases filled in
  */
@@ -88,10 +90,18 @@ public record ServerMetrics(
       @Nullable Long leaderChanges,
       @Nullable Quantile walFsyncP99,
       @Nullable Long fsyncs,
-      @Nullable Long written,
-      @Nullable Long processor,
-      @Nullable Long memory) {
-    this(scrapes, leaderChanges, walFsyncP99, fsyncs, written, processor, memory, Map.of());
+      @Nullable Long writtenBytes,
+      @Nullable Long processorNanos,
+      @Nullable Long memoryBytes) {
+    this(
+        scrapes,
+        leaderChanges,
+        walFsyncP99,
+        fsyncs,
+        writtenBytes,
+        processorNanos,
+        memoryBytes,
+        Map.of());
   }
 
   /** Returns empty metrics, for a run in which none were collected. */
@@ -108,19 +118,19 @@ public record ServerMetrics(
   static ServerMetrics of(List<ServerMetrics> parts, LongBinaryOperator leaderChanges) {
     return new ServerMetrics(
         parts.stream().mapToInt(ServerMetrics::scrapes).sum(),
-        reduce(parts, ServerMetrics::leaderChanges, leaderChanges),
+        combineNonNull(parts, ServerMetrics::leaderChanges, leaderChanges),
         parts.stream()
             .map(ServerMetrics::walFsyncP99)
             .filter(Objects::nonNull)
             .max(Comparator.comparingDouble(Quantile::seconds))
             .orElse(null),
-        reduce(parts, ServerMetrics::fsyncs, Long::sum),
-        reduce(parts, ServerMetrics::writtenBytes, Long::sum),
-        reduce(parts, ServerMetrics::processorNanos, Long::sum),
-        reduce(parts, ServerMetrics::memoryBytes, Math::max));
+        combineNonNull(parts, ServerMetrics::fsyncs, Long::sum),
+        combineNonNull(parts, ServerMetrics::writtenBytes, Long::sum),
+        combineNonNull(parts, ServerMetrics::processorNanos, Long::sum),
+        combineNonNull(parts, ServerMetrics::memoryBytes, Math::max));
   }
 
-  private static @Nullable Long reduce(
+  private static @Nullable Long combineNonNull(
       List<ServerMetrics> parts,
       Function<ServerMetrics, @Nullable Long> metric,
       LongBinaryOperator operator) {

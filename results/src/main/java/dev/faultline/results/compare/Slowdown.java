@@ -158,6 +158,7 @@ public record Slowdown(
     return estimate(samples);
   }
 
+  /** Returns the slowdown of each sample, with confidence intervals adjusted by Holm's method. */
   static List<Slowdown> estimate(List<RatioSample> samples) {
     double variance =
         samples.stream()
@@ -278,11 +279,13 @@ public record Slowdown(
     String interval =
         lowerBound == null || upperBound == null
             ? "one round"
-            : uninformative() ? "too few rounds" : number(lowerBound) + "–" + number(upperBound);
-    return number(factor) + " (" + interval + ")";
+            : uninformative()
+                ? "too few rounds"
+                : formatFactor(lowerBound) + "–" + formatFactor(upperBound);
+    return formatFactor(factor) + " (" + interval + ")";
   }
 
-  private static String number(double factor) {
+  private static String formatFactor(double factor) {
     return factor < 0.1 ? String.format(Locale.ROOT, "%.2f", factor) : NumberText.rounded(factor);
   }
 

@@ -113,10 +113,11 @@ public record SlowdownLimits(Map<String, Double> maxFactors, boolean strict) {
     return new SlowdownLimits(maxFactors);
   }
 
-  private static double factor(String text) {
+  /** Parses the slowdown factor of a limit, and throws if it is malformed or too small. */
+  private static double factor(String factorText) {
     double factor;
     try {
-      factor = Double.parseDouble(text);
+      factor = Double.parseDouble(factorText);
     } catch (NumberFormatException unused) {
       factor = 0;
     }
@@ -124,7 +125,7 @@ public record SlowdownLimits(Map<String, Double> maxFactors, boolean strict) {
       throw new IllegalArgumentException(
           ("'%s' is not a valid limit; give a slowdown factor of at least %s, such as 1.5"
                   + " or write=1.5")
-              .formatted(text, Slowdown.MIN_REPORTED_FACTOR));
+              .formatted(factorText, Slowdown.MIN_REPORTED_FACTOR));
     }
     return factor;
   }

@@ -31,11 +31,11 @@ public record Spread(int count, double min, double median, double max) {
   @Override
   public String toString() {
     return count == 1
-        ? number(median)
-        : number(median) + " (" + number(min) + "–" + number(max) + ")";
+        ? formatValue(median)
+        : formatValue(median) + " (" + formatValue(min) + "–" + formatValue(max) + ")";
   }
 
-  private static String number(double value) {
+  private static String formatValue(double value) {
     return value == Math.rint(value)
         ? NumberText.count(Math.round(value))
         : NumberText.rounded(value);

@@ -58,6 +58,7 @@ public record SystemComparison(
    * One setting of the compared systems.
    *
    * @param values each system's value; if its runs differ, all of their values
+   * @param same whether all systems report the setting, with equal values
    */
   public record Setting(String name, Map<String, String> values, boolean same) {
 
@@ -77,31 +78,33 @@ public record SystemComparison(
     if (runs.isEmpty()) {
       throw new IllegalArgumentException("there is no run to compare");
     }
-    SequencedMap<String, List<ComparedRun>> bySystem = new LinkedHashMap<>();
+    SequencedMap<String, List<ComparedRun>> runsBySystem = new LinkedHashMap<>();
     runs.forEach(
-        run -> bySystem.computeIfAbsent(run.system(), unused -> new ArrayList<>()).add(run));
+        run -> runsBySystem.computeIfAbsent(run.system(), unused -> new ArrayList<>()).add(run));
     OverloadedRoundFilter roundFilter = new OverloadedRoundFilter(runs);
     List<SystemStatistics> systems =
-        bySystem.entrySet().stream()
+        runsBySystem.entrySet().stream()
             .map(system ->
                 SystemStatisticsReader.read(system.getKey(), system.getValue(), roundFilter))
             .toList();
     Set<String> names = new LinkedHashSet<>();
-    bySystem.values().forEach(all -> all.forEach(run -> names.addAll(run.settings().keySet())));
-    List<Setting> settings = names.stream().map(name -> setting(name, bySystem)).toList();
+    runsBySystem.values().forEach(all -> all.forEach(run -> names.addAll(run.settings().keySet())));
+    List<Setting> settings =
+        names.stream().map(name -> compareSetting(name, runsBySystem)).toList();
     List<Slowdown> slowdowns =
         areSimulated(runs)
             ? List.of()
             : Slowdown.compare(
-                bySystem.keySet(),
-                roundFilter.usableRuns(bySystem.values().stream().flatMap(List::stream).toList()));
+                runsBySystem.keySet(),
+                roundFilter.usableRuns(
+                    runsBySystem.values().stream().flatMap(List::stream).toList()));
     List<Slowdown> metricRatios =
         Slowdown.compareMetrics(
-            bySystem.keySet(),
+            runsBySystem.keySet(),
             runs.stream().filter(Checked.class::isInstance).map(Checked.class::cast).toList());
     List<SlowdownLimits.Row> limitResults =
         limits.check(
-            bySystem.keySet().stream().skip(1).toList(),
+            runsBySystem.keySet().stream().skip(1).toList(),
             slowdowns,
             roundFilter.hasTooFewValidRounds());
     List<String> conclusion =
@@ -166,10 +169,10 @@ public record SystemComparison(
     return SlowdownLimits.roundsForUndecided(limits(), slowdowns());
   }
 
-  private static Setting setting(String name, Map<String, List<ComparedRun>> bySystem) {
+  private static Setting compareSetting(String name, Map<String, List<ComparedRun>> runsBySystem) {
     Map<String, String> values = new LinkedHashMap<>();
     Set<String> distinct = new LinkedHashSet<>();
-    bySystem.forEach((system, runs) -> {
+    runsBySystem.forEach((system, runs) -> {
       Set<String> systemValues = new LinkedHashSet<>();
       runs.forEach(run -> systemValues.add(run.settings().getOrDefault(name, UNREPORTED)));
       distinct.addAll(systemValues);

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param description its name, with its version, kind of cluster and kind of links, if known
  * @param counterexample the first violation, in the order of rounds and checkers; null if there is
  *     none
+ * @param operations the outcome counts by function, such as {@code read}
  * @param conditions the operation statistics for the whole main phase, the fault-free time, and
  *     each kind of fault
  * @param leaderChanges the number of leader changes per run, as observed by the harness; null if no
@@ -77,6 +78,7 @@ public record SystemStatistics(
   /**
    * The operation statistics under one condition, over all runs.
    *
+   * @param nanos the total time for which the condition held
    * @param okPerSecond the spread of throughput across the runs in which the condition occurred;
    *     null if there are none
    * @param answered how many of the {@code total} operations in flight under the condition got a

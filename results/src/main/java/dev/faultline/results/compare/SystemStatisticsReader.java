@@ -63,12 +63,12 @@ final class SystemStatisticsReader {
             .map(run -> run.summary().describeSystemAs(system))
             .findFirst()
             .orElse(system),
-        runs.stream().map(SystemStatisticsReader::row).toList(),
-        checks(checkedRuns),
-        counterexample(checkedRuns),
+        runs.stream().map(SystemStatisticsReader::toRow).toList(),
+        countVerdictsByChecker(checkedRuns),
+        firstCounterexample(checkedRuns),
         operations,
         conditions(usableStatistics, RunStatistics::conditions),
-        recovery(usableStatistics),
+        recoveryRowsByFaultKind(usableStatistics),
         Spread.of(
             checkedRuns.stream()
                 .map(run -> run.statistics().leaderChanges())
@@ -82,7 +82,7 @@ final class SystemStatisticsReader {
         functions);
   }
 
-  private static RunRow row(ComparedRun run) {
+  private static RunRow toRow(ComparedRun run) {
     return switch (run) {
       case Checked result -> {
         RunSummary summary = result.summary();
@@ -98,7 +98,7 @@ final class SystemStatisticsReader {
     };
   }
 
-  private static List<CheckRow> checks(List<Checked> checkedRuns) {
+  private static List<CheckRow> countVerdictsByChecker(List<Checked> checkedRuns) {
     Map<String, Map<String, Integer>> verdicts = new LinkedHashMap<>();
     checkedRuns.stream()
         .flatMap(run -> run.checks().stream())
@@ -111,7 +111,7 @@ final class SystemStatisticsReader {
         .toList();
   }
 
-  private static @Nullable Counterexample counterexample(List<Checked> checkedRuns) {
+  private static @Nullable Counterexample firstCounterexample(List<Checked> checkedRuns) {
     for (Checked run : checkedRuns) {
       for (CheckResult check : run.checks()) {
         if (check.verdict() instanceof Verdict.Invalid) {
@@ -138,11 +138,11 @@ final class SystemStatisticsReader {
                 Map.Entry::getKey, LinkedHashMap::new, mapping(Map.Entry::getValue, toList())))
         .entrySet()
         .stream()
-        .map(condition -> row(condition.getKey(), condition.getValue()))
+        .map(condition -> toRow(condition.getKey(), condition.getValue()))
         .toList();
   }
 
-  private static ConditionRow row(String condition, List<ConditionStatistics> runs) {
+  private static ConditionRow toRow(String condition, List<ConditionStatistics> runs) {
     Latencies latencies =
         Latencies.merged(runs.stream().map(ConditionStatistics::latencies).toList());
     return new ConditionRow(
@@ -160,7 +160,7 @@ final class SystemStatisticsReader {
         latencies.encoded());
   }
 
-  private static List<RecoveryRow> recovery(List<RunStatistics> runs) {
+  private static List<RecoveryRow> recoveryRowsByFaultKind(List<RunStatistics> runs) {
     return runs.stream()
         .flatMap(run -> run.faults().stream())
         .collect(groupingBy(FaultRecovery::fault, LinkedHashMap::new, toList()))
@@ -169,13 +169,13 @@ final class SystemStatisticsReader {
         .map(kind ->
             new RecoveryRow(
                 kind.getKey(),
-                spread(kind.getValue(), FaultRecovery::firstOkAfterEnd),
-                spread(kind.getValue(), FaultRecovery::firstOkAfterStart),
-                spread(kind.getValue(), fault -> OptionalLong.of(fault.outageNanos()))))
+                timeSpreadOf(kind.getValue(), FaultRecovery::firstOkAfterEnd),
+                timeSpreadOf(kind.getValue(), FaultRecovery::firstOkAfterStart),
+                timeSpreadOf(kind.getValue(), fault -> OptionalLong.of(fault.outageNanos()))))
         .toList();
   }
 
-  private static TimeSpread spread(
+  private static TimeSpread timeSpreadOf(
       List<FaultRecovery> faults, Function<FaultRecovery, OptionalLong> time) {
     List<Long> nanos =
         faults.stream().flatMapToLong(fault -> time.apply(fault).stream()).boxed().toList();

@@ -59,6 +59,7 @@ public record TimeSpread(
     return "%s (%sn=%s)".formatted(median, sampleCount() == 1 ? "" : range + ", ", sampleCount());
   }
 
+  /** Reports whether the formatted {@code duration} ends in {@code unit} and has no minutes. */
   private static boolean hasUnit(String duration, String unit) {
     return duration.endsWith(unit) && !duration.contains("min");
   }

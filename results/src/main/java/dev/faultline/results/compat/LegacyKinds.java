@@ -65,36 +65,37 @@ public final class LegacyKinds {
     }
   }
 
-  private static final List<WildcardMessage> TEMPLATES = new ArrayList<>();
+  private static final List<WildcardMessage> WILDCARD_MESSAGES = new ArrayList<>();
 
   static {
-    read();
+    loadLegacyMessages();
   }
 
   private LegacyKinds() {}
 
-  private static void read() {
+  private static void loadLegacyMessages() {
     List<String> kinds = List.of();
-    for (String line : lines()) {
+    for (String line : resourceLines()) {
       if (line.startsWith(" ")) {
-        kinds.forEach(
-            kind -> expandAlternatives(line.strip()).forEach(message -> add(kind, message)));
+        kinds.forEach(kind ->
+            expandAlternatives(line.strip())
+                .forEach(message -> registerLegacyMessage(kind, message)));
       } else {
         kinds = expandAlternatives(line);
       }
     }
   }
 
-  private static void add(String kind, String message) {
+  private static void registerLegacyMessage(String kind, String message) {
     String qualified = kind.substring(0, kind.indexOf(": ") + 2) + deriveName(message);
     if (qualified.contains(WILDCARD)) {
-      TEMPLATES.add(WildcardMessage.of(qualified, kind));
+      WILDCARD_MESSAGES.add(WildcardMessage.of(qualified, kind));
     } else {
       KINDS_BY_MESSAGE.put(qualified, kind);
     }
   }
 
-  private static List<String> lines() {
+  private static List<String> resourceLines() {
     try (InputStream file = LegacyKinds.class.getResourceAsStream("earlier-kinds.txt")) {
       return new String(Objects.requireNonNull(file).readAllBytes(), StandardCharsets.UTF_8)
           .lines()
@@ -132,7 +133,7 @@ public final class LegacyKinds {
     String qualified = checker + ": " + PLACEHOLDER_LIST.matcher(violation).replaceAll("#");
     String kind = KINDS_BY_MESSAGE.getOrDefault(qualified, qualified);
     if (kind.equals(qualified)) {
-      for (WildcardMessage template : TEMPLATES) {
+      for (WildcardMessage template : WILDCARD_MESSAGES) {
         Matcher match = template.pattern().matcher(qualified);
         if (match.matches()) {
           kind = template.kind().replace(WILDCARD, match.group(match.groupCount()));
@@ -159,7 +160,7 @@ public final class LegacyKinds {
     }
     String current = checker + ": " + violation;
     Stream<String> fromTemplates =
-        TEMPLATES.stream()
+        WILDCARD_MESSAGES.stream()
             .filter(template -> template.kind().endsWith(WILDCARD))
             .filter(template -> current.startsWith(withoutLastChar(template.kind())))
             .map(template ->

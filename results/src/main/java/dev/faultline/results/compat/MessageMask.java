@@ -21,7 +21,7 @@ public final class MessageMask {
 
   private static final Pattern NUMBER = Pattern.compile("\\d[\\d,.]*( (ns|us|ms|s|min))?");
 
-  private static final Pattern NAME_OR_VALUE = Pattern.compile("\\b([a-z]#|null\\b)");
+  private static final Pattern NUMBERED_NAME_OR_NULL = Pattern.compile("\\b([a-z]#|null\\b)");
 
   private MessageMask() {}
 
@@ -36,6 +36,6 @@ public final class MessageMask {
    */
   public static String apply(String message) {
     Matcher numbers = NUMBER.matcher(VIOLATION_DETAILS.matcher(message).replaceAll(""));
-    return NAME_OR_VALUE.matcher(numbers.replaceAll("#")).replaceAll("#");
+    return NUMBERED_NAME_OR_NULL.matcher(numbers.replaceAll("#")).replaceAll("#");
   }
 }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param run the directory of the explained run
  * @param original the directory of the run from which it was minimized just now, or null
  * @param kind the stored kind of the violation
+ * @param claim the sentence that describes the violation
  * @param notes warnings, and the reason for each part that is missing
  * @param story the faults, leader changes and operations that led to the violation
  * @param operations the operations that prove the violation

@@ -46,40 +46,40 @@ public final class ExplanationText {
   public static String of(Explanation explanation, ScreenStyle style, String report) {
     ResultScreen screen = new ResultScreen(style, "INVALID", explanation.claim());
     explanation.notes().forEach(note -> screen.text("note", note));
-    screen.lines(new ExplanationText(explanation, style).sections());
+    screen.lines(new ExplanationText(explanation, style).renderSections());
     return screen.endWith("report", report);
   }
 
-  private List<String> sections() {
+  private List<String> renderSections() {
     Trace trace = explanation.trace();
-    story();
-    operations();
-    causes();
-    branchPoints();
+    addStorySection();
+    addOperationsSection();
+    addCausesSection();
+    addBranchPointsSection();
     if (trace != null) {
-      messages(trace);
-      disk(trace);
-      stacks(trace);
+      addMessagesSection(trace);
+      addDiskSection(trace);
+      addStacksSection(trace);
     }
-    logs(explanation.logs());
+    addLogsSection(explanation.logs());
     lines.add("");
     if (trace != null) {
-      paragraph(ResultScreen.label("exported"), String.join(", ", trace.files()));
+      addParagraph(ResultScreen.label("exported"), String.join(", ", trace.files()));
     }
     return lines;
   }
 
-  private void heading(String title) {
+  private void addHeading(String title) {
     lines.add("");
     lines.addAll(style.wrap("", title));
   }
 
-  private void paragraph(String prefix, String text) {
+  private void addParagraph(String prefix, String text) {
     lines.addAll(style.wrap(prefix, text));
   }
 
   /** Adds text from the system under test, which may have no spaces at which to wrap it. */
-  private void excerpt(String prefix, String text) {
+  private void addExcerpt(String prefix, String text) {
     int availableWidth = Math.max(style.width() - prefix.length(), PLOT_COLUMNS);
     String rest = text.strip();
     for (int row = 1; row == 1 || !rest.isEmpty(); row++) {
@@ -99,37 +99,37 @@ public final class ExplanationText {
     }
   }
 
-  private static String time(@Nullable Long nanos) {
+  private static String timeColumn(@Nullable Long nanos) {
     return String.format("%8s  ", nanos == null ? "" : NumberText.seconds(nanos));
   }
 
-  private void story() {
-    heading("What happened (times in seconds)");
-    explanation.story().forEach(step -> paragraph(time(step.nanos()), step.text()));
+  private void addStorySection() {
+    addHeading("What happened (times in seconds)");
+    explanation.story().forEach(step -> addParagraph(timeColumn(step.nanos()), step.text()));
   }
 
-  private void operations() {
+  private void addOperationsSection() {
     if (!explanation.operations().isEmpty()) {
-      heading("Operations");
+      addHeading("Operations");
     }
-    String indent = time(null);
+    String indent = timeColumn(null);
     for (Operation operation : explanation.operations()) {
-      excerpt(
-          time(operation.startNanos()),
+      addExcerpt(
+          timeColumn(operation.startNanos()),
           "#%d %s".formatted(operation.index(), operation.summary())
               + (operation.impossible() ? "  <- impossible result" : ""));
       if (!operation.metadata().isEmpty()) {
-        excerpt(indent + "  ", operation.metadata());
+        addExcerpt(indent + "  ", operation.metadata());
       }
       if (!operation.observations().isEmpty()) {
-        paragraph(indent + "  ", String.join(" ", operation.observations()));
+        addParagraph(indent + "  ", String.join(" ", operation.observations()));
       }
     }
   }
 
-  private void causes() {
+  private void addCausesSection() {
     if (!explanation.causes().isEmpty()) {
-      heading("What was necessary");
+      addHeading("What was necessary");
     }
     for (Cause cause : explanation.causes()) {
       String counts =
@@ -137,7 +137,7 @@ public final class ExplanationText {
               + (cause.withFault().runs() == 0
                   ? ""
                   : ", " + cause.withFault().formatCounts() + " with it");
-      paragraph(
+      addParagraph(
           String.format("  %-12s ", cause.conclusion()),
           cause.fault()
               + ": "
@@ -148,11 +148,11 @@ public final class ExplanationText {
     }
   }
 
-  private void branchPoints() {
+  private void addBranchPointsSection() {
     if (explanation.branchPoints().isEmpty()) {
       return;
     }
-    heading("When it became inevitable");
+    addHeading("When it became inevitable");
     lines.add("  branch  0%               100%   failures  95% interval");
     for (BranchPoint point : explanation.branchPoints()) {
       FailureRate rate = point.rate();
@@ -160,33 +160,33 @@ public final class ExplanationText {
           String.format(
               Locale.ROOT,
               "%s%s  %9s  %.0f%% to %.0f%%",
-              time(point.nanos()),
+              timeColumn(point.nanos()),
               plot(rate),
               rate.formatCounts(),
               100 * rate.low(),
               100 * rate.high()));
     }
-    paragraph("  ", explanation.onset());
+    addParagraph("  ", explanation.onset());
   }
 
   /** Draws the failure rate as {@code o} on a line that spans its confidence interval. */
   private static String plot(FailureRate rate) {
     StringBuilder plot = new StringBuilder(" ".repeat(PLOT_COLUMNS));
-    for (int i = column(rate.low()); i <= column(rate.high()); i++) {
-      plot.setCharAt(i, i == column(rate.fraction()) ? 'o' : '-');
+    for (int i = plotColumn(rate.low()); i <= plotColumn(rate.high()); i++) {
+      plot.setCharAt(i, i == plotColumn(rate.fraction()) ? 'o' : '-');
     }
     return plot.toString();
   }
 
-  private static int column(double fraction) {
+  private static int plotColumn(double fraction) {
     return (int) Math.round(fraction * (PLOT_COLUMNS - 1));
   }
 
-  private record Row(long nanos, String endpoints, String text) {
+  private record MessageOrDiskRow(long nanos, String endpoints, String text) {
 
-    static Row of(Message message) {
+    static MessageOrDiskRow of(Message message) {
       String deliveryNote = message.deliveryNote();
-      return new Row(
+      return new MessageOrDiskRow(
           message.sentNanos(),
           message.from() + (message.arrivedNanos() == null ? " -x " : " -> ") + message.to(),
           (deliveryNote.isEmpty() ? "" : "[" + deliveryNote + "] ")
@@ -195,78 +195,79 @@ public final class ExplanationText {
     }
   }
 
-  private void messages(Trace trace) {
+  private void addMessagesSection(Trace trace) {
     if (trace.messages().isEmpty()) {
       return;
     }
-    heading(
+    addHeading(
         "Messages (the most relevant %d; %s were sent from %s s on)"
             .formatted(
                 trace.messages().size(),
                 NumberText.count(trace.messageCount()),
                 NumberText.seconds(trace.fromNanos())));
     // The disk calls precede the responses, so they come first if their times are equal.
-    rows(
+    addAlignedRows(
         "",
         Stream.concat(
                 trace.diskCalls().stream()
-                    .map(call -> new Row(call.nanos(), call.node() + " disk", call.text())),
-                trace.messages().stream().map(Row::of))
-            .sorted(Comparator.comparingLong(Row::nanos))
+                    .map(call ->
+                        new MessageOrDiskRow(call.nanos(), call.node() + " disk", call.text())),
+                trace.messages().stream().map(MessageOrDiskRow::of))
+            .sorted(Comparator.comparingLong(MessageOrDiskRow::nanos))
             .toList());
   }
 
-  private void rows(String indent, List<Row> rows) {
+  private void addAlignedRows(String indent, List<MessageOrDiskRow> rows) {
     int width = rows.stream().mapToInt(row -> row.endpoints().length()).max().orElse(0);
-    for (Row row : rows) {
+    for (MessageOrDiskRow row : rows) {
       String padding = " ".repeat(width - row.endpoints().length() + 2);
-      excerpt(indent + time(row.nanos()) + row.endpoints() + padding, row.text());
+      addExcerpt(indent + timeColumn(row.nanos()) + row.endpoints() + padding, row.text());
     }
   }
 
-  private void disk(Trace trace) {
-    heading("Disk");
+  private void addDiskSection(Trace trace) {
+    addHeading("Disk");
     if (trace.powerLosses().isEmpty()) {
-      paragraph(
+      addParagraph(
           "  ",
           trace.harmlessPowerLosses() == 0
               ? "No node lost power before the violation, so no written data was discarded."
               : "No power loss before the violation discarded any data.");
     }
     for (PowerLoss loss : trace.powerLosses()) {
-      paragraph(time(loss.nanos()), loss.node() + " lost power.");
+      addParagraph(timeColumn(loss.nanos()), loss.node() + " lost power.");
       for (Explanation.LostFile file : loss.files()) {
-        paragraph(time(null), file.summary());
+        addParagraph(timeColumn(null), file.summary());
         if (!file.sample().isEmpty()) {
-          excerpt(time(null) + "  lost: ", file.sample());
+          addExcerpt(timeColumn(null) + "  lost: ", file.sample());
         }
       }
       if (loss.sentCount() > 0) {
-        paragraph(
-            time(null),
+        addParagraph(
+            timeColumn(null),
             "After the first lost change, %s sent %s%s:"
                 .formatted(
                     loss.node(),
                     NumberText.count(loss.sentCount(), "message"),
                     loss.sentCount() > loss.sent().size() ? ", including" : ""));
-        rows("       ", loss.sent().stream().map(Row::of).toList());
+        addAlignedRows("       ", loss.sent().stream().map(MessageOrDiskRow::of).toList());
       }
     }
   }
 
-  private void stacks(Trace trace) {
+  private void addStacksSection(Trace trace) {
     if (!trace.callTrees().isEmpty() || !trace.stacks().isEmpty()) {
-      heading("Code");
+      addHeading("Code");
     }
     for (Stack tree : trace.callTrees()) {
-      paragraph(time(tree.nanos()), tree.title() + ":");
+      addParagraph(timeColumn(tree.nanos()), tree.title() + ":");
       List<String> shown = outerLevels(tree.frames());
-      shown.forEach(line -> excerpt(" ".repeat(4 + indentation(line)), line));
+      shown.forEach(line -> addExcerpt(" ".repeat(4 + indentation(line)), line));
       addOmittedCount(tree.frames().size() - shown.size());
     }
     for (Stack stack : trace.stacks()) {
-      paragraph(time(stack.nanos()), stack.title() + ":");
-      stack.frames().stream().limit(MAX_FRAMES).forEach(frame -> excerpt("    ", frame));
+      addParagraph(timeColumn(stack.nanos()), stack.title() + ":");
+      stack.frames().stream().limit(MAX_FRAMES).forEach(frame -> addExcerpt("    ", frame));
       addOmittedCount(stack.frames().size() - MAX_FRAMES);
     }
   }
@@ -296,35 +297,35 @@ public final class ExplanationText {
     }
   }
 
-  private void logs(Logs logs) {
+  private void addLogsSection(Logs logs) {
     if (logs.panics().isEmpty() && logs.distinctive().isEmpty() && logs.recent().isEmpty()) {
       return;
     }
-    heading("Logs");
+    addHeading("Logs");
     for (Panic panic : logs.panics()) {
       lines.add("  " + panic.node() + " logged a panic or an uncaught exception:");
       for (String line : panic.lines()) {
-        excerpt(line.isEmpty() || line.charAt(0) > ' ' ? "    " : "      ", line);
+        addExcerpt(line.isEmpty() || line.charAt(0) > ' ' ? "    " : "      ", line);
       }
     }
     if (!logs.distinctive().isEmpty()) {
-      paragraph(
+      addParagraph(
           "  ",
           "Typical of failures, with the counts among %d failing and %d passing runs:"
               .formatted(logs.failingRuns(), logs.passingRuns()));
     } else if (logs.passingRuns() > 0) {
-      paragraph("  ", "No line distinguishes the failing runs from the passing ones.");
+      addParagraph("  ", "No line distinguishes the failing runs from the passing ones.");
     }
     for (DistinctiveLine each : logs.distinctive()) {
-      logLine(each.line(), "(%d, %d) ".formatted(each.failingRuns(), each.passingRuns()));
+      addLogLine(each.line(), "(%d, %d) ".formatted(each.failingRuns(), each.passingRuns()));
     }
     if (!logs.recent().isEmpty()) {
       lines.add("  The last lines before the violation:");
-      logs.recent().forEach(line -> logLine(line, ""));
+      logs.recent().forEach(line -> addLogLine(line, ""));
     }
   }
 
-  private void logLine(LogLine line, String counts) {
-    excerpt(time(line.nanos()) + line.node() + "  ", counts + line.text());
+  private void addLogLine(LogLine line, String runCountsPrefix) {
+    addExcerpt(timeColumn(line.nanos()) + line.node() + "  ", runCountsPrefix + line.text());
   }
 }

@@ -22,10 +22,11 @@ public record FailureRate(int failures, int runs, double low, double high) {
     double center = (failures + Z * Z / 2) / (runs + Z * Z);
     double radius =
         Z * Math.sqrt((double) failures * (runs - failures) / runs + Z * Z / 4) / (runs + Z * Z);
-    return new FailureRate(failures, runs, rounded(center - radius), rounded(center + radius));
+    return new FailureRate(
+        failures, runs, roundToThousandths(center - radius), roundToThousandths(center + radius));
   }
 
-  private static double rounded(double probability) {
+  private static double roundToThousandths(double probability) {
     return Math.round(probability * 1000) / 1000.0;
   }
 

@@ -41,7 +41,12 @@ public final class ComparePage {
   /** The number of time bins into which a run is divided, so that runs can be overlaid. */
   private static final int BINS = 120;
 
-  /** The page's data. The scripts depend on these component names. Times are in microseconds. */
+  /**
+   * The page's data. The scripts depend on these component names. Times are in microseconds.
+   *
+   * @param heads the table's column headers
+   * @param courses the time series of each run
+   */
   private record PageData(
       String verdict,
       List<String> sentences,
@@ -63,6 +68,7 @@ public final class ComparePage {
   /**
    * The time series of one run, from the start of its main phase.
    *
+   * @param step the width of a bin, in microseconds
    * @param ok the number of successes that completed in each bin
    * @param medians the median latency of the successes in each bin; -1 if there are none
    */
@@ -107,11 +113,14 @@ public final class ComparePage {
     new PageFile("Comparison", fallbackText, SCRIPTS, data, unused -> {}).write(file);
   }
 
+  /**
+   * Appends the run's time series to {@code series}, if it has a history. Each is computed once.
+   */
   private void timeSeries(
-      Path file, String system, int round, String directory, List<TimeSeries> series)
+      Path pageFile, String system, int round, String runDirectory, List<TimeSeries> series)
       throws IOException {
     // Resolve relative to the page, because the comparison's directory may have been moved.
-    Path run = file.resolveSibling("runs").resolve(Path.of(directory).getFileName());
+    Path run = pageFile.resolveSibling("runs").resolve(Path.of(runDirectory).getFileName());
     Path history = run.resolve("history.ndjson");
     if (!seriesByRun.containsKey(run) && Files.exists(history)) {
       seriesByRun.put(run, timeSeries(system, round, HistoryReader.read(history)));
@@ -150,6 +159,7 @@ public final class ComparePage {
             .toList());
   }
 
+  /** Appends a latency curve to {@code target} for each row with successful operations. */
   private static void curves(
       String system, String function, List<ConditionRow> rows, List<Curve> target) {
     for (ConditionRow row : rows) {
@@ -159,6 +169,7 @@ public final class ComparePage {
     }
   }
 
+  /** Returns the latency percentiles for the row's {@code Curve}, in microseconds. */
   private static List<Long> latencies(ConditionRow row) {
     try {
       Histogram histogram = Histogram.fromString(row.histogram());

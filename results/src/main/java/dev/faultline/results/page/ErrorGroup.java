@@ -14,7 +14,10 @@ import java.util.regex.Pattern;
 /**
  * A group of client errors with the same code, outcome and definiteness.
  *
+ * @param functions the number of errors by function, such as {@code read}
  * @param messages the first few distinct messages, with numbers elided
+ * @param from the time of the first error, in microseconds on the run's clock
+ * @param to the time of the last one
  */
 record ErrorGroup(
     String code,
@@ -51,29 +54,29 @@ record ErrorGroup(
         .toList();
   }
 
-  private static ErrorGroup of(History history, List<Integer> events) {
+  private static ErrorGroup of(History history, List<Integer> eventIndexes) {
     List<OperationError> errors =
-        events.stream().map(history::error).filter(Objects::nonNull).toList();
+        eventIndexes.stream().map(history::error).filter(Objects::nonNull).toList();
     Map<String, Long> functions = new LinkedHashMap<>();
-    events.forEach(event -> functions.merge(history.f(event), 1L, Long::sum));
+    eventIndexes.forEach(event -> functions.merge(history.f(event), 1L, Long::sum));
     return new ErrorGroup(
         errors.getFirst().code(),
-        history.type(events.getFirst()).word(),
+        history.type(eventIndexes.getFirst()).word(),
         errors.getFirst().definite(),
-        events.size(),
+        eventIndexes.size(),
         functions,
         errors.stream()
             .map(OperationError::message)
             .filter(message -> !message.isEmpty())
-            .map(ErrorGroup::normalize)
+            .map(ErrorGroup::maskAndTruncate)
             .distinct()
             .limit(MAX_MESSAGES)
             .toList(),
-        history.timeNanos(events.getFirst()) / 1_000,
-        history.timeNanos(events.getLast()) / 1_000);
+        history.timeNanos(eventIndexes.getFirst()) / 1_000,
+        history.timeNanos(eventIndexes.getLast()) / 1_000);
   }
 
-  private static String normalize(String message) {
+  private static String maskAndTruncate(String message) {
     String normalized =
         VARIABLE_PARTS.matcher(GRPC_CALL_DETAILS.matcher(message).replaceFirst("")).replaceAll("…");
     return normalized.substring(0, Math.min(MAX_MESSAGE_LENGTH, normalized.length()));

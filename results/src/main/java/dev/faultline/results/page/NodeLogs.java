@@ -36,12 +36,12 @@ public record NodeLogs(Path directory, WallClockAnchor clock) {
   private static final Pattern TIME =
       Pattern.compile("(?<!\\d)((?:[01]\\d|2[0-3]):[0-5]\\d:[0-5]\\d)(?:[.,](\\d{1,9}))?(?!\\d)");
 
-  private static final Pattern BEFORE_TIME =
+  private static final Pattern TIMESTAMP_PREFIX =
       Pattern.compile(
           "[\\[(]*(\\d+:[A-Z] )?"
               + "(\\d{2,4}[-/.]\\d\\d[-/.]\\d{2,4}[T ]|\\d{1,2}[ /-][A-Z][a-z]{2}[ /-]\\d{4} )?");
 
-  private static final Pattern AFTER_TIME =
+  private static final Pattern TIMESTAMP_SUFFIX =
       Pattern.compile(" ?(Z|UTC|GMT|[+-]\\d\\d:?\\d\\d)?[\\])]*(?=\\s|$)");
 
   private static final long NO_TIMESTAMP = Long.MIN_VALUE;
@@ -80,11 +80,11 @@ public record NodeLogs(Path directory, WallClockAnchor clock) {
   /** A line as it was read. {@code number} preserves the order of lines with the same time. */
   private record RawLine(String node, long nanos, long number, String text) {
 
-    long distanceTo(long otherNanos) {
+    long distanceNanosTo(long otherNanos) {
       return nanos == NO_TIMESTAMP ? Long.MAX_VALUE : Math.abs(nanos - otherNanos);
     }
 
-    Line parsed() {
+    Line toLine() {
       Matcher time = timestampMatcher(text);
       String message = messageOf(time.find() ? withoutTime(text, time) : text);
       return new Line(node, nanos == NO_TIMESTAMP ? null : nanos / 1_000, message);
@@ -95,7 +95,7 @@ public record NodeLogs(Path directory, WallClockAnchor clock) {
   public Excerpt around(List<String> nodes, long focusNanos, int maxLines) throws IOException {
     PriorityQueue<RawLine> furthestFirst =
         new PriorityQueue<>(
-            Comparator.<RawLine>comparingLong(line -> -line.distanceTo(focusNanos))
+            Comparator.<RawLine>comparingLong(line -> -line.distanceNanosTo(focusNanos))
                 .thenComparingLong(RawLine::number));
     long count = 0;
     for (String node : nodes) {
@@ -124,7 +124,7 @@ public record NodeLogs(Path directory, WallClockAnchor clock) {
     return new Excerpt(
         furthestFirst.stream()
             .sorted(Comparator.comparingLong(RawLine::nanos).thenComparingLong(RawLine::number))
-            .map(RawLine::parsed)
+            .map(RawLine::toLine)
             .toList(),
         count - furthestFirst.size());
   }
@@ -139,10 +139,10 @@ public record NodeLogs(Path directory, WallClockAnchor clock) {
    * unchanged.
    */
   private static String withoutTime(String line, Matcher time) {
-    if (!BEFORE_TIME.matcher(line.substring(0, time.start())).matches()) {
+    if (!TIMESTAMP_PREFIX.matcher(line.substring(0, time.start())).matches()) {
       return line;
     }
-    Matcher after = AFTER_TIME.matcher(line).region(time.end(), line.length());
+    Matcher after = TIMESTAMP_SUFFIX.matcher(line).region(time.end(), line.length());
     return line.substring(after.lookingAt() ? after.end() : time.end()).strip();
   }
 

@@ -50,7 +50,11 @@ final class OperationColumns implements PageFile.Columns {
    */
   private static final int LARGE_HISTORY_THRESHOLD = 100_000;
 
-  /** The string tables that the columns index into. */
+  /**
+   * The string tables that the columns index into.
+   *
+   * @param count the number of operations
+   */
   record StringTables(
       int count,
       List<String> functions,
@@ -59,7 +63,7 @@ final class OperationColumns implements PageFile.Columns {
       List<String> errors) {}
 
   private final History history;
-  private final int[] invocations;
+  private final int[] invocationIndexByRow;
   private final Dictionary functions = new Dictionary();
   private final Dictionary keys = new Dictionary();
   private final Dictionary nodes = new Dictionary();
@@ -81,31 +85,35 @@ final class OperationColumns implements PageFile.Columns {
 
   OperationColumns(History history) {
     this.history = history;
-    this.invocations =
+    this.invocationIndexByRow =
         IntStream.range(0, history.size())
             .filter(i -> history.process(i) != Event.NEMESIS && history.type(i) == EventType.INVOKE)
             .toArray();
-    for (int i : invocations) {
+    for (int i : invocationIndexByRow) {
       functions.indexOf(history.f(i));
       keys.indexOf(history.key(i));
       nodes.indexOf(OperationText.finalNode(history, i));
-      errors.indexOf(error(i));
+      errors.indexOf(errorCode(i));
     }
   }
 
   StringTables stringTables() {
     return new StringTables(
-        invocations.length, functions.values(), keys.values(), nodes.values(), errors.values());
+        invocationIndexByRow.length,
+        functions.values(),
+        keys.values(),
+        nodes.values(),
+        errors.values());
   }
 
   /** Returns the row of the operation that was invoked at {@code index} of the history. */
   int row(int index) {
-    return Arrays.binarySearch(invocations, index);
+    return Arrays.binarySearch(invocationIndexByRow, index);
   }
 
   /** Returns the index in the history at which the operation in {@code row} was invoked. */
   int invocation(int row) {
-    return invocations[row];
+    return invocationIndexByRow[row];
   }
 
   @Override
@@ -115,14 +123,14 @@ final class OperationColumns implements PageFile.Columns {
     List<IntToLongFunction> columns =
         List.of(
             this::encodedDuration,
-            this::outcome,
+            this::encodedOutcome,
             i -> functions.indexOf(history.f(i)),
             i -> keys.indexOf(history.key(i)),
             i -> nodes.indexOf(OperationText.finalNode(history, i)),
-            i -> errors.indexOf(error(i)),
+            i -> errors.indexOf(errorCode(i)),
             history::process);
     for (IntToLongFunction column : columns) {
-      for (int i : invocations) {
+      for (int i : invocationIndexByRow) {
         writeVarint(out, column.applyAsLong(i));
       }
     }
@@ -132,8 +140,10 @@ final class OperationColumns implements PageFile.Columns {
     OperationText text =
         new OperationText(
             history,
-            invocations.length > LARGE_HISTORY_THRESHOLD ? REDUCED_VALUE_LENGTH : MAX_VALUE_LENGTH);
-    for (int i : invocations) {
+            invocationIndexByRow.length > LARGE_HISTORY_THRESHOLD
+                ? REDUCED_VALUE_LENGTH
+                : MAX_VALUE_LENGTH);
+    for (int i : invocationIndexByRow) {
       out.write(text.value(i).replace('\n', ' ').getBytes(StandardCharsets.UTF_8));
       out.write('\n');
     }
@@ -144,25 +154,26 @@ final class OperationColumns implements PageFile.Columns {
     return end < 0 ? 0 : 1 + (history.timeNanos(end) - history.timeNanos(invocation)) / 1_000;
   }
 
-  private int outcome(int invocation) {
+  private int encodedOutcome(int invocation) {
     int end = history.counterpart(invocation);
     return switch (end < 0 ? EventType.INFO : history.type(end)) {
       case OK -> 0;
-      case FAIL -> OperationError.COMPARE_FAILED.equals(error(invocation)) ? 1 : 2;
+      case FAIL -> OperationError.COMPARE_FAILED.equals(errorCode(invocation)) ? 1 : 2;
       case INFO, INVOKE -> 3;
     };
   }
 
-  private @Nullable String error(int invocation) {
+  private @Nullable String errorCode(int invocation) {
     int end = history.counterpart(invocation);
     OperationError error = end < 0 ? null : history.error(end);
     return error == null ? null : error.code();
   }
 
-  private void writeDeltas(OutputStream out, IntToLongFunction column) throws IOException {
+  private void writeDeltas(OutputStream out, IntToLongFunction valueAtInvocation)
+      throws IOException {
     long last = 0;
-    for (int i : invocations) {
-      long next = column.applyAsLong(i);
+    for (int i : invocationIndexByRow) {
+      long next = valueAtInvocation.applyAsLong(i);
       writeVarint(out, next - last);
       last = next;
     }
@@ -185,11 +196,11 @@ final class OperationColumns implements PageFile.Columns {
   private int[] lanes() {
     Map<Integer, Integer> lanes = new HashMap<>();
     Queue<Integer> free = new ArrayDeque<>();
-    int[] assigned = new int[invocations.length];
+    int[] assigned = new int[invocationIndexByRow.length];
     int laneCount = 0;
     int next = 0;
-    for (int i = 0; i < history.size() && next < invocations.length; i++) {
-      if (i == invocations[next]) {
+    for (int i = 0; i < history.size() && next < invocationIndexByRow.length; i++) {
+      if (i == invocationIndexByRow[next]) {
         Integer lane = lanes.get(history.process(i));
         if (lane == null) {
           lane = free.isEmpty() ? laneCount++ : free.remove();

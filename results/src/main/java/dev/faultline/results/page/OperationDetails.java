@@ -35,30 +35,30 @@ record OperationDetails(int firstRow, List<Row> rows) {
     return new OperationDetails(
         first,
         IntStream.range(first, Math.min(count, first + maxRows))
-            .mapToObj(row -> row(history, columns.invocation(row)))
+            .mapToObj(row -> detailsOf(history, columns.invocation(row)))
             .toList());
   }
 
-  private static Row row(History history, int invocation) {
+  private static Row detailsOf(History history, int invocation) {
     Json argument = history.value(invocation);
-    String request = argument instanceof Json.Null ? "" : text(argument);
+    String request = argument instanceof Json.Null ? "" : toTruncatedJson(argument);
     int completion = history.counterpart(invocation);
     if (completion < 0) {
       return new Row(request, "", "", Map.of());
     }
     Map<String, String> metadata = new LinkedHashMap<>();
     if (history.meta(completion) instanceof Json.Obj(Map<String, Json> members)) {
-      members.forEach((name, value) -> metadata.put(name, text(value)));
+      members.forEach((name, value) -> metadata.put(name, toTruncatedJson(value)));
     }
     OperationError error = history.error(completion);
     return new Row(
         request,
-        history.type(completion) == EventType.OK ? text(history.value(completion)) : "",
+        history.type(completion) == EventType.OK ? toTruncatedJson(history.value(completion)) : "",
         error == null ? "" : shorten((error.code() + " " + error.message()).strip()),
         metadata);
   }
 
-  private static String text(Json value) {
+  private static String toTruncatedJson(Json value) {
     return shorten(JsonWriter.toString(value));
   }
 

@@ -33,8 +33,10 @@ record PageFile(
 
   private static final Pattern PLACEHOLDER = Pattern.compile("@([A-Z]+)@");
 
+  /** How many bytes of a file are read to recognize it as such a page. */
   private static final int HEAD_BYTES = 1024;
-  private static final String POLICY_START =
+
+  private static final String CONTENT_SECURITY_POLICY_PREFIX =
       "default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-";
 
   /** Binary data that is too large for JSON. */
@@ -56,7 +58,7 @@ record PageFile(
       int written = 0;
       while (placeholder.find()) {
         writeText(template.substring(written, placeholder.start()), out);
-        fill(placeholder.group(1), out);
+        writePlaceholderContent(placeholder.group(1), out);
         written = placeholder.end();
       }
       writeText(template.substring(written), out);
@@ -71,17 +73,17 @@ record PageFile(
     }
     try (InputStream in = Files.newInputStream(file)) {
       String head = new String(in.readNBytes(HEAD_BYTES), StandardCharsets.ISO_8859_1);
-      return head.contains(POLICY_START) && head.contains("img-src data:");
+      return head.contains(CONTENT_SECURITY_POLICY_PREFIX) && head.contains("img-src data:");
     }
   }
 
-  private void fill(String placeholder, OutputStream out) throws IOException {
+  private void writePlaceholderContent(String placeholder, OutputStream out) throws IOException {
     switch (placeholder) {
       case "TITLE" -> writeText(MarkupWriter.escaped(title), out);
       case "WORDS" -> writeText(MarkupWriter.escaped(fallbackText), out);
       case "STYLE" -> writeText(resource("page.css"), out);
-      case "HASH" -> writeText(hash(script()), out);
-      case "SCRIPT" -> writeText(script(), out);
+      case "HASH" -> writeText(hash(concatenatedScripts()), out);
+      case "SCRIPT" -> writeText(concatenatedScripts(), out);
       case "STORY" ->
           writeCompressed(json -> json.write(new JsonMapper().writeValueAsBytes(model)), out);
       case "COLUMNS" -> writeCompressed(columns, out);
@@ -117,7 +119,7 @@ record PageFile(
     }
   }
 
-  private String script() {
+  private String concatenatedScripts() {
     return scripts.stream().map(PageFile::resource).collect(Collectors.joining());
   }
 

@@ -48,8 +48,8 @@ public final class RunPage {
   /** Campaigns keep many reports of valid runs, whose logs are rarely read. */
   private static final int MAX_LOG_LINES_IF_VALID = 1_000;
 
-  private static final int MAX_DETAILS = 10_000;
-  private static final int MAX_DETAILS_IF_VALID = 2_000;
+  private static final int MAX_DETAILED_OPERATIONS = 10_000;
+  private static final int MAX_DETAILED_OPERATIONS_IF_VALID = 2_000;
 
   /**
    * Matches one step of an annotated trace, such as {@code " 1.234 s n1 leads in term 2"}, with any
@@ -87,7 +87,7 @@ public final class RunPage {
         run,
         run.headline(),
         run.screen(ScreenStyle.STORED),
-        steps(directory.story()),
+        readStorySteps(directory.story()),
         Optional.of(new NodeLogs(directory.logs(), clock)));
   }
 
@@ -98,7 +98,7 @@ public final class RunPage {
    * @throws StoredResultsException if {@code file} exists and is not a report
    */
   public static void writeHistory(
-      Path file, String name, String recheck, History history, CheckResult result)
+      Path file, String name, String recheckCommand, History history, CheckResult result)
       throws IOException {
     if (Files.exists(file) && !PageFile.isPage(file)) {
       throw new StoredResultsException(
@@ -113,7 +113,7 @@ public final class RunPage {
             .sorted()
             .toList();
     RunSummary summary =
-        RunSummary.ofForeignHistory(name, nodes, history, result.verdict(), recheck);
+        RunSummary.ofForeignHistory(name, nodes, history, result.verdict(), recheckCommand);
     FinishedRun run = new FinishedRun(summary, history, List.of(result), Path.of(""));
     String fallbackText = result.verdict().word() + "  " + result.summary();
     write(file, run, result.summary(), fallbackText, List.of(), Optional.empty());
@@ -174,7 +174,7 @@ public final class RunPage {
             new RunPageData.Timeline(
                 NodeRole.allIn(history),
                 nemesis.windows().stream().map(fault -> RunPageData.Fault.of(fault, 0)).toList(),
-                leaders(LeaderTimeline.of(nemesis)),
+                leaderPeriods(LeaderTimeline.of(nemesis)),
                 RunPageData.Version.allIn(VersionTimeline.of(nemesis)),
                 RunPageData.ToleratedExit.allIn(nemesis),
                 nemesis.phases().stream()
@@ -206,7 +206,9 @@ public final class RunPage {
         run.history(),
         columns,
         focus == null ? 0 : focus,
-        run.summary().verdict().equals("VALID") ? MAX_DETAILS_IF_VALID : MAX_DETAILS);
+        run.summary().verdict().equals("VALID")
+            ? MAX_DETAILED_OPERATIONS_IF_VALID
+            : MAX_DETAILED_OPERATIONS);
   }
 
   /** Returns the log lines around the first violation, or else those at the end of the run. */
@@ -221,7 +223,7 @@ public final class RunPage {
         run.summary().verdict().equals("VALID") ? MAX_LOG_LINES_IF_VALID : MAX_LOG_LINES);
   }
 
-  private static List<RunPageData.Step> steps(Path storyFile) throws IOException {
+  private static List<RunPageData.Step> readStorySteps(Path storyFile) throws IOException {
     String text = Files.isRegularFile(storyFile) ? Files.readString(storyFile) : "";
     return STEP.matcher(text)
         .results()
@@ -229,7 +231,7 @@ public final class RunPage {
         .toList();
   }
 
-  private static List<RunPageData.LeaderPeriod> leaders(LeaderTimeline leadership) {
+  private static List<RunPageData.LeaderPeriod> leaderPeriods(LeaderTimeline leadership) {
     return IntStream.range(0, leadership.terms().size())
         .mapToObj(i -> {
           LeaderTimeline.Term term = leadership.terms().get(i);
@@ -249,7 +251,7 @@ public final class RunPage {
     /** The maximum number of operations in a violation's diagram. */
     private static final int MAX_EVIDENCE_OPERATIONS = 16;
 
-    private static final int MAX_LINES = 60;
+    private static final int MAX_FINDING_LINES = 60;
 
     /** Returns the description of {@code finding}, which belongs to {@code result}. */
     RunPageData.Violation describe(CheckResult result, Finding finding) {
@@ -268,12 +270,12 @@ public final class RunPage {
           result.displayName(),
           finding.claim(),
           finding.key(),
-          finding.lines().stream().limit(MAX_LINES).toList(),
+          finding.lines().stream().limit(MAX_FINDING_LINES).toList(),
           proof.stream().map(columns::row).toList(),
           all.size() - proof.size(),
           impossibleOperation.map(columns::row).orElse(null),
           missedWrite.map(columns::row).orElse(null),
-          cycles(result, finding),
+          base64CycleDiagrams(result, finding),
           markerMicros(finding, impossibleOperation));
     }
 
@@ -309,7 +311,7 @@ public final class RunPage {
           .orElse(null);
     }
 
-    private static List<String> cycles(CheckResult result, Finding finding) {
+    private static List<String> base64CycleDiagrams(CheckResult result, Finding finding) {
       return Diagram.of(result).stream()
           .filter(diagram -> diagram.illustrates(finding))
           .map(diagram ->

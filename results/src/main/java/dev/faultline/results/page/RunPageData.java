@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param foreign whether another program recorded the history, so that nothing else is known about
  *     the run
+ * @param headline the headline that explains the verdict
  * @param advice the suggested next steps for an UNKNOWN verdict; otherwise empty
  * @param epochMicros the wall-clock time at time 0, in microseconds since 1970; null if unknown
  * @param isClockApproximate whether {@code epochMicros} is only accurate to about 200 ms, as in
@@ -85,6 +86,7 @@ record RunPageData(
       @Nullable Long to,
       String effect) {
 
+    /** Converts {@code fault}, with its times in microseconds since {@code originNanos}. */
     static Fault of(FaultWindow fault, long originNanos) {
       return new Fault(
           fault.id(),
@@ -137,6 +139,12 @@ record RunPageData(
     }
   }
 
+  /**
+   * One step of the annotated trace.
+   *
+   * @param at its time in seconds, as text
+   * @param what its description
+   */
   record Step(String at, String what) {}
 
   record PhaseStart(String name, long at) {}
@@ -145,6 +153,9 @@ record RunPageData(
    * A violation and its evidence.
    *
    * @param key the affected key; null if there are several or none
+   * @param lines further details, as text
+   * @param proof the rows of the operations that prove the violation
+   * @param proofLeftOut how many more such operations there are
    * @param last the operation with the impossible result; null if there is none
    * @param newest the write that {@code last} missed, if it is a stale read; otherwise null
    * @param cycles diagrams of dependency cycles between transactions, as Base64-encoded SVG

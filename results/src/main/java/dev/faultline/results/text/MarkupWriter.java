@@ -37,20 +37,21 @@ public class MarkupWriter {
   /** Opens an element. */
   public final MarkupWriter open(String element, Object... attributes) {
     openElements.push(element);
-    return tag(element, ">", attributes);
+    return beginStartTag(element, ">", attributes);
   }
 
   /** Writes a self-closing element, such as {@code meta} or an SVG shape. */
   public final MarkupWriter emptyElement(String element, Object... attributes) {
-    return tag(element, "/>", attributes);
+    return beginStartTag(element, "/>", attributes);
   }
 
-  private MarkupWriter tag(String element, String end, Object... attributes) {
+  private MarkupWriter beginStartTag(String element, String terminator, Object... attributes) {
     finishStartTag().append("<").append(element);
-    pendingTagEnd = end;
+    pendingTagEnd = terminator;
     return attributes(attributes);
   }
 
+  /** Terminates the pending start tag, if any, and returns the output buffer. */
   private StringBuilder finishStartTag() {
     output.append(pendingTagEnd);
     pendingTagEnd = "";

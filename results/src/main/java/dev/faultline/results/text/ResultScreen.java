@@ -12,7 +12,7 @@ import java.util.List;
  */
 public final class ResultScreen {
 
-  private static final int MAX_REPEATED_LINES = 8;
+  private static final int MAX_REPEATED_VERDICT_LINES = 8;
 
   private final ScreenStyle style;
   private final List<String> verdictLines;
@@ -57,8 +57,8 @@ public final class ResultScreen {
     List<String> all = new ArrayList<>(lines);
     if (lines.stream().mapToInt(this::rows).sum() + rows(last) > style.height()) {
       all.add("");
-      all.addAll(verdictLines.stream().limit(MAX_REPEATED_LINES).toList());
-      if (verdictLines.size() > MAX_REPEATED_LINES) {
+      all.addAll(verdictLines.stream().limit(MAX_REPEATED_VERDICT_LINES).toList());
+      if (verdictLines.size() > MAX_REPEATED_VERDICT_LINES) {
         all.add("         … (continued above)");
       }
     }

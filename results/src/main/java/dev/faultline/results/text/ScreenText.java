@@ -25,7 +25,7 @@ public final class ScreenText {
   /** The first combining mark. All characters below it are one column wide. */
   private static final int FIRST_COMBINING_MARK = 0x300;
 
-  private static final Pattern WIDE =
+  private static final Pattern DOUBLE_WIDTH_CHARACTER =
       Pattern.compile(
           "[\\p{IsHan}\\p{IsHiragana}\\p{IsKatakana}\\p{IsHangul}\\p{IsEmoji_Presentation}"
               + "\\u3000-\\u303e\\uff01-\\uff60\\uffe0-\\uffe6]");
@@ -68,7 +68,7 @@ public final class ScreenText {
    * others are indented by its length. A word that is longer than a line is not split.
    */
   public static List<String> wrap(String prefix, String text, int width) {
-    return lines(prefix, text, width, false);
+    return wrapLines(prefix, text, width, false);
   }
 
   /** Wraps {@code text} after the prefix {@code prefix}, at the width used for files. */
@@ -78,10 +78,11 @@ public final class ScreenText {
 
   /** Wraps {@code text} to {@code width} characters, splitting words that are too long. */
   static List<String> hardWrap(String text, int width) {
-    return lines("", text, width, true);
+    return wrapLines("", text, width, true);
   }
 
-  private static List<String> lines(String prefix, String text, int width, boolean splitsWords) {
+  private static List<String> wrapLines(
+      String prefix, String text, int width, boolean splitsWords) {
     List<String> lines = new ArrayList<>();
     String margin = " ".repeat(prefix.length());
     StringBuilder line = new StringBuilder(prefix);
@@ -194,7 +195,7 @@ public final class ScreenText {
     }
     return switch (Character.getType(character)) {
       case Character.NON_SPACING_MARK, Character.ENCLOSING_MARK, Character.FORMAT -> 0;
-      default -> WIDE.matcher(Character.toString(character)).matches() ? 2 : 1;
+      default -> DOUBLE_WIDTH_CHARACTER.matcher(Character.toString(character)).matches() ? 2 : 1;
     };
   }
 

@@ -22,7 +22,9 @@ public final class ShellCommand {
    * same way as this process was invoked: by a name on the PATH, or by the launcher's path.
    */
   public static String of(List<String> arguments) {
-    return quoted(System.getProperty(LAUNCHER, CHECKOUT_LAUNCHER)) + " " + joinQuoted(arguments);
+    return quoteIfNeeded(System.getProperty(LAUNCHER, CHECKOUT_LAUNCHER))
+        + " "
+        + joinQuoted(arguments);
   }
 
   /**
@@ -35,7 +37,7 @@ public final class ShellCommand {
 
   /** Joins the words of any command, quoted where necessary. */
   public static String joinQuoted(List<String> arguments) {
-    return arguments.stream().map(ShellCommand::quoted).collect(Collectors.joining(" "));
+    return arguments.stream().map(ShellCommand::quoteIfNeeded).collect(Collectors.joining(" "));
   }
 
   /**
@@ -50,7 +52,7 @@ public final class ShellCommand {
         : path.toString();
   }
 
-  private static String quoted(String argument) {
+  private static String quoteIfNeeded(String argument) {
     return argument.matches(SAFE_UNQUOTED) ? argument : "'" + argument.replace("'", "'\\''") + "'";
   }
 }

@@ -48,6 +48,7 @@ public final class SideBySideTable<T> {
     sections.add(new Section(title, showOnTerminal, new ArrayList<>()));
   }
 
+  /** Adds a row to the current section. {@code cell} supplies the text for each item. */
   public void row(String label, Function<T, String> cell) {
     sections.getLast().rows().add(new Row(label, items.stream().map(cell).toList()));
   }
@@ -56,6 +57,7 @@ public final class SideBySideTable<T> {
     return headers;
   }
 
+  /** Returns the sections that have rows, with non-breaking spaces in cells made ordinary. */
   public List<Section> sections() {
     return sections.stream()
         .filter(section -> !section.rows().isEmpty())
@@ -108,16 +110,18 @@ public final class SideBySideTable<T> {
     int height = cells.stream().mapToInt(List::size).max().orElse(0);
     List<String> lines = new ArrayList<>();
     for (int i = 0; i < height; i++) {
-      StringBuilder line = new StringBuilder(pad(i == 0 ? "    " + row.label() : "", LABEL_WIDTH));
+      StringBuilder line =
+          new StringBuilder(padRight(i == 0 ? "    " + row.label() : "", LABEL_WIDTH));
       for (List<String> cell : cells) {
-        line.append(" ".repeat(GAP)).append(pad(i < cell.size() ? cell.get(i) : "", cellWidth));
+        line.append(" ".repeat(GAP))
+            .append(padRight(i < cell.size() ? cell.get(i) : "", cellWidth));
       }
       lines.add(line.toString().stripTrailing());
     }
     return lines;
   }
 
-  private static String pad(String text, int width) {
+  private static String padRight(String text, int width) {
     return text + " ".repeat(Math.max(0, width - text.length()));
   }
 }

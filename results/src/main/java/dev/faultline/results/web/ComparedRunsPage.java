@@ -42,7 +42,7 @@ final class ComparedRunsPage {
     return page.document();
   }
 
-  private void row(String label, Function<RunSummary, String> cell) {
+  private void addRowUnlessEmpty(String label, Function<RunSummary, String> cell) {
     List<String> cells = runs.stream().map(Entry::summary).map(cell).toList();
     if (cells.stream().allMatch(String::isEmpty)) {
       return;
@@ -54,31 +54,32 @@ final class ComparedRunsPage {
   }
 
   private void addRows() {
-    row("verdict", RunSummary::verdict);
-    row("reason", run -> run.reason() == null ? "" : run.reason());
-    row("system", RunSummary::describeSystem);
-    row(
+    addRowUnlessEmpty("verdict", RunSummary::verdict);
+    addRowUnlessEmpty("reason", run -> run.reason() == null ? "" : run.reason());
+    addRowUnlessEmpty("system", RunSummary::describeSystem);
+    addRowUnlessEmpty(
         "injected bug",
         run -> run.deployment().deviation() == null ? "" : run.deployment().deviation());
-    row("nodes", run -> Integer.toString(run.deployment().nodes().size()));
-    row("workload", RunSummary::workload);
-    row("faults", run -> String.join(", ", run.faults()));
-    row("seed", RunSummary::seed);
-    row("duration", run -> NumberText.duration(run.durationNanos()));
-    row("operations ok", run -> NumberText.count(run.measurements().operations().ok()));
-    row("failed", run -> NumberText.count(run.measurements().operations().fail()));
-    row("unknown", run -> NumberText.count(run.measurements().operations().info()));
-    row(
+    addRowUnlessEmpty("nodes", run -> Integer.toString(run.deployment().nodes().size()));
+    addRowUnlessEmpty("workload", RunSummary::workload);
+    addRowUnlessEmpty("faults", run -> String.join(", ", run.faults()));
+    addRowUnlessEmpty("seed", RunSummary::seed);
+    addRowUnlessEmpty("duration", run -> NumberText.duration(run.durationNanos()));
+    addRowUnlessEmpty(
+        "operations ok", run -> NumberText.count(run.measurements().operations().ok()));
+    addRowUnlessEmpty("failed", run -> NumberText.count(run.measurements().operations().fail()));
+    addRowUnlessEmpty("unknown", run -> NumberText.count(run.measurements().operations().info()));
+    addRowUnlessEmpty(
         "leader changes",
         run ->
             run.measurements().leaderChanges() == null
                 ? "–"
                 : "" + run.measurements().leaderChanges());
-    row("recovery", run -> time(run.measurements().recoveryNanos()));
+    addRowUnlessEmpty("recovery", run -> durationOrDash(run.measurements().recoveryNanos()));
     Set<String> kinds = new LinkedHashSet<>();
     runs.forEach(run -> run.summary().availability().forEach(fault -> kinds.add(fault.fault())));
     for (String kind : kinds) {
-      row(
+      addRowUnlessEmpty(
           "first success after " + kind,
           run ->
               run.availability().stream()
@@ -88,11 +89,12 @@ final class ComparedRunsPage {
                   .map(NumberText::duration)
                   .orElse("–"));
     }
-    row("scheduling lag", run -> time(run.harness().loopLatenessMaxNanos()));
-    row("Faultline version", RunSummary::faultlineVersion);
+    addRowUnlessEmpty(
+        "scheduling lag", run -> durationOrDash(run.harness().loopLatenessMaxNanos()));
+    addRowUnlessEmpty("Faultline version", RunSummary::faultlineVersion);
   }
 
-  private static String time(@Nullable Long nanos) {
+  private static String durationOrDash(@Nullable Long nanos) {
     return nanos == null ? "–" : NumberText.duration(nanos);
   }
 }

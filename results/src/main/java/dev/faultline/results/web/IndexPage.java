@@ -18,36 +18,36 @@ import java.util.Locale;
  */
 final class IndexPage {
 
-  private static final int PER_PAGE = 100;
+  private static final int RUNS_PER_PAGE = 100;
 
   private final Content content;
   private final String searchText;
-  private final String verdict;
+  private final String verdictFilter;
   private final int pageNumber;
   private final HtmlPage page = new HtmlPage("Results");
 
   IndexPage(Content content, Query query) {
     this.content = content;
-    this.searchText = query.first("q");
-    this.verdict = query.first("verdict");
+    this.searchText = query.firstValueOrEmpty("q");
+    this.verdictFilter = query.firstValueOrEmpty("verdict");
     this.pageNumber =
-        query.first("page").matches("\\d{1,6}")
-            ? Math.max(1, Integer.parseInt(query.first("page")))
+        query.firstValueOrEmpty("page").matches("\\d{1,6}")
+            ? Math.max(1, Integer.parseInt(query.firstValueOrEmpty("page")))
             : 1;
   }
 
   String render() {
-    List<Entry> found = content.runs().stream().filter(this::matchesFilter).toList();
+    List<Entry> matchingRuns = content.runs().stream().filter(this::matchesFilter).toList();
     page.leaf("h1", "Results");
-    overviews("Campaigns", content.campaigns(), "campaign.html");
-    overviews("Comparisons", content.comparisons(), "compare.html");
+    addOverviewSection("Campaigns", content.campaigns(), "campaign.html");
+    addOverviewSection("Comparisons", content.comparisons(), "compare.html");
     page.open("section").leaf("h2", "Runs");
-    filterForm(found.size());
-    if (found.isEmpty()) {
+    addFilterForm(matchingRuns.size());
+    if (matchingRuns.isEmpty()) {
       page.note("No run matches.");
     } else {
-      table(found);
-      pagination(found.size());
+      addRunTable(matchingRuns);
+      addPaginationLinks(matchingRuns.size());
     }
     if (content.unreadable() > 0) {
       String analyze = ShellCommand.of(List.of("analyze", "DIRECTORY"));
@@ -61,7 +61,7 @@ final class IndexPage {
 
   private boolean matchesFilter(Entry run) {
     String text = (run.path() + " " + searchableText(run.summary())).toLowerCase(Locale.ROOT);
-    return (verdict.isEmpty() || run.summary().verdict().equals(verdict))
+    return (verdictFilter.isEmpty() || run.summary().verdict().equals(verdictFilter))
         && Arrays.stream(searchText.toLowerCase(Locale.ROOT).split("\\s+"))
             .allMatch(text::contains);
   }
@@ -78,7 +78,7 @@ final class IndexPage {
         String.valueOf(run.reason()));
   }
 
-  private void overviews(String title, List<Overview> overviews, String file) {
+  private void addOverviewSection(String title, List<Overview> overviews, String pageFileName) {
     if (overviews.isEmpty()) {
       return;
     }
@@ -89,13 +89,13 @@ final class IndexPage {
       page.close().open("td");
       page.link(
           overview.path().substring(overview.path().lastIndexOf('/') + 1),
-          "/files/" + MarkupWriter.urlEncode(overview.path()) + "/" + file);
+          "/files/" + MarkupWriter.urlEncode(overview.path()) + "/" + pageFileName);
       page.close().leaf("td", overview.headline()).close();
     }
     page.close().close().close();
   }
 
-  private void filterForm(int found) {
+  private void addFilterForm(int matchCount) {
     page.open("form", "class", "filter", "action", "/");
     page.open("label").text("Search ");
     page.emptyElement("input", "name", "q", "value", searchText, "type", "search");
@@ -103,20 +103,21 @@ final class IndexPage {
     page.close().open("label").text("Verdict ").open("select", "name", "verdict");
     for (String option : List.of("", "INVALID", "UNKNOWN", "VALID")) {
       page.open("option", "value", option);
-      if (option.equals(verdict)) {
+      if (option.equals(verdictFilter)) {
         page.attributes("selected", "selected");
       }
       page.text(option.isEmpty() ? "any" : option).close();
     }
     page.close().close().leaf("button", "Filter");
     String all = NumberText.count(content.runs().size(), "run");
-    String shown = found == content.runs().size() ? all : NumberText.count(found) + " of " + all;
+    String shown =
+        matchCount == content.runs().size() ? all : NumberText.count(matchCount) + " of " + all;
     page.leaf("span", shown, "class", "soft");
     page.close();
   }
 
-  private void table(List<Entry> found) {
-    int from = Math.min(found.size(), (pageNumber - 1) * PER_PAGE);
+  private void addRunTable(List<Entry> matchingRuns) {
+    int from = Math.min(matchingRuns.size(), (pageNumber - 1) * RUNS_PER_PAGE);
     page.open("form", "action", "/compare").open("div", "class", "wide").open("table");
     page.open("tr");
     for (String head :
@@ -124,11 +125,13 @@ final class IndexPage {
       page.leaf("th", head);
     }
     page.close();
-    found.subList(from, Math.min(found.size(), from + PER_PAGE)).forEach(this::row);
+    matchingRuns
+        .subList(from, Math.min(matchingRuns.size(), from + RUNS_PER_PAGE))
+        .forEach(this::addRunRow);
     page.close().close().open("p").leaf("button", "Compare the selected runs").close().close();
   }
 
-  private void row(Entry entry) {
+  private void addRunRow(Entry entry) {
     RunSummary run = entry.summary();
     page.open("tr").open("td");
     page.emptyElement("input", "type", "checkbox", "name", "run", "value", entry.path());
@@ -161,12 +164,12 @@ final class IndexPage {
     page.link("zip", "/archive/" + address + ".zip").close().close();
   }
 
-  private void pagination(int found) {
+  private void addPaginationLinks(int matchCount) {
     page.open("p", "class", "facts");
     if (pageNumber > 1) {
       page.open("span").link("Newer", pageUrl(pageNumber - 1)).close();
     }
-    if (pageNumber * PER_PAGE < found) {
+    if (pageNumber * RUNS_PER_PAGE < matchCount) {
       page.open("span").link("Older", pageUrl(pageNumber + 1)).close();
     }
     page.close();
@@ -174,6 +177,7 @@ final class IndexPage {
 
   private String pageUrl(int targetPage) {
     return "/?q=%s&verdict=%s&page=%s"
-        .formatted(MarkupWriter.urlEncode(searchText), MarkupWriter.urlEncode(verdict), targetPage);
+        .formatted(
+            MarkupWriter.urlEncode(searchText), MarkupWriter.urlEncode(verdictFilter), targetPage);
   }
 }

@@ -17,14 +17,14 @@ record Query(Map<String, List<String>> values) {
       int equalsIndex = pair.indexOf('=');
       if (equalsIndex > 0) {
         values
-            .computeIfAbsent(decoded(pair.substring(0, equalsIndex)), unused -> new ArrayList<>())
-            .add(decoded(pair.substring(equalsIndex + 1)));
+            .computeIfAbsent(urlDecode(pair.substring(0, equalsIndex)), unused -> new ArrayList<>())
+            .add(urlDecode(pair.substring(equalsIndex + 1)));
       }
     }
     return new Query(values);
   }
 
-  private static String decoded(String text) {
+  private static String urlDecode(String text) {
     try {
       return URLDecoder.decode(text, StandardCharsets.UTF_8);
     } catch (IllegalArgumentException unused) {
@@ -32,11 +32,11 @@ record Query(Map<String, List<String>> values) {
     }
   }
 
-  List<String> all(String name) {
+  List<String> allValues(String name) {
     return values.getOrDefault(name, List.of());
   }
 
-  String first(String name) {
-    return all(name).stream().findFirst().orElse("").strip();
+  String firstValueOrEmpty(String name) {
+    return allValues(name).stream().findFirst().orElse("").strip();
   }
 }

@@ -32,9 +32,9 @@ import java.util.Optional;
  */
 final class RunIndex {
 
-  private static final int MAX_LISTED = 10;
+  private static final int MAX_OVERVIEWS_PER_KIND = 10;
 
-  private static final String COMPARISON = "compare.json";
+  private static final String COMPARISON_FILE_NAME = "compare.json";
 
   private final Path root;
 
@@ -75,7 +75,7 @@ final class RunIndex {
     this.root = root;
   }
 
-  synchronized Content content() throws IOException {
+  synchronized Content scan() throws IOException {
     List<Entry> runs = new ArrayList<>();
     List<Path> campaigns = new ArrayList<>();
     List<Path> comparisons = new ArrayList<>();
@@ -89,7 +89,7 @@ final class RunIndex {
             if (Files.isRegularFile(new CampaignDirectory(directory).json())) {
               campaigns.add(directory);
             }
-            if (Files.isRegularFile(directory.resolve(COMPARISON))) {
+            if (Files.isRegularFile(directory.resolve(COMPARISON_FILE_NAME))) {
               comparisons.add(directory);
             }
             RunDirectory run = new RunDirectory(directory);
@@ -117,21 +117,22 @@ final class RunIndex {
     campaigns.sort(Comparator.comparing(Path::getFileName).reversed());
     Map<Path, List<StoredCampaign>> campaignsByParent = new HashMap<>();
     List<Overview> overviews = new ArrayList<>();
-    for (Path directory : campaigns.subList(0, Math.min(MAX_LISTED, campaigns.size()))) {
-      overviews.add(campaign(directory, campaignsByParent));
+    for (Path directory :
+        campaigns.subList(0, Math.min(MAX_OVERVIEWS_PER_KIND, campaigns.size()))) {
+      overviews.add(campaignOverview(directory, campaignsByParent));
     }
     comparisons.sort(Comparator.comparing(Path::getFileName).reversed());
     return new Content(
         runs,
         overviews,
-        comparisons.stream().limit(MAX_LISTED).map(this::comparison).toList(),
+        comparisons.stream().limit(MAX_OVERVIEWS_PER_KIND).map(this::comparisonOverview).toList(),
         unreadable[0]);
   }
 
-  private Overview comparison(Path directory) {
+  private Overview comparisonOverview(Path directory) {
     try {
       ComparisonReport report =
-          new ComparisonReport(SystemComparison.read(directory.resolve(COMPARISON)));
+          new ComparisonReport(SystemComparison.read(directory.resolve(COMPARISON_FILE_NAME)));
       return new Overview(relativePath(directory), report.verdict(), report.headline());
     } catch (IOException | StoredResultsException e) {
       return new Overview(
@@ -144,7 +145,8 @@ final class RunIndex {
    *
    * @param campaignsByParent a per-request cache of the campaigns read so far, by parent directory
    */
-  private Overview campaign(Path directory, Map<Path, List<StoredCampaign>> campaignsByParent) {
+  private Overview campaignOverview(
+      Path directory, Map<Path, List<StoredCampaign>> campaignsByParent) {
     Path json = new CampaignDirectory(directory).json();
     try {
       FileTime lastModified = Files.getLastModifiedTime(json);
@@ -168,6 +170,7 @@ final class RunIndex {
     }
   }
 
+  /** Summarizes a campaign in one line, compared with the earlier ones in the same directory. */
   private static String headline(
       StoredCampaign stored, Map<Path, List<StoredCampaign>> campaignsByParent) throws IOException {
     Path base = stored.directory().path().resolve("..").normalize();
@@ -189,6 +192,7 @@ final class RunIndex {
     return root.relativize(directory).toString().replace('\\', '/');
   }
 
+  /** Reads a run's summary, unless the cached one is current. It is empty if unreadable. */
   private CachedSummary summary(Path file) {
     try {
       FileTime lastModified = Files.getLastModifiedTime(file);

@@ -31,7 +31,7 @@ import java.util.zip.ZipOutputStream;
 public final class RunServer implements AutoCloseable {
 
   private static final byte[] LOOPBACK = {127, 0, 0, 1};
-  private static final int CHUNKED = 0;
+  private static final int CHUNKED_RESPONSE_LENGTH = 0;
   private static final String HTML = "text/html; charset=utf-8";
   private static final String TEXT = "text/plain; charset=utf-8";
 
@@ -99,11 +99,11 @@ public final class RunServer implements AutoCloseable {
     String path = exchange.getRequestURI().getPath();
     Query query = Query.of(exchange.getRequestURI().getRawQuery());
     if (path.equals("/")) {
-      send(exchange, 200, HTML, new IndexPage(index.content(), query).render());
+      send(exchange, 200, HTML, new IndexPage(index.scan(), query).render());
     } else if (path.equals("/compare")) {
       send(exchange, 200, HTML, new ComparedRunsPage(selectedRuns(query)).render());
     } else if (path.startsWith("/files/")) {
-      file(exchange, path.substring("/files/".length()));
+      serveFile(exchange, path.substring("/files/".length()));
     } else if (path.startsWith("/archive/") && path.endsWith(".zip")) {
       archive(exchange, path.substring("/archive/".length(), path.length() - ".zip".length()));
     } else {
@@ -112,40 +112,41 @@ public final class RunServer implements AutoCloseable {
   }
 
   private List<Entry> selectedRuns(Query query) throws IOException {
-    List<Entry> all = index.content().runs();
+    List<Entry> all = index.scan().runs();
     List<Entry> selected = new ArrayList<>();
-    for (String path : query.all("run")) {
+    for (String path : query.allValues("run")) {
       all.stream().filter(run -> run.path().equals(path)).findFirst().ifPresent(selected::add);
     }
     return selected;
   }
 
-  private void file(HttpExchange exchange, String name) throws IOException {
-    var found = files.find(name);
+  private void serveFile(HttpExchange exchange, String relativePath) throws IOException {
+    var found = files.find(relativePath);
     if (found.isEmpty()) {
       sendError(exchange, 404, "There is no such file in the served directory.");
       return;
     }
     Path file = found.get();
     if (Files.isDirectory(file)) {
-      send(exchange, 200, HTML, ServedFiles.page(name, file));
+      send(exchange, 200, HTML, ServedFiles.page(relativePath, file));
       return;
     }
     exchange.getResponseHeaders().set("Content-Type", ServedFiles.contentType(file));
-    exchange.sendResponseHeaders(200, CHUNKED); // A history may still be growing.
+    exchange.sendResponseHeaders(200, CHUNKED_RESPONSE_LENGTH); // A history may still be growing.
     try (OutputStream body = exchange.getResponseBody()) {
       Files.copy(file, body);
     }
   }
 
-  private void archive(HttpExchange exchange, String name) throws IOException {
-    var found = files.find(name).filter(Files::isDirectory);
+  /** Responds with a ZIP archive of the directory, or with 404 if there is no such directory. */
+  private void archive(HttpExchange exchange, String relativePath) throws IOException {
+    var found = files.find(relativePath).filter(Files::isDirectory);
     if (found.isEmpty()) {
       sendError(exchange, 404, "There is no such run in the served directory.");
       return;
     }
     exchange.getResponseHeaders().set("Content-Type", "application/zip");
-    exchange.sendResponseHeaders(200, CHUNKED);
+    exchange.sendResponseHeaders(200, CHUNKED_RESPONSE_LENGTH);
     try (OutputStream body = exchange.getResponseBody()) {
       files.archive(found.get(), body);
     }
@@ -156,10 +157,10 @@ public final class RunServer implements AutoCloseable {
     send(exchange, status, TEXT, message + "\n");
   }
 
-  private static void send(HttpExchange exchange, int status, String type, String text)
+  private static void send(HttpExchange exchange, int status, String contentType, String text)
       throws IOException {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-    exchange.getResponseHeaders().set("Content-Type", type);
+    exchange.getResponseHeaders().set("Content-Type", contentType);
     exchange.sendResponseHeaders(status, bytes.length);
     exchange.getResponseBody().write(bytes);
   }
@@ -220,8 +221,8 @@ public final class RunServer implements AutoCloseable {
     }
 
     /** Returns the page that lists a directory. */
-    static String page(String name, Path directory) throws IOException {
-      String trimmedName = name.replaceAll("/+$", "");
+    static String page(String relativePath, Path directory) throws IOException {
+      String trimmedName = relativePath.replaceAll("/+$", "");
       HtmlPage page = new HtmlPage(trimmedName.isEmpty() ? "Files" : trimmedName);
       page.open("p").link("All runs", "/").close();
       page.leaf("h1", trimmedName.isEmpty() ? "Files" : trimmedName);

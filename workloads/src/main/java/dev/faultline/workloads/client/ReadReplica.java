@@ -33,10 +33,12 @@ public record ReadReplica(long revision) implements Operation.Other {
     return outcome(contents, REVISION, Json.of(revision));
   }
 
-  private static Outcome outcome(Map<String, String> contents, String field, Json value) {
+  private static Outcome outcome(
+      Map<String, String> contents, String metadataField, Json metadataValue) {
     Map<String, Json> members = new LinkedHashMap<>();
     contents.forEach((key, text) -> members.put(key, Json.of(text)));
-    return new Outcome.Ok(new Json.Obj(members), new Json.Obj(Map.of(field, value)));
+    return new Outcome.Ok(
+        new Json.Obj(members), new Json.Obj(Map.of(metadataField, metadataValue)));
   }
 
   @Override

@@ -91,7 +91,8 @@ record ExclusiveResourceClient(
      */
     private static final double MAX_RENEWAL_FRACTION = 1.05;
 
-    static Lease renewed(long id, Outcome.Ok response, long invokedNanos, RandomGenerator random) {
+    static Lease fromResponse(
+        long id, Outcome.Ok response, long invokedNanos, RandomGenerator random) {
       long ttlNanos =
           response.value() instanceof Json.Int(long seconds)
               ? TimeUnit.SECONDS.toNanos(seconds)
@@ -108,7 +109,7 @@ record ExclusiveResourceClient(
 
   /**
    * The percentage of processes that idle after obtaining a lease, for at least {@code
-   * SHORTEST_IDLENESS} of its TTL.
+   * MIN_IDLE_TTL_FRACTION} of its TTL.
    */
   private static final int IDLE_PERCENT = 30;
 
@@ -137,16 +138,17 @@ record ExclusiveResourceClient(
     long now = context.nowNanos();
     return now < state.idleUntilNanos()
         ? new Step.Pending(this, state.idleUntilNanos())
-        : new Step.Emit(new Invocation(now, context.free().get(0), operation(now)), this);
+        : new Step.Emit(new Invocation(now, context.free().get(0), nextOperation(now)), this);
   }
 
-  private Operation operation(long now) {
+  private Operation nextOperation(long nowNanos) {
     Lease lease = state.lease();
     Ownership held = state.held();
     if (lease == null) {
       return new LockOperation.Grant(key, ttlSeconds);
     }
-    boolean isDue = now >= lease.renewalDueNanos() || (held != null && !lease.isTrusted(now));
+    boolean isDue =
+        nowNanos >= lease.renewalDueNanos() || (held != null && !lease.isTrusted(nowNanos));
     if (isDue && state.idleUntilNanos() == 0) {
       return new LockOperation.Renew(key, lease.id());
     }
@@ -160,13 +162,13 @@ record ExclusiveResourceClient(
   @Override
   public Generator update(Context context, OperationEvent event) {
     return switch (event) {
-      case OperationEvent.Invoked invoked -> with(invoked.timeNanos(), state);
+      case OperationEvent.Invoked invoked -> withState(invoked.timeNanos(), state);
       case OperationEvent.Completed completed ->
-          with(invokedNanos, stateAfter(completed, context.random()));
+          withState(invokedNanos, stateAfter(completed, context.random()));
     };
   }
 
-  private ExclusiveResourceClient with(long newInvokedNanos, State next) {
+  private ExclusiveResourceClient withState(long newInvokedNanos, State next) {
     return new ExclusiveResourceClient(
         resource, ttlSeconds, stallPercent, key, newInvokedNanos, next);
   }
@@ -188,7 +190,7 @@ record ExclusiveResourceClient(
       return afterGrant(ok, random);
     }
     if (completed.operation() instanceof LockOperation.Renew) {
-      Lease renewed = Lease.renewed(lease.id(), ok, invokedNanos, random);
+      Lease renewed = Lease.fromResponse(lease.id(), ok, invokedNanos, random);
       return new State(
           renewed, held, state.plannedWrites(), state.stallAfterWrites(), state.idleUntilNanos());
     }
@@ -201,8 +203,8 @@ record ExclusiveResourceClient(
   }
 
   private State afterGrant(Outcome.Ok ok, RandomGenerator random) {
-    long id = resultField(ok, LockOperation.LEASE) instanceof Json.Int(long number) ? number : 0;
-    Lease lease = Lease.renewed(id, ok, invokedNanos, random);
+    long id = metadataField(ok, LockOperation.LEASE) instanceof Json.Int(long number) ? number : 0;
+    Lease lease = Lease.fromResponse(id, ok, invokedNanos, random);
     double idle = random.nextDouble(MIN_IDLE_TTL_FRACTION, 1) * lease.ttlNanos();
     boolean isIdle = random.nextInt(100) < IDLE_PERCENT;
     return new State(lease, null, 0, 0, isIdle ? invokedNanos + (long) idle : 0);
@@ -210,7 +212,7 @@ record ExclusiveResourceClient(
 
   private State afterAcquire(Lease lease, Outcome.Ok ok, RandomGenerator random) {
     String name =
-        resultField(ok, LockOperation.STORE_KEY) instanceof Json.Text(String it) ? it : key;
+        metadataField(ok, LockOperation.STORE_KEY) instanceof Json.Text(String it) ? it : key;
     long token = ok.value() instanceof Json.Int(long number) ? number : 0;
     int plannedWrites = random.nextInt(2, MAX_WRITES + 1);
     boolean stalls = random.nextInt(100) < stallPercent;
@@ -228,7 +230,7 @@ record ExclusiveResourceClient(
     return new State(lease, updated, state.plannedWrites(), state.stallAfterWrites(), idleUntil);
   }
 
-  private static @Nullable Json resultField(Outcome.Ok ok, String name) {
+  private static @Nullable Json metadataField(Outcome.Ok ok, String name) {
     return ok.meta() == null ? null : ok.meta().members().get(name);
   }
 

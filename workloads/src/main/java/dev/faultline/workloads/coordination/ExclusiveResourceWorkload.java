@@ -36,7 +36,7 @@ public final class ExclusiveResourceWorkload {
           "service",
           "How clients acquire locks: service (etcd's lock API) or recipe (a transaction that creates the lock's key).",
           INAPPLICABLE_REASON,
-          ExclusiveResourceWorkload::parseLockingMode,
+          ExclusiveResourceWorkload::parseUseLockService,
           useLockService -> useLockService ? "service" : "recipe");
 
   private static final Option<Integer> TTL =
@@ -59,11 +59,12 @@ public final class ExclusiveResourceWorkload {
 
   /** The factory of the {@code lock} workload. */
   public static final WorkloadFactory LOCK =
-      factory("lock", "Write while holding a lease-based lock. Checks mutual exclusion.", false);
+      lockWorkloadFactory(
+          "lock", "Write while holding a lease-based lock. Checks mutual exclusion.", false);
 
   /** The factory of the {@code fenced-lock} workload. */
   public static final WorkloadFactory FENCED_LOCK =
-      factory(
+      lockWorkloadFactory(
           "fenced-lock",
           "Like lock, with fencing tokens. Checks that no write takes effect after one with a higher token.",
           true);
@@ -74,7 +75,7 @@ public final class ExclusiveResourceWorkload {
           "election",
           "Elect leaders that publish values. Checks that there is one leader at a time, that observers see its latest value, and that a dead leader is replaced.",
           List.of(Option.KEYS, TTL),
-          options -> election(options.of(Option.KEYS), options.of(TTL)));
+          options -> electionWorkload(options.of(Option.KEYS), options.of(TTL)));
 
   private static final ExclusiveResource LEADERSHIP =
       new ExclusiveResource(
@@ -102,7 +103,7 @@ public final class ExclusiveResourceWorkload {
 
   private ExclusiveResourceWorkload() {}
 
-  private static boolean parseLockingMode(String mode) {
+  private static boolean parseUseLockService(String mode) {
     return switch (mode) {
       case "service" -> true;
       case "recipe" -> false;
@@ -111,15 +112,16 @@ public final class ExclusiveResourceWorkload {
     };
   }
 
-  private static WorkloadFactory factory(String name, String description, boolean fenced) {
+  private static WorkloadFactory lockWorkloadFactory(
+      String name, String description, boolean fenced) {
     return new WorkloadFactory(
         name,
         description,
         List.of(Option.KEYS, USE_LOCK_SERVICE, TTL, STALL_PERCENT),
-        options -> lock(name, options, fenced));
+        options -> lockWorkload(name, options, fenced));
   }
 
-  private static Workload lock(String name, Option.Values options, boolean fenced) {
+  private static Workload lockWorkload(String name, Option.Values options, boolean fenced) {
     LockFunctions vocabulary = fenced ? LockFunctions.FENCED_LOCK : LockFunctions.LOCK;
     Set<Class<? extends Operation>> needs = new LinkedHashSet<>(List.of(Operation.Read.class));
     needs.add(fenced ? LockOperation.FencedAcquire.class : LockOperation.Acquire.class);
@@ -169,7 +171,7 @@ public final class ExclusiveResourceWorkload {
    * outlasts such a lease, so a system that has recovered always gets to grant the resource.
    */
   private static Generator handover(
-      ExclusiveResource resource, String key, int ttlSeconds, int nodes) {
+      ExclusiveResource resource, String key, int ttlSeconds, int nodeCount) {
     Generator once =
         Generators.eachProcess(new ExclusiveResourceClient(resource, ttlSeconds, 0, key))
             .limitOk(
@@ -179,7 +181,7 @@ public final class ExclusiveResourceWorkload {
                         || operation instanceof LockOperation.Resign);
     return Generators.eachThread(once)
         .stagger(HANDOVER_RATE)
-        .onThreads(thread -> thread < nodes)
+        .onThreads(thread -> thread < nodeCount)
         .timeLimit(
             Duration.ofSeconds(Math.min(ttlSeconds + LEASE_GRACE_SECONDS, MAX_HANDOVER_SECONDS)));
   }
@@ -195,7 +197,7 @@ public final class ExclusiveResourceWorkload {
                     locks, options.of(TTL), options.of(STALL_PERCENT), LOCK_KEY + number)));
   }
 
-  private static Workload election(int elections, int ttlSeconds) {
+  private static Workload electionWorkload(int electionCount, int ttlSeconds) {
     LockFunctions vocabulary = LockFunctions.ELECTION;
     return new StandardWorkload(
         "election",
@@ -210,7 +212,7 @@ public final class ExclusiveResourceWorkload {
             LockFunctions.TAKE_OVER),
         ElectionChecker.NAME,
         true, // Lease expiry depends on the leader's clock.
-        (nodes, concurrency) -> electionMainPhase(elections, ttlSeconds, concurrency),
+        (nodes, concurrency) -> electionMainPhase(electionCount, ttlSeconds, concurrency),
         (nodes, keys) ->
             FinalReads.onEachNode(
                     nodes.size(),
@@ -225,16 +227,16 @@ public final class ExclusiveResourceWorkload {
    * Returns the main phase of the election workload. In each group of two or more threads, one
    * observes the leader and the others are candidates.
    */
-  private static Generator electionMainPhase(int elections, int ttlSeconds, int concurrency) {
-    Option.requireThreads(elections, concurrency);
+  private static Generator electionMainPhase(int electionCount, int ttlSeconds, int concurrency) {
+    Option.requireThreads(electionCount, concurrency);
     return Generators.perKey(
-        elections,
+        electionCount,
         (number, unused) -> {
           String key = ELECTION_KEY + number;
           Generator candidates =
               Generators.eachProcess(
                   new ExclusiveResourceClient(LEADERSHIP, ttlSeconds, STALLED_LEADER_PERCENT, key));
-          return concurrency / elections > 1
+          return concurrency / electionCount > 1
               ? Generators.reserve(1, Generators.draw(unused2 -> new LockOperation.Observe(key)))
                   .rest(candidates)
               : candidates;

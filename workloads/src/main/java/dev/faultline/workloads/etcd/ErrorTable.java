@@ -151,12 +151,12 @@ public record ErrorTable(List<Rule> rules) {
     return new Rule(status, "", true, code, true, reason + "; no byte of the request was sent");
   }
 
-  private static RuleBuilder definite(String status, String text, String code) {
-    return reason -> new Rule(status, text, false, code, true, reason);
+  private static RuleBuilder definite(String status, String messageSubstring, String code) {
+    return reason -> new Rule(status, messageSubstring, false, code, true, reason);
   }
 
-  private static RuleBuilder indefinite(String status, String text, String code) {
-    return reason -> new Rule(status, text, false, code, false, reason);
+  private static RuleBuilder indefinite(String status, String messageSubstring, String code) {
+    return reason -> new Rule(status, messageSubstring, false, code, false, reason);
   }
 
   /** A builder step that requires each rule to state its reason. */

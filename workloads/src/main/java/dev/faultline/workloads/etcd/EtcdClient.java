@@ -84,7 +84,8 @@ public final class EtcdClient implements Client {
   private CompletionStage<Outcome> perform(Operation operation) {
     return switch (operation) {
       case Operation.Read(String key) ->
-          etcd.call(client -> client.getKVClient().get(bytes(key))).thenApply(EtcdClient::read);
+          etcd.call(client -> client.getKVClient().get(bytes(key)))
+              .thenApply(EtcdClient::readOutcome);
       case Operation.Write(String key, long value) ->
           etcd.call(client -> client.getKVClient().put(bytes(key), number(value)))
               .thenApply(
@@ -93,11 +94,12 @@ public final class EtcdClient implements Client {
       case Operation.Transaction transaction -> new EtcdTransaction(transaction).perform(etcd);
       case RangeTransaction transaction -> new EtcdTransaction(transaction).perform(etcd);
       case StoredOperation stored ->
-          GuardedWrite.perform(etcd, stored.storedIn(), false, snapshot -> write(stored, snapshot));
+          GuardedWrite.perform(
+              etcd, stored.storedIn(), false, snapshot -> toGuardedWrite(stored, snapshot));
       case LockOperation lock -> new EtcdLocks(etcd).perform(lock);
       case RevisionOperation change -> new EtcdRevisions(etcd).perform(change);
       case PaddedChange padded ->
-          new EtcdRevisions(etcd).change(padded.change(), padded.paddingBytes());
+          new EtcdRevisions(etcd).performChange(padded.change(), padded.paddingBytes());
       case PollWatches poll -> watches.poll(poll);
       case ReadReplica(long revision) -> new EtcdRevisions(etcd).readReplica(revision);
       case EtcdOperation custom when custom.hasOrderedRevision() -> custom.perform(etcd);
@@ -120,7 +122,7 @@ public final class EtcdClient implements Client {
     return etcd.close();
   }
 
-  private static Outcome read(GetResponse response) {
+  private static Outcome readOutcome(GetResponse response) {
     KeyValue found = response.getKvs().isEmpty() ? null : response.getKvs().getFirst();
     Map<String, Json> meta = new LinkedHashMap<>();
     meta.put("revision", Json.of(response.getHeader().getRevision()));
@@ -147,10 +149,10 @@ public final class EtcdClient implements Client {
         .thenApply(response ->
             response.isSucceeded()
                 ? okAtRevision(cas.value(), response.getHeader().getRevision())
-                : mismatch(cas, response));
+                : compareFailedOutcome(cas, response));
   }
 
-  private static Outcome mismatch(Operation.CompareAndSet cas, TxnResponse response) {
+  private static Outcome compareFailedOutcome(Operation.CompareAndSet cas, TxnResponse response) {
     List<KeyValue> found = response.getGetResponses().getFirst().getKvs();
     String actual = found.isEmpty() ? "absent" : text(found.getFirst().getValue());
     return definiteFailure(
@@ -167,15 +169,20 @@ public final class EtcdClient implements Client {
         : outcome;
   }
 
-  /** A custom workload may give the name of a write to an operation that changes nothing. */
-  private static GuardedWrite write(StoredOperation stored, GuardedWrite.Snapshot snapshot) {
-    GuardedWrite write = write(stored.on(snapshot.values()));
+  /**
+   * Derives the write phase of {@code stored} from the values read. If the operation has the name
+   * of a write but changes nothing, as in some custom workloads, its revision is marked as
+   * unordered.
+   */
+  private static GuardedWrite toGuardedWrite(
+      StoredOperation stored, GuardedWrite.Snapshot snapshot) {
+    GuardedWrite write = toGuardedWrite(stored.on(snapshot.values()));
     return write.puts().isEmpty() && RevisionOrder.isWrite(stored.f())
         ? new GuardedWrite(Map.of(), revision -> markUnordered(write.outcome().apply(revision)))
         : write;
   }
 
-  private static GuardedWrite write(Effect effect) {
+  private static GuardedWrite toGuardedWrite(Effect effect) {
     return switch (effect) {
       case Effect.Seen(Json value) ->
           new GuardedWrite(Map.of(), revision -> okAtRevision(value, revision));
@@ -186,6 +193,7 @@ public final class EtcdClient implements Client {
     };
   }
 
+  /** Encodes {@code value} as decimal text. */
   private static ByteSequence number(long value) {
     return bytes(Long.toString(value));
   }

@@ -35,7 +35,7 @@ import java.util.function.Function;
  */
 record EtcdLocks(EtcdTransport etcd) {
 
-  private static final Outcome DONE = new Outcome.Ok(Json.NULL, null);
+  private static final Outcome OK_WITHOUT_VALUE = new Outcome.Ok(Json.NULL, null);
 
   CompletionStage<Outcome> perform(LockOperation operation) {
     return switch (operation) {
@@ -51,20 +51,22 @@ record EtcdLocks(EtcdTransport etcd) {
               ? acquireViaService(
                   key,
                   lease,
-                  locked -> acquired(locked.getHeader().getRevision(), text(locked.getKey())))
-              : acquireViaRecipe(bytes(lockKey(key)), lease);
+                  locked ->
+                      acquiredOutcome(locked.getHeader().getRevision(), text(locked.getKey())))
+              : acquireByCreatingKey(bytes(lockKey(key)), lease);
       case LockOperation.FencedAcquire(String key, long lease, boolean blocking) ->
           blocking
               ? acquireViaService(
                   key, lease, locked -> readFencingToken(text(locked.getKey()), lease))
-              : acquireViaRecipe(bytes(lockKey(key)), lease);
+              : acquireByCreatingKey(bytes(lockKey(key)), lease);
       case LockOperation.Release(String key, Ownership lock) -> release(key, lock);
       case LockOperation.Campaign(String key, long lease) ->
           campaign(
               key,
               lease,
               elected ->
-                  acquired(elected.getLeader().getRevision(), text(elected.getLeader().getKey())));
+                  acquiredOutcome(
+                      elected.getLeader().getRevision(), text(elected.getLeader().getKey())));
       case LockOperation.Proclaim(String key, Ownership leadership) ->
           proclaim(leaderKey(key, leadership), leadership.writeCount() + 1L)
               .thenApply(unused -> new Outcome.Ok(operation.value(), null));
@@ -75,10 +77,10 @@ record EtcdLocks(EtcdTransport etcd) {
               .handle((response, failure) ->
                   failure == null
                       ? leaderOutcome(response)
-                      : leaderQueryFailed(CallFailure.of(failure)));
+                      : failedLeaderQueryOutcome(CallFailure.of(failure)));
       case LockOperation.TakeOver(String key, long ttlSeconds) ->
           etcd.call(client -> client.getLeaseClient().grant(ttlSeconds))
-              .thenCompose(granted -> takeOver(key, granted.getID()));
+              .thenCompose(granted -> campaignThenRevokeLease(key, granted.getID()));
     };
   }
 
@@ -86,11 +88,11 @@ record EtcdLocks(EtcdTransport etcd) {
     return key + ".lock";
   }
 
-  private static Outcome okWithMeta(long result, String metaName, Json value) {
-    return new Outcome.Ok(Json.of(result), new Json.Obj(Map.of(metaName, value)));
+  private static Outcome okWithMeta(long result, String metaName, Json metaValue) {
+    return new Outcome.Ok(Json.of(result), new Json.Obj(Map.of(metaName, metaValue)));
   }
 
-  private static CompletionStage<Outcome> acquired(long token, String storeKey) {
+  private static CompletionStage<Outcome> acquiredOutcome(long token, String storeKey) {
     return CompletableFuture.completedFuture(
         okWithMeta(token, LockOperation.STORE_KEY, Json.of(storeKey)));
   }
@@ -156,12 +158,12 @@ record EtcdLocks(EtcdTransport etcd) {
               ? CompletableFuture.completedFuture(
                   definiteFailure(
                       "lost", key + " was deleted before its fencing token could be read"))
-              : acquired(holders.getFirst().getCreateRevision(), key);
+              : acquiredOutcome(holders.getFirst().getCreateRevision(), key);
         })
         .thenCompose(Function.identity());
   }
 
-  private CompletionStage<Outcome> acquireViaRecipe(ByteSequence lock, long lease) {
+  private CompletionStage<Outcome> acquireByCreatingKey(ByteSequence lock, long lease) {
     PutOption withLease = PutOption.builder().withLeaseId(lease).build();
     return handleAcquire(
         lease,
@@ -182,13 +184,13 @@ record EtcdLocks(EtcdTransport etcd) {
   private CompletionStage<Outcome> release(String key, Ownership lock) {
     if (!lock.storeKey().equals(key)) {
       return etcd.call(client -> client.getLockClient().unlock(bytes(lock.storeKey())))
-          .thenApply(unused -> DONE);
+          .thenApply(unused -> OK_WITHOUT_VALUE);
     }
     ByteSequence lockKey = bytes(lockKey(key));
     return etcd.transact(
             List.of(new Cmp(lockKey, Cmp.Op.EQUAL, CmpTarget.createRevision(lock.token()))),
             List.of(Op.delete(lockKey, DeleteOption.DEFAULT)))
-        .thenApply(unused -> DONE);
+        .thenApply(unused -> OK_WITHOUT_VALUE);
   }
 
   /** Campaigns for leadership with the initial value 0. */
@@ -200,7 +202,7 @@ record EtcdLocks(EtcdTransport etcd) {
         onElected);
   }
 
-  private CompletionStage<Outcome> takeOver(String key, long lease) {
+  private CompletionStage<Outcome> campaignThenRevokeLease(String key, long lease) {
     return campaign(
         key,
         lease,
@@ -224,11 +226,11 @@ record EtcdLocks(EtcdTransport etcd) {
     CompletionStage<?> first = resign(leader);
     var unused = proclaim(leader, lastValue);
     return resign(leader)
-        .thenApply(done -> DONE)
+        .thenApply(done -> OK_WITHOUT_VALUE)
         .exceptionallyCompose(second ->
             first.handle((done, failure) -> {
               if (failure == null) {
-                return DONE;
+                return OK_WITHOUT_VALUE;
               }
               throw lessDefinite(CallFailure.of(failure), CallFailure.of(second));
             }));
@@ -259,8 +261,8 @@ record EtcdLocks(EtcdTransport etcd) {
         response.getHeader().getRevision());
   }
 
-  private static Outcome leaderQueryFailed(CallFailure failure) {
+  private static Outcome failedLeaderQueryOutcome(CallFailure failure) {
     OperationError error = ErrorTable.etcd().classify(failure);
-    return error.code().equals("nobody-elected") ? DONE : new Outcome.Fail(error);
+    return error.code().equals("nobody-elected") ? OK_WITHOUT_VALUE : new Outcome.Fail(error);
   }
 }

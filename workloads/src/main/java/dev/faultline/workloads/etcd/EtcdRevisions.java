@@ -38,7 +38,7 @@ record EtcdRevisions(EtcdTransport etcd) {
 
   CompletionStage<Outcome> perform(RevisionOperation operation) {
     return switch (operation) {
-      case RevisionOperation.Change change -> change(change, PADDING_BYTES);
+      case RevisionOperation.Change change -> performChange(change, PADDING_BYTES);
       case RevisionOperation.TimedWatch watch -> new EtcdWatch(watch).perform(etcd);
       case RevisionOperation.ReadKeys(List<String> keys, boolean local) ->
           GuardedWrite.Snapshot.read(etcd, keys, List.of(), local)
@@ -56,7 +56,7 @@ record EtcdRevisions(EtcdTransport etcd) {
                 }
                 throw CallFailure.of(failure);
               });
-      case RevisionOperation.Register registration -> register(registration);
+      case RevisionOperation.Register registration -> registerWithNewLease(registration);
       case RevisionOperation.Renew(String unused, long lease) ->
           etcd.call(client -> client.getLeaseClient().keepAliveOnce(lease))
               .thenApply(renewed -> new Outcome.Ok(operation.value(), null));
@@ -113,7 +113,7 @@ record EtcdRevisions(EtcdTransport etcd) {
     return okAtRevision(new Json.Obj(found), revision);
   }
 
-  CompletionStage<Outcome> change(RevisionOperation.Change change, int paddingBytes) {
+  CompletionStage<Outcome> performChange(RevisionOperation.Change change, int paddingBytes) {
     if (change.deletions().isEmpty() && change.puts().size() == 1) {
       Map.Entry<String, Long> entry = change.puts().entrySet().iterator().next();
       return etcd.call(client ->
@@ -145,7 +145,7 @@ record EtcdRevisions(EtcdTransport etcd) {
         });
   }
 
-  private CompletionStage<Outcome> register(RevisionOperation.Register registration) {
+  private CompletionStage<Outcome> registerWithNewLease(RevisionOperation.Register registration) {
     return etcd.call(client -> client.getLeaseClient().grant(registration.ttlSeconds()))
         .thenCompose(granted -> {
           PutOption withLease = PutOption.builder().withLeaseId(granted.getID()).build();

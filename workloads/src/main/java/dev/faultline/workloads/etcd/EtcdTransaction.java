@@ -64,10 +64,11 @@ final class EtcdTransaction {
       }
     }
     return GuardedWrite.perform(
-        etcd, List.copyOf(keys), scans, transaction.serializableReads(), this::write);
+        etcd, List.copyOf(keys), scans, transaction.serializableReads(), this::deriveWrite);
   }
 
-  private GuardedWrite write(GuardedWrite.Snapshot snapshot) {
+  /** Runs the steps against {@code snapshot}, and returns the resulting writes and outcome. */
+  private GuardedWrite deriveWrite(GuardedWrite.Snapshot snapshot) {
     rows.putAll(snapshot.values());
     List<Json> values = new ArrayList<>();
     List<Long> revisions = new ArrayList<>();
@@ -120,6 +121,9 @@ final class EtcdTransaction {
     };
   }
 
+  /**
+   * Applies {@code item} to the transaction's view, and returns its form in the completion event.
+   */
   private Json apply(MicroOperation item) {
     String stored = rows.get(item.key());
     return switch (item) {
@@ -133,6 +137,7 @@ final class EtcdTransaction {
     };
   }
 
+  /** Buffers a write of {@code text} to the step's key, and returns the step's JSON form. */
   private Json put(MicroOperation item, String text) {
     rows.put(item.key(), text);
     puts.put(item.key(), text);

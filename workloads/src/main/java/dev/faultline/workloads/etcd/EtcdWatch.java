@@ -32,11 +32,11 @@ record EtcdWatch(TimedWatch watch) {
   CompletionStage<Outcome> perform(EtcdTransport etcd) {
     Session session = new Session(watch);
     return etcd.call(client -> session.open(client.getWatchClient(), etcd))
-        .thenCompose(end -> checkForCompaction(end, session.responses, etcd))
-        .thenApply(end ->
+        .thenCompose(endReason -> checkForCompaction(endReason, session.responses, etcd))
+        .thenApply(endReason ->
             new Outcome.Ok(
                 toJson(session.responses, watch.includePrevious()),
-                new Json.Obj(Map.of(TimedWatch.END_REASON, Json.of(end.label())))));
+                new Json.Obj(Map.of(TimedWatch.END_REASON, Json.of(endReason.label())))));
   }
 
   /**
@@ -45,7 +45,7 @@ record EtcdWatch(TimedWatch watch) {
    * watch is reported as ended by one.
    */
   private CompletionStage<EndReason> checkForCompaction(
-      EndReason end, List<WatchResponse> responses, EtcdTransport etcd) {
+      EndReason endReason, List<WatchResponse> responses, EtcdTransport etcd) {
     Optional<KeyValue> incomplete =
         etcd.isShared() && watch.includePrevious()
             ? responses.stream()
@@ -55,7 +55,7 @@ record EtcdWatch(TimedWatch watch) {
                 .findFirst()
             : Optional.empty();
     if (incomplete.isEmpty()) {
-      return CompletableFuture.completedFuture(end);
+      return CompletableFuture.completedFuture(endReason);
     }
     KeyValue changed = incomplete.get();
     GetOption atPreviousRevision =
@@ -63,7 +63,7 @@ record EtcdWatch(TimedWatch watch) {
     return etcd.call(client -> client.getKVClient().get(changed.getKey(), atPreviousRevision))
         .handle((unused, failure) -> {
           if (failure == null) {
-            return end;
+            return endReason;
           }
           if (CallFailure.of(failure).status().equals("OUT_OF_RANGE")) {
             return EndReason.COMPACTED;
@@ -80,7 +80,9 @@ record EtcdWatch(TimedWatch watch) {
 
   /** The reason why a watch ended. */
   enum EndReason {
+    /** The watch received its maximum number of events. */
     ENOUGH,
+    /** The listening period ended, and no progress notification was requested. */
     OVER,
     /**
      * The node sent a progress notification, confirming that it has delivered all events up to a
@@ -190,14 +192,15 @@ record EtcdWatch(TimedWatch watch) {
   }
 
   /**
-   * Converts responses to the result of a watch, with or without the {@code includePrevious}
-   * values.
+   * Converts responses to the result of a watch, with the previous values if {@code
+   * includePrevious} is set.
    */
   static Json toJson(List<WatchResponse> responses, boolean includePrevious) {
-    List<Json> parts = new ArrayList<>();
+    List<Json> resultEntries = new ArrayList<>();
     for (WatchResponse response : responses) {
       if (response.getEvents().isEmpty()) {
-        parts.add(Json.array(Json.of(response.getHeader().getRevision()), new Json.Obj(Map.of())));
+        resultEntries.add(
+            Json.array(Json.of(response.getHeader().getRevision()), new Json.Obj(Map.of())));
       }
       long revision = 0;
       Map<String, Json> changes = new LinkedHashMap<>();
@@ -207,7 +210,7 @@ record EtcdWatch(TimedWatch watch) {
         KeyValue old = event.getPrevKV();
         String key = text(current.getKey());
         if (current.getModRevision() != revision || changes.containsKey(key)) {
-          flushRevision(revision, changes, includePrevious ? previousValues : null, parts);
+          flushRevision(revision, changes, includePrevious ? previousValues : null, resultEntries);
           revision = current.getModRevision();
         }
         boolean deleted = event.getEventType() == WatchEvent.EventType.DELETE;
@@ -216,19 +219,22 @@ record EtcdWatch(TimedWatch watch) {
           previousValues.put(key, EtcdRevisions.parseValue(old));
         }
       }
-      flushRevision(revision, changes, includePrevious ? previousValues : null, parts);
+      flushRevision(revision, changes, includePrevious ? previousValues : null, resultEntries);
     }
-    return new Json.Array(parts);
+    return new Json.Array(resultEntries);
   }
 
+  /**
+   * Appends one result entry for the revision and clears both maps, unless there are no changes.
+   */
   private static void flushRevision(
       long revision,
       Map<String, Json> changes,
       @Nullable Map<String, Json> previousValues,
-      List<Json> parts) {
+      List<Json> resultEntries) {
     if (!changes.isEmpty()) {
       Json revisionJson = Json.of(revision);
-      parts.add(
+      resultEntries.add(
           previousValues != null
               ? Json.array(revisionJson, new Json.Obj(changes), new Json.Obj(previousValues))
               : Json.array(revisionJson, new Json.Obj(changes)));

@@ -65,13 +65,13 @@ record GuardedWrite(Map<String, String> puts, Set<String> deletes, LongFunction<
       List<RangeTransaction.Scan> scans,
       boolean serializable,
       Function<Snapshot, GuardedWrite> deriveWrite) {
-    List<String> guarded =
+    List<String> guardedKeys =
         Stream.concat(
                 keys.stream(), scans.stream().flatMap(scan -> scan.keys().stream()).distinct())
             .toList();
     Function<Snapshot, CompletionStage<Outcome>> writePhase =
-        snapshot -> deriveWrite.apply(snapshot).write(etcd, guarded, snapshot);
-    return guarded.isEmpty()
+        snapshot -> deriveWrite.apply(snapshot).writeIfUnmodified(etcd, guardedKeys, snapshot);
+    return guardedKeys.isEmpty()
         ? writePhase.apply(new Snapshot(0, Map.of()))
         : Snapshot.read(etcd, keys, scans, serializable)
             .handle((snapshot, failure) ->
@@ -81,13 +81,13 @@ record GuardedWrite(Map<String, String> puts, Set<String> deletes, LongFunction<
             .thenCompose(Function.identity());
   }
 
-  private CompletionStage<Outcome> write(
-      EtcdTransport etcd, List<String> guarded, Snapshot snapshot) {
+  private CompletionStage<Outcome> writeIfUnmodified(
+      EtcdTransport etcd, List<String> guardedKeys, Snapshot snapshot) {
     if (puts.isEmpty() && deletes.isEmpty()) {
       return CompletableFuture.completedFuture(outcome.apply(snapshot.revision()));
     }
     List<Cmp> guards =
-        guarded.stream()
+        guardedKeys.stream()
             .map(key ->
                 new Cmp(bytes(key), Cmp.Op.EQUAL, CmpTarget.modRevision(snapshot.modRevision(key))))
             .toList();

@@ -238,13 +238,14 @@ public record MessageClient(
     @Override
     public CompletableFuture<LockResponse> lock(ByteSequence name, long lease) {
       return call(
-          LockRequest.newBuilder().setName(proto(name)).setLease(lease).build(),
+          LockRequest.newBuilder().setName(toByteString(name)).setLease(lease).build(),
           (io.etcd.jetcd.api.lock.LockResponse reply) -> new LockResponse(reply, NO_NAMESPACE));
     }
 
     @Override
     public CompletableFuture<UnlockResponse> unlock(ByteSequence key) {
-      return call(UnlockRequest.newBuilder().setKey(proto(key)).build(), UnlockResponse::new);
+      return call(
+          UnlockRequest.newBuilder().setKey(toByteString(key)).build(), UnlockResponse::new);
     }
   }
 
@@ -255,9 +256,9 @@ public record MessageClient(
         ByteSequence election, long lease, ByteSequence value) {
       return call(
           CampaignRequest.newBuilder()
-              .setName(proto(election))
+              .setName(toByteString(election))
               .setLease(lease)
-              .setValue(proto(value))
+              .setValue(toByteString(value))
               .build(),
           CampaignResponse::new);
     }
@@ -265,14 +266,17 @@ public record MessageClient(
     @Override
     public CompletableFuture<ProclaimResponse> proclaim(LeaderKey leader, ByteSequence value) {
       return call(
-          ProclaimRequest.newBuilder().setLeader(message(leader)).setValue(proto(value)).build(),
+          ProclaimRequest.newBuilder()
+              .setLeader(toProtoLeaderKey(leader))
+              .setValue(toByteString(value))
+              .build(),
           ProclaimResponse::new);
     }
 
     @Override
     public CompletableFuture<LeaderResponse> leader(ByteSequence election) {
       return call(
-          LeaderRequest.newBuilder().setName(proto(election)).build(),
+          LeaderRequest.newBuilder().setName(toByteString(election)).build(),
           (io.etcd.jetcd.api.LeaderResponse reply) -> new LeaderResponse(reply, NO_NAMESPACE));
     }
 
@@ -284,19 +288,20 @@ public record MessageClient(
     @Override
     public CompletableFuture<ResignResponse> resign(LeaderKey leader) {
       return call(
-          ResignRequest.newBuilder().setLeader(message(leader)).build(), ResignResponse::new);
+          ResignRequest.newBuilder().setLeader(toProtoLeaderKey(leader)).build(),
+          ResignResponse::new);
     }
 
-    private static io.etcd.jetcd.api.LeaderKey.Builder message(LeaderKey leader) {
+    private static io.etcd.jetcd.api.LeaderKey.Builder toProtoLeaderKey(LeaderKey leader) {
       return io.etcd.jetcd.api.LeaderKey.newBuilder()
-          .setName(proto(leader.getName()))
-          .setKey(proto(leader.getKey()))
+          .setName(toByteString(leader.getName()))
+          .setKey(toByteString(leader.getKey()))
           .setRev(leader.getRevision())
           .setLease(leader.getLease());
     }
   }
 
-  private static ByteString proto(ByteSequence bytes) {
+  private static ByteString toByteString(ByteSequence bytes) {
     return ByteString.copyFrom(bytes.getBytes());
   }
 }

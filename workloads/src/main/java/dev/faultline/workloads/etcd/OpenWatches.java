@@ -27,10 +27,14 @@ final class OpenWatches {
   /** The watch ID of a progress notification that applies to the whole stream. */
   private static final long ALL_WATCHES = -1;
 
+  /** The server ID of a watch whose creation the server has not yet confirmed. */
   private static final long NOT_CREATED = Long.MIN_VALUE;
 
   private final EtcdTransport etcd;
+
+  /** The open watches, keyed by the ID that the workload chose, not the server's. */
   private final Map<Long, Watch> watches = new LinkedHashMap<>();
+
   private final List<Stream> streams = new ArrayList<>();
   private boolean closed;
 
@@ -42,7 +46,7 @@ final class OpenWatches {
    * Executes {@code poll}. It fails only if a stream has broken and no watch has received anything.
    */
   CompletionStage<Outcome> poll(PollWatches poll) {
-    update(poll);
+    reconcileWatches(poll);
     CompletableFuture<PollWatches> timer = new CompletableFuture<>();
     etcd.schedule(poll.duration(), () -> timer.complete(poll));
     return timer.thenApply(unused -> collect());
@@ -53,7 +57,11 @@ final class OpenWatches {
     streams.forEach(Stream::close);
   }
 
-  private synchronized void update(PollWatches poll) {
+  /**
+   * Opens and cancels watches to match {@code poll}, and applies its reading and progress options
+   * to every stream.
+   */
+  private synchronized void reconcileWatches(PollWatches poll) {
     if (closed) {
       return;
     }
@@ -72,7 +80,7 @@ final class OpenWatches {
         Watch watch =
             new Watch(spec, spec.includePrevious() && !etcd.isShared(), streams.getLast());
         watches.put(spec.id(), watch);
-        watch.stream.create(watch);
+        watch.stream.sendCreateRequest(watch);
       }
     }
     for (Stream stream : streams) {
@@ -95,6 +103,10 @@ final class OpenWatches {
     }
   }
 
+  /**
+   * Returns what each watch has received since the last poll, and removes the watches that have
+   * ended.
+   */
   private synchronized Outcome collect() {
     List<Json> segments = new ArrayList<>();
     CallFailure failure = null;
@@ -153,6 +165,10 @@ final class OpenWatches {
       }
     }
 
+    /**
+     * Removes the responses received since the last call, and returns them as one segment of this
+     * watch.
+     */
     WatchSegment takeSegment() {
       WatchSegment segment =
           new WatchSegment(
@@ -198,7 +214,7 @@ final class OpenWatches {
     private @Nullable CallFailure failure;
     private boolean isReading = true;
 
-    void create(Watch watch) {
+    void sendCreateRequest(Watch watch) {
       ByteSequence prefix = EtcdTransport.bytes(watch.spec.prefix());
       pendingCreates.add(watch);
       send(

@@ -66,23 +66,25 @@ final class ChoiceGenerators {
   }
 
   /** Alternates between the parts in round-robin order, one operation at a time. */
-  record FlipFlop(GeneratorArray parts, int turn) implements Generator {
+  record FlipFlop(GeneratorArray parts, int nextPartIndex) implements Generator {
 
     @Override
     public Step next(Context context) {
-      return switch (parts.size() == 0 ? Step.DONE : parts.get(turn).next(context)) {
+      return switch (parts.size() == 0 ? Step.DONE : parts.get(nextPartIndex).next(context)) {
         case Step.Emit(Invocation invocation, Generator rest) ->
             new Step.Emit(
-                invocation, new FlipFlop(parts.with(turn, rest), (turn + 1) % parts.size()));
+                invocation,
+                new FlipFlop(parts.with(nextPartIndex, rest), (nextPartIndex + 1) % parts.size()));
         case Step.Pending(Generator rest, long untilNanos) ->
-            new Step.Pending(new FlipFlop(parts.with(turn, rest), turn), untilNanos);
+            new Step.Pending(
+                new FlipFlop(parts.with(nextPartIndex, rest), nextPartIndex), untilNanos);
         case Step.Done done -> done;
       };
     }
 
     @Override
     public Generator update(Context context, OperationEvent event) {
-      return new FlipFlop(parts.update(context, event), turn);
+      return new FlipFlop(parts.update(context, event), nextPartIndex);
     }
   }
 
@@ -93,9 +95,9 @@ final class ChoiceGenerators {
    * future.
    */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  record Mix(int[] weights, GeneratorArray parts, int chosen) implements Generator {
+  record Mix(int[] weights, GeneratorArray parts, int chosenIndex) implements Generator {
 
-    private static final int NONE = -1;
+    private static final int NO_INDEX = -1;
 
     static Generator of(int[] weights, Generator... parts) {
       if (weights.length != parts.length) {
@@ -109,13 +111,13 @@ final class ChoiceGenerators {
         }
         enabled[i] = weights[i] == 0 ? NOTHING : parts[i];
       }
-      return new Mix(weights, new GeneratorArray(enabled), NONE);
+      return new Mix(weights, new GeneratorArray(enabled), NO_INDEX);
     }
 
     @Override
     public Step next(Context context) {
-      int first = chosen == NONE ? chooseIndex(context.random()) : chosen;
-      if (first == NONE) {
+      int first = chosenIndex == NO_INDEX ? chooseIndex(context.random()) : chosenIndex;
+      if (first == NO_INDEX) {
         return Step.DONE;
       }
       // The chosen part wins even with an invocation in the future. The others are used only while
@@ -134,26 +136,26 @@ final class ChoiceGenerators {
 
     @Override
     public Generator update(Context context, OperationEvent event) {
-      return new Mix(weights, parts.update(context, event), chosen);
+      return new Mix(weights, parts.update(context, event), chosenIndex);
     }
 
     private int chooseIndex(RandomGenerator random) {
       int total = 0;
       for (int i = 0; i < weights.length; i++) {
-        total += weight(i);
+        total += weightUnlessDone(i);
       }
       if (total == 0) {
-        return NONE;
+        return NO_INDEX;
       }
       int ticket = random.nextInt(total);
       int index = 0;
-      while (ticket >= weight(index)) {
-        ticket -= weight(index++);
+      while (ticket >= weightUnlessDone(index)) {
+        ticket -= weightUnlessDone(index++);
       }
       return index;
     }
 
-    private int weight(int index) {
+    private int weightUnlessDone(int index) {
       return parts.get(index) instanceof Nothing ? 0 : weights[index];
     }
   }

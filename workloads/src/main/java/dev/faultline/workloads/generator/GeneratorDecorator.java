@@ -36,6 +36,7 @@ public interface GeneratorDecorator extends Generator {
     return withInner(inner().update(context, event));
   }
 
+  /** Returns an invocation of {@code operation} with the time and thread of {@code invocation}. */
   static Invocation withOperation(Operation operation, Invocation invocation) {
     return new Invocation(invocation.timeNanos(), invocation.thread(), operation);
   }

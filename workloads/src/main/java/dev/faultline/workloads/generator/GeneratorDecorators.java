@@ -10,41 +10,42 @@ final class GeneratorDecorators {
 
   private GeneratorDecorators() {}
 
-  record Limited(Generator inner, long remaining) implements GeneratorDecorator {
+  record Limited(Generator inner, long remainingInvocations) implements GeneratorDecorator {
 
     Limited {
-      if (remaining < 0) {
-        throw new IllegalArgumentException("a limit must be at least 0, not " + remaining);
+      if (remainingInvocations < 0) {
+        throw new IllegalArgumentException(
+            "a limit must be at least 0, not " + remainingInvocations);
       }
     }
 
     @Override
     public Generator withInner(Generator next) {
-      return new Limited(next, remaining);
+      return new Limited(next, remainingInvocations);
     }
 
     @Override
     public Step next(Context context) {
-      return remaining == 0 ? Step.DONE : GeneratorDecorator.super.next(context);
+      return remainingInvocations == 0 ? Step.DONE : GeneratorDecorator.super.next(context);
     }
 
     @Override
     public Step emit(Context context, Invocation invocation, Generator rest) {
-      return new Step.Emit(invocation, new Limited(rest, remaining - 1));
+      return new Step.Emit(invocation, new Limited(rest, remainingInvocations - 1));
     }
   }
 
-  record LimitedOk(Generator inner, long remaining, Predicate<Operation> counted)
+  record LimitedOk(Generator inner, long remainingSuccesses, Predicate<Operation> countsTowardLimit)
       implements GeneratorDecorator {
 
     @Override
     public Generator withInner(Generator next) {
-      return new LimitedOk(next, remaining, counted);
+      return new LimitedOk(next, remainingSuccesses, countsTowardLimit);
     }
 
     @Override
     public Step next(Context context) {
-      return remaining <= 0 ? Step.DONE : GeneratorDecorator.super.next(context);
+      return remainingSuccesses <= 0 ? Step.DONE : GeneratorDecorator.super.next(context);
     }
 
     @Override
@@ -52,9 +53,11 @@ final class GeneratorDecorators {
       boolean counts =
           event instanceof OperationEvent.Completed completed
               && completed.outcome() instanceof Outcome.Ok
-              && counted.test(completed.operation());
+              && countsTowardLimit.test(completed.operation());
       return new LimitedOk(
-          inner.update(context, event), counts ? remaining - 1 : remaining, counted);
+          inner.update(context, event),
+          counts ? remainingSuccesses - 1 : remainingSuccesses,
+          countsTowardLimit);
     }
   }
 
@@ -87,7 +90,7 @@ final class GeneratorDecorators {
    * inner generator is not queried before that time, because the driver polls after every
    * completion and would discard the result.
    */
-  record Paced(Generator inner, double gapNanos, boolean jittered, long nextNanos)
+  record Paced(Generator inner, double gapNanos, boolean jittered, long notBeforeNanos)
       implements GeneratorDecorator {
 
     static Paced atRate(Generator inner, double perSecond) {
@@ -106,13 +109,13 @@ final class GeneratorDecorators {
 
     @Override
     public Generator withInner(Generator next) {
-      return new Paced(next, gapNanos, jittered, nextNanos);
+      return new Paced(next, gapNanos, jittered, notBeforeNanos);
     }
 
     @Override
     public Step next(Context context) {
-      return context.nowNanos() < nextNanos
-          ? new Step.Pending(this, nextNanos)
+      return context.nowNanos() < notBeforeNanos
+          ? new Step.Pending(this, notBeforeNanos)
           : GeneratorDecorator.super.next(context);
     }
 
@@ -132,67 +135,71 @@ final class GeneratorDecorators {
    * replaced by a wait for the deadline, so that the generator lasts for the whole duration and not
    * only until its last invocation.
    */
-  record TimeLimited(Generator inner, long limitNanos, long cutoffNanos)
+  record TimeLimited(Generator inner, long durationNanos, long deadlineNanos)
       implements GeneratorDecorator {
 
     static final long NOT_STARTED = Long.MIN_VALUE;
 
     TimeLimited {
-      if (limitNanos < 0) {
-        throw new IllegalArgumentException("a time limit must not be negative: " + limitNanos);
+      if (durationNanos < 0) {
+        throw new IllegalArgumentException("a time limit must not be negative: " + durationNanos);
       }
     }
 
     @Override
     public Generator withInner(Generator next) {
-      return new TimeLimited(next, limitNanos, cutoffNanos);
+      return new TimeLimited(next, durationNanos, deadlineNanos);
     }
 
     @Override
     public Step next(Context context) {
       long now = context.nowNanos();
-      if (cutoffNanos == NOT_STARTED) {
-        return new TimeLimited(inner, limitNanos, now + limitNanos).next(context);
+      if (deadlineNanos == NOT_STARTED) {
+        return new TimeLimited(inner, durationNanos, now + durationNanos).next(context);
       }
-      return now >= cutoffNanos
+      return now >= deadlineNanos
           ? Step.DONE
           : switch (GeneratorDecorator.super.next(context)) {
             case Step.Pending(Generator rest, long untilNanos) ->
-                new Step.Pending(rest, Math.min(untilNanos, cutoffNanos));
+                new Step.Pending(rest, Math.min(untilNanos, deadlineNanos));
             case Step step -> step;
           };
     }
 
     @Override
     public Step emit(Context context, Invocation invocation, Generator rest) {
-      return invocation.timeNanos() < cutoffNanos
+      return invocation.timeNanos() < deadlineNanos
           ? new Step.Emit(invocation, withInner(rest))
-          : new Step.Pending(this, cutoffNanos);
+          : new Step.Pending(this, deadlineNanos);
     }
   }
 
   /** Restarts a generator whenever it is done, for a given number of passes. */
-  record Repeated(Generator original, Generator inner, long times) implements GeneratorDecorator {
+  record Repeated(Generator original, Generator inner, long remainingPasses)
+      implements GeneratorDecorator {
 
     Repeated {
-      if (times < 0) {
-        throw new IllegalArgumentException("cannot repeat " + times + " times");
+      if (remainingPasses < 0) {
+        throw new IllegalArgumentException("cannot repeat " + remainingPasses + " times");
       }
     }
 
     @Override
     public Generator withInner(Generator next) {
-      return new Repeated(original, next, times);
+      return new Repeated(original, next, remainingPasses);
     }
 
     @Override
     // Identity shows whether the generator is still in its initial state.
     @SuppressWarnings("ReferenceEquality")
     public Step next(Context context) {
-      Step step = times == 0 ? Step.DONE : GeneratorDecorator.super.next(context);
+      Step step = remainingPasses == 0 ? Step.DONE : GeneratorDecorator.super.next(context);
       // Finish after the last pass, or if the generator is empty and would restart endlessly.
-      return step instanceof Step.Done && times > 1 && original != inner
-          ? new Repeated(original, original, times == Long.MAX_VALUE ? times : times - 1)
+      return step instanceof Step.Done && remainingPasses > 1 && original != inner
+          ? new Repeated(
+                  original,
+                  original,
+                  remainingPasses == Long.MAX_VALUE ? remainingPasses : remainingPasses - 1)
               .next(context)
           : step;
     }

@@ -32,7 +32,7 @@ final class PartitionedGenerators {
     static Generator of(Generator original, boolean perProcess) {
       return new Lazy(threads -> {
         Groups singletons = new Groups(threads, threads.size());
-        return new EachThread(original, perProcess, singletons, singletons.parts(original));
+        return new EachThread(original, perProcess, singletons, singletons.copyPerGroup(original));
       });
     }
 
@@ -73,16 +73,21 @@ final class PartitionedGenerators {
    * separate keys can be checked where one long history could not.
    */
   record PerKey(
-      Groups groups, GeneratorArray current, long nextKey, long keyCount, KeyedGenerator keys)
+      Groups groups,
+      GeneratorArray generatorsByGroup,
+      long nextKeyNumber,
+      long keyCount,
+      KeyedGenerator generatorFactory)
       implements Generator {
 
-    static Generator of(int groupCount, long keyCount, KeyedGenerator keys) {
+    static Generator of(int groupCount, long keyCount, KeyedGenerator generatorFactory) {
       if (groupCount < 1) {
         throw new IllegalArgumentException("groups must be at least 1, not " + groupCount);
       }
       return new Lazy(threads -> {
         Groups groups = new Groups(threads, groupCount);
-        return new PerKey(groups, groups.parts(ChoiceGenerators.NOTHING), 0, keyCount, keys);
+        return new PerKey(
+            groups, groups.copyPerGroup(ChoiceGenerators.NOTHING), 0, keyCount, generatorFactory);
       });
     }
 
@@ -91,29 +96,34 @@ final class PartitionedGenerators {
       if (context.free().isEmpty()) {
         return Step.Pending.untilEvent(this);
       }
-      long[] key = {nextKey};
-      return current.earliestStep(
+      long[] key = {nextKeyNumber};
+      return generatorsByGroup.earliestStep(
           // Start with the group of a random free thread, so that larger groups get a proportional
           // share.
           groups.of(context.free().any(context.random())),
           context.nowNanos(),
           group -> {
             if (!context.free().intersects(groups.threads(group))) {
-              return Step.Pending.untilEvent(current.get(group));
+              return Step.Pending.untilEvent(generatorsByGroup.get(group));
             }
             Context groupContext = context.within(groups.threads(group));
-            Step step = current.get(group).next(groupContext);
+            Step step = generatorsByGroup.get(group).next(groupContext);
             while (step instanceof Step.Done && key[0] < keyCount) {
-              step = keys.forKey(key[0]++, context.random()).next(groupContext);
+              step = generatorFactory.forKey(key[0]++, context.random()).next(groupContext);
             }
             return step;
           },
-          remaining -> new PerKey(groups, remaining, key[0], keyCount, keys));
+          remaining -> new PerKey(groups, remaining, key[0], keyCount, generatorFactory));
     }
 
     @Override
     public Generator update(Context context, OperationEvent event) {
-      return new PerKey(groups, groups.update(current, context, event), nextKey, keyCount, keys);
+      return new PerKey(
+          groups,
+          groups.update(generatorsByGroup, context, event),
+          nextKeyNumber,
+          keyCount,
+          generatorFactory);
     }
   }
 
@@ -154,7 +164,7 @@ final class PartitionedGenerators {
     }
 
     /** Returns parts in which every group starts with {@code generator}. */
-    GeneratorArray parts(Generator generator) {
+    GeneratorArray copyPerGroup(Generator generator) {
       Generator[] parts = new Generator[threads.length];
       Arrays.fill(parts, generator);
       return new GeneratorArray(parts);

@@ -11,7 +11,7 @@ import java.util.List;
  */
 public final class Reservation {
 
-  private record Part(int threads, Generator generator) {}
+  private record Part(int threadCount, Generator generator) {}
 
   private final List<Part> parts;
 
@@ -42,7 +42,7 @@ public final class Reservation {
       Generator[] assigned = new Generator[parts.size() + 1];
       int rank = 0;
       for (int i = 0; i < parts.size(); i++) {
-        int end = Math.min(threads.size(), rank + parts.get(i).threads());
+        int end = Math.min(threads.size(), rank + parts.get(i).threadCount());
         assigned[i] =
             new GeneratorDecorators.OnThreads(threads.slice(rank, end), parts.get(i).generator());
         rank = end;

@@ -62,15 +62,15 @@ public final class ThreadSet {
 
   /** Returns this set with {@code thread} added. */
   public ThreadSet with(int thread) {
-    return contains(thread) ? this : flipped(thread);
+    return contains(thread) ? this : withMembershipToggled(thread);
   }
 
   /** Returns this set without {@code thread}. */
   public ThreadSet without(int thread) {
-    return contains(thread) ? flipped(thread) : this;
+    return contains(thread) ? withMembershipToggled(thread) : this;
   }
 
-  private ThreadSet flipped(int thread) {
+  private ThreadSet withMembershipToggled(int thread) {
     BitSet next = (BitSet) bits.clone();
     next.flip(thread);
     return new ThreadSet(next);

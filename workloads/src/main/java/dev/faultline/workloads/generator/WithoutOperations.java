@@ -15,7 +15,10 @@ public record WithoutOperations(Generator inner, Predicate<Operation> isOmitted)
   private static final Outcome SKIPPED =
       new Outcome.Fail(new OperationError("skipped", "this run omits such operations", true));
 
-  /** A generator that produces nothing else must not keep the caller in an endless loop. */
+  /**
+   * The pause after an omitted operation. It prevents a busy loop if the inner generator produces
+   * nothing else.
+   */
   private static final long PAUSE_NANOS = 1_000_000;
 
   @Override

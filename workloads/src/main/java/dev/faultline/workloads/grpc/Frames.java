@@ -58,30 +58,31 @@ final class Frames {
    * Writes a frame header, and returns the buffer to which the caller must write {@code length}
    * bytes of payload.
    */
-  ByteBuf add(int type, int flags, int stream, int length) {
-    return buffer.writeMedium(length).writeByte(type).writeByte(flags).writeInt(stream);
+  ByteBuf add(int type, int flags, int streamId, int length) {
+    return buffer.writeMedium(length).writeByte(type).writeByte(flags).writeInt(streamId);
   }
 
-  void addIntFrame(int type, int stream, int number) {
-    add(type, 0, stream, Integer.BYTES).writeInt(number);
+  void addIntFrame(int type, int streamId, int payload) {
+    add(type, 0, streamId, Integer.BYTES).writeInt(payload);
   }
 
   /** Adds a request's HEADERS frame, encoded in HPACK (RFC 7541) without the dynamic table. */
   void addHeaders(
-      int stream, String scheme, String authority, String method, @Nullable Duration timeout) {
+      int streamId, String scheme, String authority, String method, @Nullable Duration timeout) {
     ByteBuf headers = Unpooled.buffer().writeByte(0x83); // POST
     headers.writeByte(scheme.equals("https") ? 0x87 : 0x86);
-    writeString(headers.writeByte(4), "/" + method);
-    writeString(headers.writeByte(1), authority);
-    writeString(headers.writeByte(0x0f).writeByte(0x10), "application/grpc"); // content-type
-    writeString(writeString(headers.writeByte(0), "te"), "trailers");
+    writeHpackString(headers.writeByte(4), "/" + method);
+    writeHpackString(headers.writeByte(1), authority);
+    writeHpackString(headers.writeByte(0x0f).writeByte(0x10), "application/grpc"); // content-type
+    writeHpackString(writeHpackString(headers.writeByte(0), "te"), "trailers");
     if (timeout != null) {
-      writeString(writeString(headers.writeByte(0), "grpc-timeout"), timeout.toMillis() + "m");
+      writeHpackString(
+          writeHpackString(headers.writeByte(0), "grpc-timeout"), timeout.toMillis() + "m");
     }
-    add(HEADERS, END_HEADERS, stream, headers.readableBytes()).writeBytes(headers);
+    add(HEADERS, END_HEADERS, streamId, headers.readableBytes()).writeBytes(headers);
   }
 
-  private static ByteBuf writeString(ByteBuf out, String text) {
+  private static ByteBuf writeHpackString(ByteBuf out, String text) {
     out.writeByte(text.length()).writeCharSequence(text, StandardCharsets.US_ASCII);
     return out;
   }

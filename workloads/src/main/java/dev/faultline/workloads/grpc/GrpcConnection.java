@@ -50,7 +50,7 @@ final class GrpcConnection implements ClientLoop.Listener {
   private final Http2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder(false);
   private final ByteBuf in = Unpooled.buffer();
   private final Frames out = new Frames();
-  private final Map<Integer, Call<?>> calls = new LinkedHashMap<>();
+  private final Map<Integer, Call<?>> callsByStreamId = new LinkedHashMap<>();
   private int lastStreamId = -1;
   private long connectionSendWindow = DEFAULT_WINDOW_BYTES;
   private int initialStreamWindow = DEFAULT_WINDOW_BYTES;
@@ -58,7 +58,7 @@ final class GrpcConnection implements ClientLoop.Listener {
   /** The number of bytes received since the last WINDOW_UPDATE was sent. */
   private int receivedBytes;
 
-  private boolean isReady;
+  private boolean hasServerSettings;
   private boolean isShutdown;
 
   /**
@@ -82,25 +82,25 @@ final class GrpcConnection implements ClientLoop.Listener {
   void close(String status, String reason) {
     isShutdown = true;
     socket.close();
-    List.copyOf(calls.values()).forEach(call -> call.fail(status, reason));
+    List.copyOf(callsByStreamId.values()).forEach(call -> call.fail(status, reason));
   }
 
   /** One gRPC call, which is an HTTP/2 stream of one or more requests and their responses. */
   final class Call<A> {
 
-    private final int stream;
+    private final int streamId;
     private final Parser<A> parser;
     private final Consumer<A> onResponse;
     private final Consumer<@Nullable CallFailure> onEnd;
     private final Runnable cancelDeadline;
-    private final ByteBuf requests = Unpooled.buffer();
-    private final ByteBuf response = Unpooled.buffer();
+    private final ByteBuf unsentRequestBytes = Unpooled.buffer();
+    private final ByteBuf unparsedResponseBytes = Unpooled.buffer();
     private long streamSendWindow = initialStreamWindow;
-    private boolean hasAllRequests;
+    private boolean isLastRequestQueued;
     private boolean isReading = true;
 
     /** The number of bytes received since this stream's last WINDOW_UPDATE was sent. */
-    private int unacknowledged;
+    private int unacknowledgedBytes;
 
     /**
      * Starts a call.
@@ -115,7 +115,7 @@ final class GrpcConnection implements ClientLoop.Listener {
         Consumer<@Nullable CallFailure> onEnd) {
       this.parser = parser(method);
       lastStreamId += 2;
-      this.stream = lastStreamId;
+      this.streamId = lastStreamId;
       this.onResponse = onResponse;
       this.onEnd = onEnd;
       this.cancelDeadline =
@@ -123,79 +123,87 @@ final class GrpcConnection implements ClientLoop.Listener {
               ? () -> {}
               : loop.schedule(
                   timeout, () -> cancel("DEADLINE_EXCEEDED", "no response before the deadline"));
-      calls.put(stream, this);
-      out.addHeaders(stream, loop.scheme(), authority, method.getFullMethodName(), timeout);
+      callsByStreamId.put(streamId, this);
+      out.addHeaders(streamId, loop.scheme(), authority, method.getFullMethodName(), timeout);
     }
 
-    void request(Message request, boolean isLast) {
-      if (!calls.containsKey(stream)) {
+    void sendRequest(Message request, boolean isLast) {
+      if (!callsByStreamId.containsKey(streamId)) {
         return;
       }
       byte[] message = request.toByteArray();
-      requests.writeByte(0).writeInt(message.length).writeBytes(message); // 0: not compressed.
-      hasAllRequests = isLast;
+      unsentRequestBytes
+          .writeByte(0)
+          .writeInt(message.length)
+          .writeBytes(message); // 0: not compressed.
+      isLastRequestQueued = isLast;
       send();
       flush();
     }
 
     /** Writes as much of the buffered requests as the flow-control windows allow. */
     private void send() {
-      while (requests.isReadable() && Math.min(connectionSendWindow, streamSendWindow) > 0) {
+      while (unsentRequestBytes.isReadable()
+          && Math.min(connectionSendWindow, streamSendWindow) > 0) {
         int maxBytes =
             (int) Math.min(MAX_FRAME_BYTES, Math.min(connectionSendWindow, streamSendWindow));
-        ByteBuf part = requests.readSlice(Math.min(maxBytes, requests.readableBytes()));
+        ByteBuf part =
+            unsentRequestBytes.readSlice(Math.min(maxBytes, unsentRequestBytes.readableBytes()));
         connectionSendWindow -= part.readableBytes();
         streamSendWindow -= part.readableBytes();
-        boolean isLast = hasAllRequests && !requests.isReadable();
-        out.add(DATA, isLast ? END_STREAM : 0, stream, part.readableBytes()).writeBytes(part);
+        boolean isLast = isLastRequestQueued && !unsentRequestBytes.isReadable();
+        out.add(DATA, isLast ? END_STREAM : 0, streamId, part.readableBytes()).writeBytes(part);
       }
     }
 
     /** Stops or resumes extending the stream's flow-control window. */
     void setReading(boolean reading) {
       isReading = reading;
-      extendWindow();
+      sendWindowUpdateIfDue();
     }
 
-    private void extendWindow() {
-      if (isReading && unacknowledged > streamWindowBytes / 2 && calls.containsKey(stream)) {
-        out.addIntFrame(WINDOW_UPDATE, stream, unacknowledged);
-        unacknowledged = 0;
+    private void sendWindowUpdateIfDue() {
+      if (isReading
+          && unacknowledgedBytes > streamWindowBytes / 2
+          && callsByStreamId.containsKey(streamId)) {
+        out.addIntFrame(WINDOW_UPDATE, streamId, unacknowledgedBytes);
+        unacknowledgedBytes = 0;
         flush();
       }
     }
 
     /** Handles the payload of a DATA frame, which may end in the middle of a message. */
     private void onData(ByteBuf part) throws InvalidProtocolBufferException {
-      unacknowledged += part.readableBytes();
-      extendWindow();
-      response.writeBytes(part);
-      while (response.readableBytes() >= MESSAGE_PREFIX_BYTES) {
-        int length = response.getInt(response.readerIndex() + 1);
-        if (response.readableBytes() < MESSAGE_PREFIX_BYTES + length) {
+      unacknowledgedBytes += part.readableBytes();
+      sendWindowUpdateIfDue();
+      unparsedResponseBytes.writeBytes(part);
+      while (unparsedResponseBytes.readableBytes() >= MESSAGE_PREFIX_BYTES) {
+        int length = unparsedResponseBytes.getInt(unparsedResponseBytes.readerIndex() + 1);
+        if (unparsedResponseBytes.readableBytes() < MESSAGE_PREFIX_BYTES + length) {
           break;
         }
-        response.skipBytes(MESSAGE_PREFIX_BYTES);
-        onResponse.accept(parser.parseFrom(ByteBufUtil.getBytes(response.readSlice(length))));
+        unparsedResponseBytes.skipBytes(MESSAGE_PREFIX_BYTES);
+        onResponse.accept(
+            parser.parseFrom(ByteBufUtil.getBytes(unparsedResponseBytes.readSlice(length))));
       }
-      response.discardReadBytes();
+      unparsedResponseBytes.discardReadBytes();
     }
 
     /** Resets the stream and fails the call, unless it has already ended. */
     void cancel(String status, String reason) {
-      if (calls.containsKey(stream)) {
-        out.addIntFrame(RST_STREAM, stream, ERROR_CANCEL);
+      if (callsByStreamId.containsKey(streamId)) {
+        out.addIntFrame(RST_STREAM, streamId, ERROR_CANCEL);
         flush();
         fail(status, reason);
       }
     }
 
     private void fail(String status, String reason) {
-      finish(new CallFailure(status, reason, isReady));
+      finish(new CallFailure(status, reason, hasServerSettings));
     }
 
     private void finish(@Nullable CallFailure failure) {
-      if (calls.remove(stream) != null) {
+      if (callsByStreamId.remove(streamId) != null) {
         cancelDeadline.run();
         onEnd.accept(failure);
       }
@@ -214,7 +222,7 @@ final class GrpcConnection implements ClientLoop.Listener {
   }
 
   private void flush() {
-    if (isReady && !out.isEmpty()) {
+    if (hasServerSettings && !out.isEmpty()) {
       socket.send(out.drain());
     }
   }
@@ -240,8 +248,8 @@ final class GrpcConnection implements ClientLoop.Listener {
         int size = in.readUnsignedMedium();
         int type = in.readByte();
         int flags = in.readByte();
-        int stream = in.readInt() & Integer.MAX_VALUE;
-        handleFrame(type, flags, stream, in.readSlice(size));
+        int streamId = in.readInt() & Integer.MAX_VALUE;
+        handleFrame(type, flags, streamId, in.readSlice(size));
       }
     } catch (Http2Exception
         | InvalidProtocolBufferException
@@ -256,9 +264,9 @@ final class GrpcConnection implements ClientLoop.Listener {
    * Handles one incoming frame. Padding and CONTINUATION frames are not supported, because gRPC
    * servers do not use them.
    */
-  private void handleFrame(int type, int flags, int stream, ByteBuf frame)
+  private void handleFrame(int type, int flags, int streamId, ByteBuf frame)
       throws Http2Exception, InvalidProtocolBufferException {
-    Call<?> call = calls.get(stream);
+    Call<?> call = callsByStreamId.get(streamId);
     switch (type) {
       case DATA -> {
         receivedBytes += frame.readableBytes();
@@ -272,9 +280,9 @@ final class GrpcConnection implements ClientLoop.Listener {
         }
       }
       case HEADERS -> {
-        Http2Headers headers = decoder.decodeHeaders(stream, frame);
+        Http2Headers headers = decoder.decodeHeaders(streamId, frame);
         if (call != null && (flags & END_STREAM) != 0) {
-          call.finish(failure(headers));
+          call.finish(failureFromTrailers(headers));
         }
       }
       case RST_STREAM -> {
@@ -296,12 +304,12 @@ final class GrpcConnection implements ClientLoop.Listener {
       case GOAWAY -> isShutdown = true; // Unanswered calls fail when the connection closes.
       case WINDOW_UPDATE -> {
         int increment = frame.readInt();
-        if (stream == 0) {
+        if (streamId == 0) {
           connectionSendWindow += increment;
         } else if (call != null) {
           call.streamSendWindow += increment;
         }
-        calls.values().forEach(Call::send);
+        callsByStreamId.values().forEach(Call::send);
         flush();
       }
       default -> {} // Other frame types need no action.
@@ -313,17 +321,19 @@ final class GrpcConnection implements ClientLoop.Listener {
       int name = settings.readUnsignedShort();
       int value = settings.readInt();
       if (name == SETTINGS_INITIAL_WINDOW_SIZE) {
-        calls.values().forEach(call -> call.streamSendWindow += value - initialStreamWindow);
+        callsByStreamId
+            .values()
+            .forEach(call -> call.streamSendWindow += value - initialStreamWindow);
         initialStreamWindow = value;
       }
     }
     out.add(SETTINGS, ACK, 0, 0);
-    isReady = true;
-    calls.values().forEach(Call::send);
+    hasServerSettings = true;
+    callsByStreamId.values().forEach(Call::send);
     flush();
   }
 
-  private static @Nullable CallFailure failure(Http2Headers trailers) {
+  private static @Nullable CallFailure failureFromTrailers(Http2Headers trailers) {
     CharSequence status = trailers.get("grpc-status");
     if (status == null) {
       return new CallFailure("UNKNOWN", "HTTP status " + trailers.status(), true);

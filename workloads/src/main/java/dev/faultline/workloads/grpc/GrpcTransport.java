@@ -119,22 +119,23 @@ public final class GrpcTransport implements EtcdTransport {
               }
             });
     if (call != null) {
-      call.request(request, /* isLast= */ true);
+      call.sendRequest(request, /* isLast= */ true);
     }
     return result;
   }
 
   @Override
-  public WatchChannel openWatchChannel(WatchRequest first, WatchChannel.Listener listener) {
-    return openWatch(first, listener, null);
+  public WatchChannel openWatchChannel(WatchRequest firstRequest, WatchChannel.Listener listener) {
+    return openWatch(firstRequest, listener, null);
   }
 
-  private WatchChannel openWatchWithTimeout(WatchRequest first, WatchChannel.Listener listener) {
-    return openWatch(first, listener, timeout);
+  private WatchChannel openWatchWithTimeout(
+      WatchRequest firstRequest, WatchChannel.Listener listener) {
+    return openWatch(firstRequest, listener, timeout);
   }
 
   private WatchChannel openWatch(
-      WatchRequest first, WatchChannel.Listener listener, @Nullable Duration lifetime) {
+      WatchRequest firstRequest, WatchChannel.Listener listener, @Nullable Duration lifetime) {
     WatchChannel channel =
         new WatchCall(
             startCall(
@@ -143,7 +144,7 @@ public final class GrpcTransport implements EtcdTransport {
                 listener::received,
                 failure ->
                     listener.ended(failure == null ? WatchChannel.closedByServer() : failure)));
-    channel.send(first);
+    channel.send(firstRequest);
     return channel;
   }
 
@@ -154,7 +155,7 @@ public final class GrpcTransport implements EtcdTransport {
     @Override
     public void send(WatchRequest request) {
       if (call != null) {
-        call.request(request, /* isLast= */ false);
+        call.sendRequest(request, /* isLast= */ false);
       }
     }
 
@@ -187,7 +188,7 @@ public final class GrpcTransport implements EtcdTransport {
       onEnd.accept(new CallFailure("CANCELLED", "the client is closed", false));
       return null;
     }
-    GrpcConnection callConnection = timeout == null ? watchConnection() : connection();
+    GrpcConnection callConnection = timeout == null ? ensureWatchConnection() : ensureConnection();
     return callConnection
     .new Call<>(
         method,
@@ -201,14 +202,14 @@ public final class GrpcTransport implements EtcdTransport {
         });
   }
 
-  private GrpcConnection connection() {
+  private GrpcConnection ensureConnection() {
     if (connection == null || connection.isShutdown()) {
       connection = new GrpcConnection(loop, node, Integer.MAX_VALUE);
     }
     return connection;
   }
 
-  private GrpcConnection watchConnection() {
+  private GrpcConnection ensureWatchConnection() {
     if (watchConnection == null || watchConnection.isShutdown()) {
       watchConnection = new GrpcConnection(loop, node, Frames.DEFAULT_WINDOW_BYTES);
     }

@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class EtcdScope {
 
+  /** The number of low bits of a lease ID that count the run's leases. */
   private static final int COUNTER_BITS = 24;
 
   /** As a range end, this means "all keys from the first one on". */
@@ -41,12 +42,15 @@ public final class EtcdScope {
 
   private final ByteString prefix;
   private final ByteString end;
+
+  /** The upper bits that all lease IDs of this run share, derived from the prefix. */
   private final long leaseTag;
+
   private final AtomicLong leaseCounter = new AtomicLong();
-  private final Set<Long> requestedLeases = ConcurrentHashMap.newKeySet();
+  private final Set<Long> openLeaseIds = ConcurrentHashMap.newKeySet();
 
   /** IDs that the server chose itself. A server that only imitates etcd may ignore ours. */
-  private final Set<Long> assignedLeases = ConcurrentHashMap.newKeySet();
+  private final Set<Long> serverAssignedLeaseIds = ConcurrentHashMap.newKeySet();
 
   /**
    * Creates the scope of the keys that start with {@code prefix}.
@@ -78,30 +82,30 @@ public final class EtcdScope {
 
   /** Reports whether the lease with this ID belongs to the run. */
   public boolean ownsLease(long id) {
-    return id >>> COUNTER_BITS == leaseTag || assignedLeases.contains(id);
+    return id >>> COUNTER_BITS == leaseTag || serverAssignedLeaseIds.contains(id);
   }
 
   /** Returns the leases that this process has requested and not seen revoked. */
   public Set<Long> openLeases() {
-    return ImmutableSet.copyOf(requestedLeases);
+    return ImmutableSet.copyOf(openLeaseIds);
   }
 
   /** Returns {@code request} with the run's next lease ID. */
   LeaseGrantRequest withLeaseId(LeaseGrantRequest request) {
     long id = (leaseTag << COUNTER_BITS) | (leaseCounter.getAndIncrement() % (1L << COUNTER_BITS));
-    requestedLeases.add(id);
+    openLeaseIds.add(id);
     return request.toBuilder().setID(id).build();
   }
 
-  void recordGranted(long id) {
+  void recordLeaseGranted(long id) {
     if (!ownsLease(id)) {
-      assignedLeases.add(id);
-      requestedLeases.add(id);
+      serverAssignedLeaseIds.add(id);
+      openLeaseIds.add(id);
     }
   }
 
-  void recordRevoked(long id) {
-    requestedLeases.remove(id);
+  void recordLeaseRevoked(long id) {
+    openLeaseIds.remove(id);
   }
 
   /** Reports whether {@code request} stays inside this scope. An unknown request never does. */
@@ -113,8 +117,8 @@ public final class EtcdScope {
           contains(put.getKey()) && (put.getLease() == 0 || ownsLease(put.getLease()));
       case TxnRequest txn ->
           txn.getCompareList().stream().allMatch(c -> contains(c.getKey(), c.getRangeEnd()))
-              && txn.getSuccessList().stream().allMatch(this::permitsStep)
-              && txn.getFailureList().stream().allMatch(this::permitsStep);
+              && txn.getSuccessList().stream().allMatch(this::permitsTxnOperation)
+              && txn.getFailureList().stream().allMatch(this::permitsTxnOperation);
       case WatchRequest watch ->
           watch.hasCreateRequest()
               ? contains(watch.getCreateRequest().getKey(), watch.getCreateRequest().getRangeEnd())
@@ -135,7 +139,7 @@ public final class EtcdScope {
     };
   }
 
-  private boolean permitsStep(RequestOp step) {
+  private boolean permitsTxnOperation(RequestOp step) {
     return switch (step.getRequestCase()) {
       case REQUEST_RANGE -> permits(step.getRequestRange());
       case REQUEST_PUT -> permits(step.getRequestPut());

@@ -60,7 +60,7 @@ public final class JetcdClientFactory implements ClientFactory {
   /** How long past the deadline to wait for gRPC before timing the operation out independently. */
   private static final Duration GRACE = Duration.ofMillis(500);
 
-  private static final long TICK_MILLIS = 100;
+  private static final long TIMER_TICK_MILLIS = 100;
 
   private final Map<String, InetSocketAddress> endpoints;
   private final Duration deadline;
@@ -78,7 +78,7 @@ public final class JetcdClientFactory implements ClientFactory {
   private final HashedWheelTimer timer =
       new HashedWheelTimer(
           Thread.ofPlatform().daemon().name("etcd-client-timer").factory(),
-          TICK_MILLIS,
+          TIMER_TICK_MILLIS,
           TimeUnit.MILLISECONDS);
 
   private volatile boolean closed;
@@ -163,31 +163,31 @@ public final class JetcdClientFactory implements ClientFactory {
                         this::runOnEventLoop,
                         deadline,
                         scope != null,
-                        watchChannels(address))),
+                        newWatchChannels(address))),
                 timer,
                 deadline.plus(GRACE)));
   }
 
-  private NettyWatchChannels watchChannels(InetSocketAddress address) {
+  private NettyWatchChannels newWatchChannels(InetSocketAddress address) {
     return new NettyWatchChannels(
         () -> {
           NettyChannelBuilder builder =
               NettyChannelBuilder.forAddress(address)
                   .eventLoopGroup(loop)
                   .channelType(NioSocketChannel.class)
-                  .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectMillis());
+                  .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectTimeoutMillis());
           if (scope != null) {
             builder.intercept(new ScopeInterceptor(scope));
           }
           return tls == null
               ? builder.usePlaintext()
-              : builder.sslContext(tls).overrideAuthority(authority(address));
+              : builder.sslContext(tls).overrideAuthority(hostAndPort(address));
         },
         loop,
         scope == null ? ByteString.EMPTY : scope.prefix());
   }
 
-  private long connectMillis() {
+  private long connectTimeoutMillis() {
     return Math.min(deadline.toMillis() + 1, Integer.MAX_VALUE);
   }
 
@@ -255,16 +255,18 @@ public final class JetcdClientFactory implements ClientFactory {
   /** Creates a jetcd client for the node at {@code address}. It connects on its first call. */
   private CompletableFuture<io.etcd.jetcd.Client> connect(InetSocketAddress address) {
     try {
-      return CompletableFuture.supplyAsync(() -> builder(address).build(), openExecutor);
+      return CompletableFuture.supplyAsync(() -> newClientBuilder(address).build(), openExecutor);
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(new IllegalStateException("the factory is closed", e));
     }
   }
 
-  private ClientBuilder builder(InetSocketAddress address) {
+  private ClientBuilder newClientBuilder(InetSocketAddress address) {
     ClientBuilder builder = io.etcd.jetcd.Client.builder();
     if (tls != null) {
-      builder.sslContext(tls).authority(authority(address)); // The certificate must name this host.
+      builder
+          .sslContext(tls)
+          .authority(hostAndPort(address)); // The certificate must name this host.
     }
     if (scope != null) {
       // gRPC calls the interceptor that was added first last, so this one is next to the wire.
@@ -279,7 +281,7 @@ public final class JetcdClientFactory implements ClientFactory {
         .retryMaxAttempts(0) // The package documentation explains this and the following settings.
         .waitForReady(false)
         .loadBalancerPolicy("pick_first")
-        .connectTimeout(Duration.ofMillis(connectMillis()))
+        .connectTimeout(Duration.ofMillis(connectTimeoutMillis()))
         .keepaliveTime(null)
         .keepaliveTimeout(null)
         .keepaliveWithoutCalls(false);
@@ -291,13 +293,13 @@ public final class JetcdClientFactory implements ClientFactory {
    */
   private static String target(InetSocketAddress address) {
     try {
-      return new URI("ip", "", "/" + authority(address), null, null).toString();
+      return new URI("ip", "", "/" + hostAndPort(address), null, null).toString();
     } catch (URISyntaxException e) {
       throw new IllegalArgumentException("invalid node address: " + address, e);
     }
   }
 
-  private static String authority(InetSocketAddress address) {
+  private static String hostAndPort(InetSocketAddress address) {
     String host =
         address.isUnresolved() ? address.getHostString() : address.getAddress().getHostAddress();
     return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();

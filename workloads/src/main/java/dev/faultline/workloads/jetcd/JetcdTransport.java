@@ -25,7 +25,7 @@ final class JetcdTransport implements EtcdTransport {
   private final Supplier<CompletableFuture<Client>> connector;
   private final Executor callExecutor;
   private final Duration deadline;
-  private final boolean shared;
+  private final boolean isClusterShared;
   private final NettyWatchChannels watchChannels;
   private CompletableFuture<Client> connection;
   private boolean needsReconnect;
@@ -39,26 +39,26 @@ final class JetcdTransport implements EtcdTransport {
    * @param callExecutor the executor on which calls start, which can be slow if the connection is
    *     not yet established
    * @param deadline the timeout of each call, including the time to connect
-   * @param shared whether other applications use the cluster too
+   * @param isClusterShared whether other applications use the cluster too
    */
   JetcdTransport(
       Supplier<CompletableFuture<Client>> connector,
       Client connection,
       Executor callExecutor,
       Duration deadline,
-      boolean shared,
+      boolean isClusterShared,
       NettyWatchChannels watchChannels) {
     this.watchChannels = watchChannels;
     this.connector = connector;
     this.connection = CompletableFuture.completedFuture(connection);
     this.callExecutor = callExecutor;
     this.deadline = deadline;
-    this.shared = shared;
+    this.isClusterShared = isClusterShared;
   }
 
   @Override
   public boolean isShared() {
-    return shared;
+    return isClusterShared;
   }
 
   @Override
@@ -68,7 +68,7 @@ final class JetcdTransport implements EtcdTransport {
     return current
         .thenComposeAsync(client -> attempt.run(() -> request.apply(client)), callExecutor)
         .exceptionally(error -> {
-          CallFailure failure = failure(error, attempt);
+          CallFailure failure = abandonAndConvertFailure(error, attempt);
           if (failure.requiresReconnect()) {
             markForReconnect(current);
           }
@@ -104,7 +104,7 @@ final class JetcdTransport implements EtcdTransport {
     needsReconnect |= failedConnection == connection;
   }
 
-  private static CallFailure failure(Throwable error, Attempt attempt) {
+  private static CallFailure abandonAndConvertFailure(Throwable error, Attempt attempt) {
     if (attempt.abandon()) {
       // It failed before jetcd made the call, for example because the factory is closed.
       return new CallFailure(Status.Code.CANCELLED.name(), error.toString(), false);

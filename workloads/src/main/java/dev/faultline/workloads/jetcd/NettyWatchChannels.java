@@ -28,7 +28,7 @@ final class NettyWatchChannels {
   /** HTTP/2's default window. gRPC's is 16 times as large and grows, so it would rarely fill up. */
   private static final int WINDOW_BYTES = (1 << 16) - 1;
 
-  private final Supplier<NettyChannelBuilder> builder;
+  private final Supplier<NettyChannelBuilder> channelBuilderFactory;
   private final Executor loop;
   private final ByteString prefix;
 
@@ -41,28 +41,29 @@ final class NettyWatchChannels {
    * @param loop runs tasks in order on one thread, and never on the caller's stack
    * @param prefix added to the keys of requests and removed from those of responses
    */
-  NettyWatchChannels(Supplier<NettyChannelBuilder> builder, Executor loop, ByteString prefix) {
-    this.builder = builder;
+  NettyWatchChannels(
+      Supplier<NettyChannelBuilder> channelBuilderFactory, Executor loop, ByteString prefix) {
+    this.channelBuilderFactory = channelBuilderFactory;
     this.loop = loop;
     this.prefix = prefix;
   }
 
-  WatchChannel open(WatchRequest first, WatchChannel.Listener listener) {
+  WatchChannel open(WatchRequest firstRequest, WatchChannel.Listener listener) {
     Stream stream = new Stream(listener);
-    execute(stream::start);
-    stream.send(first);
+    runOnLoopUnlessClosed(stream::start);
+    stream.send(firstRequest);
     return stream;
   }
 
   void close() {
-    execute(() -> {
+    runOnLoopUnlessClosed(() -> {
       if (connection != null) {
         connection.shutdownNow();
       }
     });
   }
 
-  private void execute(Runnable task) {
+  private void runOnLoopUnlessClosed(Runnable task) {
     try {
       loop.execute(task);
     } catch (RejectedExecutionException unused) {
@@ -83,7 +84,10 @@ final class NettyWatchChannels {
         .build();
   }
 
-  /** Only the keys of events are used, not those of previous values. */
+  /**
+   * Removes the prefix from the keys of events. The keys of previous values are unused, and keep
+   * it.
+   */
   private WatchResponse withoutPrefix(WatchResponse response) {
     if (prefix.isEmpty()) {
       return response;
@@ -112,9 +116,9 @@ final class NettyWatchChannels {
       ManagedChannel channel = connection;
       if (channel == null || channel.isShutdown()) {
         channel =
-            builder
+            channelBuilderFactory
                 .get()
-                .executor(NettyWatchChannels.this::execute)
+                .executor(NettyWatchChannels.this::runOnLoopUnlessClosed)
                 .flowControlWindow(WINDOW_BYTES)
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .disableRetry()
@@ -137,7 +141,7 @@ final class NettyWatchChannels {
 
     @Override
     public void send(WatchRequest request) {
-      execute(() -> {
+      runOnLoopUnlessClosed(() -> {
         if (call != null) {
           call.sendMessage(withPrefix(request));
         }
@@ -146,7 +150,7 @@ final class NettyWatchChannels {
 
     @Override
     public void setReading(boolean reading) {
-      execute(() -> {
+      runOnLoopUnlessClosed(() -> {
         isReading = reading;
         requestResponse();
       });
@@ -154,7 +158,7 @@ final class NettyWatchChannels {
 
     @Override
     public void close() {
-      execute(() -> {
+      runOnLoopUnlessClosed(() -> {
         ClientCall<WatchRequest, WatchResponse> cancelled = call;
         call = null;
         if (cancelled != null) {

@@ -31,7 +31,7 @@ final class OneAttemptInterceptor implements ClientInterceptor {
   static final Status FAILED = Status.ABORTED.withDescription("the only attempt failed");
 
   /** The status of a blocked call. */
-  static final Status VETOED = Status.ABORTED.withDescription("an operation has one attempt");
+  static final Status BLOCKED = Status.ABORTED.withDescription("an operation has one attempt");
 
   private static final Status NO_RESPONSE =
       Status.INTERNAL.withDescription("the call ended without a response");
@@ -40,16 +40,16 @@ final class OneAttemptInterceptor implements ClientInterceptor {
   public <Q, R> ClientCall<Q, R> interceptCall(
       MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
     return Attempt.claim()
-        .<ClientCall<Q, R>>map(
-            attempt -> new AttemptCall<>(next.newCall(method, attempt.options(options)), attempt))
-        .orElseGet(VetoedCall::new);
+        .<ClientCall<Q, R>>map(attempt ->
+            new AttemptCall<>(next.newCall(method, attempt.configureCallOptions(options)), attempt))
+        .orElseGet(BlockedCall::new);
   }
 
   /** The attempt's one permitted call. It drops a message that repeats the previous one. */
   private static final class AttemptCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
 
     private final Attempt attempt;
-    private @Nullable Q sentRequest;
+    private @Nullable Q lastSentRequest;
 
     AttemptCall(ClientCall<Q, R> call, Attempt attempt) {
       super(call);
@@ -66,8 +66,8 @@ final class OneAttemptInterceptor implements ClientInterceptor {
      */
     @Override
     public void sendMessage(Q message) {
-      if (!message.equals(sentRequest)) {
-        sentRequest = message;
+      if (!message.equals(lastSentRequest)) {
+        lastSentRequest = message;
         super.sendMessage(message);
       }
     }
@@ -78,7 +78,7 @@ final class OneAttemptInterceptor implements ClientInterceptor {
       extends SimpleForwardingClientCallListener<R> {
 
     private final Attempt attempt;
-    private boolean responded;
+    private boolean hasReceivedResponse;
 
     StatusRecordingListener(ClientCall.Listener<R> listener, Attempt attempt) {
       super(listener);
@@ -87,25 +87,25 @@ final class OneAttemptInterceptor implements ClientInterceptor {
 
     @Override
     public void onMessage(R message) {
-      responded = true;
+      hasReceivedResponse = true;
       super.onMessage(message);
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
       // jetcd would wait forever if a call ended with OK but without a response.
-      Status finalStatus = status.isOk() && !responded ? NO_RESPONSE : status;
+      Status finalStatus = status.isOk() && !hasReceivedResponse ? NO_RESPONSE : status;
       attempt.recordStatus(finalStatus);
       super.onClose(finalStatus.isOk() ? finalStatus : FAILED, trailers);
     }
   }
 
   /** A call that fails immediately, without sending anything. */
-  private static final class VetoedCall<Q, R> extends ClientCall<Q, R> {
+  private static final class BlockedCall<Q, R> extends ClientCall<Q, R> {
 
     @Override
     public void start(Listener<R> listener, Metadata headers) {
-      listener.onClose(VETOED, new Metadata());
+      listener.onClose(BLOCKED, new Metadata());
     }
 
     @Override
@@ -170,7 +170,7 @@ final class OneAttemptInterceptor implements ClientInterceptor {
       return claimed.compareAndSet(false, true);
     }
 
-    CallOptions options(CallOptions options) {
+    CallOptions configureCallOptions(CallOptions options) {
       return options
           .withDeadline(deadline)
           .withStreamTracerFactory(new SendTracer())

@@ -33,7 +33,11 @@ record ScopeInterceptor(EtcdScope scope) implements ClientInterceptor {
 
     private final String method;
     private final EtcdScope scope;
-    private volatile @Nullable Status refusal;
+    private volatile @Nullable Status outOfScopeStatus;
+
+    /**
+     * This call's request if it revokes a lease, which the scope records once the response arrives.
+     */
     private volatile @Nullable LeaseRevokeRequest revocation;
 
     CheckedCall(ClientCall<Q, R> call, String method, EtcdScope scope) {
@@ -50,16 +54,16 @@ record ScopeInterceptor(EtcdScope scope) implements ClientInterceptor {
             public void onMessage(R response) {
               LeaseRevokeRequest revoked = revocation;
               if (response instanceof LeaseGrantResponse granted) {
-                scope.recordGranted(granted.getID());
+                scope.recordLeaseGranted(granted.getID());
               } else if (revoked != null) {
-                scope.recordRevoked(revoked.getID());
+                scope.recordLeaseRevoked(revoked.getID());
               }
               super.onMessage(response);
             }
 
             @Override
             public void onClose(Status status, Metadata trailers) {
-              Status refused = refusal;
+              Status refused = outOfScopeStatus;
               super.onClose(refused == null ? status : refused, trailers);
             }
           },
@@ -69,14 +73,14 @@ record ScopeInterceptor(EtcdScope scope) implements ClientInterceptor {
     @Override
     @SuppressWarnings("unchecked") // A LeaseGrantRequest is replaced by another one.
     public void sendMessage(Q request) {
-      if (refusal != null) {
+      if (outOfScopeStatus != null) {
         return;
       }
       if (!scope.permits(request)) {
         String reason =
             "Faultline did not send %s: it reaches beyond the run's own keys and leases"
                 .formatted(method);
-        refusal = Status.FAILED_PRECONDITION.withDescription(reason);
+        outOfScopeStatus = Status.FAILED_PRECONDITION.withDescription(reason);
         cancel(reason, null);
         return;
       }
@@ -90,7 +94,7 @@ record ScopeInterceptor(EtcdScope scope) implements ClientInterceptor {
     /** gRPC throws if a cancelled call is half-closed. */
     @Override
     public void halfClose() {
-      if (refusal == null) {
+      if (outOfScopeStatus == null) {
         super.halfClose();
       }
     }

@@ -141,7 +141,7 @@ public sealed interface LogOperation extends StoredOperation {
   }
 
   @Override
-  default Effect on(Map<String, String> texts) {
+  default Effect on(Map<String, String> valuesByKey) {
     if (this instanceof Assign) {
       return new Effect.Seen(value());
     }
@@ -151,16 +151,17 @@ public sealed interface LogOperation extends StoredOperation {
       results.add(
           switch (step) {
             case Send send -> {
-              String stored = changed.getOrDefault(send.log(), texts.getOrDefault(send.log(), ""));
+              String stored =
+                  changed.getOrDefault(send.log(), valuesByKey.getOrDefault(send.log(), ""));
               String prefix = stored.isEmpty() ? "" : stored + ",";
               changed.put(send.log(), prefix + send.message());
-              yield sendResult(send, messages(stored).count());
+              yield sendResult(send, parseMessages(stored).count());
             }
             case Poll(SortedMap<String, Long> offsets) -> {
               SortedMap<String, List<Json>> polled = new TreeMap<>();
               offsets.forEach((log, first) -> {
                 List<Json> next = new ArrayList<>();
-                messages(texts.getOrDefault(log, ""))
+                parseMessages(valuesByKey.getOrDefault(log, ""))
                     .skip(first)
                     .limit(MAX_POLL_MESSAGES)
                     .forEach(message ->
@@ -180,7 +181,7 @@ public sealed interface LogOperation extends StoredOperation {
   /** The maximum number of messages that a poll returns per log. */
   int MAX_POLL_MESSAGES = 100;
 
-  private static Stream<Long> messages(String text) {
+  private static Stream<Long> parseMessages(String text) {
     return text.isEmpty() ? Stream.of() : Arrays.stream(text.split(",", -1)).map(Long::valueOf);
   }
 }

@@ -66,7 +66,9 @@ public final class LogWorkload {
         options -> of(name, transactional, options.of(Option.KEYS), options.of(Option.DUPLICATES)));
   }
 
-  private static Workload of(String name, boolean transactional, int logs, boolean duplicates) {
+  /** Creates the workload. {@code logs} is the number of logs. */
+  private static Workload of(
+      String name, boolean transactional, int logs, boolean allowsDuplicates) {
     List<String> names = IntStream.range(0, logs).mapToObj(log -> "log" + log).toList();
     return new StandardWorkload(
         name,
@@ -75,7 +77,7 @@ public final class LogWorkload {
                 ? List.of(Assign.class, Transaction.class)
                 : List.of(Assign.class, Send.class, Poll.class)),
         transactional ? List.of("txn", "assign") : List.of("send", "poll", "assign"),
-        KafkaChecker.NAME + (duplicates ? "=earliest" : "=earliest,idempotent"),
+        KafkaChecker.NAME + (allowsDuplicates ? "=earliest" : "=earliest,idempotent"),
         false,
         (nodes, concurrency) -> new MainPhase(names, transactional, 1, new TreeMap<>()),
         (nodes, keys) -> finalPhase(nodes.size(), keys, transactional));
@@ -85,7 +87,8 @@ public final class LogWorkload {
    * Returns the final phase, which appends a marker to each log and then polls everything. A
    * message at a later offset is needed to prove that the last acknowledged ones are missing.
    */
-  private static Generator finalPhase(int nodes, Collection<String> logs, boolean transactional) {
+  private static Generator finalPhase(
+      int nodeCount, Collection<String> logs, boolean transactional) {
     List<LogOperation> sends = new ArrayList<>();
     for (String log : logs) {
       Send marker = new Send(log, END_MARKER);
@@ -94,8 +97,9 @@ public final class LogWorkload {
     return Generators.phases(
         Generators.of(sends).untilOk(MAX_ATTEMPTS, RETRY_DELAY).timeLimit(FINAL_SEND_TIMEOUT),
         Generators.eachThread(
-                new FinalPolls(Consumer.of(logs), transactional, new TreeSet<>(logs), 0))
-            .onThreads(thread -> thread < nodes)
+                new FinalPolls(
+                    Consumer.unassignedAtOffsetZero(logs), transactional, new TreeSet<>(logs), 0))
+            .onThreads(thread -> thread < nodeCount)
             .timeLimit(FINAL_POLL_TIMEOUT));
   }
 
@@ -108,7 +112,7 @@ public final class LogWorkload {
    */
   private record Consumer(boolean assigned, SortedMap<String, Long> offsets, int emptyPolls) {
 
-    static Consumer of(Collection<String> logs) {
+    static Consumer unassignedAtOffsetZero(Collection<String> logs) {
       SortedMap<String, Long> offsets = new TreeMap<>();
       logs.forEach(log -> offsets.put(log, 0L));
       return new Consumer(false, offsets, 0);
@@ -144,13 +148,13 @@ public final class LogWorkload {
       Consumer consumer, boolean transactional, SortedSet<String> unfinished, long resumeNanos)
       implements OnDemandGenerator {
 
-    private static final int EMPTY_POLLS = 3;
-    private static final int EMPTY_POLLS_WITHOUT_MARKER = 25;
+    private static final int MAX_EMPTY_POLLS = 3;
+    private static final int MAX_EMPTY_POLLS_WITHOUT_MARKER = 25;
 
     @Override
     public Step next(Context context) {
       if (consumer.emptyPolls()
-          >= (unfinished.isEmpty() ? EMPTY_POLLS : EMPTY_POLLS_WITHOUT_MARKER)) {
+          >= (unfinished.isEmpty() ? MAX_EMPTY_POLLS : MAX_EMPTY_POLLS_WITHOUT_MARKER)) {
         return Step.DONE;
       }
       return context.nowNanos() < resumeNanos
@@ -176,14 +180,14 @@ public final class LogWorkload {
       Consumer next = consumer.after(completed);
       SortedSet<String> remaining = new TreeSet<>(unfinished);
       if (completed.outcome() instanceof Outcome.Ok(Json result, var unused)) {
-        remaining.removeIf(log -> hasMarker(result, log));
+        remaining.removeIf(log -> containsEndMarker(result, log));
       }
-      boolean pauses = !next.assigned() || next.emptyPolls() >= EMPTY_POLLS;
+      boolean pauses = !next.assigned() || next.emptyPolls() >= MAX_EMPTY_POLLS;
       return new FinalPolls(
           next, transactional, remaining, pauses ? context.nowNanos() + RETRY_DELAY.toNanos() : 0);
     }
 
-    private static boolean hasMarker(Json result, String log) {
+    private static boolean containsEndMarker(Json result, String log) {
       return Members.elements(result).stream()
           .flatMap(step -> Members.elements(step).stream())
           .flatMap(polled -> Members.elements(polled, log).stream())
@@ -216,29 +220,34 @@ public final class LogWorkload {
       if (consumer == null || !consumer.assigned()) {
         Consumer reassigned =
             consumer == null || random.nextInt(REWIND_ONE_IN) == 0
-                ? Consumer.of(randomLogs(random))
+                ? Consumer.unassignedAtOffsetZero(randomLogs(random))
                 : consumer;
         return new NextOperation(
-            new Assign(reassigned.offsets()), with(thread, reassigned.asAssigned(), nextMessage));
+            new Assign(reassigned.offsets()),
+            withConsumerAndNextMessage(thread, reassigned.asAssigned(), nextMessage));
       }
       Poll poll = new Poll(consumer.offsets());
       if (!transactional) {
         return random.nextBoolean()
             ? new NextOperation(poll, this)
-            : new NextOperation(send(random, nextMessage), with(thread, consumer, nextMessage + 1));
+            : new NextOperation(
+                sendToRandomLog(random, nextMessage),
+                withConsumerAndNextMessage(thread, consumer, nextMessage + 1));
       }
       List<LogOperation.Step> steps = new ArrayList<>();
       int sends = random.nextInt(MAX_STEPS);
       for (int i = 0; i < sends; i++) {
-        steps.add(send(random, nextMessage + i));
+        steps.add(sendToRandomLog(random, nextMessage + i));
       }
       if (sends == 0 || random.nextBoolean()) {
         steps.add(random.nextInt(steps.size() + 1), poll);
       }
-      return new NextOperation(new Transaction(steps), with(thread, consumer, nextMessage + sends));
+      return new NextOperation(
+          new Transaction(steps),
+          withConsumerAndNextMessage(thread, consumer, nextMessage + sends));
     }
 
-    private Send send(RandomGenerator random, long message) {
+    private Send sendToRandomLog(RandomGenerator random, long message) {
       return new Send(logs.get(random.nextInt(logs.size())), message);
     }
 
@@ -248,7 +257,8 @@ public final class LogWorkload {
       return subset;
     }
 
-    private MainPhase with(int thread, Consumer consumer, long newNextMessage) {
+    private MainPhase withConsumerAndNextMessage(
+        int thread, Consumer consumer, long newNextMessage) {
       SortedMap<Integer, Consumer> all = new TreeMap<>(consumers);
       all.put(thread, consumer);
       return new MainPhase(logs, transactional, newNextMessage, all);
@@ -259,7 +269,7 @@ public final class LogWorkload {
       Consumer consumer = consumers.get(completed.thread());
       return consumer == null
           ? this
-          : with(completed.thread(), consumer.after(completed), nextMessage);
+          : withConsumerAndNextMessage(completed.thread(), consumer.after(completed), nextMessage);
     }
   }
 }

@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * An operation on the stored object named {@code key}.
+ * An operation on the stored object named {@code key}. {@code f} is the operation's name in the
+ * history, and {@code storedIn} lists the keys of the store that it accesses.
  *
  * @param effect computes the operation's effect; see {@link StoredOperation#on}
  */
@@ -31,7 +32,7 @@ public record ObjectOperation(
         Json.NULL,
         true,
         List.of(key),
-        texts -> new Effect.Seen(toResult.apply(texts.getOrDefault(key, ""))));
+        valuesByKey -> new Effect.Seen(toResult.apply(valuesByKey.getOrDefault(key, ""))));
   }
 
   /**
@@ -41,11 +42,16 @@ public record ObjectOperation(
   public static ObjectOperation change(
       String f, String key, Json value, Function<String, Effect> effect) {
     return new ObjectOperation(
-        f, key, value, false, List.of(key), texts -> effect.apply(texts.getOrDefault(key, "")));
+        f,
+        key,
+        value,
+        false,
+        List.of(key),
+        valuesByKey -> effect.apply(valuesByKey.getOrDefault(key, "")));
   }
 
   @Override
-  public Effect on(Map<String, String> texts) {
-    return effect.apply(texts);
+  public Effect on(Map<String, String> valuesByKey) {
+    return effect.apply(valuesByKey);
   }
 }

@@ -65,8 +65,8 @@ public sealed interface QueueOperation extends StoredOperation {
   }
 
   @Override
-  default Effect on(Map<String, String> texts) {
-    String stored = texts.getOrDefault(key(), "");
+  default Effect on(Map<String, String> valuesByKey) {
+    String stored = valuesByKey.getOrDefault(key(), "");
     return switch (this) {
       case Enqueue(String key, long number) ->
           new Effect.Changed(

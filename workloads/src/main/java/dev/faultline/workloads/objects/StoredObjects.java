@@ -22,18 +22,18 @@ public final class StoredObjects {
   private static final String COMMA = ",";
   private static final Pattern COMMAS = Pattern.compile(COMMA);
   private static final int MAX_INCREMENT = 5;
-  private static final int ACCOUNTS = 5;
+  private static final int ACCOUNT_COUNT = 5;
   private static final long INITIAL_BALANCE = 20;
   private static final int MAX_TRANSFER = 10;
 
-  static final StoredObject QUEUE = queue("queue", List.of("enqueue", "dequeue"), Dequeue::new);
+  static final StoredObject QUEUE = queueType("queue", List.of("enqueue", "dequeue"), Dequeue::new);
 
   /**
    * An at-least-once queue. Messages may be redelivered or late, so only draining the queue proves
    * that one is lost.
    */
   static final StoredObject AT_LEAST_ONCE_QUEUE =
-      queue("at-least-once-queue", List.of("enqueue", "dequeue", "drain"), Drain::new);
+      queueType("at-least-once-queue", List.of("enqueue", "dequeue", "drain"), Drain::new);
 
   static final List<StoredObject> ALL =
       List.of(
@@ -43,7 +43,7 @@ public final class StoredObjects {
               "set",
               List.of("add", "read"),
               (name, number, random) ->
-                  random.nextBoolean() ? readSet(name) : append("add", name, number),
+                  random.nextBoolean() ? readSet(name) : appendElement("add", name, number),
               name -> List.of(readSet(name))),
           new StoredObject(
               "counter",
@@ -53,20 +53,20 @@ public final class StoredObjects {
               (name, number, random) ->
                   random.nextBoolean()
                       ? readCounter(name)
-                      : add(name, 1L + random.nextInt(MAX_INCREMENT)),
+                      : incrementCounter(name, 1L + random.nextInt(MAX_INCREMENT)),
               name -> List.of(readCounter(name))),
           QUEUE,
           new StoredObject(
               "bank",
               "Transfer money between accounts and read all balances. Checks that the total never changes.",
-              "bank=" + ACCOUNTS * INITIAL_BALANCE,
+              "bank=" + ACCOUNT_COUNT * INITIAL_BALANCE,
               List.of("transfer", "read"),
               (name, number, random) -> {
                 if (random.nextBoolean()) {
                   return readBalances(name);
                 }
-                int from = random.nextInt(ACCOUNTS);
-                int to = (from + 1 + random.nextInt(ACCOUNTS - 1)) % ACCOUNTS;
+                int from = random.nextInt(ACCOUNT_COUNT);
+                int to = (from + 1 + random.nextInt(ACCOUNT_COUNT - 1)) % ACCOUNT_COUNT;
                 return transfer(name, from, to, 1L + random.nextInt(MAX_TRANSFER));
               },
               name -> List.of(readBalances(name))),
@@ -100,19 +100,21 @@ public final class StoredObjects {
             options -> object.workload(StoredOperation.class, options));
   }
 
-  private static StoredObject queue(
-      String model, List<String> functions, Function<String, QueueOperation> finalOperation) {
+  private static StoredObject queueType(
+      String checkerModel,
+      List<String> operationNames,
+      Function<String, QueueOperation> finalOperation) {
     return new StoredObject(
         "queue",
         "Enqueue and dequeue. Checks FIFO order, and that no element is lost or duplicated.",
-        model,
-        functions,
+        checkerModel,
+        operationNames,
         (name, number, random) ->
             random.nextBoolean() ? new Dequeue(name) : new Enqueue(name, number),
         name -> List.of(finalOperation.apply(name), finalOperation.apply(name)));
   }
 
-  private static long number(String text) {
+  private static long parseNumberOrZero(String text) {
     return text.isEmpty() ? 0 : Long.parseLong(text);
   }
 
@@ -122,14 +124,14 @@ public final class StoredObjects {
    */
   private static Json parseValue(String text) {
     try {
-      return Json.of(number(text));
+      return Json.of(parseNumberOrZero(text));
     } catch (NumberFormatException unused) {
       return Json.of(text);
     }
   }
 
-  private static Effect changed(String name, String text, Json result) {
-    return new Effect.Changed(Map.of(name, text), result);
+  private static Effect writeEffect(String name, String newValue, Json result) {
+    return new Effect.Changed(Map.of(name, newValue), result);
   }
 
   private static ObjectOperation readSet(String name) {
@@ -144,23 +146,26 @@ public final class StoredObjects {
                     .toList()));
   }
 
-  private static ObjectOperation append(String f, String name, long number) {
+  private static ObjectOperation appendElement(String operationName, String name, long number) {
     Json value = Json.of(number);
     return ObjectOperation.change(
-        f,
+        operationName,
         name,
         value,
-        stored -> changed(name, (stored.isEmpty() ? "" : stored + COMMA) + number, value));
+        stored -> writeEffect(name, (stored.isEmpty() ? "" : stored + COMMA) + number, value));
   }
 
   private static ObjectOperation readCounter(String name) {
     return ObjectOperation.read(name, StoredObjects::parseValue);
   }
 
-  private static ObjectOperation add(String name, long delta) {
+  private static ObjectOperation incrementCounter(String name, long delta) {
     Json value = Json.of(delta);
     return ObjectOperation.change(
-        "add", name, value, stored -> changed(name, "" + (number(stored) + delta), value));
+        "add",
+        name,
+        value,
+        stored -> writeEffect(name, "" + (parseNumberOrZero(stored) + delta), value));
   }
 
   /** Returns an operation that issues the next ID. The object stores the last ID issued. */
@@ -169,15 +174,21 @@ public final class StoredObjects {
         "generate",
         name,
         Json.NULL,
-        stored -> changed(name, "" + (number(stored) + 1), Json.of(number(stored) + 1)));
+        stored ->
+            writeEffect(
+                name,
+                "" + (parseNumberOrZero(stored) + 1),
+                Json.of(parseNumberOrZero(stored) + 1)));
   }
 
-  private static String account(String bank, int number) {
+  private static String accountKey(String bank, int number) {
     return bank + "/" + number;
   }
 
-  private static long balance(Map<String, String> texts, String account) {
-    return texts.containsKey(account) ? number(texts.get(account)) : INITIAL_BALANCE;
+  private static long balance(Map<String, String> valuesByKey, String account) {
+    return valuesByKey.containsKey(account)
+        ? parseNumberOrZero(valuesByKey.get(account))
+        : INITIAL_BALANCE;
   }
 
   private static ObjectOperation readBalances(String bank) {
@@ -186,11 +197,11 @@ public final class StoredObjects {
         bank,
         Json.NULL,
         true,
-        IntStream.range(0, ACCOUNTS).mapToObj(number -> account(bank, number)).toList(),
-        texts -> {
+        IntStream.range(0, ACCOUNT_COUNT).mapToObj(number -> accountKey(bank, number)).toList(),
+        valuesByKey -> {
           Map<String, Json> balances = new LinkedHashMap<>();
-          for (int i = 0; i < ACCOUNTS; i++) {
-            balances.put(Integer.toString(i), Json.of(balance(texts, account(bank, i))));
+          for (int i = 0; i < ACCOUNT_COUNT; i++) {
+            balances.put(Integer.toString(i), Json.of(balance(valuesByKey, accountKey(bank, i))));
           }
           return new Effect.Seen(new Json.Obj(balances));
         });
@@ -201,8 +212,8 @@ public final class StoredObjects {
    * can run concurrently.
    */
   private static ObjectOperation transfer(String bank, int from, int to, long amount) {
-    String payer = account(bank, from);
-    String payee = account(bank, to);
+    String payer = accountKey(bank, from);
+    String payee = accountKey(bank, to);
     Json.Obj value =
         new Json.Obj(Map.of("from", Json.of(from)))
             .with("to", Json.of(to))
@@ -213,11 +224,11 @@ public final class StoredObjects {
         value,
         false,
         List.of(payer, payee),
-        texts -> {
-          long payerBalance = balance(texts, payer);
+        valuesByKey -> {
+          long payerBalance = balance(valuesByKey, payer);
           Map<String, String> newBalances = new LinkedHashMap<>();
           newBalances.put(payer, Long.toString(payerBalance - amount));
-          newBalances.put(payee, Long.toString(balance(texts, payee) + amount));
+          newBalances.put(payee, Long.toString(balance(valuesByKey, payee) + amount));
           return payerBalance < amount
               ? new Effect.Refused(
                   new OperationError(

@@ -70,7 +70,7 @@ public record RegisterWorkload(
           Values::fromLabel,
           Values::label);
 
-  public static final Option<Integer> READERS =
+  public static final Option<Integer> READER_PERCENT =
       Option.number(
           "readers",
           "50",
@@ -79,7 +79,7 @@ public record RegisterWorkload(
           0,
           100);
 
-  private static final Option<Integer> COMPARE_AND_SETS =
+  private static final Option<Integer> CAS_WEIGHT =
       Option.number(
           "cas",
           "2",
@@ -93,18 +93,18 @@ public record RegisterWorkload(
       new WorkloadFactory(
           "register",
           "Read, write and compare-and-set single keys. Checks linearizability.",
-          List.of(Option.KEYS, Option.OPERATIONS_PER_KEY, VALUES, READERS, COMPARE_AND_SETS),
+          List.of(Option.KEYS, Option.OPERATIONS_PER_KEY, VALUES, READER_PERCENT, CAS_WEIGHT),
           options ->
               new RegisterWorkload(
                   options.of(Option.KEYS),
                   options.of(Option.OPERATIONS_PER_KEY),
                   options.of(VALUES),
-                  options.of(READERS) / 100.0,
-                  options.of(COMPARE_AND_SETS)));
+                  options.of(READER_PERCENT) / 100.0,
+                  options.of(CAS_WEIGHT)));
 
   private static final int READ_WEIGHT = 1;
   private static final int WRITE_WEIGHT = 2;
-  private static final int SMALL_VALUES = 5;
+  private static final int SMALL_VALUE_COUNT = 5;
 
   /** One in this many keys stays in use for the whole run. */
   private static final int LONG_LIVED_KEY_ONE_IN = 4;
@@ -135,42 +135,46 @@ public record RegisterWorkload(
     Option.requireThreads(keys, concurrency);
     // Groups differ by one thread at most; the smaller size decides, so that every group writes.
     int threadsPerKey = concurrency / keys;
-    int readers = Math.min((int) (threadsPerKey * readerFraction), threadsPerKey - 1);
+    int readerCount = Math.min((int) (threadsPerKey * readerFraction), threadsPerKey - 1);
     Generator perKey =
         Generators.perKey(
-            keys, (number, random) -> keyGenerator(number, threadsPerKey, readers, random));
+            keys,
+            (keyNumber, random) -> keyGenerator(keyNumber, threadsPerKey, readerCount, random));
     return values == Values.UNIQUE ? new UniqueValues(perKey, 1) : perKey;
   }
 
-  private static String name(long number) {
-    return "k" + number;
+  /** Returns the name of the key with this number, such as {@code k3}. */
+  private static String name(long keyNumber) {
+    return "k" + keyNumber;
   }
 
   /** Returns the generator for one key and its group of threads. */
-  private Generator keyGenerator(long number, int threads, int readers, RandomGenerator random) {
-    String key = name(number);
+  private Generator keyGenerator(
+      long keyNumber, int threadCount, int readerCount, RandomGenerator random) {
+    String key = name(keyNumber);
     Generator reads = Generators.draw(unused -> new Operation.Read(key));
     Generator readerReads =
-        Generators.draw(context -> new Operation.Read(keyToRead(number, context.random())));
+        Generators.draw(
+            context -> new Operation.Read(currentOrRandomEarlierKey(keyNumber, context.random())));
     Generator writes =
-        Generators.draw(context -> new Operation.Write(key, smallValue(context.random())));
+        Generators.draw(context -> new Operation.Write(key, randomSmallValue(context.random())));
     // AdaptiveKeyGenerator fills in the expected value.
     Generator casOperations =
         Generators.draw(
-            context -> new Operation.CompareAndSet(key, 0, smallValue(context.random())));
+            context -> new Operation.CompareAndSet(key, 0, randomSmallValue(context.random())));
     int[] weights = {READ_WEIGHT, WRITE_WEIGHT, casWeight};
     // Rotate the readers with each key, or some nodes would never receive writes.
-    IntPredicate isReader = thread -> (thread + number) % threads < readers;
+    IntPredicate isReader = thread -> (thread + keyNumber) % threadCount < readerCount;
     // Odd keys keep writing during an outage, to show what happens to delayed writes.
     Generator group =
         new AdaptiveKeyGenerator(
             key,
-            number % 2 == 0,
+            keyNumber % 2 == 0,
             Generators.any(
                 readerReads.onThreads(isReader),
                 Generators.mix(weights, reads, writes, casOperations)
                     .onThreads(isReader.negate())));
-    return isLongLived(number)
+    return isLongLived(keyNumber)
         ? group
         : OperationLimit.jittered(key, group, operationsPerKey, random);
   }
@@ -179,20 +183,20 @@ public record RegisterWorkload(
    * Reports whether the key stays in use for the whole run. This needs unique values, because a
    * long history of small values is too ambiguous to check.
    */
-  private boolean isLongLived(long number) {
+  private boolean isLongLived(long keyNumber) {
     return values == Values.UNIQUE
         && keys > 1
-        && number < Math.max(1, keys / LONG_LIVED_KEY_ONE_IN);
+        && keyNumber < Math.max(1, keys / LONG_LIVED_KEY_ONE_IN);
   }
 
-  private static String keyToRead(long number, RandomGenerator random) {
-    return number > 0 && random.nextInt(OLD_KEY_READ_ONE_IN) == 0
-        ? name(random.nextLong(number))
-        : name(number);
+  private static String currentOrRandomEarlierKey(long keyNumber, RandomGenerator random) {
+    return keyNumber > 0 && random.nextInt(OLD_KEY_READ_ONE_IN) == 0
+        ? name(random.nextLong(keyNumber))
+        : name(keyNumber);
   }
 
-  private static long smallValue(RandomGenerator random) {
-    return random.nextInt(SMALL_VALUES);
+  private static long randomSmallValue(RandomGenerator random) {
+    return random.nextInt(SMALL_VALUE_COUNT);
   }
 
   @Override
@@ -212,14 +216,15 @@ public record RegisterWorkload(
     public Step emit(Context context, Invocation invocation, Generator rest) {
       return switch (invocation.operation()) {
         case Operation.Write(String key, long unused) ->
-            emitAndAdvance(new Operation.Write(key, nextValue), invocation, rest);
+            emitAndIncrementValue(new Operation.Write(key, nextValue), invocation, rest);
         case Operation.CompareAndSet(String key, long expected, long unused) ->
-            emitAndAdvance(new Operation.CompareAndSet(key, expected, nextValue), invocation, rest);
+            emitAndIncrementValue(
+                new Operation.CompareAndSet(key, expected, nextValue), invocation, rest);
         case Operation unused -> GeneratorDecorator.super.emit(context, invocation, rest);
       };
     }
 
-    private Step emitAndAdvance(Operation operation, Invocation invocation, Generator rest) {
+    private Step emitAndIncrementValue(Operation operation, Invocation invocation, Generator rest) {
       return new Step.Emit(
           GeneratorDecorator.withOperation(operation, invocation),
           new UniqueValues(rest, nextValue + 1));

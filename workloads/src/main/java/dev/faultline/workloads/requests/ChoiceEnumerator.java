@@ -10,8 +10,11 @@ import java.util.List;
 final class ChoiceEnumerator {
 
   private final List<Boolean> decisions = new ArrayList<>();
+
+  /** The index in {@code decisions} of the next choice of this round. */
   private int position;
 
+  /** Returns the next choice of the current combination. A new choice is first tried as false. */
   boolean choose() {
     if (position == decisions.size()) {
       decisions.add(false);

@@ -38,6 +38,8 @@ record RandomRequests(
     implements OnDemandGenerator {
 
   private static final int REQUESTS_PER_GROUP = 60;
+
+  /** A group ends early once it has more indeterminate requests than this. */
   private static final int MAX_INDETERMINATE = 1;
 
   /**
@@ -75,7 +77,7 @@ record RandomRequests(
         new RequestOperation(
             group,
             remaining == SHORT_LEASE_AT && !excluded.contains(RequestType.LEASE)
-                ? grant(SHORT_TTL_SECONDS)
+                ? leaseGrant(SHORT_TTL_SECONDS)
                 : shortLease != 0 ? putShortLeaseKey() : allowedRequest(context.random())),
         new RandomRequests(group, excluded, leases, 0, revisions, remaining - 1, indeterminate));
   }
@@ -88,7 +90,8 @@ record RandomRequests(
       return this;
     }
     if (!(completed.outcome() instanceof Outcome.Ok(Json.Obj response, var unused))) {
-      boolean mayTakeEffect = completed.outcome() instanceof Outcome.Info && !request.has("get");
+      boolean mayTakeEffect =
+          completed.outcome() instanceof Outcome.Info && !request.hasMember("get");
       return new RandomRequests(
           group,
           excluded,
@@ -135,20 +138,25 @@ record RandomRequests(
     }
   }
 
+  /** Returns a random request, which may be of an excluded type. */
   private StoreRequest request(RandomGenerator random) {
     return switch (random.nextInt(20)) {
-      case 0, 1, 2, 3, 4 -> put(random);
-      case 5, 6, 7, 8, 9 -> get(random);
-      case 10, 11 -> delete(random);
-      case 12, 13 -> lease(random);
+      case 0, 1, 2, 3, 4 -> randomPut(random);
+      case 5, 6, 7, 8, 9 -> randomGet(random);
+      case 10, 11 -> randomDelete(random);
+      case 12, 13 -> randomLeaseRequest(random);
       case 14 ->
           revisions.isEmpty() || random.nextInt(4) > 0
-              ? get(random)
+              ? randomGet(random)
               : request(StoreRequest.COMPACT, Json.of(pick(revisions, random)), Map.of());
-      default -> transaction(random, 0);
+      default -> randomTransaction(random, 0);
     };
   }
 
+  /**
+   * Builds a request whose first JSON member is {@code typeName: value}, followed by {@code
+   * options}.
+   */
   private static StoreRequest request(String typeName, Json value, Map<String, Json> options) {
     Map<String, Json> members = new LinkedHashMap<>();
     members.put(typeName, value);
@@ -160,22 +168,22 @@ record RandomRequests(
     return candidates.get(random.nextInt(candidates.size()));
   }
 
-  private static Json key(RandomGenerator random) {
+  private static Json randomKey(RandomGenerator random) {
     return Json.of(pick(KEYS, random));
   }
 
-  private static Json value(RandomGenerator random) {
+  private static Json randomValue(RandomGenerator random) {
     return Json.of(Integer.toString(random.nextInt(4)));
   }
 
-  private StoreRequest put(RandomGenerator random) {
+  private StoreRequest randomPut(RandomGenerator random) {
     Map<String, Json> options = new LinkedHashMap<>();
-    options.put("value", value(random));
+    options.put("value", randomValue(random));
     if (!leases.isEmpty() && random.nextInt(3) == 0) {
       options.put("lease", Json.of(pick(leases, random)));
     }
     maybeAddFlag("previous", 3, options, random);
-    return request(StoreRequest.PUT, key(random), options);
+    return request(StoreRequest.PUT, randomKey(random), options);
   }
 
   private static void maybeAddFlag(
@@ -186,7 +194,7 @@ record RandomRequests(
   }
 
   /** Returns a random read, usually of a range, with random options. */
-  private StoreRequest get(RandomGenerator random) {
+  private StoreRequest randomGet(RandomGenerator random) {
     Map<String, Json> options = new LinkedHashMap<>();
     if (random.nextInt(4) > 0) {
       options.put("to", Json.of(pick(RANGE_ENDS, random)));
@@ -204,24 +212,24 @@ record RandomRequests(
       String revisionOption = random.nextBoolean() ? "at" : "least-modified";
       options.put(revisionOption, Json.of(pick(revisions, random)));
     }
-    return request(StoreRequest.GET, key(random), options);
+    return request(StoreRequest.GET, randomKey(random), options);
   }
 
-  private static StoreRequest delete(RandomGenerator random) {
+  private static StoreRequest randomDelete(RandomGenerator random) {
     Map<String, Json> options = new LinkedHashMap<>();
     if (random.nextInt(3) == 0) {
       options.put("to", Json.of(pick(RANGE_ENDS, random)));
     }
     maybeAddFlag("previous", 2, options, random);
-    return request(StoreRequest.DELETE, key(random), options);
+    return request(StoreRequest.DELETE, randomKey(random), options);
   }
 
   /**
    * Returns a random lease request. These leases outlast the run, so only a revocation ends them.
    */
-  private StoreRequest lease(RandomGenerator random) {
+  private StoreRequest randomLeaseRequest(RandomGenerator random) {
     if (leases.isEmpty() || random.nextBoolean()) {
-      return grant(StoreModel.LONG_TTL_SECONDS);
+      return leaseGrant(StoreModel.LONG_TTL_SECONDS);
     }
     String typeName = random.nextInt(3) == 0 ? StoreRequest.RENEW : StoreRequest.REVOKE;
     return request(typeName, Json.of(pick(leases, random)), Map.of());
@@ -234,26 +242,26 @@ record RandomRequests(
         Map.of("lease", Json.of(shortLease)));
   }
 
-  private static StoreRequest grant(long seconds) {
-    return request(StoreRequest.GRANT, Json.of(seconds), Map.of());
+  private static StoreRequest leaseGrant(long ttlSeconds) {
+    return request(StoreRequest.GRANT, Json.of(ttlSeconds), Map.of());
   }
 
-  private StoreRequest transaction(RandomGenerator random, int depth) {
+  private StoreRequest randomTransaction(RandomGenerator random, int nestingDepth) {
     List<Json> conditions = new ArrayList<>();
     for (int i = random.nextInt(3); i > 0; i--) {
-      conditions.add(condition(random).json());
+      conditions.add(randomCondition(random).json());
     }
     Map<String, Json> branches = new LinkedHashMap<>();
-    branches.put("then", operations(random, depth));
-    branches.put("else", operations(random, depth));
+    branches.put("then", randomBranchOperations(random, nestingDepth));
+    branches.put("else", randomBranchOperations(random, nestingDepth));
     return request(StoreRequest.IF, new Json.Array(conditions), branches);
   }
 
-  private Condition condition(RandomGenerator random) {
+  private Condition randomCondition(RandomGenerator random) {
     String target = pick(COMPARE_TARGETS, random);
     Json operand =
         switch (target) {
-          case "value" -> value(random);
+          case "value" -> randomValue(random);
           case "version" -> Json.of(random.nextInt(3));
           default ->
               Json.of(revisions.isEmpty() || random.nextBoolean() ? 0 : pick(revisions, random));
@@ -261,15 +269,15 @@ record RandomRequests(
     return new Condition(target, pick(KEYS, random), pick(OPERATORS, random), operand);
   }
 
-  private Json operations(RandomGenerator random, int depth) {
+  private Json randomBranchOperations(RandomGenerator random, int nestingDepth) {
     List<Json> operations = new ArrayList<>();
     for (int i = random.nextInt(4); i > 0; i--) {
       StoreRequest operation =
-          switch (random.nextInt(depth == 0 ? 7 : 6)) {
-            case 0, 1, 2 -> put(random);
-            case 3, 4 -> get(random);
-            case 5 -> delete(random);
-            default -> transaction(random, depth + 1);
+          switch (random.nextInt(nestingDepth == 0 ? 7 : 6)) {
+            case 0, 1, 2 -> randomPut(random);
+            case 3, 4 -> randomGet(random);
+            case 5 -> randomDelete(random);
+            default -> randomTransaction(random, nestingDepth + 1);
           };
       operations.add(operation.json());
     }

@@ -32,18 +32,22 @@ final class RequestEvaluation {
   private static final Json.Obj EMPTY_RESPONSE = new Json.Obj(Map.of());
 
   private final Store initialState;
+
+  /** Decides the comparisons whose result depends on an unknown revision. */
   private final ChoiceEnumerator choices;
 
   /** The revision in the actual response, or {@link Store#UNKNOWN} if there was none. */
   private final long reportedRevision;
 
   private final TreeMap<String, KeyState> keys;
+
+  /** The live leases by ID; true for a short lease, which may expire at any time. */
   private final TreeMap<Long, Boolean> leases;
 
   /** The keys before the request. */
   private final SortedMap<String, KeyState> keysBefore;
 
-  private boolean wrote;
+  private boolean hasChangedKeys;
 
   /** Whether the request refers to a lease that does not exist, and so has no effect. */
   private boolean leaseMissing;
@@ -73,6 +77,7 @@ final class RequestEvaluation {
             : initialState.keys();
   }
 
+  /** Revokes a lease and deletes its keys. */
   private void end(long lease) {
     leases.remove(lease);
     keys.values().removeIf(keyState -> keyState.lease() == lease);
@@ -86,17 +91,17 @@ final class RequestEvaluation {
     }
     keys.clear();
     keys.putAll(keysBefore);
-    wrote = false;
-    return leaseNotFound();
+    hasChangedKeys = false;
+    return leaseNotFoundResponse();
   }
 
-  static Json leaseNotFound() {
+  static Json leaseNotFoundResponse() {
     return new Json.Obj(Map.of("refused", Json.of("there is no such lease")));
   }
 
   /** Returns the resulting state, or null if the revision in the actual response is too low. */
   @Nullable Store end() {
-    long minRevision = initialState.revision() + (wrote ? 1 : 0);
+    long minRevision = initialState.revision() + (hasChangedKeys ? 1 : 0);
     if (reportedRevision == UNKNOWN) {
       return new Store(keys, leases, minRevision, initialState.past());
     }
@@ -115,9 +120,9 @@ final class RequestEvaluation {
 
   private Json apply(StoreRequest request) {
     return switch (request.type()) {
-      case StoreRequest.PUT -> put(request);
-      case StoreRequest.GET -> get(request);
-      case StoreRequest.DELETE -> delete(request);
+      case StoreRequest.PUT -> applyPut(request);
+      case StoreRequest.GET -> applyGet(request);
+      case StoreRequest.DELETE -> applyDelete(request);
       case StoreRequest.IF -> transact(request);
       case StoreRequest.RENEW -> {
         leaseMissing |= !leases.containsKey(request.number(StoreRequest.RENEW));
@@ -127,7 +132,7 @@ final class RequestEvaluation {
         leaseMissing |= !leases.containsKey(request.number(StoreRequest.REVOKE));
         int sizeBefore = keys.size();
         end(request.number(StoreRequest.REVOKE));
-        wrote |= keys.size() < sizeBefore;
+        hasChangedKeys |= keys.size() < sizeBefore;
         yield EMPTY_RESPONSE;
       }
       default -> throw new IllegalArgumentException("unknown request: " + request.type());
@@ -139,7 +144,7 @@ final class RequestEvaluation {
     leases.put(lease, isShort);
   }
 
-  private Json put(StoreRequest request) {
+  private Json applyPut(StoreRequest request) {
     String key = request.text(StoreRequest.PUT);
     long lease = request.number("lease");
     leaseMissing |= lease != 0 && !leases.containsKey(lease);
@@ -153,19 +158,19 @@ final class RequestEvaluation {
             revision,
             previous == null ? 1 : previous.version() + 1,
             lease));
-    wrote = true;
-    return previous == null || !request.has("previous")
+    hasChangedKeys = true;
+    return previous == null || !request.hasMember("previous")
         ? EMPTY_RESPONSE
-        : new Json.Obj(Map.of("was", json(key, previous, true)));
+        : new Json.Obj(Map.of("was", keyValueJson(key, previous, true)));
   }
 
-  private Json delete(StoreRequest request) {
+  private Json applyDelete(StoreRequest request) {
     SortedMap<String, KeyState> deleted = new TreeMap<>(range(keys, request, StoreRequest.DELETE));
     deleted.keySet().forEach(keys::remove);
-    wrote |= !deleted.isEmpty();
+    hasChangedKeys |= !deleted.isEmpty();
     Json.Obj response = EMPTY_RESPONSE.with("count", Json.of(deleted.size()));
-    return request.has("previous")
-        ? response.with("found", json(List.copyOf(deleted.entrySet()), true))
+    return request.hasMember("previous")
+        ? response.with("found", keyValueJson(List.copyOf(deleted.entrySet()), true))
         : response;
   }
 
@@ -173,13 +178,13 @@ final class RequestEvaluation {
   private static SortedMap<String, KeyState> range(
       SortedMap<String, KeyState> keys, StoreRequest request, String typeName) {
     String from = request.text(typeName);
-    String to = request.has("to") ? request.text("to") : from + '\0';
+    String to = request.hasMember("to") ? request.text("to") : from + '\0';
     return from.compareTo(to) < 0 ? keys.subMap(from, to) : new TreeMap<>();
   }
 
   // ---- reading
 
-  private Json get(StoreRequest request) {
+  private Json applyGet(StoreRequest request) {
     long revision = request.number("at");
     SortedMap<String, KeyState> visibleKeys = keys;
     if (revision != 0) {
@@ -199,36 +204,38 @@ final class RequestEvaluation {
     List<Map.Entry<String, KeyState>> found =
         new ArrayList<>(range(visibleKeys, request, StoreRequest.GET).entrySet());
     Json.Obj response = EMPTY_RESPONSE.with("count", Json.of(found.size()));
-    if (request.has("count-only")) {
+    if (request.hasMember("count-only")) {
       return response;
     }
     String sortTarget = request.text("by");
     boolean needsRevisions =
         sortTarget.equals("created")
             || sortTarget.equals("modified")
-            || request.has("least-modified");
+            || request.hasMember("least-modified");
     if (needsRevisions && found.stream().anyMatch(entry -> hasUnknownRevision(entry.getValue()))) {
       return response.with("more", Json.NULL).with("found", Json.NULL);
     }
-    if (request.has("least-modified")) {
+    if (request.hasMember("least-modified")) {
       found.removeIf(entry -> entry.getValue().modRevision() < request.number("least-modified"));
     }
     if (!sortTarget.isEmpty()) {
-      Comparator<Map.Entry<String, KeyState>> order = order(sortTarget);
-      found.sort(request.has("descend") ? order.reversed() : order);
+      Comparator<Map.Entry<String, KeyState>> order = comparatorFor(sortTarget);
+      found.sort(request.hasMember("descend") ? order.reversed() : order);
     }
     int limit = (int) request.number("limit");
     boolean more = limit > 0 && found.size() > limit;
     return response
         .with("more", Json.of(more))
-        .with("found", json(more ? found.subList(0, limit) : found, !request.has("keys-only")));
+        .with(
+            "found",
+            keyValueJson(more ? found.subList(0, limit) : found, !request.hasMember("keys-only")));
   }
 
   private static boolean hasUnknownRevision(KeyState keyState) {
     return keyState.createRevision() < 0 || keyState.modRevision() < 0;
   }
 
-  private static Comparator<Map.Entry<String, KeyState>> order(String sortTarget) {
+  private static Comparator<Map.Entry<String, KeyState>> comparatorFor(String sortTarget) {
     return switch (sortTarget) {
       case "value" -> comparing(entry -> entry.getValue().value());
       case "version" -> comparingLong(entry -> entry.getValue().version());
@@ -238,23 +245,25 @@ final class RequestEvaluation {
     };
   }
 
-  private static Json json(List<Map.Entry<String, KeyState>> entries, boolean withValues) {
+  private static Json keyValueJson(List<Map.Entry<String, KeyState>> entries, boolean withValues) {
     return new Json.Array(
-        entries.stream().map(entry -> json(entry.getKey(), entry.getValue(), withValues)).toList());
+        entries.stream()
+            .map(entry -> keyValueJson(entry.getKey(), entry.getValue(), withValues))
+            .toList());
   }
 
   /** Returns the JSON form of a key-value entry in a response. */
-  static Json json(String key, KeyState keyState, boolean withValue) {
+  static Json keyValueJson(String key, KeyState keyState, boolean withValue) {
     return Json.array(
         Json.of(key),
         Json.of(withValue ? keyState.value() : ""),
-        revision(keyState.createRevision()),
-        revision(keyState.modRevision()),
+        revisionJsonOrWildcard(keyState.createRevision()),
+        revisionJsonOrWildcard(keyState.modRevision()),
         Json.of(keyState.version()),
         Json.of(keyState.lease()));
   }
 
-  private static Json revision(long revision) {
+  private static Json revisionJsonOrWildcard(long revision) {
     return revision < 0 ? Json.NULL : Json.of(revision);
   }
 
@@ -270,7 +279,7 @@ final class RequestEvaluation {
       holds &= holds(condition, keysBefore.getOrDefault(condition.key(), KeyState.ABSENT));
     }
     List<Json> responses = new ArrayList<>();
-    for (StoreRequest each : request.requests(holds ? "then" : "else")) {
+    for (StoreRequest each : request.branchRequests(holds ? "then" : "else")) {
       responses.add(apply(each));
     }
     Map<String, Json> response = new LinkedHashMap<>();
@@ -303,12 +312,12 @@ final class RequestEvaluation {
         : choices.choose();
   }
 
-  private static boolean holds(String operator, int order) {
+  private static boolean holds(String operator, int comparisonResult) {
     return switch (operator) {
-      case "=" -> order == 0;
-      case "!" -> order != 0;
-      case "<" -> order < 0;
-      case ">" -> order > 0;
+      case "=" -> comparisonResult == 0;
+      case "!" -> comparisonResult != 0;
+      case "<" -> comparisonResult < 0;
+      case ">" -> comparisonResult > 0;
       default -> throw new IllegalArgumentException("unknown sign: " + operator);
     };
   }

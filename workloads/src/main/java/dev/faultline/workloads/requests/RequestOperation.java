@@ -86,7 +86,7 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
         .exceptionally(error -> {
           CallFailure failure = CallFailure.of(error);
           return ErrorTable.etcd().classify(failure).code().equals("not-found")
-              ? new Outcome.Ok(RequestEvaluation.leaseNotFound(), null)
+              ? new Outcome.Ok(RequestEvaluation.leaseNotFoundResponse(), null)
               : ErrorTable.etcd().outcome(this, failure);
         });
   }
@@ -128,9 +128,9 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
       case StoreRequest.IF ->
           kvClient
               .txn()
-              .If(conditions(request))
-              .Then(operations(request, "then"))
-              .Else(operations(request, "else"))
+              .If(toEtcdComparisons(request))
+              .Then(toEtcdOps(request, "then"))
+              .Else(toEtcdOps(request, "else"))
               .commit()
               .thenApply(response ->
                   withRevision(
@@ -167,13 +167,13 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
 
   // ---- requests
 
-  private ByteSequence prefixedKey(StoreRequest storeRequest, String member) {
-    return bytes(group + "/" + storeRequest.text(member));
+  private ByteSequence prefixedKey(StoreRequest storeRequest, String keyMemberName) {
+    return bytes(group + "/" + storeRequest.text(keyMemberName));
   }
 
   private static PutOption putOption(StoreRequest storeRequest) {
     PutOption.Builder option = PutOption.builder().withLeaseId(storeRequest.number("lease"));
-    return storeRequest.has("previous") ? option.withPrevKV().build() : option.build();
+    return storeRequest.hasMember("previous") ? option.withPrevKV().build() : option.build();
   }
 
   private GetOption getOption(StoreRequest storeRequest) {
@@ -181,15 +181,15 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
         GetOption.builder()
             .withLimit(storeRequest.number("limit"))
             .withRevision(storeRequest.number("at"))
-            .withKeysOnly(storeRequest.has("keys-only"))
-            .withCountOnly(storeRequest.has("count-only"))
+            .withKeysOnly(storeRequest.hasMember("keys-only"))
+            .withCountOnly(storeRequest.hasMember("count-only"))
             .withMinModRevision(storeRequest.number("least-modified"));
-    if (storeRequest.has("to")) {
+    if (storeRequest.hasMember("to")) {
       option.withRange(prefixedKey(storeRequest, "to"));
     }
-    if (storeRequest.has("by")) {
+    if (storeRequest.hasMember("by")) {
       option
-          .withSortOrder(storeRequest.has("descend") ? SortOrder.DESCEND : SortOrder.ASCEND)
+          .withSortOrder(storeRequest.hasMember("descend") ? SortOrder.DESCEND : SortOrder.ASCEND)
           .withSortField(
               switch (storeRequest.text("by")) {
                 case "value" -> SortTarget.VALUE;
@@ -203,17 +203,18 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
   }
 
   private DeleteOption deleteOption(StoreRequest storeRequest) {
-    DeleteOption.Builder option = DeleteOption.builder().withPrevKV(storeRequest.has("previous"));
-    return storeRequest.has("to")
+    DeleteOption.Builder option =
+        DeleteOption.builder().withPrevKV(storeRequest.hasMember("previous"));
+    return storeRequest.hasMember("to")
         ? option.withRange(prefixedKey(storeRequest, "to")).build()
         : option.build();
   }
 
-  private Cmp[] conditions(StoreRequest storeRequest) {
-    return storeRequest.conditions().stream().map(this::condition).toArray(Cmp[]::new);
+  private Cmp[] toEtcdComparisons(StoreRequest storeRequest) {
+    return storeRequest.conditions().stream().map(this::toEtcdComparison).toArray(Cmp[]::new);
   }
 
-  private Cmp condition(Condition condition) {
+  private Cmp toEtcdComparison(Condition condition) {
     long number = condition.operand() instanceof Json.Int(long value) ? value : 0;
     return new Cmp(
         bytes(group + "/" + condition.key()),
@@ -231,11 +232,11 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
         });
   }
 
-  private Op[] operations(StoreRequest storeRequest, String branch) {
-    return storeRequest.requests(branch).stream().map(this::operation).toArray(Op[]::new);
+  private Op[] toEtcdOps(StoreRequest storeRequest, String branch) {
+    return storeRequest.branchRequests(branch).stream().map(this::toEtcdOp).toArray(Op[]::new);
   }
 
-  private Op operation(StoreRequest storeRequest) {
+  private Op toEtcdOp(StoreRequest storeRequest) {
     return switch (storeRequest.type()) {
       case StoreRequest.PUT ->
           Op.put(
@@ -248,9 +249,9 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
           Op.delete(prefixedKey(storeRequest, StoreRequest.DELETE), deleteOption(storeRequest));
       default ->
           Op.txn(
-              conditions(storeRequest),
-              operations(storeRequest, "then"),
-              operations(storeRequest, "else"));
+              toEtcdComparisons(storeRequest),
+              toEtcdOps(storeRequest, "then"),
+              toEtcdOps(storeRequest, "else"));
     };
   }
 
@@ -258,21 +259,23 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
 
   private Json.Obj responseJson(PutResponse response) {
     return response.hasPrevKv()
-        ? EMPTY_OBJECT.with("was", json(response.getPrevKv()))
+        ? EMPTY_OBJECT.with("was", keyValueJson(response.getPrevKv()))
         : EMPTY_OBJECT;
   }
 
   private Json.Obj responseJson(StoreRequest storeRequest, GetResponse response) {
     Json.Obj result = EMPTY_OBJECT.with("count", Json.of(response.getCount()));
-    return storeRequest.has("count-only")
+    return storeRequest.hasMember("count-only")
         ? result
-        : result.with("more", Json.of(response.isMore())).with("found", json(response.getKvs()));
+        : result
+            .with("more", Json.of(response.isMore()))
+            .with("found", keyValueJson(response.getKvs()));
   }
 
   private Json.Obj responseJson(StoreRequest storeRequest, DeleteResponse response) {
     Json.Obj result = EMPTY_OBJECT.with("count", Json.of(response.getDeleted()));
-    return storeRequest.has("previous")
-        ? result.with("found", json(response.getPrevKvs()))
+    return storeRequest.hasMember("previous")
+        ? result.with("found", keyValueJson(response.getPrevKvs()))
         : result;
   }
 
@@ -286,7 +289,8 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
     Iterator<DeleteResponse> deletions = response.getDeleteResponses().iterator();
     Iterator<TxnResponse> transactions = response.getTxnResponses().iterator();
     List<Json> results = new ArrayList<>();
-    for (StoreRequest each : storeRequest.requests(response.isSucceeded() ? "then" : "else")) {
+    for (StoreRequest each :
+        storeRequest.branchRequests(response.isSucceeded() ? "then" : "else")) {
       results.add(
           switch (each.type()) {
             case StoreRequest.PUT -> responseJson(puts.next());
@@ -300,11 +304,11 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
         .with("answers", new Json.Array(results));
   }
 
-  private Json json(List<KeyValue> found) {
-    return new Json.Array(found.stream().map(this::json).toList());
+  private Json keyValueJson(List<KeyValue> found) {
+    return new Json.Array(found.stream().map(this::keyValueJson).toList());
   }
 
-  private Json json(KeyValue found) {
+  private Json keyValueJson(KeyValue found) {
     String name = text(found.getKey());
     KeyState keyState =
         new KeyState(
@@ -313,7 +317,7 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
             found.getModRevision(),
             found.getVersion(),
             found.getLease());
-    return RequestEvaluation.json(
+    return RequestEvaluation.keyValueJson(
         name.startsWith(group + "/") ? name.substring(group.length() + 1) : name, keyState, true);
   }
 }

@@ -18,8 +18,8 @@ import java.util.stream.IntStream;
  */
 final class RequestSymptoms {
 
-  private static final String COMPARE_ONLY = "stale transaction with only comparisons";
-  private static final String REJECTED = "after a rejected transaction";
+  private static final String COMPARE_ONLY_SYMPTOM = "stale transaction with only comparisons";
+  private static final String REJECTED_TXN_SYMPTOM = "after a rejected transaction";
 
   /**
    * A node that has missed a write returns lower revisions from then on. Concurrent requests can
@@ -31,20 +31,23 @@ final class RequestSymptoms {
 
   /** Returns {@code finding} with its symptom, or unchanged if it shows neither. */
   static Finding classify(Finding finding, History history) {
-    if (finding.events().stream().anyMatch(event -> isStaleComparison(history, event))) {
+    if (finding.events().stream()
+        .anyMatch(eventIndex -> isStaleCompareOnlyResponse(history, eventIndex))) {
       return finding.withSymptom(
-          COMPARE_ONLY, "; a transaction with only comparisons returned an outdated revision");
+          COMPARE_ONLY_SYMPTOM,
+          "; a transaction with only comparisons returned an outdated revision");
     }
     Optional<Inversion> inversion = RevisionOrder.firstInversion(history);
     int end = finding.events().isEmpty() ? 0 : finding.events().getLast();
     for (int i = 0; i < end; i++) {
       if (history.type(i) == EventType.INVOKE && mayBeRejectedLocally(history, i)) {
         int transaction = i;
-        boolean isInGroup = isRejected(history, i) && Objects.equals(finding.key(), history.key(i));
+        boolean isInGroup =
+            isRejectedAsOutOfRange(history, i) && Objects.equals(finding.key(), history.key(i));
         if (isInGroup
             || inversion.filter(found -> follows(history, found, transaction)).isPresent()) {
           return finding.withSymptom(
-              REJECTED,
+              REJECTED_TXN_SYMPTOM,
               "; earlier, %s received transaction #%d, which writes and reads a compacted revision"
                   .formatted(history.node(i), i));
         }
@@ -53,27 +56,31 @@ final class RequestSymptoms {
     return finding;
   }
 
-  private static Optional<StoreRequest> transaction(History history, int invocation) {
-    return history.f(invocation).equals("txn")
-            && history.value(invocation) instanceof Json.Obj request
+  private static Optional<StoreRequest> parseIfTransaction(History history, int invocationIndex) {
+    return history.f(invocationIndex).equals("txn")
+            && history.value(invocationIndex) instanceof Json.Obj request
             && request.members().containsKey(StoreRequest.IF)
         ? Optional.of(new StoreRequest(request))
         : Optional.empty();
   }
 
-  private static boolean isStaleComparison(History history, int event) {
-    if (history.type(event) != EventType.OK) {
+  private static boolean isStaleCompareOnlyResponse(History history, int eventIndex) {
+    if (history.type(eventIndex) != EventType.OK) {
       return false;
     }
-    int invocation = history.counterpart(event);
-    return transaction(history, invocation).filter(StoreRequest::onlyCompares).isPresent()
-        && IntStream.range(0, invocation)
-            .anyMatch(before -> revision(history, before) > revision(history, event));
+    int invocationIndex = history.counterpart(eventIndex);
+    return parseIfTransaction(history, invocationIndex)
+            .filter(StoreRequest::onlyCompares)
+            .isPresent()
+        && IntStream.range(0, invocationIndex)
+            .anyMatch(before ->
+                responseRevisionOrZero(history, before)
+                    > responseRevisionOrZero(history, eventIndex));
   }
 
-  private static long revision(History history, int event) {
-    return history.type(event) == EventType.OK
-            && Members.member(history.value(event), StoreModel.REVISION)
+  private static long responseRevisionOrZero(History history, int eventIndex) {
+    return history.type(eventIndex) == EventType.OK
+            && Members.member(history.value(eventIndex), StoreModel.REVISION)
                 instanceof Json.Int(long value)
         ? value
         : 0;
@@ -83,36 +90,37 @@ final class RequestSymptoms {
    * Returns whether the invocation is a transaction that writes and reads a past revision, and that
    * was rejected for that revision or got no response.
    */
-  private static boolean mayBeRejectedLocally(History history, int invocation) {
-    int completion = history.counterpart(invocation);
+  private static boolean mayBeRejectedLocally(History history, int invocationIndex) {
+    int completion = history.counterpart(invocationIndex);
     return (completion < 0
             || history.type(completion) == EventType.INFO
-            || isRejected(history, invocation))
-        && transaction(history, invocation)
+            || isRejectedAsOutOfRange(history, invocationIndex))
+        && parseIfTransaction(history, invocationIndex)
             .filter(RequestType.PAST_READ::occursIn)
             .filter(request ->
                 request
                     .flatten()
-                    .anyMatch(each -> each.has(StoreRequest.PUT) || each.has(StoreRequest.DELETE)))
+                    .anyMatch(each ->
+                        each.hasMember(StoreRequest.PUT) || each.hasMember(StoreRequest.DELETE)))
             .isPresent();
   }
 
-  private static boolean isRejected(History history, int invocation) {
-    int completion = history.counterpart(invocation);
+  private static boolean isRejectedAsOutOfRange(History history, int invocationIndex) {
+    int completion = history.counterpart(invocationIndex);
     OperationError error = completion < 0 ? null : history.error(completion);
     return error != null && error.code().equals("out-of-range");
   }
 
   /** Returns whether {@code inversion} involves the transaction's node, and comes soon after it. */
-  private static boolean follows(History history, Inversion inversion, int transaction) {
-    String node = history.node(transaction);
-    return inversion.later() > transaction
+  private static boolean follows(History history, Inversion inversion, int transactionIndex) {
+    String node = history.node(transactionIndex);
+    return inversion.later() > transactionIndex
         && IntStream.of(inversion.earlier(), inversion.later())
-            .anyMatch(event -> Objects.equals(node, history.node(event)))
-        && IntStream.range(transaction, inversion.later())
-                .filter(event ->
-                    history.type(event) == EventType.OK
-                        && Objects.equals(node, history.node(event)))
+            .anyMatch(eventIndex -> Objects.equals(node, history.node(eventIndex)))
+        && IntStream.range(transactionIndex, inversion.later())
+                .filter(eventIndex ->
+                    history.type(eventIndex) == EventType.OK
+                        && Objects.equals(node, history.node(eventIndex)))
                 .count()
             <= MAX_RESPONSES_UNTIL_NOTICED;
   }

@@ -36,7 +36,7 @@ enum RequestType {
       case TXN -> request.type().equals(StoreRequest.IF);
       case NESTED_TXN -> request.flatten().filter(TXN::occursIn).count() > 1;
       case COMPARE_ONLY_TXN -> request.onlyCompares();
-      case PAST_READ -> request.flatten().anyMatch(each -> each.has("at"));
+      case PAST_READ -> request.flatten().anyMatch(each -> each.hasMember("at"));
       case PAST_READ_IN_TXN -> TXN.occursIn(request) && PAST_READ.occursIn(request);
     };
   }

@@ -44,6 +44,10 @@ record StoreModel() implements NondeterministicModel<Store> {
         : nextStates;
   }
 
+  /**
+   * Returns the possible next states, trying both results of each comparison with an unknown
+   * revision.
+   */
   private static Set<Store> step(Store store, Call call, boolean shortLeasesExpired) {
     StoreRequest request = StoreRequest.of(call.argument());
     Set<Store> nextStates = new LinkedHashSet<>();
@@ -57,6 +61,9 @@ record StoreModel() implements NondeterministicModel<Store> {
     return nextStates;
   }
 
+  /**
+   * Returns the next state for the current {@code choices}, or null if the response contradicts it.
+   */
   private static @Nullable Store step(
       Store store,
       StoreRequest request,
@@ -127,19 +134,19 @@ record StoreModel() implements NondeterministicModel<Store> {
   @Override
   public @Nullable String problem(Call call) {
     try {
-      check(StoreRequest.of(call.argument()));
+      requireWellFormed(StoreRequest.of(call.argument()));
       return null;
     } catch (IllegalArgumentException e) {
       return e.getMessage() + " in " + JsonWriter.toString(call.argument());
     }
   }
 
-  private static void check(StoreRequest request) {
+  private static void requireWellFormed(StoreRequest request) {
     switch (request.type()) {
       case StoreRequest.IF -> {
         var unused = request.conditions();
-        request.requests("then").forEach(StoreModel::check);
-        request.requests("else").forEach(StoreModel::check);
+        request.branchRequests("then").forEach(StoreModel::requireWellFormed);
+        request.branchRequests("else").forEach(StoreModel::requireWellFormed);
       }
       case StoreRequest.PUT,
           StoreRequest.GET,

@@ -37,7 +37,7 @@ record StoreRequest(Json.Obj json) {
     return json.members().keySet().iterator().next();
   }
 
-  boolean has(String name) {
+  boolean hasMember(String name) {
     return json.members().containsKey(name);
   }
 
@@ -51,17 +51,19 @@ record StoreRequest(Json.Obj json) {
     return json.members().get(name) instanceof Json.Int(long number) ? number : 0;
   }
 
-  List<Json> list(String name) {
+  List<Json> arrayMemberOrEmpty(String name) {
     return json.members().get(name) instanceof Json.Array(List<Json> values) ? values : List.of();
   }
 
-  List<StoreRequest> requests(String name) {
-    return list(name).stream().map(StoreRequest::of).toList();
+  List<StoreRequest> branchRequests(String branchName) {
+    return arrayMemberOrEmpty(branchName).stream().map(StoreRequest::of).toList();
   }
 
   /** Returns whether this is a transaction without requests in either branch. */
   boolean onlyCompares() {
-    return type().equals(IF) && list("then").isEmpty() && list("else").isEmpty();
+    return type().equals(IF)
+        && arrayMemberOrEmpty("then").isEmpty()
+        && arrayMemberOrEmpty("else").isEmpty();
   }
 
   /** Returns this request and all that are nested in it. */
@@ -69,7 +71,7 @@ record StoreRequest(Json.Obj json) {
     return Stream.concat(
         Stream.of(this),
         Stream.of("then", "else")
-            .flatMap(branch -> requests(branch).stream())
+            .flatMap(branch -> branchRequests(branch).stream())
             .flatMap(StoreRequest::flatten));
   }
 
@@ -98,6 +100,6 @@ record StoreRequest(Json.Obj json) {
   }
 
   List<Condition> conditions() {
-    return list(IF).stream().map(Condition::of).toList();
+    return arrayMemberOrEmpty(IF).stream().map(Condition::of).toList();
   }
 }

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 public final class DiscoveryWorkload {
 
   private static final String NAME = "discovery";
-  private static final String PREFIX = "i";
+  private static final String KEY_PREFIX = "i";
 
   /** The shortest TTL that etcd grants. */
   private static final long TTL_SECONDS = 2;
@@ -30,7 +30,8 @@ public final class DiscoveryWorkload {
   private static final Duration EXPIRY_WAIT = Duration.ofSeconds(10);
 
   private static final Duration LIST_INTERVAL = Duration.ofMillis(200);
-  private static final RevisionOperation LIST = new RevisionOperation.ListKeys(PREFIX);
+  private static final RevisionOperation LIST_INSTANCES =
+      new RevisionOperation.ListKeys(KEY_PREFIX);
 
   /** The factory of the {@code discovery} workload. */
   public static final WorkloadFactory FACTORY =
@@ -46,13 +47,16 @@ public final class DiscoveryWorkload {
   /** Returns the workload. It trusts clocks, because lease expiry depends on the leader's clock. */
   private static StandardWorkload createWorkload(boolean requestsProgress) {
     return new WatchWorkloadTemplate(
-            PREFIX, LIST, requestsProgress, new Instances(1, new TreeMap<>()))
+            KEY_PREFIX, LIST_INSTANCES, requestsProgress, new Instances(1, new TreeMap<>()))
         .toWorkload(NAME, true, "register", "renew", "leave", "read", "watch");
   }
 
+  /**
+   * Makes the final phase begin by listing the instances repeatedly, while the last leases expire.
+   */
   private static StandardWorkload withExpiryWait(StandardWorkload workload) {
     Generator listings =
-        Generators.draw(unused -> LIST).delay(LIST_INTERVAL).timeLimit(EXPIRY_WAIT);
+        Generators.draw(unused -> LIST_INSTANCES).delay(LIST_INTERVAL).timeLimit(EXPIRY_WAIT);
     return workload.withFinalPhase(
         (nodes, usedKeys) -> listings.then(workload.finalPhase(nodes, usedKeys)));
   }
@@ -61,12 +65,13 @@ public final class DiscoveryWorkload {
    * Generates the life cycle of instances, which register, renew their leases, and then leave or
    * crash. Each thread runs one instance at a time, and lists all instances between renewals.
    */
-  private record Instances(long nextId, SortedMap<Integer, Instance> alive)
+  private record Instances(long nextId, SortedMap<Integer, Instance> liveByThread)
       implements OnDemandGenerator {
 
     /** The number of renewals per TTL. */
     private static final int RENEWALS_PER_TTL = 3;
 
+    /** At one in this many due renewals, the instance leaves or crashes instead. */
     private static final int EXIT_ONE_IN = 12;
 
     /**
@@ -78,17 +83,17 @@ public final class DiscoveryWorkload {
 
     @Override
     public NextOperation draw(Context context, int thread) {
-      Instance registered = alive.get(thread);
+      Instance registered = liveByThread.get(thread);
       if (registered == null) {
         return new NextOperation(
-            new RevisionOperation.Register(PREFIX + nextId, nextId, TTL_SECONDS),
-            new Instances(nextId + 1, alive));
+            new RevisionOperation.Register(KEY_PREFIX + nextId, nextId, TTL_SECONDS),
+            new Instances(nextId + 1, liveByThread));
       }
       long sinceRenewalNanos = context.nowNanos() - registered.renewedNanos();
       if (sinceRenewalNanos < TimeUnit.SECONDS.toNanos(TTL_SECONDS) / RENEWALS_PER_TTL) {
-        return new NextOperation(LIST, this);
+        return new NextOperation(LIST_INSTANCES, this);
       }
-      SortedMap<Integer, Instance> updated = new TreeMap<>(alive);
+      SortedMap<Integer, Instance> updated = new TreeMap<>(liveByThread);
       if (context.random().nextInt(EXIT_ONE_IN) > 0) {
         updated.put(
             thread, new Instance(registered.name(), registered.lease(), context.nowNanos()));
@@ -100,14 +105,14 @@ public final class DiscoveryWorkload {
       Operation last =
           context.random().nextBoolean()
               ? new RevisionOperation.Leave(registered.name(), registered.lease())
-              : LIST; // The instance crashes: it just stops renewing.
+              : LIST_INSTANCES; // The instance crashes: it just stops renewing.
       return new NextOperation(last, new Instances(nextId, updated));
     }
 
     @Override
     public Generator afterCompletion(OperationEvent.Completed completed) {
       Outcome outcome = completed.outcome();
-      SortedMap<Integer, Instance> updated = new TreeMap<>(alive);
+      SortedMap<Integer, Instance> updated = new TreeMap<>(liveByThread);
       if (completed.operation() instanceof RevisionOperation.Register instance
           && outcome instanceof Outcome.Ok) {
         long lease = RevisionOperation.metaLong(outcome, RevisionOperation.LEASE);
@@ -118,7 +123,7 @@ public final class DiscoveryWorkload {
           && error.code().equals("not-found")) {
         updated.remove(completed.thread());
       }
-      return updated.equals(alive) ? this : new Instances(nextId, updated);
+      return updated.equals(liveByThread) ? this : new Instances(nextId, updated);
     }
   }
 }

@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * @param watchers the state of each watcher that has begun, by thread
  */
 record StreamingClients(
-    int watcherThreads,
+    int watcherThreadCount,
     Set<WatchStyle> styles,
     String prefix,
     boolean requestsProgress,
@@ -30,39 +30,41 @@ record StreamingClients(
 
   @Override
   public NextOperation draw(Context context, int thread) {
-    if (thread >= watcherThreads || writers.latestRevision() == WatchWorkloadTemplate.NO_REVISION) {
+    if (thread >= watcherThreadCount
+        || writers.latestRevision() == WatchWorkloadTemplate.NO_REVISION) {
       if (context.random().nextInt(READS_ONE_IN) == 0) {
         return new NextOperation(writers.read(), this);
       }
       NextOperation write = writers.draw(context, thread);
-      return new NextOperation(write.operation(), with(watchers, (Writers) write.rest()));
+      return new NextOperation(
+          write.operation(), withUpdatedState(watchers, (Writers) write.rest()));
     }
     StreamingWatcher watcher =
         watchers
             .getOrDefault(thread, StreamingWatcher.of(styles, prefix))
             .next(writers, context.nowNanos(), context.random());
     return new NextOperation(
-        watcher.poll(requestsProgress, context.nowNanos(), context.random()),
-        with(thread, watcher));
+        watcher.createPollOperation(requestsProgress, context.nowNanos(), context.random()),
+        withUpdatedState(thread, watcher));
   }
 
   @Override
   public Generator afterCompletion(OperationEvent.Completed completed) {
     StreamingWatcher watcher = watchers.get(completed.thread());
     return watcher == null
-        ? with(watchers, writers.afterCompletion(completed))
-        : with(completed.thread(), watcher.after(completed.outcome()));
+        ? withUpdatedState(watchers, writers.afterCompletion(completed))
+        : withUpdatedState(completed.thread(), watcher.after(completed.outcome()));
   }
 
-  private StreamingClients with(int thread, StreamingWatcher watcher) {
+  private StreamingClients withUpdatedState(int thread, StreamingWatcher watcher) {
     SortedMap<Integer, StreamingWatcher> changed = new TreeMap<>(watchers);
     changed.put(thread, watcher);
-    return with(changed, writers);
+    return withUpdatedState(changed, writers);
   }
 
-  private StreamingClients with(
+  private StreamingClients withUpdatedState(
       SortedMap<Integer, StreamingWatcher> newWatchers, Writers newWriters) {
     return new StreamingClients(
-        watcherThreads, styles, prefix, requestsProgress, newWatchers, newWriters);
+        watcherThreadCount, styles, prefix, requestsProgress, newWatchers, newWriters);
   }
 }

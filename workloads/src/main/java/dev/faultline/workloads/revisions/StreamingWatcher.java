@@ -23,15 +23,24 @@ record StreamingWatcher(
     Set<WatchStyle> styles,
     String prefix,
     List<OpenWatch> watches,
-    long nextId,
+    long nextWatchId,
     long stalledUntilNanos) {
 
   /** The number of watches of each role on a shared stream. */
   private static final int SHARED_COPIES = 2;
 
+  /** At one in this many polls, a slow client stops reading for a while. */
   private static final int STALLS_ONE_IN = 12;
+
+  /** At one in this many polls, a stalled client replaces a {@code PAST} watch. */
   private static final int REPLACED_ONE_IN = 4;
+
+  /** One in this many polls requests a progress notification, if those are enabled. */
   private static final int PROGRESS_ONE_IN = 4;
+
+  /**
+   * One in this many new watches uses one key's name as its prefix, instead of watching all keys.
+   */
   private static final int SINGLE_KEY_ONE_IN = 4;
 
   /** How long a watch that should be replaced regularly waits for its first response. */
@@ -60,7 +69,7 @@ record StreamingWatcher(
   private record OpenWatch(
       Role role, Watch spec, long openedNanos, boolean hasResponse, long compactRevision) {
 
-    OpenWatch after(WatchSegment segment) {
+    OpenWatch afterReceiving(WatchSegment segment) {
       long next =
           TimedWatch.nextRevision(new Outcome.Ok(segment.events(), null), spec.startRevision());
       return new OpenWatch(
@@ -71,7 +80,10 @@ record StreamingWatcher(
           segment.compacted());
     }
 
-    /** A stalled client also replaces watches, so that some are created on a full stream. */
+    /**
+     * Decides, partly at random, whether to replace this watch now. A stalled client also replaces
+     * watches, so that some are created on a full stream.
+     */
     boolean isFinished(long nowNanos, boolean isStalled, RandomGenerator random) {
       return compactRevision != 0
           || (role == Role.PAST && isStalled && random.nextInt(REPLACED_ONE_IN) == 0)
@@ -86,7 +98,7 @@ record StreamingWatcher(
     return new StreamingWatcher(styles, prefix, List.of(), 1, 0);
   }
 
-  private List<Role> roles() {
+  private List<Role> rolesForStyles() {
     List<Role> roles = new ArrayList<>();
     for (int i = 0; i < (styles.contains(WatchStyle.SHARED) ? SHARED_COPIES : 1); i++) {
       if (styles.contains(WatchStyle.PAST)) {
@@ -108,9 +120,9 @@ record StreamingWatcher(
 
   /** Returns the state for the next poll: with finished watches replaced, and perhaps stalled. */
   StreamingWatcher next(Writers writers, long nowNanos, RandomGenerator random) {
-    List<Role> roles = roles();
+    List<Role> roles = rolesForStyles();
     List<OpenWatch> next = new ArrayList<>();
-    long id = nextId;
+    long id = nextWatchId;
     for (int i = 0; i < roles.size(); i++) {
       Role role = roles.get(i);
       if (!watches.isEmpty()
@@ -167,7 +179,7 @@ record StreamingWatcher(
     };
   }
 
-  PollWatches poll(boolean requestsProgress, long nowNanos, RandomGenerator random) {
+  PollWatches createPollOperation(boolean requestsProgress, long nowNanos, RandomGenerator random) {
     return new PollWatches(
         watches.stream().map(OpenWatch::spec).toList(),
         styles.contains(WatchStyle.SHARED),
@@ -184,8 +196,9 @@ record StreamingWatcher(
     List<OpenWatch> next = new ArrayList<>(watches);
     for (Json stored : Members.elements(segments)) {
       WatchSegment segment = WatchSegment.of(stored);
-      next.replaceAll(watch -> watch.spec().id() == segment.id() ? watch.after(segment) : watch);
+      next.replaceAll(
+          watch -> watch.spec().id() == segment.id() ? watch.afterReceiving(segment) : watch);
     }
-    return new StreamingWatcher(styles, prefix, next, nextId, stalledUntilNanos);
+    return new StreamingWatcher(styles, prefix, next, nextWatchId, stalledUntilNanos);
   }
 }

@@ -3,7 +3,7 @@ package dev.faultline.workloads.revisions;
 import dev.faultline.workloads.Option;
 import java.util.Set;
 
-/** A deviation from the standard writes of the {@code watch} workload. */
+/** A variation of the standard writes of the {@code watch} workload. */
 public enum WatchTraffic {
   /** Half of the writes delete a key. */
   DELETES,

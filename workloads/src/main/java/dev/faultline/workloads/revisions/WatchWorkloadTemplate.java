@@ -51,10 +51,10 @@ record WatchWorkloadTemplate(
           "yes",
           "Whether watchers request progress notifications, which confirm that all events up to a revision were delivered.",
           "the workload has no watchers",
-          WatchWorkloadTemplate::yesOrNo,
+          WatchWorkloadTemplate::parseYesOrNo,
           value -> value ? "yes" : "no");
 
-  private static boolean yesOrNo(String text) {
+  private static boolean parseYesOrNo(String text) {
     return switch (text) {
       case "yes", "true" -> true;
       case "no", "false" -> false;
@@ -62,22 +62,23 @@ record WatchWorkloadTemplate(
     };
   }
 
-  static List<String> keyNames(String prefix, int keys) {
-    return IntStream.range(0, keys).mapToObj(number -> prefix + number).toList();
+  static List<String> keyNames(String prefix, int keyCount) {
+    return IntStream.range(0, keyCount).mapToObj(number -> prefix + number).toList();
   }
 
-  StandardWorkload toWorkload(String name, boolean trustsClocks, String... functions) {
+  StandardWorkload toWorkload(String name, boolean trustsClocks, String... operationNames) {
     return new StandardWorkload(
         name,
         Set.of(RevisionOperation.TimedWatch.class),
-        List.of(functions),
+        List.of(operationNames),
         RevisionChecker.NAME,
         trustsClocks,
         (nodes, concurrency) -> mainPhase(concurrency),
         (nodes, usedKeys) ->
             FinalReads.onEachNode(
                 nodes.size(),
-                new FinalPhase(this, NO_REVISION, FinalPhase.TRIES, false).delay(FinalPhase.PAUSE),
+                new FinalPhase(this, NO_REVISION, FinalPhase.MAX_ATTEMPTS, false)
+                    .delay(FinalPhase.ATTEMPT_INTERVAL),
                 FinalPhase.TIME_LIMIT));
   }
 
@@ -107,9 +108,9 @@ record WatchWorkloadTemplate(
       WatchWorkloadTemplate workload, long from, int triesLeft, boolean inFlight)
       implements OnDemandGenerator {
 
-    private static final int TRIES = 10;
+    private static final int MAX_ATTEMPTS = 10;
     private static final int MAX_EVENTS = 100_000;
-    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration ATTEMPT_INTERVAL = Duration.ofMillis(100);
     private static final Duration LISTEN_DURATION = Duration.ofMillis(300);
     private static final Duration TIME_LIMIT = Duration.ofSeconds(30);
 
@@ -173,8 +174,12 @@ record WatchWorkloadTemplate(
       SortedMap<Integer, Long> nextRevisions)
       implements OnDemandGenerator {
 
+    /** One in this many watches starts at the next revision of a randomly chosen watcher. */
     private static final int OTHER_POSITION_ONE_IN = 4;
+
+    /** One in this many watches moves its start revision back by a random amount. */
     private static final int REWIND_ONE_IN = 8;
+
     private static final int LARGE_EVENT_LIMIT = 1_000;
     private static final int SMALL_EVENT_LIMIT = 5;
     private static final int MIN_LISTEN_MILLIS = 50;
@@ -183,11 +188,12 @@ record WatchWorkloadTemplate(
     @Override
     public NextOperation draw(Context context, int thread) {
       Long nextRevision = nextRevisions.get(thread);
-      Operation operation = nextRevision == null ? readAll : watch(nextRevision, context.random());
+      Operation operation =
+          nextRevision == null ? readAll : randomWatch(nextRevision, context.random());
       return new NextOperation(operation, this);
     }
 
-    private TimedWatch watch(long nextRevision, RandomGenerator random) {
+    private TimedWatch randomWatch(long nextRevision, RandomGenerator random) {
       long from = nextRevision;
       if (random.nextInt(OTHER_POSITION_ONE_IN) == 0) {
         from = List.copyOf(nextRevisions.values()).get(random.nextInt(nextRevisions.size()));

@@ -44,7 +44,10 @@ record Writers(
 
   private static final int TOTAL_WEIGHT = 10;
   private static final int DELETE_WEIGHT = 2;
+
+  /** Replaces {@code DELETE_WEIGHT} if the traffic includes {@code DELETES}. */
   private static final int HEAVY_DELETE_WEIGHT = 5;
+
   private static final int MULTI_PUT_WEIGHT = 3;
   private static final int COMPACTIONS_ONE_IN = 50;
 
@@ -61,8 +64,8 @@ record Writers(
   private static final List<Integer> MAX_PADDING_BYTES =
       List.of(1, 1, 128, 128, 128, 600, 600, 600, 5_000, 5_000);
 
-  private static final int HUGE_BYTES = 64 << 10;
-  private static final int HUGE_ONE_IN = 100;
+  private static final int HUGE_PADDING_BYTES = 64 << 10;
+  private static final int HUGE_PADDING_ONE_IN = 100;
 
   /**
    * The last compaction that was requested.
@@ -92,22 +95,22 @@ record Writers(
         return new NextOperation(read, this);
       }
       if (context.nowNanos() >= compaction.nextNanos() && latestRevision > compaction.revision()) {
-        return compact(frequentCompaction(context.nowNanos(), random));
+        return emitCompaction(planFrequentCompaction(context.nowNanos(), random));
       }
     } else if (!traffic.contains(WatchTraffic.NO_COMPACTION)
         && latestRevision > RETAINED_REVISIONS
         && random.nextInt(COMPACTIONS_ONE_IN) == 0) {
-      return compact(new Compaction(latestRevision - RETAINED_REVISIONS, 0, 0));
+      return emitCompaction(new Compaction(latestRevision - RETAINED_REVISIONS, 0, 0));
     }
     Change change =
-        traffic.contains(WatchTraffic.FRESH_KEYS) ? createOrDelete(random) : change(random);
+        traffic.contains(WatchTraffic.FRESH_KEYS) ? createOrDelete(random) : randomChange(random);
     SortedMap<String, Long> remaining = modRevisions;
     if (traffic.contains(WatchTraffic.DELETES) || traffic.contains(WatchTraffic.FRESH_KEYS)) {
       remaining = new TreeMap<>(modRevisions); // A second deletion of the same version would fail.
       remaining.keySet().removeAll(change.deletions().keySet());
     }
     return new NextOperation(
-        traffic.contains(WatchTraffic.VARIED_SIZES) ? padded(change, random) : change,
+        traffic.contains(WatchTraffic.VARIED_SIZES) ? withRandomPadding(change, random) : change,
         new Writers(
             keys,
             traffic,
@@ -119,7 +122,7 @@ record Writers(
             compaction));
   }
 
-  private NextOperation compact(Compaction next) {
+  private NextOperation emitCompaction(Compaction next) {
     return new NextOperation(
         new Compact(next.revision()),
         new Writers(
@@ -133,7 +136,7 @@ record Writers(
             next));
   }
 
-  private Compaction frequentCompaction(long nowNanos, RandomGenerator random) {
+  private Compaction planFrequentCompaction(long nowNanos, RandomGenerator random) {
     long candidate =
         switch (random.nextInt(4)) {
           case 0 -> lastDeletionRevision;
@@ -150,7 +153,7 @@ record Writers(
         isQuiet ? nowNanos + WRITE_PAUSE.toNanos() : 0);
   }
 
-  private Change change(RandomGenerator random) {
+  private Change randomChange(RandomGenerator random) {
     int deleteWeight = traffic.contains(WatchTraffic.DELETES) ? HEAVY_DELETE_WEIGHT : DELETE_WEIGHT;
     int roll = random.nextInt(TOTAL_WEIGHT);
     Map<String, Long> puts = new LinkedHashMap<>();
@@ -180,10 +183,10 @@ record Writers(
     return new Change(Map.of(key, nextValue), Map.of());
   }
 
-  private static PaddedChange padded(Change change, RandomGenerator random) {
+  private static PaddedChange withRandomPadding(Change change, RandomGenerator random) {
     int limit =
-        random.nextInt(HUGE_ONE_IN) == 0
-            ? HUGE_BYTES
+        random.nextInt(HUGE_PADDING_ONE_IN) == 0
+            ? HUGE_PADDING_BYTES
             : MAX_PADDING_BYTES.get(random.nextInt(MAX_PADDING_BYTES.size()));
     // The limit applies to the whole request, which servers restrict to about a megabyte.
     return new PaddedChange(change, random.nextInt(limit) / Math.max(1, change.puts().size()));

@@ -68,35 +68,35 @@ public final class LongForkWorkload {
       SortedMap<Integer, Long> updated = new TreeMap<>(unreadKeys);
       Long justWritten = updated.remove(thread);
       if (justWritten != null) {
-        return transact(readGroup(justWritten), nextKey, updated);
+        return emitTransaction(readsOfGroupContaining(justWritten), nextKey, updated);
       }
       if (!unreadKeys.isEmpty() && context.random().nextBoolean()) {
         List<Long> others = new ArrayList<>(unreadKeys.values());
         long other = others.get(context.random().nextInt(others.size()));
-        return transact(readGroup(other), nextKey, unreadKeys);
+        return emitTransaction(readsOfGroupContaining(other), nextKey, unreadKeys);
       }
       updated.put(thread, nextKey);
-      MicroOperation write = new MicroOperation.Write(name(nextKey), 1);
-      return transact(List.of(write), nextKey + 1, updated);
+      MicroOperation write = new MicroOperation.Write(keyName(nextKey), 1);
+      return emitTransaction(List.of(write), nextKey + 1, updated);
     }
 
-    private NextOperation transact(
-        List<MicroOperation> operations, long next, SortedMap<Integer, Long> unread) {
+    private NextOperation emitTransaction(
+        List<MicroOperation> operations, long newNextKey, SortedMap<Integer, Long> newUnreadKeys) {
       return new NextOperation(
           new Operation.Transaction(operations, serializableReads),
-          new LongForkGenerator(groupSize, serializableReads, next, unread));
+          new LongForkGenerator(groupSize, serializableReads, newNextKey, newUnreadKeys));
     }
 
-    private List<MicroOperation> readGroup(long key) {
+    private List<MicroOperation> readsOfGroupContaining(long key) {
       long first = key - key % groupSize;
       List<MicroOperation> reads = new ArrayList<>();
       for (long each = first; each < first + groupSize; each++) {
-        reads.add(new MicroOperation.Read(name(each)));
+        reads.add(new MicroOperation.Read(keyName(each)));
       }
       return reads;
     }
 
-    private static String name(long key) {
+    private static String keyName(long key) {
       return "f" + key;
     }
   }

@@ -113,13 +113,17 @@ public record TransactionWorkload(
           .flatMap(List::stream)
           .toList();
 
-  private static final int KEYS_IN_FINAL_READ = 16;
+  private static final int KEYS_PER_FINAL_READ = 16;
 
-  private static List<WorkloadFactory> factories(Kind kind, String write) {
+  /**
+   * Returns the factories for {@code kind}. {@code writeDescription} is a phrase for the help text,
+   * such as "append to lists".
+   */
+  private static List<WorkloadFactory> factories(Kind kind, String writeDescription) {
     return factories(
         kind.label(),
         "Transactions that "
-            + write
+            + writeDescription
             + " and read them. Checks for the anomalies that --consistency-model forbids, as Elle does.",
         kind == Kind.WR
             ? List.of(
@@ -131,10 +135,11 @@ public record TransactionWorkload(
                 kind,
                 serializableReads,
                 values.of(CONSISTENCY_MODEL),
-                generator(kind, values, serializableReads)));
+                mainPhaseGenerator(kind, values, serializableReads)));
   }
 
-  private static Generator generator(Kind kind, Option.Values values, boolean serializableReads) {
+  private static Generator mainPhaseGenerator(
+      Kind kind, Option.Values values, boolean serializableReads) {
     Transactions plain =
         Transactions.of(
             kind,
@@ -209,7 +214,7 @@ public record TransactionWorkload(
     List<MicroOperation> reads = keys.stream().map(kind::read).toList();
     return FinalReads.onEachNode(
         nodes.size(),
-        Lists.partition(reads, KEYS_IN_FINAL_READ).stream()
+        Lists.partition(reads, KEYS_PER_FINAL_READ).stream()
             .map(batch -> new Operation.Transaction(batch, serializableReads))
             .toList());
   }
@@ -256,13 +261,14 @@ public record TransactionWorkload(
     }
 
     static Transactions of(
-        Kind kind, int keys, int writesPerKey, int maxLength, boolean serializableReads) {
-      List<Key> window = LongStream.range(0, keys).mapToObj(Key::fresh).toList();
-      return new Transactions(kind, writesPerKey, maxLength, serializableReads, window, keys);
+        Kind kind, int keyCount, int writesPerKey, int maxLength, boolean serializableReads) {
+      List<Key> window = LongStream.range(0, keyCount).mapToObj(Key::fresh).toList();
+      return new Transactions(kind, writesPerKey, maxLength, serializableReads, window, keyCount);
     }
 
-    private Transactions with(List<Key> keys, long next) {
-      return new Transactions(kind, writesPerKey, maxLength, serializableReads, keys, next);
+    private Transactions withWindow(List<Key> keys, long nextKeyNumber) {
+      return new Transactions(
+          kind, writesPerKey, maxLength, serializableReads, keys, nextKeyNumber);
     }
 
     @Override
@@ -285,7 +291,7 @@ public record TransactionWorkload(
       }
       return new NextOperation(
           new Operation.Transaction(operations, serializableReads),
-          with(List.copyOf(keys), nextKeyNumber));
+          withWindow(List.copyOf(keys), nextKeyNumber));
     }
 
     /**
@@ -313,7 +319,7 @@ public record TransactionWorkload(
                 .count();
         keys.add(new Key(key.number, key.writes, key.failedWrites + failedWrites));
       }
-      return keys.equals(window) ? this : with(keys, nextKey);
+      return keys.equals(window) ? this : withWindow(keys, nextKey);
     }
 
     /**

@@ -60,7 +60,7 @@ class OneAttemptInterceptorTest {
 
     CompletableFuture<GetResponse> read = attempt.run(this::read);
 
-    assertThat(end(read)).isEqualTo(OneAttemptInterceptor.VETOED.getCode());
+    assertThat(end(read)).isEqualTo(OneAttemptInterceptor.BLOCKED.getCode());
     assertThat(calls).as("calls that jetcd made").hasValue(2);
     assertThat(server.received()).as("attempts on the wire").hasSize(1);
     assertThat(attempt.finalStatus())
@@ -73,7 +73,7 @@ class OneAttemptInterceptorTest {
   @Test
   void aSecondCallInOneAttemptSendsNothing() {
     assertThat(end(attempt.run(this::read))).isEqualTo(Status.Code.OK);
-    assertThat(end(attempt.run(this::read))).isEqualTo(OneAttemptInterceptor.VETOED.getCode());
+    assertThat(end(attempt.run(this::read))).isEqualTo(OneAttemptInterceptor.BLOCKED.getCode());
     assertThat(server.received()).hasSize(1);
   }
 
@@ -89,7 +89,7 @@ class OneAttemptInterceptorTest {
 
   @Test
   void aCallOutsideOfEveryAttemptSendsNothing() {
-    assertThat(end(read())).isEqualTo(OneAttemptInterceptor.VETOED.getCode());
+    assertThat(end(read())).isEqualTo(OneAttemptInterceptor.BLOCKED.getCode());
     assertThat(server.received()).isEmpty();
   }
 
@@ -97,7 +97,7 @@ class OneAttemptInterceptorTest {
   void anAttemptWhoseTimeIsUpSendsNothing() {
     Attempt late = new Attempt(Deadline.after(-1, TimeUnit.SECONDS));
 
-    assertThat(end(late.run(this::read))).isEqualTo(OneAttemptInterceptor.VETOED.getCode());
+    assertThat(end(late.run(this::read))).isEqualTo(OneAttemptInterceptor.BLOCKED.getCode());
     assertThat(late.finalStatus()).returns(Status.Code.DEADLINE_EXCEEDED, Status::getCode);
     assertThat(late.sent()).isFalse();
     assertThat(server.received()).isEmpty();

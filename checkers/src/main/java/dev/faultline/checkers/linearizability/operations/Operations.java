@@ -203,8 +203,8 @@ public record Operations(
     return true;
   }
 
-  public long bytes() {
-    return columnBytes() + space.bytes();
+  public long totalMemoryBytes() {
+    return columnBytes() + space.memoryBytes();
   }
 
   public long columnBytes() {

@@ -24,7 +24,7 @@ public final class RegisterSpace implements StateSpace {
    */
   public static final int NONE = -1;
 
-  private static final int INITIAL_CALLS = 16;
+  private static final int INITIAL_CALL_CAPACITY = 16;
 
   /** The estimated memory per entry of the hash map, including object headers. */
   private static final long VALUE_BYTES = 100;
@@ -38,17 +38,20 @@ public final class RegisterSpace implements StateSpace {
   private final Map<Json, Integer> otherValues = new HashMap<>();
   private int valueCount;
 
+  /**
+   * The number of each call, keyed by its required, excluded and written values packed into a long.
+   */
   private final LongTable calls = new LongTable();
 
-  private int[] requires = new int[INITIAL_CALLS];
-  private int[] excludes = new int[INITIAL_CALLS];
+  private int[] requires = new int[INITIAL_CALL_CAPACITY];
+  private int[] excludes = new int[INITIAL_CALL_CAPACITY];
 
   /**
    * The value that each call writes, even if it equals the required value and so changes nothing.
    */
-  private int[] writes = new int[INITIAL_CALLS];
+  private int[] writes = new int[INITIAL_CALL_CAPACITY];
 
-  private int size;
+  private int callCount;
 
   public RegisterSpace(Json initial) {
     int unused = valueNumber(initial);
@@ -82,22 +85,22 @@ public final class RegisterSpace implements StateSpace {
     long key = excluded == NONE ? (required + 1L) << Integer.SIZE | (written + 1L) : -1L - excluded;
     int existing = calls.get(key);
     if (existing == LongTable.NONE) {
-      existing = add(required, excluded, written);
+      existing = appendCall(required, excluded, written);
       calls.put(key, existing);
     }
     return existing;
   }
 
-  private int add(int required, int excluded, int written) {
-    if (size == requires.length) {
-      requires = Arrays.copyOf(requires, 2 * size);
-      excludes = Arrays.copyOf(excludes, 2 * size);
-      writes = Arrays.copyOf(writes, 2 * size);
+  private int appendCall(int required, int excluded, int written) {
+    if (callCount == requires.length) {
+      requires = Arrays.copyOf(requires, 2 * callCount);
+      excludes = Arrays.copyOf(excludes, 2 * callCount);
+      writes = Arrays.copyOf(writes, 2 * callCount);
     }
-    requires[size] = required;
-    excludes[size] = excluded;
-    writes[size] = written;
-    return size++;
+    requires[callCount] = required;
+    excludes[callCount] = excluded;
+    writes[callCount] = written;
+    return callCount++;
   }
 
   @Override
@@ -162,17 +165,21 @@ public final class RegisterSpace implements StateSpace {
   }
 
   @Override
-  public long bytes() {
+  public long memoryBytes() {
     return integers.sizeBytes()
         + otherValues.size() * VALUE_BYTES
         + calls.sizeBytes()
         + 3L * requires.length * Integer.BYTES;
   }
 
+  /**
+   * Returns the value that the register must hold for {@code call}, or {@code NONE} if any will do.
+   */
   public int requires(int call) {
     return requires[call];
   }
 
+  /** Returns the value that the register must not hold for {@code call}, or {@code NONE}. */
   public int excludes(int call) {
     return excludes[call];
   }
@@ -185,6 +192,6 @@ public final class RegisterSpace implements StateSpace {
   }
 
   public int callCount() {
-    return size;
+    return callCount;
   }
 }

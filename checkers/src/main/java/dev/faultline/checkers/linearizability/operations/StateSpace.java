@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 /** The states of an object and the distinct calls of one history, encoded as integers. */
 public interface StateSpace {
 
+  /** The result of {@code step} for a call that is illegal in the given state. */
   int IMPOSSIBLE = -1;
+
+  /** The number of the initial state. */
   int INITIAL = 0;
 
   /** Returns the number of the indeterminate version of {@code call}, which has no result. */
@@ -18,6 +21,7 @@ public interface StateSpace {
 
   boolean isReadOnly(int call);
 
+  /** Returns whether {@code call} is legal in every state, like an unconditional write. */
   boolean isBlind(int call);
 
   /**
@@ -40,5 +44,5 @@ public interface StateSpace {
    */
   StateSpace specializeTo(IntStream calls);
 
-  long bytes();
+  long memoryBytes();
 }

@@ -12,12 +12,12 @@ import java.util.function.LongSupplier;
  */
 final class BudgetMeter {
 
-  private static final int CHECK_MASK = 16 - 1;
+  private static final int LIMIT_CHECK_INTERVAL_MASK = 16 - 1;
 
   private final Limits limits;
   private final long fixedBytes;
   private final List<LongSupplier> tableSizes = new ArrayList<>();
-  private long states;
+  private long visitedConfigurationCount;
   private long peakBytes;
   private boolean outOfMemory;
 
@@ -40,7 +40,7 @@ final class BudgetMeter {
    * @throws BudgetExceededException if the time or memory limit is exceeded
    */
   void tick() {
-    if ((states++ & CHECK_MASK) != 0) {
+    if ((visitedConfigurationCount++ & LIMIT_CHECK_INTERVAL_MASK) != 0) {
       return;
     }
     limits.check();
@@ -66,8 +66,8 @@ final class BudgetMeter {
     return outOfMemory;
   }
 
-  long states() {
-    return states;
+  long visitedConfigurationCount() {
+    return visitedConfigurationCount;
   }
 
   long peakBytes() {

@@ -39,7 +39,7 @@ package dev.faultline.checkers.linearizability.search;
  */
 final class ConfigurationLayout {
 
-  static final int WORD_SHIFT = 6;
+  static final int LOG2_BITS_PER_WORD = 6;
 
   /** The weight of one operation in flight in {@link #cost}. Required operations count double. */
   private static final int OPERATION_WEIGHT = 16;
@@ -50,7 +50,7 @@ final class ConfigurationLayout {
    */
   private static final int EXHAUSTED_CLASS_WEIGHT = 4096;
 
-  final int slotWords;
+  final int wordsPerSlotSet;
   final int mayOffset;
   final int mustOffset;
   final int countsOffset;
@@ -67,39 +67,41 @@ final class ConfigurationLayout {
   /** The bit offset of each class's count. */
   private final int[] fieldOffsets;
 
-  private final long[] fieldMasks;
-  private final long[] guards;
+  private final long[] countMaskByClass;
+  private final long[] guardBitsByWord;
 
   ConfigurationLayout(Timeline timeline, boolean withTrail) {
-    slotWords = Math.max(1, (timeline.slotCount + Long.SIZE - 1) >> WORD_SHIFT);
+    wordsPerSlotSet = Math.max(1, (timeline.slotCount + Long.SIZE - 1) >> LOG2_BITS_PER_WORD);
     mayOffset = 1;
-    mustOffset = mayOffset + slotWords;
-    countsOffset = mustOffset + slotWords;
+    mustOffset = mayOffset + wordsPerSlotSet;
+    countsOffset = mustOffset + wordsPerSlotSet;
     fieldOffsets = new int[timeline.classes.length];
-    fieldMasks = new long[fieldOffsets.length];
-    int end = countsOffset << WORD_SHIFT;
+    countMaskByClass = new long[fieldOffsets.length];
+    int end = countsOffset << LOG2_BITS_PER_WORD;
     for (int i = 0; i < fieldOffsets.length; i++) {
       int bits = Integer.SIZE - Integer.numberOfLeadingZeros(timeline.classes[i].length);
       int left = Long.SIZE - end % Long.SIZE;
       fieldOffsets[i] = bits < left ? end : end + left;
-      fieldMasks[i] = (1L << bits) - 1;
+      countMaskByClass[i] = (1L << bits) - 1;
       end = fieldOffsets[i] + bits + 1;
     }
-    width = (end + Long.SIZE - 1) >> WORD_SHIFT;
+    width = (end + Long.SIZE - 1) >> LOG2_BITS_PER_WORD;
     stride = withTrail ? width + 1 : width;
-    guards = new long[width];
+    guardBitsByWord = new long[width];
     for (int i = 0; i < fieldOffsets.length; i++) {
-      guards[fieldOffsets[i] >> WORD_SHIFT] |= (fieldMasks[i] + 1) << fieldOffsets[i];
+      guardBitsByWord[fieldOffsets[i] >> LOG2_BITS_PER_WORD] |=
+          (countMaskByClass[i] + 1) << fieldOffsets[i];
     }
   }
 
-  int used(long[] configuration, int classNumber) {
-    return field(configuration, 0, classNumber);
+  int usedCount(long[] configuration, int classNumber) {
+    return usedCountAt(configuration, 0, classNumber);
   }
 
   /** Increments the used count of a class, which must have an unused member. */
   void use(long[] configuration, int classNumber) {
-    configuration[fieldOffsets[classNumber] >> WORD_SHIFT] += 1L << fieldOffsets[classNumber];
+    configuration[fieldOffsets[classNumber] >> LOG2_BITS_PER_WORD] +=
+        1L << fieldOffsets[classNumber];
   }
 
   /**
@@ -112,7 +114,8 @@ final class ConfigurationLayout {
       }
     }
     for (int i = countsOffset; i < width; i++) {
-      if ((((b[bFrom + i] | guards[i]) - a[from + i]) & guards[i]) != guards[i]) {
+      if ((((b[bFrom + i] | guardBitsByWord[i]) - a[from + i]) & guardBitsByWord[i])
+          != guardBitsByWord[i]) {
         return false;
       }
     }
@@ -130,15 +133,15 @@ final class ConfigurationLayout {
       a[i] &= b[i];
     }
     for (int i = 0; i < fieldOffsets.length; i++) {
-      long excess = Math.max(0, used(a, i) - used(b, i));
-      a[fieldOffsets[i] >> WORD_SHIFT] -= excess << fieldOffsets[i];
+      long excess = Math.max(0, usedCount(a, i) - usedCount(b, i));
+      a[fieldOffsets[i] >> LOG2_BITS_PER_WORD] -= excess << fieldOffsets[i];
     }
   }
 
-  int distance(long[] a, int from, long[] b) {
+  int hammingDistance(long[] a, int aOffset, long[] b) {
     int distance = 0;
     for (int i = mayOffset; i < width; i++) {
-      distance += Long.bitCount(a[from + i] ^ b[i]);
+      distance += Long.bitCount(a[aOffset + i] ^ b[i]);
     }
     return distance;
   }
@@ -157,13 +160,13 @@ final class ConfigurationLayout {
       cost += 2 * OPERATION_WEIGHT * Long.bitCount(words[from + i]);
     }
     for (int i = 0; i < fieldOffsets.length; i++) {
-      cost += EXHAUSTED_CLASS_WEIGHT / (1 + inFlight.invoked(i) - field(words, from, i));
+      cost += EXHAUSTED_CLASS_WEIGHT / (1 + inFlight.invokedCount(i) - usedCountAt(words, from, i));
     }
     return cost;
   }
 
-  private int field(long[] words, int from, int classNumber) {
-    long word = words[from + (fieldOffsets[classNumber] >> WORD_SHIFT)];
-    return (int) ((word >>> fieldOffsets[classNumber]) & fieldMasks[classNumber]);
+  private int usedCountAt(long[] words, int configurationOffset, int classNumber) {
+    long word = words[configurationOffset + (fieldOffsets[classNumber] >> LOG2_BITS_PER_WORD)];
+    return (int) ((word >>> fieldOffsets[classNumber]) & countMaskByClass[classNumber]);
   }
 }

@@ -52,13 +52,19 @@ final class Expansion {
   private final StateSpace space;
   private final ConfigurationLayout layout;
   private final InFlight inFlight;
-  private final @Nullable UsefulValues useful;
+  private final @Nullable UsefulValues usefulValues;
   private final @Nullable LinearizationTrail trail;
 
-  private long[] current;
-  private final long[] child;
+  private long[] currentConfiguration;
+  private final long[] successorBuffer;
+
+  /**
+   * For each call, twice the number of the last expansion that tried it, plus 1 if its operation
+   * was required.
+   */
   private long[] triedStamps = new long[16];
-  private long generation;
+
+  private long expansionNumber;
 
   Expansion(
       Timeline timeline,
@@ -70,12 +76,12 @@ final class Expansion {
     this.inFlight = inFlight;
     this.trail = trail;
     space = timeline.operations.space();
-    useful =
+    usefulValues =
         space instanceof RegisterSpace register
             ? new UsefulValues(register, timeline, inFlight)
             : null;
-    current = new long[layout.stride];
-    child = new long[layout.stride];
+    currentConfiguration = new long[layout.stride];
+    successorBuffer = new long[layout.stride];
   }
 
   /**
@@ -84,39 +90,40 @@ final class Expansion {
    * reused for the next successor.
    */
   void expand(long[] configuration, int completing, Consumer<long[]> onSuccessor) {
-    current = configuration;
-    if (useful != null) {
-      useful.computeFor(current, layout);
+    currentConfiguration = configuration;
+    if (usefulValues != null) {
+      usefulValues.computeFor(currentConfiguration, layout);
     }
-    generation++;
+    expansionNumber++;
     for (int i = 0; i < inFlight.count(); i++) {
       int operation = inFlight.operation(i);
-      int call = timeline.call(operation);
+      int call = timeline.callNumber(operation);
       int slot = timeline.slotOrClass[operation];
-      int word = slot >> ConfigurationLayout.WORD_SHIFT;
+      int word = slot >> ConfigurationLayout.LOG2_BITS_PER_WORD;
       long bit = 1L << slot;
-      boolean must = (current[layout.mustOffset + word] & bit) != 0;
-      if (!must && (current[layout.mayOffset + word] & bit) == 0) {
+      boolean isRequired = (currentConfiguration[layout.mustOffset + word] & bit) != 0;
+      if (!isRequired && (currentConfiguration[layout.mayOffset + word] & bit) == 0) {
         continue;
       }
-      int next = nextState(call, must, operation == completing);
+      int next = nextState(call, isRequired, operation == completing);
       if (next != StateSpace.IMPOSSIBLE) {
-        System.arraycopy(current, 0, child, 0, layout.stride);
-        child[layout.mayOffset + word] &= ~bit;
-        child[layout.mustOffset + word] &= ~bit;
+        System.arraycopy(currentConfiguration, 0, successorBuffer, 0, layout.stride);
+        successorBuffer[layout.mayOffset + word] &= ~bit;
+        successorBuffer[layout.mustOffset + word] &= ~bit;
         linearize(operation, call, next);
-        onSuccessor.accept(child);
+        onSuccessor.accept(successorBuffer);
       }
     }
     for (int i = 0; i < timeline.classCalls.length; i++) {
       int call = timeline.classCalls[i];
-      int used = layout.used(current, i);
-      int next = used < inFlight.invoked(i) ? nextState(call, false, false) : StateSpace.IMPOSSIBLE;
+      int used = layout.usedCount(currentConfiguration, i);
+      int next =
+          used < inFlight.invokedCount(i) ? nextState(call, false, false) : StateSpace.IMPOSSIBLE;
       if (next != StateSpace.IMPOSSIBLE) {
-        System.arraycopy(current, 0, child, 0, layout.stride);
-        layout.use(child, i);
+        System.arraycopy(currentConfiguration, 0, successorBuffer, 0, layout.stride);
+        layout.use(successorBuffer, i);
         linearize(timeline.classes[i][used], call, next);
-        onSuccessor.accept(child);
+        onSuccessor.accept(successorBuffer);
       }
     }
   }
@@ -125,17 +132,17 @@ final class Expansion {
    * Returns the state after {@code call}, or {@code IMPOSSIBLE} if the call is illegal or a
    * reduction prunes it.
    */
-  private int nextState(int call, boolean must, boolean completes) {
-    int state = (int) current[0];
+  private int nextState(int call, boolean isRequired, boolean isCompletingOperation) {
+    int state = (int) currentConfiguration[0];
     int next = space.step(state, call);
     boolean isUseful =
         next != StateSpace.IMPOSSIBLE
             && (next != state || absorbsBlindOperation(call))
-            && !wasTried(call, must)
-            && (completes
-                || useful == null
-                || useful.isUseful(next)
-                || (must && !space.isBlind(call)));
+            && !wasTried(call, isRequired)
+            && (isCompletingOperation
+                || usefulValues == null
+                || usefulValues.isUseful(next)
+                || (isRequired && !space.isBlind(call)));
     return isUseful ? next : StateSpace.IMPOSSIBLE;
   }
 
@@ -146,8 +153,9 @@ final class Expansion {
    */
   private boolean absorbsBlindOperation(int call) {
     boolean absorbsBlindOperation = false;
-    for (int i = 0; i < layout.slotWords && space.overwrites(call); i++) {
-      absorbsBlindOperation |= (current[layout.mustOffset + i] & inFlight.blind[i]) != 0;
+    for (int i = 0; i < layout.wordsPerSlotSet && space.overwrites(call); i++) {
+      absorbsBlindOperation |=
+          (currentConfiguration[layout.mustOffset + i] & inFlight.blind[i]) != 0;
     }
     return absorbsBlindOperation;
   }
@@ -157,43 +165,45 @@ final class Expansion {
    * in this expansion, and records the call if not. An optional operation cannot stand in for a
    * required one, which would remain required.
    */
-  private boolean wasTried(int call, boolean must) {
+  private boolean wasTried(int call, boolean isRequired) {
     if (call >= triedStamps.length) {
       triedStamps = Arrays.copyOf(triedStamps, Math.max(call + 1, 2 * triedStamps.length));
     }
-    long optionalStamp = 2 * generation;
+    long optionalStamp = 2 * expansionNumber;
     long requiredStamp = optionalStamp + 1;
-    if (triedStamps[call] == requiredStamp || (triedStamps[call] == optionalStamp && !must)) {
+    if (triedStamps[call] == requiredStamp || (triedStamps[call] == optionalStamp && !isRequired)) {
       return true;
     }
-    triedStamps[call] = must ? requiredStamp : optionalStamp;
+    triedStamps[call] = isRequired ? requiredStamp : optionalStamp;
     return false;
   }
 
   /**
-   * Linearizes an operation in {@link #child}, together with the operations that are unobservable
-   * at that point: the blind operations that it overwrites go directly before it, and the
-   * operations that leave the new state unchanged go directly after it.
+   * Linearizes an operation in {@link #successorBuffer}, together with the operations that are
+   * unobservable at that point: the blind operations that it overwrites go directly before it, and
+   * the operations that leave the new state unchanged go directly after it.
    */
   private void linearize(int operation, int call, int state) {
     if (space.overwrites(call)) {
       clearMustBits(inFlight.blind, 0);
     }
-    child[0] = state;
+    successorBuffer[0] = state;
     if (trail != null) {
-      child[layout.width] = trail.add(child[layout.width], operation);
+      successorBuffer[layout.width] = trail.add(successorBuffer[layout.width], operation);
     }
     clearMustBits(inFlight.cachedSlots, inFlight.noOpSlotsOffset(state));
   }
 
   /** Clears the <em>must</em> bits of the operations in the bit set {@code slots[from..]}. */
   private void clearMustBits(long[] slots, int from) {
-    for (int i = 0; i < layout.slotWords; i++) {
-      long required = child[layout.mustOffset + i] & slots[from + i];
-      child[layout.mustOffset + i] ^= required;
+    for (int i = 0; i < layout.wordsPerSlotSet; i++) {
+      long required = successorBuffer[layout.mustOffset + i] & slots[from + i];
+      successorBuffer[layout.mustOffset + i] ^= required;
       for (; trail != null && required != 0; required &= required - 1) {
-        int slot = (i << ConfigurationLayout.WORD_SHIFT) + Long.numberOfTrailingZeros(required);
-        child[layout.width] = trail.add(child[layout.width], inFlight.inSlot(slot));
+        int slot =
+            (i << ConfigurationLayout.LOG2_BITS_PER_WORD) + Long.numberOfTrailingZeros(required);
+        successorBuffer[layout.width] =
+            trail.add(successorBuffer[layout.width], inFlight.operationInSlot(slot));
       }
     }
   }

@@ -19,6 +19,11 @@ final class Frontier {
   private static final int MAX_COMPARISONS = 96;
 
   private static final int INITIAL_CONFIGURATIONS = 16;
+
+  /**
+   * Clearing shrinks the tables if the hash table is about this many times larger than its
+   * contents.
+   */
   private static final int SHRINK_RATIO = 64;
 
   /** The size above which a sort is slow enough that it must be cancellable. */
@@ -28,11 +33,11 @@ final class Frontier {
   private static final long SUPERSEDED = -1;
 
   private final ConfigurationLayout layout;
-  private final int width;
-  private final int stride;
+  private final int identityWordCount;
+  private final int wordsPerConfiguration;
 
   private long[] words;
-  private int[] next;
+  private int[] nextWithSameState;
 
   /** The most recently added configuration of each state, or {@link #NONE}. */
   private int[] heads = emptyTable(INITIAL_CONFIGURATIONS);
@@ -45,10 +50,10 @@ final class Frontier {
 
   Frontier(ConfigurationLayout layout) {
     this.layout = layout;
-    width = layout.width;
-    stride = layout.stride;
-    words = new long[INITIAL_CONFIGURATIONS * stride];
-    next = new int[INITIAL_CONFIGURATIONS];
+    identityWordCount = layout.width;
+    wordsPerConfiguration = layout.stride;
+    words = new long[INITIAL_CONFIGURATIONS * wordsPerConfiguration];
+    nextWithSameState = new int[INITIAL_CONFIGURATIONS];
   }
 
   private static int[] emptyTable(int length) {
@@ -60,15 +65,15 @@ final class Frontier {
   void clear() {
     for (int i = 0; i < size; i++) {
       if (isAlive(i)) {
-        heads[(int) words[i * stride]] = NONE;
+        heads[(int) words[i * wordsPerConfiguration]] = NONE;
       }
     }
     if (hashTable.length > SHRINK_RATIO * (size + INITIAL_CONFIGURATIONS)) {
       // Shrink the tables. Otherwise one large frontier would slow down every later clear.
       heads = emptyTable(INITIAL_CONFIGURATIONS);
       hashTable = emptyTable(2 * INITIAL_CONFIGURATIONS);
-      words = new long[INITIAL_CONFIGURATIONS * stride];
-      next = new int[INITIAL_CONFIGURATIONS];
+      words = new long[INITIAL_CONFIGURATIONS * wordsPerConfiguration];
+      nextWithSameState = new int[INITIAL_CONFIGURATIONS];
     }
     size = 0;
     liveCount = 0;
@@ -85,7 +90,7 @@ final class Frontier {
   }
 
   boolean isAlive(int index) {
-    return words[index * stride] != SUPERSEDED;
+    return words[index * wordsPerConfiguration] != SUPERSEDED;
   }
 
   /**
@@ -96,16 +101,16 @@ final class Frontier {
   }
 
   int offsetOf(int index) {
-    return index * stride;
+    return index * wordsPerConfiguration;
   }
 
-  void get(int index, long[] into) {
-    System.arraycopy(words, index * stride, into, 0, stride);
+  void copyConfiguration(int index, long[] into) {
+    System.arraycopy(words, index * wordsPerConfiguration, into, 0, wordsPerConfiguration);
   }
 
-  long bytes() {
+  long memoryBytes() {
     return (long) words.length * Long.BYTES
-        + (long) Integer.BYTES * (next.length + heads.length + hashTable.length);
+        + (long) Integer.BYTES * (nextWithSameState.length + heads.length + hashTable.length);
   }
 
   /**
@@ -114,19 +119,19 @@ final class Frontier {
    */
   boolean add(long[] configuration) {
     if (2 * (size + 1) > hashTable.length) {
-      grow();
+      growHashTable();
     }
     int slot = slot(configuration, 0);
     if (hashTable[slot] != NONE || !pruneUnlessDominated(configuration)) {
       return false;
     }
-    if (size == next.length) {
+    if (size == nextWithSameState.length) {
       words = Arrays.copyOf(words, 2 * words.length);
-      next = Arrays.copyOf(next, 2 * size);
+      nextWithSameState = Arrays.copyOf(nextWithSameState, 2 * size);
     }
     int state = (int) configuration[0];
-    System.arraycopy(configuration, 0, words, size * stride, stride);
-    next[size] = heads[state];
+    System.arraycopy(configuration, 0, words, size * wordsPerConfiguration, wordsPerConfiguration);
+    nextWithSameState[size] = heads[state];
     heads[state] = size;
     hashTable[slot] = size;
     size++;
@@ -142,13 +147,13 @@ final class Frontier {
     int count = 0;
     int nearest = NONE;
     int minDistance = Integer.MAX_VALUE;
-    for (int i = headOf((int) configuration[0]); i != NONE; i = next[i]) {
+    for (int i = headOf((int) configuration[0]); i != NONE; i = nextWithSameState[i]) {
       if (isAlive(i)) {
         count++;
-        if (layout.dominates(words, i * stride, configuration, 0)) {
+        if (layout.dominates(words, i * wordsPerConfiguration, configuration, 0)) {
           return false;
         }
-        int distance = layout.distance(words, i * stride, configuration);
+        int distance = layout.hammingDistance(words, i * wordsPerConfiguration, configuration);
         if (distance < minDistance) {
           minDistance = distance;
           nearest = i;
@@ -158,7 +163,9 @@ final class Frontier {
     if (count < maxSize) {
       return add(configuration);
     }
-    long[] joined = Arrays.copyOfRange(words, nearest * stride, (nearest + 1) * stride);
+    long[] joined =
+        Arrays.copyOfRange(
+            words, nearest * wordsPerConfiguration, (nearest + 1) * wordsPerConfiguration);
     layout.join(joined, configuration);
     return add(joined);
   }
@@ -171,8 +178,10 @@ final class Frontier {
     int state = (int) configuration[0];
     int previous = NONE;
     int i = headOf(state);
-    for (int compared = 0; i != NONE && compared < MAX_COMPARISONS; compared++, i = next[i]) {
-      int from = i * stride;
+    for (int compared = 0;
+        i != NONE && compared < MAX_COMPARISONS;
+        compared++, i = nextWithSameState[i]) {
+      int from = i * wordsPerConfiguration;
       if (layout.dominates(words, from, configuration, 0)) {
         // By transitivity, this one also dominates those already removed for the new one.
         return false;
@@ -184,9 +193,9 @@ final class Frontier {
       words[from] = SUPERSEDED;
       liveCount--;
       if (previous == NONE) {
-        heads[state] = next[i];
+        heads[state] = nextWithSameState[i];
       } else {
-        next[previous] = next[i];
+        nextWithSameState[previous] = nextWithSameState[i];
       }
     }
     return true;
@@ -194,7 +203,7 @@ final class Frontier {
 
   /**
    * Returns the indexes of up to {@code count} most promising configurations, those with the lowest
-   * burden. The best configuration of each state comes first, then the second best of each, and so
+   * cost. The best configuration of each state comes first, then the second best of each, and so
    * on.
    *
    * @throws BudgetExceededException if the deadline passes; there can be millions of configurations
@@ -205,7 +214,7 @@ final class Frontier {
     for (int i = 0; i < size; i++) {
       limits.checkPeriodically(i);
       if (isAlive(i)) {
-        long cost = layout.cost(words, i * stride, inFlight);
+        long cost = layout.cost(words, i * wordsPerConfiguration, inFlight);
         byCost[found++] = cost << Integer.SIZE | i;
       }
     }
@@ -214,7 +223,7 @@ final class Frontier {
     Map<Long, Integer> ranks = new HashMap<>();
     for (int i = 0; i < found; i++) {
       limits.checkPeriodically(i);
-      long rank = ranks.merge(words[(int) byCost[i] * stride], 1, Integer::sum);
+      long rank = ranks.merge(words[(int) byCost[i] * wordsPerConfiguration], 1, Integer::sum);
       byRank[i] = rank << Integer.SIZE | i;
     }
     sort(byRank, 0, found, limits);
@@ -250,11 +259,11 @@ final class Frontier {
     return heads[state];
   }
 
-  private void grow() {
+  private void growHashTable() {
     hashTable = emptyTable(2 * hashTable.length);
     for (int i = 0; i < size; i++) {
       if (isAlive(i)) {
-        hashTable[slot(words, i * stride)] = i;
+        hashTable[slot(words, i * wordsPerConfiguration)] = i;
       }
     }
   }
@@ -265,20 +274,21 @@ final class Frontier {
    */
   private int slot(long[] source, int from) {
     long hash = 0;
-    for (int i = 0; i < width; i++) {
+    for (int i = 0; i < identityWordCount; i++) {
       hash = (hash ^ source[from + i]) * 0x9e3779b97f4a7c15L;
       hash ^= hash >>> Integer.SIZE;
     }
     int slot = (int) hash & (hashTable.length - 1);
-    while (hashTable[slot] != NONE && !equalsAt(hashTable[slot] * stride, source, from)) {
+    while (hashTable[slot] != NONE
+        && !storedConfigurationEquals(hashTable[slot] * wordsPerConfiguration, source, from)) {
       slot = (slot + 1) & (hashTable.length - 1);
     }
     return slot;
   }
 
-  private boolean equalsAt(int offset, long[] source, int from) {
-    for (int i = 0; i < width; i++) {
-      if (words[offset + i] != source[from + i]) {
+  private boolean storedConfigurationEquals(int storedOffset, long[] source, int sourceOffset) {
+    for (int i = 0; i < identityWordCount; i++) {
+      if (words[storedOffset + i] != source[sourceOffset + i]) {
         return false;
       }
     }

@@ -54,7 +54,7 @@ final class FrontierWalk {
    * A saved frontier: its concatenated configurations, and whether none had been dropped so far.
    */
   @SuppressWarnings("ArrayRecordComponent") // It is never compared.
-  private record Checkpoint(long[] words, boolean exact) {}
+  private record Checkpoint(long[] words, boolean nothingDropped) {}
 
   private final Timeline timeline;
   private final ConfigurationLayout layout;
@@ -63,8 +63,8 @@ final class FrontierWalk {
   private final @Nullable LinearizationTrail trail;
   private final InFlight inFlight;
   private final Expansion expansion;
-  private final TreeMap<Integer, Checkpoint> checkpoints = new TreeMap<>();
-  private long checkpointWords;
+  private final TreeMap<Integer, Checkpoint> checkpointsByPosition = new TreeMap<>();
+  private long checkpointWordCount;
 
   private Frontier current;
 
@@ -75,9 +75,12 @@ final class FrontierWalk {
   private final Frontier before;
 
   private int position;
+
+  /** The number of configurations to retain: in total when dropping, and per state when joining. */
   private int width;
-  private boolean exact = true;
-  private final long[] configuration;
+
+  private boolean nothingDropped = true;
+  private final long[] scratchConfiguration;
 
   FrontierWalk(
       Timeline timeline,
@@ -90,14 +93,14 @@ final class FrontierWalk {
     this.policy = policy;
     this.meter = meter;
     this.trail = trail;
-    inFlight = new InFlight(timeline, layout.slotWords);
+    inFlight = new InFlight(timeline, layout.wordsPerSlotSet);
     expansion = new Expansion(timeline, layout, inFlight, trail);
     current = new Frontier(layout);
     after = new Frontier(layout);
     before = new Frontier(layout);
-    configuration = new long[layout.stride];
-    boolean unused = current.add(configuration);
-    meter.trackMemory(this::bytes);
+    scratchConfiguration = new long[layout.stride];
+    boolean unused = current.add(scratchConfiguration);
+    meter.trackMemory(this::memoryBytes);
   }
 
   /**
@@ -110,7 +113,7 @@ final class FrontierWalk {
 
   /** Returns whether no configuration has been dropped. */
   boolean isExact() {
-    return exact;
+    return nothingDropped;
   }
 
   void setWidth(int width) {
@@ -130,7 +133,7 @@ final class FrontierWalk {
           return outcome;
         }
       } else if (!timeline.isIndeterminate(operation)) {
-        invoke(operation);
+        processInvocation(operation);
       }
       position++;
       inFlight.moveTo(position);
@@ -141,18 +144,18 @@ final class FrontierWalk {
   /** Backtracks to the last checkpoint at or before {@code target}, or to the beginning. */
   void rewind(int target) {
     Map.Entry<Integer, Checkpoint> last =
-        Objects.requireNonNull(checkpoints.floorEntry(Math.max(0, target)));
+        Objects.requireNonNull(checkpointsByPosition.floorEntry(Math.max(0, target)));
     while (position > last.getKey()) {
       meter.limits().checkPeriodically(position--);
       inFlight.moveTo(position);
     }
-    exact = last.getValue().exact();
+    nothingDropped = last.getValue().nothingDropped();
     long[] words = last.getValue().words();
     current.clear();
     for (int from = 0; from < words.length; from += layout.stride) {
       meter.limits().checkPeriodically(from / layout.stride);
-      System.arraycopy(words, from, configuration, 0, layout.stride);
-      boolean unused = current.add(configuration);
+      System.arraycopy(words, from, scratchConfiguration, 0, layout.stride);
+      boolean unused = current.add(scratchConfiguration);
     }
   }
 
@@ -168,10 +171,10 @@ final class FrontierWalk {
     return current.words()[current.offsetOf(alive) + layout.width];
   }
 
-  private void invoke(int operation) {
+  private void processInvocation(int operation) {
     int slot = timeline.slotOrClass[operation];
-    int word = slot >> ConfigurationLayout.WORD_SHIFT;
-    int call = timeline.call(operation);
+    int word = slot >> ConfigurationLayout.LOG2_BITS_PER_WORD;
+    int call = timeline.callNumber(operation);
     StateSpace space = timeline.operations.space();
     long mayBit = space.isReadOnly(call) ? 0 : 1L << slot;
     long[] words = current.words();
@@ -200,22 +203,23 @@ final class FrontierWalk {
     for (int i = 0; i < current.size(); i++) {
       meter.limits().checkPeriodically(i);
       if (current.isAlive(i)) {
-        current.get(i, configuration);
-        addReached(configuration, operation);
+        current.copyConfiguration(i, scratchConfiguration);
+        addReached(scratchConfiguration, operation);
       }
     }
     if (before.size() == 0) {
       meter.tick(); // Nothing to expand, but the budget must still be checked.
     }
-    Consumer<long[]> onSuccessor = reached -> addReached(reached, operation);
+    Consumer<long[]> onSuccessor =
+        reachedConfiguration -> addReached(reachedConfiguration, operation);
     for (int i = 0; i < before.size(); i++) {
       if (before.isAlive(i)) {
         meter.tick();
         if (policy == Policy.JOIN && before.liveCount() > MAX_JOINED_FACTOR * width) {
           return Outcome.OVERFLOWED;
         }
-        before.get(i, configuration);
-        expansion.expand(configuration, operation, onSuccessor);
+        before.copyConfiguration(i, scratchConfiguration);
+        expansion.expand(scratchConfiguration, operation, onSuccessor);
       }
     }
     Frontier next = after;
@@ -231,36 +235,39 @@ final class FrontierWalk {
    * Adds a configuration to {@code before} if {@code operation} can still be linearized in it, and
    * to {@code after} if the operation is not required. Both can apply.
    */
-  private void addReached(long[] reached, int operation) {
+  private void addReached(long[] reachedConfiguration, int operation) {
     int slot = timeline.slotOrClass[operation];
-    int word = slot >> ConfigurationLayout.WORD_SHIFT;
+    int word = slot >> ConfigurationLayout.LOG2_BITS_PER_WORD;
     long bit = 1L << slot;
-    boolean must = (reached[layout.mustOffset + word] & bit) != 0;
-    if (must || (reached[layout.mayOffset + word] & bit) != 0) {
+    boolean must = (reachedConfiguration[layout.mustOffset + word] & bit) != 0;
+    if (must || (reachedConfiguration[layout.mayOffset + word] & bit) != 0) {
       if (policy == Policy.DROP && before.liveCount() >= MAX_INTERMEDIATE_FACTOR * width) {
-        exact = false;
+        nothingDropped = false;
       } else {
-        add(reached, before);
+        addAccordingToPolicy(reachedConfiguration, before);
       }
     }
     if (!must) {
-      reached[layout.mayOffset + word] &= ~bit;
-      add(reached, after);
+      reachedConfiguration[layout.mayOffset + word] &= ~bit;
+      addAccordingToPolicy(reachedConfiguration, after);
     }
   }
 
-  private void add(long[] reached, Frontier to) {
-    boolean unused = policy == Policy.JOIN ? to.addOrJoin(reached, width) : to.add(reached);
+  private void addAccordingToPolicy(long[] reachedConfiguration, Frontier to) {
+    boolean unused =
+        policy == Policy.JOIN
+            ? to.addOrJoin(reachedConfiguration, width)
+            : to.add(reachedConfiguration);
   }
 
   private void pruneToWidth() {
-    exact = false;
+    nothingDropped = false;
     after.clear();
     int chosen = 0;
     for (int index : current.best(width, inFlight, meter.limits())) {
       meter.limits().checkPeriodically(chosen++);
-      current.get(index, configuration);
-      boolean unused = after.add(configuration);
+      current.copyConfiguration(index, scratchConfiguration);
+      boolean unused = after.add(scratchConfiguration);
     }
     Frontier pruned = after;
     after = current;
@@ -277,11 +284,14 @@ final class FrontierWalk {
         to += layout.stride;
       }
     }
-    Checkpoint old = checkpoints.put(position, new Checkpoint(words, exact));
-    checkpointWords += words.length - (old == null ? 0 : old.words().length);
+    Checkpoint old = checkpointsByPosition.put(position, new Checkpoint(words, nothingDropped));
+    checkpointWordCount += words.length - (old == null ? 0 : old.words().length);
   }
 
-  private long bytes() {
-    return current.bytes() + after.bytes() + before.bytes() + Long.BYTES * checkpointWords;
+  private long memoryBytes() {
+    return current.memoryBytes()
+        + after.memoryBytes()
+        + before.memoryBytes()
+        + Long.BYTES * checkpointWordCount;
   }
 }

@@ -12,54 +12,54 @@ import java.util.Arrays;
  */
 final class InFlight {
 
-  private static final int CACHE_BITS = 6;
+  private static final int LOG2_CACHE_ENTRIES = 6;
   private static final int NONE = -1;
 
   private final Timeline timeline;
   private final StateSpace space;
 
-  private final int[] byCompletion;
+  private final int[] operationsByCompletion;
   private int count;
 
-  private final int[] invoked;
+  private final int[] invokedCountByClass;
 
   /** A bit set of the slots whose operations are blind and not read-only. */
   final long[] blind;
 
-  private final int[] bySlot;
+  private final int[] operationBySlot;
 
   /**
    * The keys of a cache for {@link #noOpSlotsOffset}, which is invalidated whenever an operation
    * enters or leaves.
    */
-  private final int[] cachedStates = new int[1 << CACHE_BITS];
+  private final int[] cachedStates = new int[1 << LOG2_CACHE_ENTRIES];
 
   /** For each cached state, a bit set of the slots whose operations leave it unchanged. */
   final long[] cachedSlots;
 
-  private final int words;
+  private final int wordsPerSlotSet;
   private int position;
 
-  InFlight(Timeline timeline, int words) {
+  InFlight(Timeline timeline, int wordsPerSlotSet) {
     this.timeline = timeline;
     this.space = timeline.operations.space();
-    byCompletion = new int[timeline.slotCount];
-    bySlot = new int[timeline.slotCount];
-    invoked = new int[timeline.classes.length];
-    blind = new long[words];
-    this.words = words;
-    cachedSlots = new long[cachedStates.length * words];
+    operationsByCompletion = new int[timeline.slotCount];
+    operationBySlot = new int[timeline.slotCount];
+    invokedCountByClass = new int[timeline.classes.length];
+    blind = new long[wordsPerSlotSet];
+    this.wordsPerSlotSet = wordsPerSlotSet;
+    cachedSlots = new long[cachedStates.length * wordsPerSlotSet];
     Arrays.fill(cachedStates, NONE);
   }
 
-  void moveTo(int target) {
-    while (position < target) {
-      apply(position, timeline.isCompletion(position));
+  void moveTo(int targetPosition) {
+    while (position < targetPosition) {
+      updateForEvent(position, timeline.isCompletion(position));
       position++;
     }
-    while (position > target) {
+    while (position > targetPosition) {
       position--;
-      apply(position, !timeline.isCompletion(position));
+      updateForEvent(position, !timeline.isCompletion(position));
     }
   }
 
@@ -69,16 +69,16 @@ final class InFlight {
 
   /** Returns the {@code i}-th operation in flight, in order of completion. */
   int operation(int i) {
-    return byCompletion[i];
+    return operationsByCompletion[i];
   }
 
-  int inSlot(int slot) {
-    return bySlot[slot];
+  int operationInSlot(int slot) {
+    return operationBySlot[slot];
   }
 
   /** Returns how many operations of an indeterminate class have been invoked. */
-  int invoked(int classNumber) {
-    return invoked[classNumber];
+  int invokedCount(int classNumber) {
+    return invokedCountByClass[classNumber];
   }
 
   /**
@@ -86,37 +86,37 @@ final class InFlight {
    * legal in {@code state} and leave it unchanged.
    */
   int noOpSlotsOffset(int state) {
-    int entry = (state * 0x9e3779b9) >>> (Integer.SIZE - CACHE_BITS);
-    int from = entry * words;
+    int entry = (state * 0x9e3779b9) >>> (Integer.SIZE - LOG2_CACHE_ENTRIES);
+    int from = entry * wordsPerSlotSet;
     if (cachedStates[entry] != state) {
       cachedStates[entry] = state;
-      Arrays.fill(cachedSlots, from, from + words, 0);
+      Arrays.fill(cachedSlots, from, from + wordsPerSlotSet, 0);
       for (int i = 0; i < count; i++) {
-        if (space.step(state, timeline.call(byCompletion[i])) == state) {
-          int slot = timeline.slotOrClass[byCompletion[i]];
-          cachedSlots[from + (slot >> ConfigurationLayout.WORD_SHIFT)] |= 1L << slot;
+        if (space.step(state, timeline.callNumber(operationsByCompletion[i])) == state) {
+          int slot = timeline.slotOrClass[operationsByCompletion[i]];
+          cachedSlots[from + (slot >> ConfigurationLayout.LOG2_BITS_PER_WORD)] |= 1L << slot;
         }
       }
     }
     return from;
   }
 
-  private void apply(int index, boolean isLeaving) {
-    int operation = timeline.operationAt(index);
-    int call = timeline.call(operation);
+  private void updateForEvent(int eventPosition, boolean isLeaving) {
+    int operation = timeline.operationAt(eventPosition);
+    int call = timeline.callNumber(operation);
     int slotOrClass = timeline.slotOrClass[operation];
     if (timeline.isIndeterminate(operation)) {
-      invoked[slotOrClass] += isLeaving ? -1 : 1;
+      invokedCountByClass[slotOrClass] += isLeaving ? -1 : 1;
       return;
     }
     Arrays.fill(cachedStates, NONE);
     if (space.isBlind(call) && !space.isReadOnly(call)) {
-      blind[slotOrClass >> ConfigurationLayout.WORD_SHIFT] ^= 1L << slotOrClass;
+      blind[slotOrClass >> ConfigurationLayout.LOG2_BITS_PER_WORD] ^= 1L << slotOrClass;
     }
     if (isLeaving) {
       remove(operation);
     } else {
-      bySlot[slotOrClass] = operation;
+      operationBySlot[slotOrClass] = operation;
       insert(operation);
     }
   }
@@ -124,19 +124,21 @@ final class InFlight {
   private void insert(int operation) {
     int completion = timeline.operations.completion(operation);
     int index = count++;
-    while (index > 0 && timeline.operations.completion(byCompletion[index - 1]) > completion) {
-      byCompletion[index] = byCompletion[index - 1];
+    while (index > 0
+        && timeline.operations.completion(operationsByCompletion[index - 1]) > completion) {
+      operationsByCompletion[index] = operationsByCompletion[index - 1];
       index--;
     }
-    byCompletion[index] = operation;
+    operationsByCompletion[index] = operation;
   }
 
   private void remove(int operation) {
     int index = 0;
-    while (byCompletion[index] != operation) {
+    while (operationsByCompletion[index] != operation) {
       index++;
     }
     count--;
-    System.arraycopy(byCompletion, index + 1, byCompletion, index, count - index);
+    System.arraycopy(
+        operationsByCompletion, index + 1, operationsByCompletion, index, count - index);
   }
 }

@@ -11,7 +11,7 @@ import java.util.SequencedSet;
  */
 final class LinearizationTrail {
 
-  private static final int START = 0;
+  private static final int ROOT_STEP = 0;
 
   /**
    * For each step, the index of its parent in the upper 32 bits and its operation in the lower 32
@@ -39,13 +39,13 @@ final class LinearizationTrail {
    */
   int[] order(long last) {
     SequencedSet<Integer> backwards = new LinkedHashSet<>();
-    for (int step = (int) last; step != START; step = (int) (steps[step] >> Integer.SIZE)) {
+    for (int step = (int) last; step != ROOT_STEP; step = (int) (steps[step] >> Integer.SIZE)) {
       boolean unused = backwards.add((int) steps[step]);
     }
     return backwards.reversed().stream().mapToInt(operation -> operation).toArray();
   }
 
-  long bytes() {
+  long memoryBytes() {
     return (long) steps.length * Long.BYTES;
   }
 }

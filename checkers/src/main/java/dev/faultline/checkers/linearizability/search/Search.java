@@ -29,17 +29,17 @@ public final class Search {
   /** How many events the first retry goes back; each further one goes back four times as far. */
   private static final int INITIAL_REWIND = 64;
 
-  private static final int REWIND_GROWTH_BITS = 2;
+  private static final int REWIND_DOUBLINGS_PER_RETRY = 2;
 
-  private static final int MAX_GROWTH_BITS = 20;
+  private static final int MAX_DOUBLINGS = 20;
 
   private final Timeline timeline;
   private final BudgetMeter meter;
   private final ConfigurationLayout layout;
-  private final FrontierWalk proof;
-  private @Nullable FrontierWalk refutation;
+  private final FrontierWalk proofPass;
+  private @Nullable FrontierWalk refutationPass;
 
-  private boolean overflowed;
+  private boolean refutationOverflowed;
 
   /**
    * The furthest position at which the proof pass failed. The history before it is linearizable.
@@ -55,12 +55,12 @@ public final class Search {
   private Search(Operations operations, Limits limits, @Nullable LinearizationTrail trail) {
     timeline = new Timeline(operations);
     layout = new ConfigurationLayout(timeline, trail != null);
-    meter = new BudgetMeter(limits, timeline.bytes());
-    meter.trackMemory(operations.space()::bytes);
+    meter = new BudgetMeter(limits, timeline.memoryBytes());
+    meter.trackMemory(operations.space()::memoryBytes);
     if (trail != null) {
-      meter.trackMemory(trail::bytes);
+      meter.trackMemory(trail::memoryBytes);
     }
-    proof = new FrontierWalk(timeline, layout, FrontierWalk.Policy.DROP, meter, trail);
+    proofPass = new FrontierWalk(timeline, layout, FrontierWalk.Policy.DROP, meter, trail);
   }
 
   public static SearchResult run(Operations operations, Limits limits) {
@@ -68,7 +68,7 @@ public final class Search {
       return new Search(operations.specialized(), limits, null).run();
     } catch (BudgetExceededException unused) {
       // The budget ran out during setup.
-      return new SearchResult.BudgetExceeded(false, 0, 0, operations.bytes());
+      return new SearchResult.BudgetExceeded(false, 0, 0, operations.totalMemoryBytes());
     }
   }
 
@@ -82,7 +82,7 @@ public final class Search {
     LinearizationTrail trail = new LinearizationTrail();
     Search search = new Search(operations.specialized(), limits, trail);
     return search.run() instanceof SearchResult.Linearizable
-        ? Optional.of(trail.order(search.proof.anyTrail()))
+        ? Optional.of(trail.order(search.proofPass.anyTrail()))
         : Optional.empty();
   }
 
@@ -92,26 +92,27 @@ public final class Search {
     } catch (BudgetExceededException unused) {
       return new SearchResult.BudgetExceeded(
           meter.outOfMemory(),
-          timeline.completionsBefore(Math.max(furthest, proof.position())),
-          meter.states(),
+          timeline.completionsBefore(Math.max(furthest, proofPass.position())),
+          meter.visitedConfigurationCount(),
           meter.peakBytes());
     }
   }
 
   private SearchResult proveOrRefute() {
-    proof.setWidth(INITIAL_WIDTH);
+    proofPass.setWidth(INITIAL_WIDTH);
     while (true) {
-      boolean wide = proof.position() < wideUntil;
-      FrontierWalk.Outcome outcome = proof.advance(wide ? wideUntil : timeline.size());
-      if (outcome == FrontierWalk.Outcome.REACHED_TARGET && proof.position() < timeline.size()) {
-        proof.setWidth(INITIAL_WIDTH);
+      boolean wide = proofPass.position() < wideUntil;
+      FrontierWalk.Outcome outcome = proofPass.advance(wide ? wideUntil : timeline.eventCount());
+      if (outcome == FrontierWalk.Outcome.REACHED_TARGET
+          && proofPass.position() < timeline.eventCount()) {
+        proofPass.setWidth(INITIAL_WIDTH);
         continue;
       }
       if (outcome == FrontierWalk.Outcome.REACHED_TARGET) {
-        return new SearchResult.Linearizable(meter.states(), meter.peakBytes());
+        return new SearchResult.Linearizable(meter.visitedConfigurationCount(), meter.peakBytes());
       }
-      int failurePosition = proof.position();
-      if (proof.isExact()) {
+      int failurePosition = proofPass.position();
+      if (proofPass.isExact()) {
         return violationAt(Math.max(furthest, failurePosition));
       }
       retries = failurePosition > furthest + INITIAL_REWIND ? 1 : retries + 1;
@@ -120,9 +121,11 @@ public final class Search {
         return violationAt(furthest);
       }
       // Each retry backtracks further and uses a larger width.
-      proof.rewind(failurePosition - scaled(INITIAL_REWIND, REWIND_GROWTH_BITS, retries - 1));
-      proof.setWidth(scaled(INITIAL_WIDTH, WIDENING_BITS, retries));
-      wideUntil = Math.min(furthest + INITIAL_REWIND, timeline.size());
+      proofPass.rewind(
+          failurePosition
+              - growExponentially(INITIAL_REWIND, REWIND_DOUBLINGS_PER_RETRY, retries - 1));
+      proofPass.setWidth(growExponentially(INITIAL_WIDTH, WIDENING_BITS, retries));
+      wideUntil = Math.min(furthest + INITIAL_REWIND, timeline.eventCount());
     }
   }
 
@@ -131,28 +134,29 @@ public final class Search {
    * target} is not linearizable.
    */
   private boolean refutes(int attempt, int target) {
-    boolean first = refutation == null;
-    if (refutation == null) {
-      refutation = new FrontierWalk(timeline, layout, FrontierWalk.Policy.JOIN, meter, null);
+    boolean first = refutationPass == null;
+    if (refutationPass == null) {
+      refutationPass = new FrontierWalk(timeline, layout, FrontierWalk.Policy.JOIN, meter, null);
     }
-    refutation.setWidth(scaled(INITIAL_JOIN_WIDTH, WIDENING_BITS, attempt));
-    if (!first && (attempt > 0 || overflowed)) {
-      int from = Math.min(refutation.position(), target - 1);
-      refutation.rewind(from - scaled(INITIAL_REWIND, REWIND_GROWTH_BITS, attempt));
+    refutationPass.setWidth(growExponentially(INITIAL_JOIN_WIDTH, WIDENING_BITS, attempt));
+    if (!first && (attempt > 0 || refutationOverflowed)) {
+      int from = Math.min(refutationPass.position(), target - 1);
+      refutationPass.rewind(
+          from - growExponentially(INITIAL_REWIND, REWIND_DOUBLINGS_PER_RETRY, attempt));
     }
-    FrontierWalk.Outcome outcome = refutation.advance(target);
-    overflowed = outcome == FrontierWalk.Outcome.OVERFLOWED;
+    FrontierWalk.Outcome outcome = refutationPass.advance(target);
+    refutationOverflowed = outcome == FrontierWalk.Outcome.OVERFLOWED;
     return outcome == FrontierWalk.Outcome.EMPTY_FRONTIER;
   }
 
-  private static int scaled(int first, int bits, int attempt) {
-    return first << Math.min(bits * attempt, MAX_GROWTH_BITS);
+  private static int growExponentially(int initial, int doublingsPerAttempt, int attempt) {
+    return initial << Math.min(doublingsPerAttempt * attempt, MAX_DOUBLINGS);
   }
 
   private SearchResult violationAt(int position) {
     return new SearchResult.NotLinearizable(
         timeline.operations.completion(timeline.operationAt(position)),
-        meter.states(),
+        meter.visitedConfigurationCount(),
         meter.peakBytes());
   }
 }

@@ -3,6 +3,7 @@ package dev.faultline.checkers.linearizability.search;
 /** The result of a search. */
 public sealed interface SearchResult {
 
+  /** Returns the number of configurations that the search explored. */
   long states();
 
   long peakBytes();

@@ -26,7 +26,10 @@ final class Timeline {
   /** The members of each indeterminate class. */
   final int[][] classes;
 
+  /** The call number that the members of each indeterminate class share. */
   final int[] classCalls;
+
+  /** Operation indexes in event order, shifted left by one; the low bit marks a completion. */
   private final int[] events;
 
   Timeline(Operations operations) {
@@ -38,7 +41,7 @@ final class Timeline {
     for (int i = 0; i < slotOrClass.length; i++) {
       operations.limits().checkPeriodically(i);
       if (operations.isIndeterminate(i)) {
-        byCall.computeIfAbsent(call(i), unused -> new ArrayList<>()).add(i);
+        byCall.computeIfAbsent(callNumber(i), unused -> new ArrayList<>()).add(i);
       }
     }
     classCalls = byCall.keySet().stream().mapToInt(call -> call).toArray();
@@ -52,7 +55,7 @@ final class Timeline {
     }
   }
 
-  int size() {
+  int eventCount() {
     return events.length;
   }
 
@@ -68,7 +71,7 @@ final class Timeline {
     return operations.isIndeterminate(operation);
   }
 
-  int call(int operation) {
+  int callNumber(int operation) {
     return operations.call(operation);
   }
 
@@ -80,10 +83,11 @@ final class Timeline {
     return completions;
   }
 
-  long bytes() {
+  long memoryBytes() {
     return (long) Integer.BYTES * (slotOrClass.length + events.length) + operations.columnBytes();
   }
 
+  /** Assigns a slot to each operation that completes, and returns the number of slots needed. */
   private int assignSlots() {
     BitSet taken = new BitSet();
     int maxSlots = 0;

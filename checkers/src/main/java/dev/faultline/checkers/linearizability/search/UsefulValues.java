@@ -36,19 +36,24 @@ final class UsefulValues {
   private final RegisterSpace space;
   private final Timeline timeline;
   private final InFlight inFlight;
-  private final int[] stamps;
+
+  /**
+   * For each value, the last generation in which it was useful. Each {@code computeFor} starts a
+   * generation.
+   */
+  private final int[] lastUsefulGeneration;
 
   /** The classes of indeterminate compare-and-sets, which require one value and write another. */
   private final int[] casClasses;
 
-  private int stamp;
+  private int generation;
   private boolean allUseful;
 
   UsefulValues(RegisterSpace space, Timeline timeline, InFlight inFlight) {
     this.space = space;
     this.timeline = timeline;
     this.inFlight = inFlight;
-    stamps = new int[space.stateCount()];
+    lastUsefulGeneration = new int[space.stateCount()];
     casClasses =
         IntStream.range(0, timeline.classCalls.length)
             .filter(i -> space.requires(timeline.classCalls[i]) != RegisterSpace.NONE)
@@ -57,18 +62,18 @@ final class UsefulValues {
   }
 
   void computeFor(long[] configuration, ConfigurationLayout layout) {
-    stamp++;
+    generation++;
     allUseful = false;
     for (int i = 0; i < inFlight.count(); i++) {
       int operation = inFlight.operation(i);
       int slot = timeline.slotOrClass[operation];
-      int word = slot >> ConfigurationLayout.WORD_SHIFT;
+      int word = slot >> ConfigurationLayout.LOG2_BITS_PER_WORD;
       long usable =
           configuration[layout.mayOffset + word] | configuration[layout.mustOffset + word];
       if ((usable & 1L << slot) != 0) {
-        int call = timeline.call(operation);
+        int call = timeline.callNumber(operation);
         if (space.requires(call) != RegisterSpace.NONE) {
-          stamps[space.requires(call)] = stamp;
+          lastUsefulGeneration[space.requires(call)] = generation;
         }
         allUseful |= space.excludes(call) != RegisterSpace.NONE;
       }
@@ -79,17 +84,21 @@ final class UsefulValues {
   }
 
   boolean isUseful(int value) {
-    return allUseful || stamps[value] == stamp;
+    return allUseful || lastUsefulGeneration[value] == generation;
   }
 
+  /**
+   * Marks the values that an indeterminate compare-and-set turns into a useful one. Returns whether
+   * it marked any.
+   */
   private boolean propagate() {
     boolean added = false;
     for (int i : casClasses) {
       int call = timeline.classCalls[i];
-      if (inFlight.invoked(i) > 0
-          && stamps[space.writes(call)] == stamp
-          && stamps[space.requires(call)] != stamp) {
-        stamps[space.requires(call)] = stamp;
+      if (inFlight.invokedCount(i) > 0
+          && lastUsefulGeneration[space.writes(call)] == generation
+          && lastUsefulGeneration[space.requires(call)] != generation) {
+        lastUsefulGeneration[space.requires(call)] = generation;
         added = true;
       }
     }

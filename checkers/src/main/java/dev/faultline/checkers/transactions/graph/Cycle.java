@@ -12,21 +12,21 @@ public final class Cycle {
 
   private final Anomaly anomaly;
   private final int[] nodes;
-  private final int[] kinds;
+  private final int[] edgeKinds;
 
-  Cycle(Anomaly anomaly, int[] nodes, int[] kinds) {
+  Cycle(Anomaly anomaly, int[] nodes, int[] edgeKinds) {
     this.anomaly = anomaly;
     this.nodes = nodes.clone();
-    this.kinds = kinds.clone();
+    this.edgeKinds = edgeKinds.clone();
   }
 
-  /** Creates a cycle of the narrowest class that its {@code kinds} of edges belong to. */
-  public static Cycle classified(int[] nodes, int[] kinds) {
-    int all = IntStream.of(kinds).reduce(0, (one, other) -> one | other);
-    long rwCount = IntStream.of(kinds).filter(kind -> kind == Dependency.RW).count();
+  /** Creates a cycle of the narrowest class that its {@code edgeKinds} of edges belong to. */
+  public static Cycle classified(int[] nodes, int[] edgeKinds) {
+    int all = IntStream.of(edgeKinds).reduce(0, (one, other) -> one | other);
+    long rwCount = IntStream.of(edgeKinds).filter(kind -> kind == Dependency.RW).count();
     boolean areAdjacent =
-        IntStream.range(0, kinds.length)
-            .anyMatch(i -> (kinds[i] & kinds[(i + 1) % kinds.length]) == Dependency.RW);
+        IntStream.range(0, edgeKinds.length)
+            .anyMatch(i -> (edgeKinds[i] & edgeKinds[(i + 1) % edgeKinds.length]) == Dependency.RW);
     CycleClass.Variant form =
         (all & Dependency.REALTIME) != 0
             ? CycleClass.Variant.REAL_TIME
@@ -41,12 +41,12 @@ public final class Cycle {
     } else {
       narrowest = areAdjacent ? CycleClass.g2(form) : CycleClass.gNonadjacent(form);
     }
-    return new Cycle(narrowest.anomaly(), nodes, kinds);
+    return new Cycle(narrowest.anomaly(), nodes, edgeKinds);
   }
 
   /** Returns the number of anti-dependencies in this cycle. */
   public long antiDependencies() {
-    return IntStream.of(kinds).filter(kind -> kind == Dependency.RW).count();
+    return IntStream.of(edgeKinds).filter(kind -> kind == Dependency.RW).count();
   }
 
   public Anomaly anomaly() {
@@ -55,7 +55,7 @@ public final class Cycle {
 
   /** Returns a copy of this cycle classified as the anomaly {@code other}. */
   public Cycle withAnomaly(Anomaly other) {
-    return new Cycle(other, nodes, kinds);
+    return new Cycle(other, nodes, edgeKinds);
   }
 
   public int length() {
@@ -72,10 +72,10 @@ public final class Cycle {
    * transaction.
    */
   public int kind(int index) {
-    return kinds[index];
+    return edgeKinds[index];
   }
 
-  boolean isSimple() {
+  boolean hasNoRepeatedNode() {
     return Arrays.stream(nodes).distinct().count() == nodes.length;
   }
 
@@ -84,7 +84,7 @@ public final class Cycle {
    * {@code members}.
    */
   Cycle mapNodes(int[] members) {
-    return new Cycle(anomaly, IntStream.of(nodes).map(node -> members[node]).toArray(), kinds);
+    return new Cycle(anomaly, IntStream.of(nodes).map(node -> members[node]).toArray(), edgeKinds);
   }
 
   /**
@@ -94,7 +94,7 @@ public final class Cycle {
   Cycle mergeTransitiveEdges() {
     int length = nodes.length;
     int first = 0; // Start where no run of edges wraps around.
-    while (first < length && canMerge(kinds[(first + length - 1) % length], kinds[first])) {
+    while (first < length && canMerge(edgeKinds[(first + length - 1) % length], edgeKinds[first])) {
       first++;
     }
     int[] mergedNodes = new int[length];
@@ -102,23 +102,27 @@ public final class Cycle {
     int size = 0;
     for (int i = 0; i < length; i++) {
       int at = (first + i) % length;
-      if (size == 0 || !canMerge(mergedKinds[size - 1], kinds[at])) {
+      if (size == 0 || !canMerge(mergedKinds[size - 1], edgeKinds[at])) {
         mergedNodes[size] = nodes[at];
-        mergedKinds[size++] = kinds[at];
+        mergedKinds[size++] = edgeKinds[at];
       }
     }
     return new Cycle(anomaly, Arrays.copyOf(mergedNodes, size), Arrays.copyOf(mergedKinds, size));
   }
 
-  private static boolean canMerge(int kind, int next) {
-    return kind == next && (kind == Dependency.REALTIME || kind == Dependency.PROCESS);
+  private static boolean canMerge(int kind, int nextKind) {
+    return kind == nextKind && (kind == Dependency.REALTIME || kind == Dependency.PROCESS);
   }
 
   @Override
   public String toString() {
     StringBuilder out = new StringBuilder(anomaly.word()).append(':');
     for (int i = 0; i < nodes.length; i++) {
-      out.append(' ').append(nodes[i]).append(" -").append(Dependency.label(kinds[i])).append("->");
+      out.append(' ')
+          .append(nodes[i])
+          .append(" -")
+          .append(Dependency.label(edgeKinds[i]))
+          .append("->");
     }
     return out.append(' ').append(nodes[0]).toString();
   }

@@ -35,20 +35,20 @@ record CycleClass(
     PROCESS_ORDER(PROCESS, "-process"),
     REAL_TIME(REALTIME, "-realtime");
 
-    private final int kind;
-    private final String suffix;
+    private final int dependencyKind;
+    private final String anomalyNameSuffix;
 
-    Variant(int kind, String suffix) {
-      this.kind = kind;
-      this.suffix = suffix;
+    Variant(int dependencyKind, String anomalyNameSuffix) {
+      this.dependencyKind = dependencyKind;
+      this.anomalyNameSuffix = anomalyNameSuffix;
     }
 
-    int kind() {
-      return kind;
+    int dependencyKind() {
+      return dependencyKind;
     }
 
     private Anomaly anomaly(String baseName) {
-      return Anomaly.named(baseName + suffix).orElseThrow();
+      return Anomaly.named(baseName + anomalyNameSuffix).orElseThrow();
     }
   }
 
@@ -62,45 +62,47 @@ record CycleClass(
   static CycleClass g0(Variant variant) {
     return variant == Variant.DATA
         ? new CycleClass(Anomaly.G0, WW, 0, WW, false)
-        : new CycleClass(variant.anomaly("G0"), variant.kind, WW, WW | variant.kind, false);
+        : new CycleClass(
+            variant.anomaly("G0"), variant.dependencyKind, WW, WW | variant.dependencyKind, false);
   }
 
   static CycleClass g1c(Variant variant) {
-    int pathKinds = WW_OR_WR | variant.kind;
+    int pathKinds = WW_OR_WR | variant.dependencyKind;
     return variant == Variant.DATA
         ? new CycleClass(Anomaly.G1C, WR, WW, pathKinds, false)
-        : new CycleClass(variant.anomaly("G1c"), variant.kind, WW_OR_WR, pathKinds, false);
+        : new CycleClass(
+            variant.anomaly("G1c"), variant.dependencyKind, WW_OR_WR, pathKinds, false);
   }
 
   static CycleClass gSingle(Variant variant) {
-    int pathKinds = WW_OR_WR | variant.kind;
+    int pathKinds = WW_OR_WR | variant.dependencyKind;
     return new CycleClass(variant.anomaly("G-single-item"), RW, WW_OR_WR, pathKinds, false);
   }
 
   static CycleClass gNonadjacent(Variant variant) {
-    int pathKinds = WW_OR_WR | variant.kind;
+    int pathKinds = WW_OR_WR | variant.dependencyKind;
     return new CycleClass(variant.anomaly("G-nonadjacent-item"), RW, WW_OR_WR, pathKinds, true);
   }
 
   static CycleClass g2(Variant variant) {
-    int pathKinds = WW_OR_WR | RW | variant.kind;
+    int pathKinds = WW_OR_WR | RW | variant.dependencyKind;
     return new CycleClass(variant.anomaly("G2-item"), RW, WW_OR_WR, pathKinds, false);
   }
 
-  boolean canStart(int kinds) {
-    return (kinds & requiredStartKinds) != 0 && (kinds & forbiddenStartKinds) == 0;
+  boolean isAllowedAsStartingEdge(int edgeKindMask) {
+    return (edgeKindMask & requiredStartKinds) != 0 && (edgeKindMask & forbiddenStartKinds) == 0;
   }
 
-  boolean isAllowedOnPath(int kinds) {
-    return (kinds & pathKinds) != 0;
+  boolean isAllowedOnPath(int edgeKindMask) {
+    return (edgeKindMask & pathKinds) != 0;
   }
 
-  int startKind(int kinds) {
-    return Integer.lowestOneBit(kinds & requiredStartKinds);
+  int selectStartingEdgeKind(int edgeKindMask) {
+    return Integer.lowestOneBit(edgeKindMask & requiredStartKinds);
   }
 
-  int pathKind(int kinds) {
-    return Integer.lowestOneBit(kinds & pathKinds);
+  int selectReturnPathKind(int edgeKindMask) {
+    return Integer.lowestOneBit(edgeKindMask & pathKinds);
   }
 
   /**

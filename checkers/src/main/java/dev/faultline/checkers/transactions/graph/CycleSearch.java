@@ -42,7 +42,7 @@ public record CycleSearch(DependencyGraph graph, int orderMask, Deadline deadlin
     for (Variant variant : Variant.values()) {
       for (CycleClass cycleClass : CycleClass.of(variant)) {
         boolean shouldSearch =
-            (variant.kind() & ~orderMask) == 0 && !known.contains(cycleClass.anomaly());
+            (variant.dependencyKind() & ~orderMask) == 0 && !known.contains(cycleClass.anomaly());
         Cycle cycle =
             shouldSearch && !deadline.isExpired()
                 ? new ShortestCycleSearch(component, cycleClass, deadline).shortest()

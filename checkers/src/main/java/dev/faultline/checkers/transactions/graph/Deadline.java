@@ -13,21 +13,21 @@ public final class Deadline {
   /** Mask for reading the clock once every 2,048 small steps, which take tens of microseconds. */
   private static final int CLOCK_CHECK_MASK = (1 << 11) - 1;
 
-  private final long nanoTime;
+  private final long deadlineNanos;
   private final LongSupplier clock;
   private final @Nullable Deadline parent;
   private boolean expired;
   private boolean workTimedOut;
   private int steps;
 
-  /** Creates a deadline at {@code nanoTime}, as measured by {@link System#nanoTime}. */
-  public Deadline(long nanoTime) {
-    this(nanoTime, System::nanoTime);
+  /** Creates a deadline at {@code deadlineNanos}, as measured by {@link System#nanoTime}. */
+  public Deadline(long deadlineNanos) {
+    this(deadlineNanos, System::nanoTime);
   }
 
-  /** Creates a deadline at {@code nanoTime}, as measured by {@code clock}. */
-  public Deadline(long nanoTime, LongSupplier clock) {
-    this(nanoTime, clock, null);
+  /** Creates a deadline at {@code deadlineNanos}, as measured by {@code clock}. */
+  public Deadline(long deadlineNanos, LongSupplier clock) {
+    this(deadlineNanos, clock, null);
   }
 
   /**
@@ -45,8 +45,8 @@ public final class Deadline {
     }
   }
 
-  private Deadline(long nanoTime, LongSupplier clock, @Nullable Deadline parent) {
-    this.nanoTime = nanoTime;
+  private Deadline(long deadlineNanos, LongSupplier clock, @Nullable Deadline parent) {
+    this.deadlineNanos = deadlineNanos;
     this.clock = clock;
     this.parent = parent;
   }
@@ -59,12 +59,16 @@ public final class Deadline {
   /** Returns a deadline after a quarter of the remaining time, whose expiry this one ignores. */
   public Deadline quarter() {
     long now = clock.getAsLong();
-    return new Deadline(now + (nanoTime - now) / 4, clock);
+    return new Deadline(now + (deadlineNanos - now) / 4, clock);
   }
 
+  /**
+   * Returns a deadline after half of the remaining time, whose expiry this one reports in {@code
+   * workTimedOut}.
+   */
   Deadline half() {
     long now = clock.getAsLong();
-    return new Deadline(now + (nanoTime - now) / 2, clock, this);
+    return new Deadline(now + (deadlineNanos - now) / 2, clock, this);
   }
 
   /**
@@ -72,7 +76,7 @@ public final class Deadline {
    * caller's work was cut short.
    */
   public boolean isExpired() {
-    if (!expired && clock.getAsLong() - nanoTime > 0) {
+    if (!expired && clock.getAsLong() - deadlineNanos > 0) {
       expired = true;
       for (Deadline each = this; each != null; each = each.parent) {
         each.workTimedOut = true;

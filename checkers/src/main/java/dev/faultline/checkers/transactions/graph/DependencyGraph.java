@@ -42,12 +42,12 @@ public final class DependencyGraph {
 
     private final int transactions;
     private final Deadline deadline;
-    private int nodes;
+    private int nodeCount;
 
     /** The edges, each packed into a long as source, target and kinds. */
     private long[] edges = new long[1024];
 
-    private int size;
+    private int edgeCount;
 
     /**
      * Creates a builder without a deadline, for a small graph with the given number of {@code
@@ -64,7 +64,7 @@ public final class DependencyGraph {
     public Builder(int transactions, Deadline deadline) {
       this.transactions = transactions;
       this.deadline = deadline;
-      this.nodes = transactions;
+      this.nodeCount = transactions;
     }
 
     /** Adds an anti-dependency from each of {@code readers} to each of {@code writers}. */
@@ -75,7 +75,7 @@ public final class DependencyGraph {
         }
         return;
       }
-      int junction = nodes++;
+      int junction = nodeCount++;
       for (int reader : readers) {
         add(reader, junction, Dependency.RW);
       }
@@ -100,7 +100,7 @@ public final class DependencyGraph {
         int transaction = (int) event & Integer.MAX_VALUE;
         boolean isCompletion = (event >> TRANSACTION_BITS & 1) == 1;
         if (isCompletion && needsNewJunction) {
-          int next = nodes++;
+          int next = nodeCount++;
           if (timeJunction >= 0) {
             add(timeJunction, next, Dependency.REALTIME);
           }
@@ -140,10 +140,10 @@ public final class DependencyGraph {
     public void add(int from, int to, int kinds) {
       deadline.check();
       if (from != to) {
-        if (size == edges.length) {
-          edges = Arrays.copyOf(edges, Math.addExact(size, size >> 1));
+        if (edgeCount == edges.length) {
+          edges = Arrays.copyOf(edges, Math.addExact(edgeCount, edgeCount >> 1));
         }
-        edges[size++] = ((((long) from << NODE_BITS) | to) << KIND_BITS) | kinds;
+        edges[edgeCount++] = ((((long) from << NODE_BITS) | to) << KIND_BITS) | kinds;
       }
     }
 
@@ -152,15 +152,15 @@ public final class DependencyGraph {
      */
     private void sortEdgesBy(int shift) {
       int mask = (1 << NODE_BITS) - 1;
-      int[] offsets = new int[nodes + 1];
-      for (int i = 0; i < size; i++) {
+      int[] offsets = new int[nodeCount + 1];
+      for (int i = 0; i < edgeCount; i++) {
         offsets[((int) (edges[i] >>> shift) & mask) + 1]++;
       }
-      for (int node = 0; node < nodes; node++) {
+      for (int node = 0; node < nodeCount; node++) {
         offsets[node + 1] += offsets[node];
       }
       long[] sorted = new long[edges.length];
-      for (int i = 0; i < size; i++) {
+      for (int i = 0; i < edgeCount; i++) {
         sorted[offsets[(int) (edges[i] >>> shift) & mask]++] = edges[i];
       }
       edges = sorted;
@@ -170,38 +170,42 @@ public final class DependencyGraph {
     public DependencyGraph build() {
       sortEdgesBy(KIND_BITS);
       sortEdgesBy(KIND_BITS + NODE_BITS);
-      int[] starts = new int[nodes + 1];
-      int[] targets = new int[size];
-      byte[] kinds = new byte[size];
+      int[] firstEdgeByNode = new int[nodeCount + 1];
+      int[] targetByEdge = new int[edgeCount];
+      byte[] kinds = new byte[edgeCount];
       int used = 0;
       int row = 0;
-      for (int i = 0; i < size; i++) {
+      for (int i = 0; i < edgeCount; i++) {
         deadline.check();
         int from = (int) (edges[i] >>> (NODE_BITS + KIND_BITS));
         int target = (int) (edges[i] >>> KIND_BITS) & ((1 << NODE_BITS) - 1);
         while (row <= from) {
-          starts[row++] = used;
+          firstEdgeByNode[row++] = used;
         }
-        if (used == starts[from] || targets[used - 1] != target) {
-          targets[used++] = target;
+        if (used == firstEdgeByNode[from] || targetByEdge[used - 1] != target) {
+          targetByEdge[used++] = target;
         }
         kinds[used - 1] |= (byte) (edges[i] & ((1 << KIND_BITS) - 1));
       }
-      Arrays.fill(starts, row, nodes + 1, used);
+      Arrays.fill(firstEdgeByNode, row, nodeCount + 1, used);
       return new DependencyGraph(
-          transactions, starts, Arrays.copyOf(targets, used), Arrays.copyOf(kinds, used));
+          transactions,
+          firstEdgeByNode,
+          Arrays.copyOf(targetByEdge, used),
+          Arrays.copyOf(kinds, used));
     }
   }
 
   private final int transactions;
-  private final int[] starts;
-  private final int[] targets;
+  private final int[] firstEdgeByNode;
+  private final int[] targetByEdge;
   private final byte[] kinds;
 
-  private DependencyGraph(int transactions, int[] starts, int[] targets, byte[] kinds) {
+  private DependencyGraph(
+      int transactions, int[] firstEdgeByNode, int[] targetByEdge, byte[] kinds) {
     this.transactions = transactions;
-    this.starts = starts;
-    this.targets = targets;
+    this.firstEdgeByNode = firstEdgeByNode;
+    this.targetByEdge = targetByEdge;
     this.kinds = kinds;
   }
 
@@ -210,13 +214,13 @@ public final class DependencyGraph {
     void edge(int from, int to, int kinds);
   }
 
-  int transactions() {
+  int transactionCount() {
     return transactions;
   }
 
   /** Returns how many transactions and junctions there are. */
   public int nodes() {
-    return starts.length - 1;
+    return firstEdgeByNode.length - 1;
   }
 
   boolean isJunction(int node) {
@@ -225,25 +229,26 @@ public final class DependencyGraph {
 
   /** Returns the index of the first outgoing edge of {@code node}. */
   int start(int node) {
-    return starts[node];
+    return firstEdgeByNode[node];
   }
 
   /** Returns the index just past the last outgoing edge of {@code node}. */
   int end(int node) {
-    return starts[node + 1];
+    return firstEdgeByNode[node + 1];
   }
 
   int target(int edge) {
-    return targets[edge];
+    return targetByEdge[edge];
   }
 
+  /** Returns the {@code Dependency} kinds of {@code edge}, as a bit mask. */
   int kinds(int edge) {
     return kinds[edge];
   }
 
   /** Returns the kinds of the edge from one transaction to another; 0 if there is none. */
   int kinds(int from, int to) {
-    int edge = Arrays.binarySearch(targets, start(from), end(from), to);
+    int edge = Arrays.binarySearch(targetByEdge, start(from), end(from), to);
     return edge < 0 ? 0 : kinds[edge];
   }
 
@@ -252,22 +257,22 @@ public final class DependencyGraph {
    * counts once for each of the junction's targets.
    */
   public long edges() {
-    return IntStream.range(0, starts[transactions])
+    return IntStream.range(0, firstEdgeByNode[transactions])
         .filter(edge -> kinds[edge] != Dependency.REALTIME)
-        .map(edge -> targets[edge])
+        .map(edge -> targetByEdge[edge])
         .mapToLong(target -> isJunction(target) ? end(target) - start(target) : 1)
         .sum();
   }
 
   /** Returns whether the graph has no edges, not even real-time ones. */
   public boolean isEmpty() {
-    return targets.length == 0;
+    return targetByEdge.length == 0;
   }
 
   /** Visits every outgoing edge of {@code node}. Edges to junctions are not expanded. */
   public void visit(int node, EdgeVisitor visitor) {
     for (int edge = start(node); edge < end(node); edge++) {
-      visitor.edge(node, targets[edge], kinds[edge]);
+      visitor.edge(node, targetByEdge[edge], kinds[edge]);
     }
   }
 
@@ -305,7 +310,7 @@ public final class DependencyGraph {
             node -> end(node) - start(node),
             (node, index) -> {
               int edge = start(node) + index;
-              return (kinds[edge] & kindMask) == 0 ? -1 : targets[edge];
+              return (kinds[edge] & kindMask) == 0 ? -1 : targetByEdge[edge];
             }),
         deadline);
   }
@@ -317,11 +322,11 @@ public final class DependencyGraph {
   DependencyGraph subgraph(int[] members, Deadline deadline) {
     int junctions = (int) IntStream.of(members).filter(this::isJunction).count();
     Builder builder = new Builder(members.length - junctions, deadline);
-    builder.nodes = members.length;
+    builder.nodeCount = members.length;
     for (int index = 0; index < members.length; index++) {
       for (int edge = start(members[index]); edge < end(members[index]); edge++) {
         deadline.check();
-        int target = Arrays.binarySearch(members, targets[edge]);
+        int target = Arrays.binarySearch(members, targetByEdge[edge]);
         if (target >= 0) {
           builder.add(index, target, kinds[edge]);
         }

@@ -72,7 +72,7 @@ final class Reachability {
     return graph.nodes() + graph.start(graph.nodes());
   }
 
-  boolean isReached(int node, long bit) {
-    return (reached[component[node]] & bit) != 0;
+  boolean isReached(int node, long transactionBit) {
+    return (reached[component[node]] & transactionBit) != 0;
   }
 }

@@ -44,9 +44,15 @@ final class ShortestCycleSearch {
   private final int[] edgeTo;
 
   private final int[] cameFrom;
+
+  /**
+   * The last {@code searchId} that visited each state. State 2n is node n; 2n + 1 is node n where
+   * no anti-dependency may follow.
+   */
   private final int[] visitedInSearch;
+
   private final int[] queue;
-  private @Nullable Cycle best;
+  private @Nullable Cycle shortestSoFar;
   private int searchId;
   private int queueSize;
   private long steps;
@@ -75,14 +81,14 @@ final class ShortestCycleSearch {
    */
   @Nullable Cycle shortest() {
     try {
-      search(origins());
+      updateShortestFromOrigins(origins());
     } catch (Deadline.OutOfTimeException unused) {
       // The best cycle so far is valid, though it may not be the shortest.
     }
-    return best == null ? null : best.mergeTransitiveEdges();
+    return shortestSoFar == null ? null : shortestSoFar.mergeTransitiveEdges();
   }
 
-  private void search(int[] origins) {
+  private void updateShortestFromOrigins(int[] origins) {
     // If the starting edge's kind is allowed on the return path, sharing a component proves that a
     // cycle exists. Otherwise there may be none, so leave half of the time for the other classes.
     boolean isProven = (cycleClass.requiredStartKinds() & ~cycleClass.pathKinds()) == 0;
@@ -98,11 +104,12 @@ final class ShortestCycleSearch {
       if (reachability != null && !reachability.isReached(origins[i], 1L << i)) {
         continue;
       }
-      int limit = best == null ? graph.transactions() * 2 : best.length() - 1;
+      int limit = shortestSoFar == null ? graph.transactionCount() * 2 : shortestSoFar.length() - 1;
       Cycle found = searchFrom(origins[i], limit);
-      best = found == null ? best : found;
+      shortestSoFar = found == null ? shortestSoFar : found;
       boolean isShortEnough =
-          best != null && (best.length() == MIN_CYCLE_LENGTH || steps > MAX_SHORTENING_STEPS);
+          shortestSoFar != null
+              && (shortestSoFar.length() == MIN_CYCLE_LENGTH || steps > MAX_SHORTENING_STEPS);
       if (isShortEnough || searchDeadline.isExpired()) {
         return;
       }
@@ -129,7 +136,7 @@ final class ShortestCycleSearch {
 
   /** Returns the transactions with an outgoing edge that can start a cycle. */
   private int[] origins() {
-    return IntStream.range(0, graph.transactions())
+    return IntStream.range(0, graph.transactionCount())
         .filter(node ->
             IntStream.range(graph.start(node), graph.end(node))
                 .anyMatch(edge -> canStart(node, edge)))
@@ -142,7 +149,8 @@ final class ShortestCycleSearch {
    */
   private boolean canStart(int origin, int edge) {
     searchDeadline.check();
-    return cycleClass.canStart(graph.kinds(edge)) && mayClose(origin, graph.target(edge));
+    return cycleClass.isAllowedAsStartingEdge(graph.kinds(edge))
+        && mayClose(origin, graph.target(edge));
   }
 
   /**
@@ -198,16 +206,20 @@ final class ShortestCycleSearch {
     }
   }
 
+  /**
+   * Searches for a cycle from {@code origin} with at most {@code limit} edges and no repeated
+   * transaction.
+   */
   private @Nullable Cycle searchFrom(int origin, int limit) {
     Cycle found = searchFrom(origin, NONE, limit);
-    if (found == null || found.isSimple()) {
+    if (found == null || found.hasNoRepeatedNode()) {
       return found;
     }
     Cycle simple = null;
     for (int edge = graph.start(origin); edge < graph.end(origin); edge++) {
       if (canStart(origin, edge)) {
         Cycle other = searchFrom(origin, edge, simple == null ? limit : simple.length() - 1);
-        simple = other != null && other.isSimple() ? other : simple;
+        simple = other != null && other.hasNoRepeatedNode() ? other : simple;
       }
     }
     return simple;
@@ -230,13 +242,13 @@ final class ShortestCycleSearch {
                 enqueue(2 * target + (cycleClass.allowsNonadjacentRw() ? 1 : 0), NONE, firstEdge));
       }
     }
-    int goal = 2 * origin;
+    int goalState = 2 * origin;
     int length = 1; // The number of edges walked so far.
     int levelEnd = queueSize;
     for (int head = 0; head < queueSize && length < limit; head++) {
-      expand(queue[head]);
-      if (visitedInSearch[goal] == searchId) {
-        return cycle(origin, goal);
+      enqueueSuccessors(queue[head]);
+      if (visitedInSearch[goalState] == searchId) {
+        return reconstructCycle(origin, goalState);
       }
       if (head + 1 == levelEnd) {
         levelEnd = queueSize;
@@ -246,7 +258,7 @@ final class ShortestCycleSearch {
     return null;
   }
 
-  private void expand(int state) {
+  private void enqueueSuccessors(int state) {
     int node = state >> 1;
     boolean mayUseAntiDependency = cycleClass.allowsNonadjacentRw() && (state & 1) == 0;
     for (int edge = graph.start(node); edge < graph.end(node); edge++) {
@@ -288,32 +300,32 @@ final class ShortestCycleSearch {
         });
   }
 
-  private void enqueue(int next, int from, int edge) {
-    if (visitedInSearch[next] != searchId) {
-      visitedInSearch[next] = searchId;
-      cameFrom[next] = from;
-      edgeTo[next] = edge;
-      queue[queueSize++] = next;
+  private void enqueue(int state, int previousState, int edge) {
+    if (visitedInSearch[state] != searchId) {
+      visitedInSearch[state] = searchId;
+      cameFrom[state] = previousState;
+      edgeTo[state] = edge;
+      queue[queueSize++] = state;
     }
   }
 
-  private Cycle cycle(int origin, int goal) {
+  private Cycle reconstructCycle(int origin, int goalState) {
     int length = 0;
-    for (int state = goal; state != NONE; state = cameFrom[state]) {
+    for (int state = goalState; state != NONE; state = cameFrom[state]) {
       length++;
     }
     int[] nodes = new int[length];
     int[] kinds = new int[length];
     nodes[0] = origin;
-    int state = goal;
+    int state = goalState;
     for (int index = length - 1; index > 0; index--) {
       boolean isAntiDependency = (state & 1) == 1;
       int found = graph.kinds(edgeTo[state]);
-      kinds[index] = isAntiDependency ? Dependency.RW : cycleClass.pathKind(found);
+      kinds[index] = isAntiDependency ? Dependency.RW : cycleClass.selectReturnPathKind(found);
       state = cameFrom[state];
       nodes[index] = state >> 1;
     }
-    kinds[0] = cycleClass.startKind(graph.kinds(edgeTo[state]));
+    kinds[0] = cycleClass.selectStartingEdgeKind(graph.kinds(edgeTo[state]));
     return new Cycle(cycleClass.anomaly(), nodes, kinds);
   }
 }

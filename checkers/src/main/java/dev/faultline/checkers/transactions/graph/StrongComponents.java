@@ -35,7 +35,7 @@ final class StrongComponents {
   private final int[] low;
 
   /**
-   * The next successor slot to examine for each node. {@code caller} holds its parent in the
+   * The next successor slot to examine for each node. {@code parent} holds its parent in the
    * depth-first search.
    */
   private final int[] nextSlot;
@@ -76,8 +76,9 @@ final class StrongComponents {
     return search.component;
   }
 
-  private int enter(int node, int from) {
-    parent[node] = from;
+  /** Assigns {@code node} its discovery index, pushes it on the stack, and returns it. */
+  private int enter(int node, int parentNode) {
+    parent[node] = parentNode;
     low[node] = ++discoveryCount;
     component[node] = -discoveryCount;
     stack[stackSize++] = node;

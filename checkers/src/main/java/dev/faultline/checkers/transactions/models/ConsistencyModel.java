@@ -76,6 +76,7 @@ public enum ConsistencyModel {
         .findFirst();
   }
 
+  /** Returns the weaker models that this one directly implies. */
   List<ConsistencyModel> implies() {
     return switch (this) {
       case READ_COMMITTED, STRONG_SESSION_READ_UNCOMMITTED -> List.of(READ_UNCOMMITTED);

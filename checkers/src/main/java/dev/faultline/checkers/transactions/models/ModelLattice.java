@@ -21,17 +21,17 @@ import java.util.function.Function;
  */
 public final class ModelLattice {
 
-  private static final Map<Anomaly, Set<Anomaly>> IMPLIED =
+  private static final Map<Anomaly, Set<Anomaly>> IMPLIED_ANOMALIES =
       closures(Anomaly.class, Anomaly::implies);
 
-  private static final Map<ConsistencyModel, Set<ConsistencyModel>> WEAKER =
+  private static final Map<ConsistencyModel, Set<ConsistencyModel>> IMPLIED_MODELS =
       closures(ConsistencyModel.class, ConsistencyModel::implies);
 
   private static final Map<ConsistencyModel, Set<Anomaly>> PROHIBITED =
       new EnumMap<>(ConsistencyModel.class);
 
   static {
-    WEAKER.forEach((model, weaker) ->
+    IMPLIED_MODELS.forEach((model, weaker) ->
         PROHIBITED.put(
             model,
             withSpecialCases(
@@ -90,12 +90,12 @@ public final class ModelLattice {
 
   /** Returns {@code anomaly} together with all anomalies of which it is a special case. */
   public static Set<Anomaly> implied(Anomaly anomaly) {
-    return IMPLIED.getOrDefault(anomaly, Set.of());
+    return IMPLIED_ANOMALIES.getOrDefault(anomaly, Set.of());
   }
 
   /** Returns whether a system that satisfies {@code strong} also satisfies {@code weak}. */
   public static boolean implies(ConsistencyModel strong, ConsistencyModel weak) {
-    return WEAKER.getOrDefault(strong, Set.of()).contains(weak);
+    return IMPLIED_MODELS.getOrDefault(strong, Set.of()).contains(weak);
   }
 
   /** Returns the models that the anomalies in {@code found} rule out. */
@@ -121,7 +121,7 @@ public final class ModelLattice {
     return partitionWeakest(excluded);
   }
 
-  /** Separates the weakest of the models that are ruled {@code excluded} from the others. */
+  /** Separates the weakest of the {@code excluded} models from the others. */
   public static RuledOut partitionWeakest(Set<ConsistencyModel> excluded) {
     List<ConsistencyModel> weakest = new ArrayList<>();
     List<ConsistencyModel> stronger = new ArrayList<>();

@@ -12,7 +12,7 @@ import java.util.List;
  *     include the reader's own write, which does not count.
  */
 public record AmbiguousRead(int reader, int key, int operation, List<Integer> sources) {
-  boolean accepts(int write) {
+  boolean hasPossibleSource(int write) {
     return Collections.binarySearch(sources, write) >= 0;
   }
 

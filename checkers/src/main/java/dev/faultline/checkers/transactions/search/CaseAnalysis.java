@@ -47,31 +47,37 @@ final class CaseAnalysis {
   }
 
   private record Edge(
-      int from, int to, int kind, int fromOperation, int toOperation, @Nullable Order assumed) {}
+      int from,
+      int to,
+      int kind,
+      int fromOperation,
+      int toOperation,
+      @Nullable Order assumedOrder) {}
 
   private final CommittedHistory history;
   private final Level level;
   private final Deadline deadline;
-  private final List<List<Edge>> edges;
+  private final List<List<Edge>> outgoingEdgesByTransaction;
 
   /** One pair of writes for each two transactions whose order is neither known nor assumed. */
   private final List<Order> undecidedPairs = new ArrayList<>();
 
-  private long steps;
+  private long edgesExamined;
   private boolean foundOrder;
 
   CaseAnalysis(CommittedHistory history, Level level, Deadline deadline) {
     this.history = history;
     this.level = level;
     this.deadline = deadline;
-    edges = Stream.<List<Edge>>generate(ArrayList::new).limit(history.size).toList();
+    outgoingEdgesByTransaction =
+        Stream.<List<Edge>>generate(ArrayList::new).limit(history.transactionCount).toList();
   }
 
   /** Returns cases that cover every order, or an empty list if that takes too many steps. */
   List<Case> cases() {
     addKnownEdges();
     List<Edge> known = null;
-    for (int t = 0; t < history.size && steps < MAX_STEPS; t++) {
+    for (int t = 0; t < history.transactionCount && edgesExamined < MAX_STEPS; t++) {
       known = shorter(known, cycleThrough(t));
     }
     List<List<Edge>> cycles = known != null ? List.of(known) : split();
@@ -86,7 +92,7 @@ final class CaseAnalysis {
   }
 
   private void addKnownEdges() {
-    for (int t = 0; t < history.size; t++) {
+    for (int t = 0; t < history.transactionCount; t++) {
       for (int read = history.firstRead[t]; read < history.firstRead[t + 1]; read++) {
         for (int write = history.source[read];
             write != NONE && !history.isInitial(write);
@@ -98,14 +104,14 @@ final class CaseAnalysis {
     }
     Set<Order> known = new HashSet<>();
     for (int write = 0; write < history.writer.length; write++) {
-      for (int later : knownSuccessors(write)) {
+      for (int later : writesKnownToFollow(write)) {
         known.add(new Order(write, later));
         addOverwrite(write, later, null);
       }
     }
     Map<List<Integer>, Order> pairs = new LinkedHashMap<>();
     for (int one = history.keys; one < history.writer.length; one++) {
-      for (int t = history.writer[one] + 1; t < history.size; t++) {
+      for (int t = history.writer[one] + 1; t < history.transactionCount; t++) {
         deadline.check();
         Order order = new Order(one, history.writeOf(t, history.key[one]));
         if (order.second != NONE && !known.contains(order) && !known.contains(order.opposite())) {
@@ -114,8 +120,8 @@ final class CaseAnalysis {
       }
     }
     undecidedPairs.addAll(pairs.values());
-    for (int t = 0; t < history.size; t++) {
-      for (int later = 0; later < history.size; later++) {
+    for (int t = 0; t < history.transactionCount; t++) {
+      for (int later = 0; later < history.transactionCount; later++) {
         if (history.completion[t] < history.invocation[later]) {
           if (level.hasRealTimeOrder()) {
             add(new Edge(t, later, REALTIME, NONE, NONE, null));
@@ -127,10 +133,10 @@ final class CaseAnalysis {
     }
   }
 
-  private List<Integer> knownSuccessors(int write) {
+  private List<Integer> writesKnownToFollow(int write) {
     List<Integer> successors = new ArrayList<>();
     if (history.isInitial(write)) {
-      for (int t = 0; t < history.size; t++) {
+      for (int t = 0; t < history.transactionCount; t++) {
         deadline.check();
         if (history.writeOf(t, write) != NONE) {
           successors.add(history.writeOf(t, write));
@@ -151,33 +157,38 @@ final class CaseAnalysis {
   }
 
   /** Adds the edges that follow if {@code later} overwrites {@code write}. */
-  private void addOverwrite(int write, int later, @Nullable Order assumed) {
+  private void addOverwrite(int write, int later, @Nullable Order assumedOrder) {
     int to = history.writer[later];
     int operation = history.writeOperation[later];
     if (!history.isInitial(write)) {
       add(
           new Edge(
-              history.writer[write], to, WW, history.writeOperation[write], operation, assumed));
+              history.writer[write],
+              to,
+              WW,
+              history.writeOperation[write],
+              operation,
+              assumedOrder));
     }
-    for (int t = 0; t < history.size; t++) {
+    for (int t = 0; t < history.transactionCount; t++) {
       for (int read = history.firstRead[t]; read < history.firstRead[t + 1]; read++) {
-        step();
+        countStep();
         if (history.source[read] == write
             && t != to
             && !history.scans.mayBeStale(history.readOperation[read])) {
-          add(new Edge(t, to, RW, history.readOperation[read], operation, assumed));
+          add(new Edge(t, to, RW, history.readOperation[read], operation, assumedOrder));
         }
       }
     }
   }
 
   private void add(Edge edge) {
-    step();
-    edges.get(edge.from).add(edge);
+    countStep();
+    outgoingEdgesByTransaction.get(edge.from).add(edge);
   }
 
-  private void step() {
-    steps++;
+  private void countStep() {
+    edgesExamined++;
     deadline.check();
   }
 
@@ -196,8 +207,8 @@ final class CaseAnalysis {
 
   /** Removes the edges of {@code order}, which must be the latest assumption. */
   private void retract(Order order) {
-    for (List<Edge> outgoing : edges) {
-      while (!outgoing.isEmpty() && order.equals(outgoing.getLast().assumed)) {
+    for (List<Edge> outgoing : outgoingEdgesByTransaction) {
+      while (!outgoing.isEmpty() && order.equals(outgoing.getLast().assumedOrder)) {
         outgoing.removeLast();
       }
     }
@@ -205,8 +216,8 @@ final class CaseAnalysis {
 
   /** Returns a cycle for each way to complete the current assumptions, or null if it gives up. */
   private @Nullable List<List<Edge>> split() {
-    if (undecidedPairs.isEmpty() || steps >= MAX_STEPS) {
-      foundOrder = steps < MAX_STEPS;
+    if (undecidedPairs.isEmpty() || edgesExamined >= MAX_STEPS) {
+      foundOrder = edgesExamined < MAX_STEPS;
       return null;
     }
     Order pair = mostConstrained();
@@ -220,7 +231,7 @@ final class CaseAnalysis {
       if (subcaseCycles == null
           || subcaseCycles.stream()
               .flatMap(List::stream)
-              .noneMatch(edge -> order.equals(edge.assumed))) {
+              .noneMatch(edge -> order.equals(edge.assumedOrder))) {
         undecidedPairs.add(index, pair);
         return subcaseCycles; // The order of this pair is irrelevant.
       }
@@ -232,11 +243,13 @@ final class CaseAnalysis {
     return cycles;
   }
 
-  /** Returns the open pair with the most orders that close a cycle, preferring short cycles. */
+  /**
+   * Returns the undecided pair with the most orders that close a cycle, preferring short cycles.
+   */
   private Order mostConstrained() {
     Order best = undecidedPairs.getFirst();
     long bestCost = Long.MAX_VALUE;
-    for (int i = 0; i < undecidedPairs.size() && steps < MAX_STEPS; i++) {
+    for (int i = 0; i < undecidedPairs.size() && edgesExamined < MAX_STEPS; i++) {
       long cost = 0;
       for (Order order : List.of(undecidedPairs.get(i), undecidedPairs.get(i).opposite())) {
         List<Edge> cycle = assume(order);
@@ -276,10 +289,14 @@ final class CaseAnalysis {
         });
   }
 
+  /**
+   * Returns a two-edge cycle in which {@code t} is visible to a transaction that missed one of its
+   * writes, or null.
+   */
   private @Nullable List<Edge> directlyVisibleButMissed(int t) {
-    for (Edge seen : edges.get(t)) {
-      for (Edge antiDependency : edges.get(seen.to)) {
-        step();
+    for (Edge seen : outgoingEdgesByTransaction.get(t)) {
+      for (Edge antiDependency : outgoingEdgesByTransaction.get(seen.to)) {
+        countStep();
         boolean isVisible =
             level.reads() == Reads.MONOTONIC
                 ? seen.kind == WR
@@ -299,21 +316,24 @@ final class CaseAnalysis {
    * two adjacent anti-dependencies.
    */
   private @Nullable List<Edge> search(
-      int start, Predicate<Edge> onPath, Predicate<Edge> closes, boolean closesWithAntiDependency) {
+      int start,
+      Predicate<Edge> isAllowedOnPath,
+      Predicate<Edge> mayCloseCycle,
+      boolean closesWithAntiDependency) {
     // State 2t + 1 is transaction t, reached by an anti-dependency.
-    @Nullable Edge[] reachedBy = new Edge[2 * history.size];
+    @Nullable Edge[] reachedBy = new Edge[2 * history.transactionCount];
     int[] parent = new int[reachedBy.length];
     int first = 2 * start + (closesWithAntiDependency ? 1 : 0);
     Deque<Integer> queue = new ArrayDeque<>(List.of(first));
     while (!queue.isEmpty()) {
       int state = queue.remove();
-      for (Edge edge : edges.get(state >> 1)) {
-        step();
+      for (Edge edge : outgoingEdgesByTransaction.get(state >> 1)) {
+        countStep();
         int antiDependencyBit = edge.kind == RW && level.reads() != Reads.SERIAL ? 1 : 0;
         if ((state & antiDependencyBit) == 1) {
           continue;
         }
-        if (edge.to == start && closes.test(edge)) {
+        if (edge.to == start && mayCloseCycle.test(edge)) {
           List<Edge> cycle = new ArrayList<>(List.of(edge));
           for (int at = state; at != first; at = parent[at]) {
             cycle.add(Objects.requireNonNull(reachedBy[at]));
@@ -322,7 +342,7 @@ final class CaseAnalysis {
           return cycle;
         }
         int target = 2 * edge.to + antiDependencyBit;
-        if (edge.to != start && onPath.test(edge) && reachedBy[target] == null) {
+        if (edge.to != start && isAllowedOnPath.test(edge) && reachedBy[target] == null) {
           reachedBy[target] = edge;
           parent[target] = state;
           queue.add(target);
@@ -340,7 +360,7 @@ final class CaseAnalysis {
   private Case toCase(List<Edge> cycle) {
     List<Assumption> assumptions =
         cycle.stream()
-            .map(Edge::assumed)
+            .map(Edge::assumedOrder)
             .filter(Objects::nonNull)
             .distinct()
             .sorted(Comparator.comparingInt(order -> Math.min(order.first, order.second)))
@@ -355,7 +375,7 @@ final class CaseAnalysis {
             cycle.stream().mapToInt(edge -> history.originalId[edge.from]).toArray(),
             cycle.stream().mapToInt(Edge::kind).toArray()),
         cycle.stream()
-            .map(edge -> new Step(edge.fromOperation, edge.toOperation, edge.assumed != null))
+            .map(edge -> new Step(edge.fromOperation, edge.toOperation, edge.assumedOrder != null))
             .toList());
   }
 }

@@ -125,8 +125,11 @@ public final class CommittedHistory {
   }
 
   final boolean isListWorkload;
+
+  /** The number of keys. */
   final int keys;
-  final int size;
+
+  final int transactionCount;
 
   // By transaction. The writes of t are firstWrite[t] up to firstWrite[t + 1], and likewise reads.
   final int[] originalId;
@@ -148,7 +151,9 @@ public final class CommittedHistory {
   final int[] previous;
 
   // By read.
+  /** The write that each read observed. */
   final int[] source;
+
   final int[] readOperation;
 
   /** The reads that are not in {@link #source}, because the search must choose their sources. */
@@ -161,7 +166,7 @@ public final class CommittedHistory {
     scans = builder.scans;
     isListWorkload = builder.isListWorkload;
     keys = builder.keys;
-    size = builder.originalIds.size();
+    transactionCount = builder.originalIds.size();
     originalId = builder.originalIds.toArray();
     process = builder.processes.toArray();
     invocation = builder.invocations.toArray();
@@ -171,13 +176,13 @@ public final class CommittedHistory {
     writeOperation = builder.writeOperations.toArray();
     source = builder.sources.toArray();
     readOperation = builder.readOperations.toArray();
-    firstWrite = Arrays.copyOf(builder.firstWrites.toArray(), size + 1);
-    firstWrite[size] = writer.length;
-    firstRead = new int[size + 1];
+    firstWrite = Arrays.copyOf(builder.firstWrites.toArray(), transactionCount + 1);
+    firstWrite[transactionCount] = writer.length;
+    firstRead = new int[transactionCount + 1];
     for (int read = 0; read < source.length; read++) {
       firstRead[builder.readers.get(read) + 1]++;
     }
-    for (int t = 0; t < size; t++) {
+    for (int t = 0; t < transactionCount; t++) {
       firstRead[t + 1] += firstRead[t];
     }
     later = new Adjacency(writer.length, builder.earlierWrites, builder.laterWrites);
@@ -192,7 +197,7 @@ public final class CommittedHistory {
   private Builder withoutReads() {
     Builder copy = new Builder(isListWorkload, keys);
     copy.setScans(scans);
-    for (int t = 0; t < size; t++) {
+    for (int t = 0; t < transactionCount; t++) {
       int unused = copy.addTransaction(originalId[t], process[t], invocation[t], completion[t]);
       for (int write = firstWrite[t]; write < firstWrite[t + 1]; write++) {
         unused = copy.addWrite(key[write], writeOperation[write]);
@@ -214,7 +219,7 @@ public final class CommittedHistory {
     Builder copy = withoutReads();
     ambiguous.forEach(copy::addAmbiguousRead);
     int next = 0;
-    for (int t = 0; t < size; t++) {
+    for (int t = 0; t < transactionCount; t++) {
       for (int read = firstRead[t]; read <= firstRead[t + 1]; read++) {
         boolean isEnd = read == firstRead[t + 1];
         while (next < resolved.size()
@@ -236,7 +241,8 @@ public final class CommittedHistory {
   }
 
   /**
-   * Returns this history without open reads, but with those of {@code reads} that have one source.
+   * Returns this history without ambiguous reads, but with those of {@code reads} that have one
+   * source.
    */
   CommittedHistory withResolvedReads(List<AmbiguousRead> reads) {
     return copy(List.of(), reads.stream().filter(read -> sourcesOf(read).length == 1).toList())
@@ -253,7 +259,7 @@ public final class CommittedHistory {
   /** Returns this history with its read-only transactions concurrent to all others. */
   CommittedHistory withUntimedReaders() {
     Builder copy = copy(ambiguousReads, List.of());
-    for (int t = 0; t < size; t++) {
+    for (int t = 0; t < transactionCount; t++) {
       if (firstWrite[t] == firstWrite[t + 1]) {
         copy.invocations.set(t, NONE);
         copy.completions.set(t, NEVER);
@@ -309,16 +315,16 @@ public final class CommittedHistory {
 
   /** Returns the predecessor of each transaction in its session, or {@link #NONE}. */
   int[] sessionPredecessors() {
-    int[] predecessors = new int[size];
+    int[] predecessors = new int[transactionCount];
     Map<Integer, Integer> latest = new HashMap<>();
-    for (int t = 0; t < size; t++) {
+    for (int t = 0; t < transactionCount; t++) {
       predecessors[t] = latest.getOrDefault(process[t], NONE);
       if (completion[t] != NEVER) {
         latest.put(process[t], t);
       }
     }
     // An indeterminate transaction may be listed anywhere, even after its process has moved on.
-    for (int t = 0; t < size; t++) {
+    for (int t = 0; t < transactionCount; t++) {
       if (completion[t] == NEVER) {
         int before = latest.getOrDefault(process[t], NONE);
         while (before != NONE && completion[before] > invocation[t]) {
@@ -363,59 +369,62 @@ public final class CommittedHistory {
             .sorted()
             .distinct()
             .toArray();
-    Builder part = new Builder(isListWorkload, retainedKeys.length);
-    int[] renamed = new int[writer.length];
-    Arrays.fill(renamed, NONE);
+    Builder restrictedHistory = new Builder(isListWorkload, retainedKeys.length);
+    int[] newWriteNumbers = new int[writer.length];
+    Arrays.fill(newWriteNumbers, NONE);
     for (int i = 0; i < retainedKeys.length; i++) {
-      renamed[retainedKeys[i]] = i;
+      newWriteNumbers[retainedKeys[i]] = i;
     }
     for (int t : retained) {
-      int unused = part.addTransaction(originalId[t], process[t], invocation[t], completion[t]);
+      int unused =
+          restrictedHistory.addTransaction(originalId[t], process[t], invocation[t], completion[t]);
       for (int write = firstWrite[t]; write < firstWrite[t + 1]; write++) {
-        renamed[write] = part.addWrite(renamed[key[write]], writeOperation[write]);
+        newWriteNumbers[write] =
+            restrictedHistory.addWrite(newWriteNumbers[key[write]], writeOperation[write]);
       }
     }
     for (int i = 0; i < retained.length; i++) {
       for (int read = firstRead[retained[i]]; read < firstRead[retained[i] + 1]; read++) {
-        int write = latestRetained(source[read], renamed);
+        int write = latestRetained(source[read], newWriteNumbers);
         if (write != NONE) {
-          part.addRead(i, write, readOperation[read]);
+          restrictedHistory.addRead(i, write, readOperation[read]);
         }
       }
       for (int write = firstWrite[retained[i]]; write < firstWrite[retained[i] + 1]; write++) {
         if (isListWorkload) {
-          part.addOrder(latestRetained(previous[write], renamed), renamed[write]);
+          restrictedHistory.addOrder(
+              latestRetained(previous[write], newWriteNumbers), newWriteNumbers[write]);
         } else {
-          addRetainedSuccessors(write, renamed, part);
+          addRetainedSuccessors(write, newWriteNumbers, restrictedHistory);
         }
       }
     }
-    part.setScans(scans);
+    restrictedHistory.setScans(scans);
     for (AmbiguousRead read : ambiguousReads) {
       if (members.get(read.reader())
-          && read.sources().stream().allMatch(write -> renamed[write] != NONE)) {
-        part.addAmbiguousRead(
+          && read.sources().stream().allMatch(write -> newWriteNumbers[write] != NONE)) {
+        restrictedHistory.addAmbiguousRead(
             new AmbiguousRead(
                 Arrays.binarySearch(retained, read.reader()),
-                renamed[read.key()],
+                newWriteNumbers[read.key()],
                 read.operation(),
-                read.sources().stream().map(write -> renamed[write]).toList()));
+                read.sources().stream().map(write -> newWriteNumbers[write]).toList()));
       }
     }
-    return part.build();
+    return restrictedHistory.build();
   }
 
   /** Returns the new number of {@code write} or, in a list, of its nearest kept predecessor. */
-  private int latestRetained(int write, int[] renamed) {
+  private int latestRetained(int write, int[] newWriteNumbers) {
     int at = write;
-    while (at != NONE && renamed[at] == NONE) {
+    while (at != NONE && newWriteNumbers[at] == NONE) {
       at = previous[at];
     }
-    return at == NONE ? NONE : renamed[at];
+    return at == NONE ? NONE : newWriteNumbers[at];
   }
 
   /** Carries the known order from {@code write} across the dropped writes. */
-  private void addRetainedSuccessors(int write, int[] renamed, Builder part) {
+  private void addRetainedSuccessors(int write, int[] newWriteNumbers, Builder restrictedHistory) {
     BitSet visited = new BitSet();
     IntList stack = new IntList();
     stack.add(write);
@@ -425,10 +434,10 @@ public final class CommittedHistory {
         int next = later.get(i);
         if (!visited.get(next)) {
           visited.set(next);
-          if (renamed[next] == NONE) {
+          if (newWriteNumbers[next] == NONE) {
             stack.add(next);
           } else {
-            part.addOrder(renamed[write], renamed[next]);
+            restrictedHistory.addOrder(newWriteNumbers[write], newWriteNumbers[next]);
           }
         }
       }

@@ -51,12 +51,17 @@ public enum Level {
 
   private final ConsistencyModel model;
   private final Reads reads;
-  private final int order;
 
-  Level(ConsistencyModel model, Reads reads, int order) {
+  /**
+   * The order that commits must respect: {@code Dependency.PROCESS}, {@code Dependency.REALTIME},
+   * or 0 for none.
+   */
+  private final int respectedOrderKind;
+
+  Level(ConsistencyModel model, Reads reads, int respectedOrderKind) {
     this.model = model;
     this.reads = reads;
-    this.order = order;
+    this.respectedOrderKind = respectedOrderKind;
   }
 
   /** Returns the level that is equivalent to {@code model}, if there is one. */
@@ -77,12 +82,12 @@ public enum Level {
 
   /** Returns whether the order must respect each session, but not real time. */
   public boolean hasSessionOrder() {
-    return order == PROCESS;
+    return respectedOrderKind == PROCESS;
   }
 
   /** Returns whether the order must respect real time, which includes each session. */
   public boolean hasRealTimeOrder() {
-    return order == REALTIME;
+    return respectedOrderKind == REALTIME;
   }
 
   /** Returns whether the level is weaker than snapshot isolation, and so has a polynomial check. */

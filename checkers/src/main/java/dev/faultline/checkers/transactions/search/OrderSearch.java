@@ -23,13 +23,13 @@ public final class OrderSearch {
   /** The largest set for which cases are listed. Their graph has quadratically many edges. */
   private static final int MAX_EXPLAINED_SIZE = 500;
 
-  /** The most combinations of sources of open reads for which cases are listed. */
+  /** The most combinations of sources of ambiguous reads for which cases are listed. */
   private static final int MAX_COMBINATIONS = 64;
 
   /** The size above which a short proof matters more than finding the weakest violated level. */
   private static final int MAX_READABLE_SIZE = 32;
 
-  private static final String REPORT_BUG = "; this is a bug in Faultline, please report it";
+  private static final String REPORT_BUG_SUFFIX = "; this is a bug in Faultline, please report it";
 
   private final Deadline deadline;
   private final long memoryBytes;
@@ -39,9 +39,11 @@ public final class OrderSearch {
 
   private Level level;
 
-  private int combinations;
-  private boolean isContradicted;
-  private boolean omitsSources;
+  private int sourceCombinationsTried;
+  private boolean proofFailedCheck;
+
+  /** Whether the proof omits sources of ambiguous reads that real-time order rules out. */
+  private boolean omittedDistantSources;
 
   private OrderSearch(CommittedHistory history, Level level, Deadline deadline, long memoryBytes) {
     this.history = history;
@@ -65,57 +67,57 @@ public final class OrderSearch {
   private Outcome decide() {
     Solver solver = null;
     try {
-      solver = solver(history, level);
+      solver = newSolver(history, level);
       Schedule schedule = solver.solve();
-      return schedule != null ? schedule : explain(solver.core());
+      return schedule != null ? schedule : minimizeAndBuildRefutation(solver.core());
     } catch (OutOfTimeException unused) {
-      return undecided("timed out", solver, "more time");
+      return undecidedOutcome("timed out", solver, "more time");
     } catch (OutOfMemoryBudgetException unused) {
-      return undecided("reached the memory limit", solver, "more memory");
+      return undecidedOutcome("reached the memory limit", solver, "more memory");
     }
   }
 
-  private Outcome undecided(String reason, @Nullable Solver solver, String remedy) {
+  private Outcome undecidedOutcome(String reason, @Nullable Solver solver, String neededResource) {
     return new Outcome.Undecided(
         "no anomaly was found, but the search for a %s order %s: %s; give the check %s"
             .formatted(
                 level.model().word(),
                 reason,
                 solver == null ? "it had not yet sorted the transactions" : solver.progress(),
-                remedy));
+                neededResource));
   }
 
-  private Solver solver(CommittedHistory part, Level targetLevel) {
-    return targetLevel.isWeak() && part.ambiguousReads.isEmpty()
-        ? new VisibilitySaturation(part, targetLevel, deadline)
-        : new Portfolio(part, targetLevel, deadline, memoryBytes);
+  private Solver newSolver(CommittedHistory subhistory, Level targetLevel) {
+    return targetLevel.isWeak() && subhistory.ambiguousReads.isEmpty()
+        ? new VisibilitySaturation(subhistory, targetLevel, deadline)
+        : new Portfolio(subhistory, targetLevel, deadline, memoryBytes);
   }
 
-  private Outcome explain(BitSet core) {
-    history = history.restrictTo(core);
+  private Outcome minimizeAndBuildRefutation(BitSet unorderableTransactions) {
+    history = history.restrictTo(unorderableTransactions);
     boolean isMinimal = false;
     List<Case> cases = List.of();
     try {
       if (!shrinkIfRefuted(history, level)) {
-        return contradiction();
+        return failedProofOutcome();
       }
-      if (history.size > MAX_READABLE_SIZE) {
+      if (history.transactionCount > MAX_READABLE_SIZE) {
         omitDistantSources();
       }
       do {
         minimize();
       } while (weaken()
-          || (!omitsSources
+          || (!omittedDistantSources
               && history.mayHavePhantoms()
               && shrinkIfRefuted(history.allowingPhantoms(), level)));
       dropRedundantAmbiguousReads();
       omitDistantSources();
       isMinimal = true;
-      if (history.size <= MAX_EXPLAINED_SIZE) {
+      if (history.transactionCount <= MAX_EXPLAINED_SIZE) {
         cases = cases(history.ambiguousReads, List.of());
       }
-      if (isContradicted) {
-        return contradiction();
+      if (proofFailedCheck) {
+        return failedProofOutcome();
       }
     } catch (RuntimeException unused) {
       // Usually a limit was reached. The verdict stands, and only its explanation is less concise.
@@ -124,7 +126,7 @@ public final class OrderSearch {
         history.mayHavePhantoms() ? anomaly(cases).overPredicates() : anomaly(cases),
         IntStream.of(history.originalId).sorted().boxed().toList(),
         isMinimal,
-        omitsSources,
+        omittedDistantSources,
         cases);
   }
 
@@ -142,7 +144,7 @@ public final class OrderSearch {
                 read -> history.scans.mayBeStale(read.operation()) ? read : withNearbySources(read))
             .toList();
     if (!nearby.equals(history.ambiguousReads)) {
-      omitsSources = true;
+      omittedDistantSources = true;
       history = history.withAmbiguousReads(nearby);
       minimize();
       dropRedundantAmbiguousReads();
@@ -155,7 +157,7 @@ public final class OrderSearch {
    */
   private AmbiguousRead withNearbySources(AmbiguousRead read) {
     int overwrittenAt = Integer.MIN_VALUE;
-    for (int t = 0; t < history.size; t++) {
+    for (int t = 0; t < history.transactionCount; t++) {
       if (history.completion[t] < history.invocation[read.reader()]
           && history.writeOf(t, read.key()) != CommittedHistory.NONE) {
         overwrittenAt = Math.max(overwrittenAt, history.invocation[t]);
@@ -190,7 +192,7 @@ public final class OrderSearch {
       List<AmbiguousRead> rest = new ArrayList<>(history.ambiguousReads);
       rest.remove(i);
       CommittedHistory part = history.withAmbiguousReads(rest);
-      history = solver(part, level).solve() == null ? part : history;
+      history = newSolver(part, level).solve() == null ? part : history;
     }
   }
 
@@ -202,10 +204,11 @@ public final class OrderSearch {
     CommittedHistory resolved = history.withResolvedReads(reads);
     AmbiguousRead ambiguous =
         reads.stream().filter(read -> history.sourcesOf(read).length > 1).findFirst().orElse(null);
-    if (ambiguous == null || solver(resolved, level).solve() == null) {
+    if (ambiguous == null || newSolver(resolved, level).solve() == null) {
       CaseAnalysis analysis = new CaseAnalysis(resolved, level, deadline);
-      List<Case> cases = ++combinations > MAX_COMBINATIONS ? List.of() : analysis.cases();
-      isContradicted |= analysis.foundOrder();
+      List<Case> cases =
+          ++sourceCombinationsTried > MAX_COMBINATIONS ? List.of() : analysis.cases();
+      proofFailedCheck |= analysis.foundOrder();
       return cases.stream().map(each -> withSources(each, assumed)).toList();
     }
     Map<List<?>, Case> distinct = new LinkedHashMap<>();
@@ -240,17 +243,17 @@ public final class OrderSearch {
     return new Case(used, each.assumptions(), each.cycle(), each.steps());
   }
 
-  private Outcome contradiction() {
+  private Outcome failedProofOutcome() {
     return new Outcome.Undecided(
         "the proof that no "
             + level.model().word()
             + " order exists failed its check"
-            + REPORT_BUG);
+            + REPORT_BUG_SUFFIX);
   }
 
   /** If {@code part} has no order that satisfies {@code targetLevel}, continues with its core. */
   private boolean shrinkIfRefuted(CommittedHistory part, Level targetLevel) {
-    Solver solver = solver(part, targetLevel);
+    Solver solver = newSolver(part, targetLevel);
     if (solver.solve() != null) {
       return false;
     }
@@ -261,11 +264,13 @@ public final class OrderSearch {
 
   /** Drops ever smaller runs of transactions, until no single one can be dropped. */
   private void minimize() {
-    for (int run = Integer.highestOneBit(history.size); run > 0; run /= 2) {
+    for (int run = Integer.highestOneBit(history.transactionCount); run > 0; run /= 2) {
       // From the end, so that dropping a run does not renumber those that are still to be tried.
-      for (int end = history.size; end > 0; end = Math.min(end - run, history.size)) {
+      for (int end = history.transactionCount;
+          end > 0;
+          end = Math.min(end - run, history.transactionCount)) {
         BitSet rest = new BitSet();
-        rest.set(0, history.size);
+        rest.set(0, history.transactionCount);
         rest.clear(Math.max(0, end - run), end);
         boolean unused = shrinkIfRefuted(history.restrictTo(rest), level);
       }
@@ -276,7 +281,7 @@ public final class OrderSearch {
   private boolean weaken() {
     for (Level weaker : Level.values()) {
       if (weaker != level
-          && (!omitsSources || readsLatestInRealTime(weaker))
+          && (!omittedDistantSources || readsLatestInRealTime(weaker))
           && ModelLattice.implies(level.model(), weaker.model())
           && shrinkIfRefuted(history, weaker)) {
         return true;
@@ -289,25 +294,31 @@ public final class OrderSearch {
   private Anomaly anomaly(List<Case> cases) {
     boolean inSession = level.hasSessionOrder();
     return switch (level.reads()) {
-      case COMMITTED -> variant(Anomaly.G1C, Anomaly.G1C_PROCESS, Anomaly.G1C_REALTIME);
+      case COMMITTED ->
+          selectVariantForLevelOrder(Anomaly.G1C, Anomaly.G1C_PROCESS, Anomaly.G1C_REALTIME);
       case MONOTONIC -> inSession ? Anomaly.OTV_PROCESS : Anomaly.OTV;
       case ATOMIC -> inSession ? Anomaly.FRACTURED_READ_PROCESS : Anomaly.FRACTURED_READ;
       case CAUSAL -> inSession ? Anomaly.CAUSALITY_VIOLATION_PROCESS : Anomaly.CAUSALITY_VIOLATION;
       case SNAPSHOT ->
           !cases.isEmpty() && cases.stream().allMatch(each -> each.cycle().antiDependencies() <= 1)
-              ? variant(
+              ? selectVariantForLevelOrder(
                   Anomaly.G_SINGLE_ITEM,
                   Anomaly.G_SINGLE_ITEM_PROCESS,
                   Anomaly.G_SINGLE_ITEM_REALTIME)
-              : variant(
+              : selectVariantForLevelOrder(
                   Anomaly.G_NONADJACENT_ITEM,
                   Anomaly.G_NONADJACENT_ITEM_PROCESS,
                   Anomaly.G_NONADJACENT_ITEM_REALTIME);
-      case SERIAL -> variant(Anomaly.G2_ITEM, Anomaly.G2_ITEM_PROCESS, Anomaly.G2_ITEM_REALTIME);
+      case SERIAL ->
+          selectVariantForLevelOrder(
+              Anomaly.G2_ITEM, Anomaly.G2_ITEM_PROCESS, Anomaly.G2_ITEM_REALTIME);
     };
   }
 
-  private Anomaly variant(Anomaly plain, Anomaly inSession, Anomaly inRealTime) {
-    return level.hasRealTimeOrder() ? inRealTime : level.hasSessionOrder() ? inSession : plain;
+  private Anomaly selectVariantForLevelOrder(
+      Anomaly dataOnlyVariant, Anomaly processVariant, Anomaly realTimeVariant) {
+    return level.hasRealTimeOrder()
+        ? realTimeVariant
+        : level.hasSessionOrder() ? processVariant : dataOnlyVariant;
   }
 }

@@ -28,45 +28,49 @@ final class OrderedGraph {
 
   /** The edges of one direction, and the state of a breadth-first search along them. */
   private final class Direction {
-    final Adjacency fixed;
+    final Adjacency permanentEdges;
 
     /** For each node, pairs of a neighbour and a label. */
     final @Nullable IntList[] added;
 
     final IntList queue = new IntList();
-    final int[] reached;
+    final int[] lastReachedBySearch;
     final int[] parent;
     final int[] parentLabel;
-    int head;
+    int queueHead;
 
-    Direction(Adjacency fixed, int nodes) {
-      this.fixed = fixed;
+    Direction(Adjacency permanentEdges, int nodes) {
+      this.permanentEdges = permanentEdges;
       added = new IntList[nodes];
-      reached = new int[nodes];
+      lastReachedBySearch = new int[nodes];
       parent = new int[nodes];
       parentLabel = new int[nodes];
     }
 
     void restart() {
       queue.truncate(0);
-      head = 0;
+      queueHead = 0;
     }
 
     boolean isExhausted() {
-      return head == queue.size();
+      return queueHead == queue.size();
     }
 
     /** Follows the edges of the next node, and stops if they meet the {@code other} search. */
     void expand(Direction other, IntPredicate usable) {
       deadline.check();
-      int node = queue.get(head++);
-      for (int i = fixed.start(node); i < fixed.end(node) && meetingNode == NONE; i++) {
-        visit(fixed.get(i), node, NONE, other);
+      int node = queue.get(queueHead++);
+      for (int i = permanentEdges.start(node);
+          i < permanentEdges.end(node) && meetingNode == NONE;
+          i++) {
+        visit(permanentEdges.get(i), node, NONE, other);
       }
       IntList edges = added[node];
       steps +=
           1
-              + (fixed.end(node) - fixed.start(node) + (edges == null ? 0 : edges.size()))
+              + (permanentEdges.end(node)
+                      - permanentEdges.start(node)
+                      + (edges == null ? 0 : edges.size()))
                   / SCANNED_PER_STEP;
       for (int i = 0; edges != null && i < edges.size() && meetingNode == NONE; i += 2) {
         if (usable.test(edges.get(i + 1))) {
@@ -75,13 +79,19 @@ final class OrderedGraph {
       }
     }
 
+    /**
+     * Enqueues {@code node} if it is new and within the searched positions, and records a meeting
+     * with the {@code other} search.
+     */
     void visit(int node, int from, int label, Direction other) {
-      if (reached[node] != searchId && position[node] >= lower && position[node] <= upper) {
-        reached[node] = searchId;
+      if (lastReachedBySearch[node] != searchId
+          && position[node] >= minSearchedPosition
+          && position[node] <= maxSearchedPosition) {
+        lastReachedBySearch[node] = searchId;
         parent[node] = from;
         parentLabel[node] = label;
         queue.add(node);
-        if (other.reached[node] == searchId) {
+        if (other.lastReachedBySearch[node] == searchId) {
           meetingNode = node;
         }
       }
@@ -110,7 +120,7 @@ final class OrderedGraph {
       }
     }
 
-    void trace(IntList nodes, IntList labels) {
+    void appendPathFromMeetingNode(IntList nodes, IntList labels) {
       for (int node = meetingNode; node != NONE; node = parent[node]) {
         nodes.add(node);
         if (parentLabel[node] != NONE) {
@@ -129,13 +139,13 @@ final class OrderedGraph {
   private final int[] position;
   private final Direction forward;
   private final Direction backward;
-  private long addedEdges;
+  private long addedEdgeCount;
   private long steps;
 
   // The last search: its number, the stretch of the order, and where its two sides met.
   private int searchId;
-  private int lower;
-  private int upper;
+  private int minSearchedPosition;
+  private int maxSearchedPosition;
   private int meetingNode;
 
   /**
@@ -162,8 +172,8 @@ final class OrderedGraph {
     return steps;
   }
 
-  long addedEdges() {
-    return addedEdges;
+  long addedEdgeCount() {
+    return addedEdgeCount;
   }
 
   /**
@@ -173,10 +183,10 @@ final class OrderedGraph {
   boolean closesCycle(IntList sources, int target, IntPredicate usable) {
     searchId++;
     meetingNode = NONE;
-    lower = position[target];
-    upper = lower;
+    minSearchedPosition = position[target];
+    maxSearchedPosition = minSearchedPosition;
     for (int i = 0; i < sources.size(); i++) {
-      upper = Math.max(upper, position[sources.get(i)]);
+      maxSearchedPosition = Math.max(maxSearchedPosition, position[sources.get(i)]);
     }
     forward.restart();
     backward.restart();
@@ -185,7 +195,7 @@ final class OrderedGraph {
       backward.visit(sources.get(i), NONE, NONE, forward);
     }
     while (meetingNode == NONE && !forward.isExhausted() && !backward.isExhausted()) {
-      if (backward.head <= forward.head) {
+      if (backward.queueHead <= forward.queueHead) {
         backward.expand(forward, usable);
       } else {
         forward.expand(backward, usable);
@@ -196,8 +206,8 @@ final class OrderedGraph {
 
   /** Appends the nodes and labels of the cycle that {@link #closesCycle} has just found. */
   void traceCycle(IntList nodes, IntList labels) {
-    forward.trace(nodes, labels);
-    backward.trace(nodes, labels);
+    forward.appendPathFromMeetingNode(nodes, labels);
+    backward.appendPathFromMeetingNode(nodes, labels);
   }
 
   /** Adds edges from {@code sources} to {@code target}, which must close no cycle. */
@@ -205,14 +215,14 @@ final class OrderedGraph {
     if (closesCycle(sources, target, unused -> true)) {
       throw new IllegalStateException("the edges to node " + target + " close a cycle");
     }
-    if (upper > lower) {
+    if (maxSearchedPosition > minSearchedPosition) {
       move(backward.isExhausted() ? backward : forward);
     }
     for (int i = 0; i < sources.size(); i++) {
       forward.add(sources.get(i), target, label);
       backward.add(target, sources.get(i), label);
     }
-    addedEdges += sources.size();
+    addedEdgeCount += sources.size();
   }
 
   /** Removes edges that {@link #add} added with the same arguments. */
@@ -221,7 +231,7 @@ final class OrderedGraph {
       forward.remove(sources.get(i), label);
       backward.remove(target, label);
     }
-    addedEdges -= sources.size();
+    addedEdgeCount -= sources.size();
   }
 
   /** Moves the nodes that {@code side} reached to the far end of the searched stretch. */
@@ -230,28 +240,30 @@ final class OrderedGraph {
     Arrays.setAll(moved, i -> position[moved[i]]);
     Arrays.sort(moved);
     Arrays.setAll(moved, i -> order[moved[i]]);
-    steps += moved.length + (upper - lower) / SCANNED_PER_STEP;
+    steps += moved.length + (maxSearchedPosition - minSearchedPosition) / SCANNED_PER_STEP;
     boolean later = side == forward;
     int step = later ? 1 : -1;
-    int free = later ? lower : upper;
-    for (int index = free; index >= lower && index <= upper; index += step) {
-      if (side.reached[order[index]] != searchId) {
-        put(order[index], free);
+    int free = later ? minSearchedPosition : maxSearchedPosition;
+    for (int index = free;
+        index >= minSearchedPosition && index <= maxSearchedPosition;
+        index += step) {
+      if (side.lastReachedBySearch[order[index]] != searchId) {
+        placeAtPosition(order[index], free);
         free += step;
       }
     }
     for (int i = 0; i < moved.length; i++) {
-      put(moved[i], (later ? free : lower) + i);
+      placeAtPosition(moved[i], (later ? free : minSearchedPosition) + i);
     }
     listener.moved(moved, later);
   }
 
-  private void put(int node, int index) {
+  private void placeAtPosition(int node, int index) {
     order[index] = node;
     position[node] = index;
   }
 
-  int[] order() {
+  int[] topologicalOrder() {
     return order;
   }
 }

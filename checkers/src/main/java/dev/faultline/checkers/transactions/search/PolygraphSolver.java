@@ -76,16 +76,16 @@ final class PolygraphSolver implements ResumableSolver {
   private final Deadline deadline;
   private final long memoryBytes;
   private final Precedence precedence;
-  private final Adjacency readers;
-  private final Trail trail = new Trail(this::retract);
+  private final Adjacency readersByWrite;
+  private final Trail trail = new Trail(this::removeEdgesOf);
   private @Nullable OrderedGraph graph;
 
   /** The writes to each key in commit order, as a doubly linked list from its initial state. */
-  private final int[] next;
+  private final int[] nextWrite;
 
-  private final int[] previous;
+  private final int[] previousWrite;
 
-  private final LongTable variables = new LongTable();
+  private final LongTable variableByWritePair = new LongTable();
 
   /** For each literal, the write that it puts first. Its negation has the other write. */
   private final IntList firstWrites = new IntList();
@@ -99,12 +99,12 @@ final class PolygraphSolver implements ResumableSolver {
   /** The writes that were in a violation that could not be pruned. */
   private final WorkList undecided;
 
-  /** The same two lists for the open reads, by index. */
+  /** The same two lists for the ambiguous reads, by index. */
   private final WorkList uncheckedReads;
 
   private final WorkList undecidedReads;
 
-  /** For each open read, the write that it observed when it was last examined. */
+  /** For each ambiguous read, the write that it observed when it was last examined. */
   private final int[] observed;
 
   private final Map<ReadRepair, Integer> repairLiterals = new HashMap<>();
@@ -115,10 +115,15 @@ final class PolygraphSolver implements ResumableSolver {
   private @Nullable Schedule solution;
   private boolean isDone;
   private long steps;
+
+  /** A reused buffer for the source nodes of one group of edges. */
   private final IntList sources = new IntList();
+
+  /** The transactions involved in the proof that no order exists. */
   private final BitSet core = new BitSet();
-  private long decisions;
-  private long conflicts;
+
+  private long decisionCount;
+  private long conflictCount;
 
   /** A stack without duplicates. */
   private static final class WorkList {
@@ -155,15 +160,15 @@ final class PolygraphSolver implements ResumableSolver {
     int writes = history.writer.length;
     IntList read = new IntList();
     IntList readerIds = new IntList();
-    for (int t = 0; t < history.size; t++) {
+    for (int t = 0; t < history.transactionCount; t++) {
       for (int i = history.firstRead[t]; i < history.firstRead[t + 1]; i++) {
         read.add(history.source[i]);
         readerIds.add(t);
       }
     }
-    readers = new Adjacency(writes, read, readerIds);
-    next = new int[writes];
-    previous = new int[writes];
+    readersByWrite = new Adjacency(writes, read, readerIds);
+    nextWrite = new int[writes];
+    previousWrite = new int[writes];
     unchecked = new WorkList(writes);
     undecided = new WorkList(writes);
     observed = new int[history.ambiguousReads.size()];
@@ -180,17 +185,17 @@ final class PolygraphSolver implements ResumableSolver {
   @Override
   public boolean advance(long maxSteps) {
     if (graph == null && !isDone) {
-      start();
+      buildInitialOrder();
     }
     long before = isDone ? 0 : steps + graph().steps();
     while (!isDone && steps++ + graph().steps() - before < maxSteps) {
       deadline.check();
-      if (trail.sizeBytes() + graph().addedEdges() * EDGE_BYTES > memoryBytes) {
+      if (trail.sizeBytes() + graph().addedEdgeCount() * EDGE_BYTES > memoryBytes) {
         throw new OutOfMemoryBudgetException();
       }
       Nogood conflict = propagate();
       if (conflict != null) {
-        learn(conflict);
+        learnOrConcludeUnsatisfiable(conflict);
       } else if (!unchecked.isEmpty()) {
         repair(unchecked.pop(), /* mayDecide= */ false);
       } else if (!uncheckedReads.isEmpty()) {
@@ -200,14 +205,14 @@ final class PolygraphSolver implements ResumableSolver {
       } else if (!undecidedReads.isEmpty()) {
         repairRead(undecidedReads.pop(), /* mayDecide= */ true);
       } else if (!scheduleViolatedReads()) {
-        solution = precedence.schedule(graph().order()).withSources(history, observed);
+        solution = precedence.schedule(graph().topologicalOrder()).withSources(history, observed);
         isDone = true;
       }
     }
     return isDone;
   }
 
-  private void start() {
+  private void buildInitialOrder() {
     addKnownAntiDependencies();
     int[] order = precedence.sort();
     if (order == null) {
@@ -228,8 +233,8 @@ final class PolygraphSolver implements ResumableSolver {
     boolean unused = scheduleViolatedReads();
   }
 
-  private void learn(Nogood conflict) {
-    conflicts++;
+  private void learnOrConcludeUnsatisfiable(Nogood conflict) {
+    conflictCount++;
     if (!trail.learn(conflict)) {
       traceCore(conflict);
       isDone = true;
@@ -237,8 +242,8 @@ final class PolygraphSolver implements ResumableSolver {
   }
 
   /**
-   * Schedules the open reads that the current order does not explain, and returns whether there are
-   * any.
+   * Schedules the ambiguous reads that the current order does not explain, and returns whether
+   * there are any.
    */
   private boolean scheduleViolatedReads() {
     for (int i = observed.length - 1; i >= 0; i--) {
@@ -249,26 +254,28 @@ final class PolygraphSolver implements ResumableSolver {
     return !uncheckedReads.isEmpty();
   }
 
-  /** Updates the write that an open read observes, and returns whether it explains the result. */
+  /**
+   * Updates the write that an ambiguous read observes, and returns whether it explains the result.
+   */
   private boolean isExplained(int index) {
     deadline.check();
     steps++;
     AmbiguousRead read = history.ambiguousReads.get(index);
-    int snapshot = graph().position(precedence.snapshot(read.reader()));
+    int snapshot = graph().position(precedence.snapshotNode(read.reader()));
     int write = observed[index];
-    while (next[write] != NONE && commitPosition(next[write]) < snapshot) {
-      write = next[write];
+    while (nextWrite[write] != NONE && commitPosition(nextWrite[write]) < snapshot) {
+      write = nextWrite[write];
     }
     boolean mayBeStale = history.scans.mayBeStale(read.operation());
     while (commitPosition(write) >= snapshot
-        || (mayBeStale && !history.isInitial(write) && !read.accepts(write))) {
-      write = previous[write];
+        || (mayBeStale && !history.isInitial(write) && !read.hasPossibleSource(write))) {
+      write = previousWrite[write];
     }
     observed[index] = write;
-    return read.accepts(write);
+    return read.hasPossibleSource(write);
   }
 
-  /** Rules out or assigns repairs of an open read, if the current order violates it. */
+  /** Rules out or assigns repairs of an ambiguous read, if the current order violates it. */
   private void repairRead(int index, boolean mayDecide) {
     if (isExplained(index)) {
       return;
@@ -297,16 +304,16 @@ final class PolygraphSolver implements ResumableSolver {
       int[] nodes =
           IntStream.of(read.reader(), conflictingWriter)
               .filter(t -> t != NONE)
-              .map(precedence::commit)
+              .map(precedence::commitNode)
               .toArray();
       Nogood unrepaired = new Nogood(negations.toArray(), nodes, List.of());
       if (possible.isEmpty()) {
-        learn(unrepaired);
+        learnOrConcludeUnsatisfiable(unrepaired);
       } else {
         trail.imply(possible.get(0), unrepaired);
       }
     } else if (mayDecide && !hasPruned) { // What was pruned is propagated before any decision.
-      decisions++;
+      decisionCount++;
       trail.decide(possible.get(0));
     } else {
       undecidedReads.push(index);
@@ -352,24 +359,30 @@ final class PolygraphSolver implements ResumableSolver {
 
   /** Puts the readers of each write before the writes that are known to follow it. */
   private void addKnownAntiDependencies() {
-    for (int write = 0; write < next.length; write++) {
+    for (int write = 0; write < nextWrite.length; write++) {
       Adjacency later = history.later;
       boolean isUnique = later.end(write) == later.start(write) + 1;
       int overwriter = isUnique ? history.writer[later.get(later.start(write))] : NONE;
-      for (int i = readers.start(write); i < readers.end(write) && overwriter == NONE; i++) {
-        if (history.writeOf(readers.get(i), history.key[write]) != NONE) {
-          overwriter = readers.get(i);
+      for (int i = readersByWrite.start(write);
+          i < readersByWrite.end(write) && overwriter == NONE;
+          i++) {
+        if (history.writeOf(readersByWrite.get(i), history.key[write]) != NONE) {
+          overwriter = readersByWrite.get(i);
         }
       }
-      for (int i = readers.start(write); i < readers.end(write) && overwriter != NONE; i++) {
-        precedence.add(precedence.snapshot(readers.get(i)), precedence.commit(overwriter));
+      for (int i = readersByWrite.start(write);
+          i < readersByWrite.end(write) && overwriter != NONE;
+          i++) {
+        precedence.add(
+            precedence.snapshotNode(readersByWrite.get(i)), precedence.commitNode(overwriter));
       }
-      if (later.end(write) > later.start(write) + 1 && readers.end(write) > readers.start(write)) {
+      if (later.end(write) > later.start(write) + 1
+          && readersByWrite.end(write) > readersByWrite.start(write)) {
         // A reader that writes the key comes directly after the write that it read.
         int afterReaders =
-            overwriter == NONE ? junctionAfterReaders(write) : precedence.commit(overwriter);
+            overwriter == NONE ? junctionAfterReaders(write) : precedence.commitNode(overwriter);
         for (int i = later.start(write); i < later.end(write); i++) {
-          precedence.add(afterReaders, precedence.commit(history.writer[later.get(i)]));
+          precedence.add(afterReaders, precedence.commitNode(history.writer[later.get(i)]));
         }
       }
     }
@@ -381,8 +394,8 @@ final class PolygraphSolver implements ResumableSolver {
    */
   private int junctionAfterReaders(int write) {
     int junction = precedence.addJunction();
-    for (int i = readers.start(write); i < readers.end(write); i++) {
-      precedence.add(precedence.snapshot(readers.get(i)), junction);
+    for (int i = readersByWrite.start(write); i < readersByWrite.end(write); i++) {
+      precedence.add(precedence.snapshotNode(readersByWrite.get(i)), junction);
     }
     return junction;
   }
@@ -395,59 +408,60 @@ final class PolygraphSolver implements ResumableSolver {
     Arrays.fill(first, NONE);
     for (int position = order.length - 1; position >= 0; position--) {
       int t = precedence.transaction(order[position]);
-      if (t != NONE && order[position] == precedence.commit(t)) {
+      if (t != NONE && order[position] == precedence.commitNode(t)) {
         for (int write = history.firstWrite[t]; write < history.firstWrite[t + 1]; write++) {
-          prepend(write, first);
+          prependWriteAndQueueIfViolated(write, first);
         }
       }
     }
     for (int key = 0; key < history.keys; key++) {
-      prepend(key, first);
+      prependWriteAndQueueIfViolated(key, first);
     }
   }
 
-  private void prepend(int write, int[] first) {
-    join(write, first[history.key[write]]);
-    first[history.key[write]] = write;
-    if (isViolated(write)) {
+  private void prependWriteAndQueueIfViolated(int write, int[] headByKey) {
+    linkWrites(write, headByKey[history.key[write]]);
+    headByKey[history.key[write]] = write;
+    if (violatesOrderWithNextWrite(write)) {
       unchecked.push(write);
     }
   }
 
-  private void join(int write, int following) {
-    next[write] = following;
+  private void linkWrites(int write, int following) {
+    nextWrite[write] = following;
     if (following != NONE) {
-      previous[following] = write;
+      previousWrite[following] = write;
     }
   }
 
   private int commitPosition(int write) {
     return history.isInitial(write)
         ? -1
-        : graph().position(precedence.commit(history.writer[write]));
+        : graph().position(precedence.commitNode(history.writer[write]));
   }
 
-  private boolean isViolated(int write) {
-    return next[write] != NONE && displacement(write, next[write]) > 0;
+  private boolean violatesOrderWithNextWrite(int write) {
+    return nextWrite[write] != NONE && displacement(write, nextWrite[write]) > 0;
   }
 
   /** Returns how far the edges that put {@code first} before {@code second} point backwards. */
   private int displacement(int first, int second) {
     int writer = history.writer[second];
-    int max = commitPosition(first) - graph().position(precedence.snapshot(writer));
+    int max = commitPosition(first) - graph().position(precedence.snapshotNode(writer));
     int commit = commitPosition(second);
-    for (int i = readers.start(first); i < readers.end(first); i++) {
-      max = Math.max(max, graph().position(precedence.snapshot(readers.get(i))) - commit);
+    for (int i = readersByWrite.start(first); i < readersByWrite.end(first); i++) {
+      max =
+          Math.max(max, graph().position(precedence.snapshotNode(readersByWrite.get(i))) - commit);
     }
     return max;
   }
 
   /** Assigns the order of {@code write} and its successor, if the current order violates it. */
   private void repair(int write, boolean mayDecide) {
-    if (!isViolated(write)) {
+    if (!violatesOrderWithNextWrite(write)) {
       return;
     }
-    int following = next[write];
+    int following = nextWrite[write];
     int keep = literal(write, following);
     Nogood againstSwap = cycleOf(keep ^ 1);
     Nogood againstKeep = againstSwap == null ? cycleOf(keep) : null;
@@ -456,7 +470,7 @@ final class PolygraphSolver implements ResumableSolver {
     } else if (againstKeep != null) {
       trail.imply(keep ^ 1, againstKeep);
     } else if (mayDecide) {
-      decisions++;
+      decisionCount++;
       boolean swaps = displacement(following, write) < displacement(write, following);
       trail.decide(swaps ? keep ^ 1 : keep);
     } else {
@@ -469,10 +483,10 @@ final class PolygraphSolver implements ResumableSolver {
   /** Returns the literal that puts {@code first} before {@code second}. */
   private int literal(int first, int second) {
     long pair = (long) Math.min(first, second) << Integer.SIZE | Math.max(first, second);
-    int variable = variables.get(pair);
+    int variable = variableByWritePair.get(pair);
     if (variable == LongTable.NONE) {
       variable = trail.addVariable();
-      variables.put(pair, variable);
+      variableByWritePair.put(pair, variable);
       firstWrites.add(first);
       firstWrites.add(second);
       repairEdges.add(null);
@@ -505,18 +519,18 @@ final class PolygraphSolver implements ResumableSolver {
       if (!applied.get(literal)) {
         applied.set(literal);
         for (int group = 0; group < groups(literal); group++) {
-          graph().add(sources(literal, group), target(literal, group), literal);
+          graph().add(sources(literal, group), edgeGroupTarget(literal, group), literal);
         }
       }
     }
     return null;
   }
 
-  private void retract(int literal) {
+  private void removeEdgesOf(int literal) {
     if (applied.get(literal)) {
       applied.clear(literal);
       for (int group = 0; group < groups(literal); group++) {
-        graph().remove(sources(literal, group), target(literal, group), literal);
+        graph().remove(sources(literal, group), edgeGroupTarget(literal, group), literal);
       }
     }
   }
@@ -531,20 +545,21 @@ final class PolygraphSolver implements ResumableSolver {
       return new Nogood(new int[] {literal}, new int[0], List.of());
     }
     for (int group = 0; group < groups(literal); group++) {
-      if (graph().closesCycle(sources(literal, group), target(literal, group), any -> true)) {
-        Nogood nogood = tracedCycle(literal);
+      if (graph()
+          .closesCycle(sources(literal, group), edgeGroupTarget(literal, group), any -> true)) {
+        Nogood nogood = nogoodOfLastFoundCycle(literal);
         boolean isPermanent = Arrays.stream(nogood.literals).skip(1).allMatch(trail::isPermanent);
         // A cycle that depends on no decision need never be found again.
         return !isPermanent
-                && graph().closesCycle(sources, target(literal, group), trail::isPermanent)
-            ? tracedCycle(literal)
+                && graph().closesCycle(sources, edgeGroupTarget(literal, group), trail::isPermanent)
+            ? nogoodOfLastFoundCycle(literal)
             : nogood;
       }
     }
     return null;
   }
 
-  private Nogood tracedCycle(int literal) {
+  private Nogood nogoodOfLastFoundCycle(int literal) {
     IntList nodes = new IntList();
     IntList literals = new IntList();
     literals.add(literal);
@@ -570,65 +585,67 @@ final class PolygraphSolver implements ResumableSolver {
       sources.add(edges[2 * group]);
     } else if (group == READER_EDGE_GROUP) {
       int overwriter = history.writer[firstWrites.get(literal ^ 1)];
-      for (int i = readers.start(first); i < readers.end(first); i++) {
-        if (readers.get(i) != overwriter) {
-          sources.add(precedence.snapshot(readers.get(i)));
+      for (int i = readersByWrite.start(first); i < readersByWrite.end(first); i++) {
+        if (readersByWrite.get(i) != overwriter) {
+          sources.add(precedence.snapshotNode(readersByWrite.get(i)));
         }
       }
     } else if (!history.isInitial(first)) {
-      sources.add(precedence.commit(history.writer[first]));
+      sources.add(precedence.commitNode(history.writer[first]));
     }
     return sources;
   }
 
-  private int target(int literal, int group) {
+  private int edgeGroupTarget(int literal, int group) {
     int[] edges = repairEdges.get(literal >> 1);
     if (edges != null) {
       return edges[2 * group + 1];
     }
     int overwriter = history.writer[firstWrites.get(literal ^ 1)];
     return group == READER_EDGE_GROUP
-        ? precedence.commit(overwriter)
-        : precedence.snapshot(overwriter);
+        ? precedence.commitNode(overwriter)
+        : precedence.snapshotNode(overwriter);
   }
 
   /**
    * Restores the commit order of the writes after a move, and schedules the pairs that it may have
    * broken. The node that leads the move goes first, so that each write passes only unmoved ones.
    */
-  private void onMoved(int[] nodes, boolean later) {
+  private void onMoved(int[] nodes, boolean movedLater) {
     for (int i = 0; i < nodes.length; i++) {
-      int node = nodes[later ? nodes.length - 1 - i : i];
+      int node = nodes[movedLater ? nodes.length - 1 - i : i];
       int t = precedence.transaction(node);
       if (t == NONE) {
         continue;
       }
-      for (int read = history.firstRead[t]; later && read < history.firstRead[t + 1]; read++) {
+      for (int read = history.firstRead[t]; movedLater && read < history.firstRead[t + 1]; read++) {
         unchecked.push(history.source[read]);
       }
       for (int write = history.firstWrite[t]; write < history.firstWrite[t + 1]; write++) {
-        unchecked.push(previous[write]);
-        if (node == precedence.commit(t)) {
-          relink(write, later);
-          unchecked.push(previous[write]);
+        unchecked.push(previousWrite[write]);
+        if (node == precedence.commitNode(t)) {
+          reinsertInCommitOrder(write, movedLater);
+          unchecked.push(previousWrite[write]);
           unchecked.push(write);
         }
       }
     }
   }
 
-  private void relink(int write, boolean later) {
+  private void reinsertInCommitOrder(int write, boolean movedLater) {
     int position = commitPosition(write);
-    int before = previous[write];
-    join(before, next[write]);
-    while (later && next[before] != NONE && commitPosition(next[before]) < position) {
-      before = next[before];
+    int before = previousWrite[write];
+    linkWrites(before, nextWrite[write]);
+    while (movedLater
+        && nextWrite[before] != NONE
+        && commitPosition(nextWrite[before]) < position) {
+      before = nextWrite[before];
     }
-    while (!later && commitPosition(before) > position) {
-      before = previous[before];
+    while (!movedLater && commitPosition(before) > position) {
+      before = previousWrite[before];
     }
-    join(write, next[before]);
-    join(before, write);
+    linkWrites(write, nextWrite[before]);
+    linkWrites(before, write);
   }
 
   /** Collects the transactions of every cycle from which the final {@code conflict} was derived. */
@@ -667,10 +684,10 @@ final class PolygraphSolver implements ResumableSolver {
       return "it had not yet sorted the transactions";
     }
     long violated = 0;
-    for (int write = history.keys; write < next.length; write++) {
-      violated += isViolated(previous[write]) ? 1 : 0;
+    for (int write = history.keys; write < nextWrite.length; write++) {
+      violated += violatesOrderWithNextWrite(previousWrite[write]) ? 1 : 0;
     }
-    int writes = next.length - history.keys;
+    int writes = nextWrite.length - history.keys;
     return "it had placed %d of %s%s, after %s and %s"
         .formatted(
             writes - violated,
@@ -678,7 +695,7 @@ final class PolygraphSolver implements ResumableSolver {
             observed.length == 0
                 ? ""
                 : " and was matching " + Plurals.of(observed.length, "read") + " with them",
-            Plurals.of(decisions, "decision"),
-            Plurals.of(conflicts, "conflict"));
+            Plurals.of(decisionCount, "decision"),
+            Plurals.of(conflictCount, "conflict"));
   }
 }

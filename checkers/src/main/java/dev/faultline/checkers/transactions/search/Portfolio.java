@@ -27,14 +27,14 @@ final class Portfolio implements Solver {
   private final Level level;
   private final Deadline deadline;
   private final long memoryBytes;
-  private final ResumableSolver exact;
+  private final ResumableSolver requestedLevelSolver;
 
   Portfolio(CommittedHistory history, Level level, Deadline deadline, long memoryBytes) {
     this.history = history;
     this.level = level;
     this.deadline = deadline;
     this.memoryBytes = memoryBytes;
-    exact =
+    requestedLevelSolver =
         level.isWeak()
             ? new SourceSearch(history, level, deadline)
             : new PolygraphSolver(history, level, deadline, memoryBytes);
@@ -42,9 +42,9 @@ final class Portfolio implements Solver {
 
   @Override
   public @Nullable Schedule solve() {
-    long slice = MIN_SLICE_STEPS + SLICE_STEPS_PER_TRANSACTION * history.size;
-    if (exact.advance(slice)) {
-      return exact.solve();
+    long slice = MIN_SLICE_STEPS + SLICE_STEPS_PER_TRANSACTION * history.transactionCount;
+    if (requestedLevelSolver.advance(slice)) {
+      return requestedLevelSolver.solve();
     }
     List<Supplier<ResumableSolver>> waiting = stronger();
     List<ResumableSolver> running = new ArrayList<>();
@@ -65,8 +65,8 @@ final class Portfolio implements Solver {
           running.remove(solver);
         }
       }
-    } while (!exact.advance(slice));
-    return exact.solve();
+    } while (!requestedLevelSolver.advance(slice));
+    return requestedLevelSolver.solve();
   }
 
   /** Returns the stronger searches, the most constrained first. */
@@ -88,11 +88,11 @@ final class Portfolio implements Solver {
 
   @Override
   public BitSet core() {
-    return exact.core();
+    return requestedLevelSolver.core();
   }
 
   @Override
   public String progress() {
-    return exact.progress();
+    return requestedLevelSolver.progress();
   }
 }

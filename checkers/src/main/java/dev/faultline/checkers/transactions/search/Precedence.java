@@ -28,9 +28,9 @@ final class Precedence {
   /** 1 if a transaction has two nodes, and 0 if it has one. */
   private final int shift;
 
-  private final IntList sources = new IntList();
-  private final IntList targets = new IntList();
-  private int nodes;
+  private final IntList edgeSources = new IntList();
+  private final IntList edgeTargets = new IntList();
+  private int nodeCount;
 
   /** A cycle that the last sort found, as a node on it. */
   private int nodeOnCycle = NONE;
@@ -40,67 +40,67 @@ final class Precedence {
     this.history = history;
     this.deadline = deadline;
     this.shift = level.reads() == Level.Reads.SNAPSHOT ? 1 : 0;
-    this.nodes = history.size << shift;
-    for (int t = 0; t < history.size; t++) {
-      add(snapshot(t), commit(t));
+    this.nodeCount = history.transactionCount << shift;
+    for (int t = 0; t < history.transactionCount; t++) {
+      add(snapshotNode(t), commitNode(t));
       for (int read = history.firstRead[t]; read < history.firstRead[t + 1]; read++) {
-        addVisible(history.writer[history.source[read]], t);
+        addCommitBeforeSnapshot(history.writer[history.source[read]], t);
       }
       for (int write = history.firstWrite[t]; write < history.firstWrite[t + 1]; write++) {
         for (int i = history.later.start(write); i < history.later.end(write); i++) {
-          addVisible(t, history.writer[history.later.get(i)]);
+          addCommitBeforeSnapshot(t, history.writer[history.later.get(i)]);
         }
       }
     }
     if (level.hasSessionOrder()) {
       int[] predecessors = history.sessionPredecessors();
-      for (int t = 0; t < history.size; t++) {
-        addVisible(predecessors[t], t);
+      for (int t = 0; t < history.transactionCount; t++) {
+        addCommitBeforeSnapshot(predecessors[t], t);
       }
     } else if (level.hasRealTimeOrder()) {
-      addRealTime();
+      addRealTimeEdges();
     }
   }
 
-  int snapshot(int transaction) {
+  int snapshotNode(int transaction) {
     return transaction << shift;
   }
 
-  int commit(int transaction) {
+  int commitNode(int transaction) {
     return (transaction << shift) + shift;
   }
 
   /** Returns the transaction of {@code node}, or {@code NONE} for a junction. */
   int transaction(int node) {
-    return node >> shift < history.size ? node >> shift : NONE;
+    return node >> shift < history.transactionCount ? node >> shift : NONE;
   }
 
-  int nodes() {
-    return nodes;
+  int nodeCount() {
+    return nodeCount;
   }
 
   /** Adds a node that belongs to no transaction, and returns it. */
   int addJunction() {
-    return nodes++;
+    return nodeCount++;
   }
 
   /** Adds an edge. Self-loops are ignored. */
   void add(int from, int to) {
     deadline.check();
     if (from != to) {
-      sources.add(from);
-      targets.add(to);
+      edgeSources.add(from);
+      edgeTargets.add(to);
     }
   }
 
-  private void addVisible(int earlier, int later) {
+  private void addCommitBeforeSnapshot(int earlier, int later) {
     if (earlier != NONE) {
-      add(commit(earlier), snapshot(later));
+      add(commitNode(earlier), snapshotNode(later));
     }
   }
 
-  private void addRealTime() {
-    long[] invocations = new long[history.size];
+  private void addRealTimeEdges() {
+    long[] invocations = new long[history.transactionCount];
     Arrays.setAll(invocations, t -> (long) history.invocation[t] << Integer.SIZE | t);
     Arrays.sort(invocations);
     int timeJunction = NONE;
@@ -108,11 +108,11 @@ final class Precedence {
     for (long invocation : invocations) {
       int t = (int) invocation;
       int before = timeJunction;
-      for (; completed < history.size; completed++) {
+      for (; completed < history.transactionCount; completed++) {
         int completion = history.completion[completed];
         if (completion < history.invocation[t]) {
-          timeJunction = timeJunction == before ? nodes++ : timeJunction;
-          add(commit(completed), timeJunction);
+          timeJunction = timeJunction == before ? nodeCount++ : timeJunction;
+          add(commitNode(completed), timeJunction);
         } else if (completion != NEVER) {
           break;
         }
@@ -121,17 +121,17 @@ final class Precedence {
         add(before, timeJunction);
       }
       if (timeJunction != NONE) {
-        add(timeJunction, snapshot(t));
+        add(timeJunction, snapshotNode(t));
       }
     }
   }
 
   Adjacency predecessors() {
-    return new Adjacency(nodes, targets, sources);
+    return new Adjacency(nodeCount, edgeTargets, edgeSources);
   }
 
   Adjacency successors() {
-    return new Adjacency(nodes, sources, targets);
+    return new Adjacency(nodeCount, edgeSources, edgeTargets);
   }
 
   /**
@@ -139,7 +139,7 @@ final class Precedence {
    * a cycle.
    */
   int @Nullable [] sort() {
-    return sort(IntStream.of(likelyOrder()).map(this::commit).toArray());
+    return sort(IntStream.of(likelyOrder()).map(this::commitNode).toArray());
   }
 
   /**
@@ -148,19 +148,20 @@ final class Precedence {
    */
   int @Nullable [] sort(int[] preferred) {
     nodeOnCycle = NONE;
-    int[] order = postorder(nodes, predecessors(), preferred);
+    int[] order = sortDepthFirstRecordingCycle(nodeCount, predecessors(), preferred);
     return nodeOnCycle == NONE ? order : null;
   }
 
-  private int[] postorder(int count, Adjacency predecessors, int[] preferred) {
-    int[] order = new int[count];
+  private int[] sortDepthFirstRecordingCycle(
+      int graphSize, Adjacency predecessors, int[] preferredOrder) {
+    int[] order = new int[graphSize];
     int sorted = 0;
-    int[] next = new int[count];
+    int[] next = new int[graphSize];
     Arrays.fill(next, NONE);
-    boolean[] done = new boolean[count];
+    boolean[] done = new boolean[graphSize];
     IntList stack = new IntList();
-    for (int i = 0; i < preferred.length + count; i++) {
-      int root = i < preferred.length ? preferred[i] : i - preferred.length;
+    for (int i = 0; i < preferredOrder.length + graphSize; i++) {
+      int root = i < preferredOrder.length ? preferredOrder[i] : i - preferredOrder.length;
       if (!done[root]) {
         next[root] = predecessors.start(root);
         stack.add(root);
@@ -192,7 +193,7 @@ final class Precedence {
   private int[] likelyOrder() {
     int early = 0;
     int reads = 0;
-    for (int t = 0; t < history.size; t++) {
+    for (int t = 0; t < history.transactionCount; t++) {
       for (int read = history.firstRead[t]; read < history.firstRead[t + 1]; read++) {
         int writer = history.writer[history.source[read]];
         reads += writer != NONE && history.process[writer] != history.process[t] ? 1 : 0;
@@ -207,8 +208,8 @@ final class Precedence {
    * it read.
    */
   private int[] byCompletion() {
-    long[] sortKeys = new long[history.size];
-    for (int t = 0; t < history.size; t++) {
+    long[] sortKeys = new long[history.transactionCount];
+    for (int t = 0; t < history.transactionCount; t++) {
       long position = 2L * t;
       if (history.invocation[t] == NONE) {
         position = NONE;
@@ -230,7 +231,7 @@ final class Precedence {
     IntList earlier = new IntList();
     IntList later = new IntList();
     int[] sessions = history.sessionPredecessors();
-    for (int t = 0; t < history.size; t++) {
+    for (int t = 0; t < history.transactionCount; t++) {
       for (int read = history.firstRead[t]; read <= history.firstRead[t + 1]; read++) {
         int before =
             read < history.firstRead[t + 1] ? history.writer[history.source[read]] : sessions[t];
@@ -240,10 +241,10 @@ final class Precedence {
         }
       }
     }
-    Adjacency predecessors = new Adjacency(history.size, later, earlier);
-    int[] order = postorder(history.size, predecessors, new int[0]);
-    int[] depth = new int[history.size];
-    int[] height = new int[history.size];
+    Adjacency predecessors = new Adjacency(history.transactionCount, later, earlier);
+    int[] order = sortDepthFirstRecordingCycle(history.transactionCount, predecessors, new int[0]);
+    int[] depth = new int[history.transactionCount];
+    int[] height = new int[history.transactionCount];
     for (int t : order) {
       for (int i = predecessors.start(t); i < predecessors.end(t); i++) {
         depth[t] = Math.max(depth[t], depth[predecessors.get(i)] + 1);
@@ -265,7 +266,7 @@ final class Precedence {
   /** Returns the nodes of a short cycle, in the direction of its edges, after a failed sort. */
   int[] cycle() {
     Adjacency predecessors = predecessors();
-    int[] next = new int[nodes];
+    int[] next = new int[nodeCount];
     Arrays.fill(next, NONE);
     IntList queue = new IntList();
     queue.add(nodeOnCycle);
@@ -293,16 +294,16 @@ final class Precedence {
 
   /** Converts a topological {@code order} of the nodes to a schedule of the transactions. */
   Schedule schedule(int[] order) {
-    int[] commits = new int[history.size];
-    int[] snapshots = new int[history.size];
-    int[] visible = new int[history.size];
+    int[] commits = new int[history.transactionCount];
+    int[] snapshots = new int[history.transactionCount];
+    int[] visible = new int[history.transactionCount];
     int committed = 0;
     for (int node : order) {
       int t = transaction(node);
-      if (t != NONE && node == snapshot(t)) {
+      if (t != NONE && node == snapshotNode(t)) {
         visible[t] = committed;
       }
-      if (t != NONE && node == commit(t)) {
+      if (t != NONE && node == commitNode(t)) {
         commits[committed] = history.originalId[t];
         snapshots[committed++] = visible[t];
       }

@@ -1,8 +1,8 @@
 package dev.faultline.checkers.transactions.search;
 
 /**
- * A way to keep an open read from observing a write that does not explain its result. All three
- * components are transactions.
+ * A way to keep an ambiguous read from observing a write that does not explain its result. All
+ * three components are transactions.
  *
  * @param conflictingWriter the transaction of that write, or {@code NONE} for the initial state
  * @param source the transaction that overwrites it, before the reader's snapshot, with a version
@@ -15,19 +15,19 @@ record ReadRepair(int reader, int conflictingWriter, int source) {
    * cycle together, one of them does so alone.
    */
   int[] edges(Precedence precedence) {
-    int snapshot = precedence.snapshot(reader);
+    int snapshot = precedence.snapshotNode(reader);
     if (source == CommittedHistory.NONE) {
-      return new int[] {snapshot, precedence.commit(conflictingWriter)};
+      return new int[] {snapshot, precedence.commitNode(conflictingWriter)};
     }
     if (conflictingWriter == CommittedHistory.NONE) {
-      return new int[] {precedence.commit(source), snapshot};
+      return new int[] {precedence.commitNode(source), snapshot};
     }
     return new int[] {
-      precedence.commit(conflictingWriter),
-      precedence.snapshot(source),
-      precedence.commit(source),
+      precedence.commitNode(conflictingWriter),
+      precedence.snapshotNode(source),
+      precedence.commitNode(source),
       snapshot,
-      precedence.commit(conflictingWriter),
+      precedence.commitNode(conflictingWriter),
       snapshot
     };
   }

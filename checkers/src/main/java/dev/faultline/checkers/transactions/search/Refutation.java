@@ -10,7 +10,7 @@ import java.util.List;
  * @param anomaly the anomaly that the transactions show, in whichever order they committed
  * @param members the transactions
  * @param isMinimal whether each member is needed; false only if the reduction was cut short
- * @param omitsSources whether sources of open reads that real time rules out are not among the
+ * @param omitsSources whether sources of ambiguous reads that real time rules out are not among the
  *     members
  * @param cases cases that together cover every order; empty if they are too many to list
  */
@@ -25,7 +25,7 @@ public record Refutation(
   /**
    * The forbidden cycle that some orders of the writes close.
    *
-   * @param sources the writes that the open reads of the cycle are assumed to have observed
+   * @param sources the writes that the ambiguous reads of the cycle are assumed to have observed
    * @param assumptions what these orders have in common
    * @param steps the cause of each edge of {@code cycle}
    */

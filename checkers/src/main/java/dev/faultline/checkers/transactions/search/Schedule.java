@@ -9,7 +9,7 @@ public final class Schedule implements Outcome {
 
   private final int[] commits;
   private final int[] snapshots;
-  private final Map<Integer, Integer> sources;
+  private final Map<Integer, Integer> observedWriteByRead;
 
   /**
    * Creates a schedule.
@@ -21,8 +21,8 @@ public final class Schedule implements Outcome {
     this(commits, snapshots, Map.of());
   }
 
-  private Schedule(int[] commits, int[] snapshots, Map<Integer, Integer> sources) {
-    this.sources = sources;
+  private Schedule(int[] commits, int[] snapshots, Map<Integer, Integer> observedWriteByRead) {
+    this.observedWriteByRead = observedWriteByRead;
     this.commits = commits.clone();
     this.snapshots = snapshots.clone();
   }
@@ -45,14 +45,14 @@ public final class Schedule implements Outcome {
   }
 
   /**
-   * Returns the write that the {@linkplain AmbiguousRead open read} {@code operation} observes, as
-   * a micro-operation. It is negative for the initial state.
+   * Returns the write that the {@linkplain AmbiguousRead ambiguous read} {@code operation}
+   * observes, as a micro-operation. It is negative for the initial state.
    */
   public int source(int operation) {
-    return sources.getOrDefault(operation, CommittedHistory.NONE);
+    return observedWriteByRead.getOrDefault(operation, CommittedHistory.NONE);
   }
 
-  /** Returns this schedule with the write that each open read of {@code history} observes. */
+  /** Returns this schedule with the write that each ambiguous read of {@code history} observes. */
   Schedule withSources(CommittedHistory history, int[] writes) {
     Map<Integer, Integer> chosen = new HashMap<>();
     for (int i = 0; i < writes.length; i++) {
@@ -65,6 +65,6 @@ public final class Schedule implements Outcome {
 
   /** Returns the same commit order for a level that has no snapshots. */
   Schedule withoutSnapshots() {
-    return new Schedule(commits, IntStream.range(0, size()).toArray(), sources);
+    return new Schedule(commits, IntStream.range(0, size()).toArray(), observedWriteByRead);
   }
 }

@@ -11,8 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides a weak level for a history with open reads, by choosing a source for each of them and
- * running {@link VisibilitySaturation}.
+ * Decides a weak level for a history with ambiguous reads, by choosing a source for each of them
+ * and running {@link VisibilitySaturation}.
  *
  * <p>A failure is reduced to the choices that cause it, and the last of them is changed. Unrelated
  * choices stay as they are (dynamic backtracking, Ginsberg 1993).
@@ -28,14 +28,18 @@ final class SourceSearch implements ResumableSolver {
   private final Level level;
   private final Deadline deadline;
 
-  /** The open reads, each with its current source alone. */
+  /** The ambiguous reads, each with its current source alone. */
   private final List<AmbiguousRead> chosen = new ArrayList<>();
 
   /** The index of each read that has several sources, by micro-operation. */
   private final Map<Integer, Integer> indexes = new HashMap<>();
 
+  /** The sources that are ruled out for each read, by its index in {@code chosen}. */
   private final Map<Integer, Excluded> excluded = new HashMap<>();
+
+  /** The transactions involved in the proof that no order exists. */
   private final BitSet core = new BitSet();
+
   private @Nullable Schedule solution;
   private boolean isDone;
   private long attempts;

@@ -40,9 +40,9 @@ final class Trail {
 
   private final IntConsumer onRetract;
   private final BitSet holds = new BitSet();
-  private final IntList levels = new IntList();
-  private final List<@Nullable Nogood> reasons = new ArrayList<>();
-  private final List<@Nullable List<Nogood>> watchers = new ArrayList<>();
+  private final IntList decisionLevelByVariable = new IntList();
+  private final List<@Nullable Nogood> reasonByVariable = new ArrayList<>();
+  private final List<@Nullable List<Nogood>> watchingNogoodsByLiteral = new ArrayList<>();
 
   /** The literals that are not permanent, in order of assignment. */
   private final IntList assigned = new IntList();
@@ -53,7 +53,7 @@ final class Trail {
   /** The literals whose consequences have not been drawn yet. May include retracted ones. */
   private final IntList pending = new IntList();
 
-  private final BitSet seen = new BitSet();
+  private final BitSet markedInConflictAnalysis = new BitSet();
   private long sizeBytes;
 
   /** Creates an empty trail that reports each literal that it retracts. */
@@ -62,12 +62,12 @@ final class Trail {
   }
 
   int addVariable() {
-    levels.add(0);
-    reasons.add(null);
-    watchers.add(null);
-    watchers.add(null);
+    decisionLevelByVariable.add(0);
+    reasonByVariable.add(null);
+    watchingNogoodsByLiteral.add(null);
+    watchingNogoodsByLiteral.add(null);
     sizeBytes += OBJECT_BYTES;
-    return levels.size() - 1;
+    return decisionLevelByVariable.size() - 1;
   }
 
   boolean holds(int literal) {
@@ -76,22 +76,23 @@ final class Trail {
 
   /** Returns whether {@code literal} holds regardless of any decision. */
   boolean isPermanent(int literal) {
-    return holds(literal) && level(literal) == 0;
+    return holds(literal) && decisionLevelOf(literal) == 0;
   }
 
-  private int level(int literal) {
-    return levels.get(literal >> 1);
+  private int decisionLevelOf(int literal) {
+    return decisionLevelByVariable.get(literal >> 1);
   }
 
   /** Returns the nogood that implied {@code literal}, which must not be a decision. */
   Nogood reason(int literal) {
-    return Objects.requireNonNull(reasons.get(literal >> 1));
+    return Objects.requireNonNull(reasonByVariable.get(literal >> 1));
   }
 
   long sizeBytes() {
     return sizeBytes;
   }
 
+  /** Opens a new decision level, and assumes that {@code literal} holds. */
   void decide(int literal) {
     decisions.add(assigned.size());
     assign(literal, decisions.size(), null);
@@ -101,22 +102,23 @@ final class Trail {
   void imply(int literal, Nogood reason) {
     boolean isPermanent = true;
     for (int other : reason.literals) {
-      isPermanent &= other == (literal ^ 1) || level(other) == 0;
+      isPermanent &= other == (literal ^ 1) || decisionLevelOf(other) == 0;
     }
     assign(literal, isPermanent ? 0 : decisions.size(), reason);
   }
 
   private void assign(int literal, int level, @Nullable Nogood reason) {
     holds.set(literal);
-    levels.set(literal >> 1, level);
-    sizeBytes += bytes(reason) - bytes(reasons.set(literal >> 1, reason));
+    decisionLevelByVariable.set(literal >> 1, level);
+    sizeBytes +=
+        estimatedBytes(reason) - estimatedBytes(reasonByVariable.set(literal >> 1, reason));
     pending.add(literal);
     if (level > 0) {
       assigned.add(literal);
     }
   }
 
-  private static long bytes(@Nullable Nogood nogood) {
+  private static long estimatedBytes(@Nullable Nogood nogood) {
     return nogood == null
         ? 0
         : OBJECT_BYTES + (long) Integer.BYTES * (nogood.literals.length + nogood.cycle.length);
@@ -140,7 +142,7 @@ final class Trail {
 
   /** Applies the learned nogoods to {@code literal}, and returns one that is violated, if any. */
   @Nullable Nogood propagate(int literal) {
-    List<Nogood> watching = watchers.get(literal);
+    List<Nogood> watching = watchingNogoodsByLiteral.get(literal);
     for (int i = watching == null ? -1 : watching.size() - 1; watching != null && i >= 0; i--) {
       Nogood nogood = watching.get(i);
       int[] literals = nogood.literals;
@@ -169,10 +171,10 @@ final class Trail {
   }
 
   private void watch(int literal, Nogood nogood) {
-    List<Nogood> watching = watchers.get(literal);
+    List<Nogood> watching = watchingNogoodsByLiteral.get(literal);
     if (watching == null) {
       watching = new ArrayList<>();
-      watchers.set(literal, watching);
+      watchingNogoodsByLiteral.set(literal, watching);
     }
     watching.add(nogood);
   }
@@ -184,7 +186,7 @@ final class Trail {
   boolean learn(Nogood conflict) {
     int conflictLevel = 0;
     for (int literal : conflict.literals) {
-      conflictLevel = Math.max(conflictLevel, level(literal));
+      conflictLevel = Math.max(conflictLevel, decisionLevelOf(literal));
     }
     if (conflictLevel == 0) {
       return false;
@@ -199,11 +201,13 @@ final class Trail {
     do {
       Nogood premise = pivot < 0 ? conflict : reason(pivot);
       premises.add(premise);
-      sizeBytes += premise.premises.isEmpty() ? bytes(premise) : Integer.BYTES;
+      sizeBytes += premise.premises.isEmpty() ? estimatedBytes(premise) : Integer.BYTES;
       for (int literal : premise.literals) {
-        if (holds(literal) && level(literal) > 0 && !seen.get(literal)) {
-          seen.set(literal);
-          if (level(literal) == conflictLevel) {
+        if (holds(literal)
+            && decisionLevelOf(literal) > 0
+            && !markedInConflictAnalysis.get(literal)) {
+          markedInConflictAnalysis.set(literal);
+          if (decisionLevelOf(literal) == conflictLevel) {
             unresolved++;
           } else {
             learned.add(literal);
@@ -212,8 +216,8 @@ final class Trail {
       }
       do {
         pivot = assigned.get(--index);
-      } while (!seen.get(pivot));
-      seen.clear(pivot);
+      } while (!markedInConflictAnalysis.get(pivot));
+      markedInConflictAnalysis.clear(pivot);
     } while (--unresolved > 0);
     learned.set(0, pivot);
     assertNegation(new Nogood(learned.toArray(), new int[0], premises));
@@ -225,18 +229,18 @@ final class Trail {
     int[] literals = learned.literals;
     for (int i = 1; i < literals.length; i++) {
       int literal = literals[i];
-      seen.clear(literal);
-      if (level(literal) > level(literals[1])) {
+      markedInConflictAnalysis.clear(literal);
+      if (decisionLevelOf(literal) > decisionLevelOf(literals[1])) {
         literals[i] = literals[1];
         literals[1] = literal;
       }
     }
-    backjump(literals.length == 1 ? 0 : level(literals[1]));
+    backjump(literals.length == 1 ? 0 : decisionLevelOf(literals[1]));
     if (literals.length > 1) {
       watch(literals[0], learned);
       watch(literals[1], learned);
     }
-    sizeBytes += bytes(learned);
+    sizeBytes += estimatedBytes(learned);
     imply(literals[0] ^ 1, learned);
   }
 

@@ -18,7 +18,7 @@ final class VectorClocks {
   private static final int MAX_ENTRIES = 1 << 24;
 
   private final int[] sessionOf;
-  private final int sessions;
+  private final int sessionCount;
 
   /**
    * For each transaction and session, how many of that session's transactions it has observed,
@@ -26,10 +26,10 @@ final class VectorClocks {
    */
   private final int[] clocks;
 
-  private VectorClocks(int[] sessionOf, int sessions) {
+  private VectorClocks(int[] sessionOf, int sessionCount) {
     this.sessionOf = sessionOf;
-    this.sessions = sessions;
-    this.clocks = new int[sessionOf.length * sessions];
+    this.sessionCount = sessionCount;
+    this.clocks = new int[sessionOf.length * sessionCount];
   }
 
   /**
@@ -42,7 +42,7 @@ final class VectorClocks {
     if (IntStream.of(history.previous).anyMatch(write -> write != NONE)) {
       return null;
     }
-    int[] sessionOf = new int[history.size];
+    int[] sessionOf = new int[history.transactionCount];
     IntList lastOfSession = new IntList();
     for (int t : order) {
       int before = sessionPredecessor[t];
@@ -55,18 +55,19 @@ final class VectorClocks {
         lastOfSession.add(t);
       }
     }
-    int sessions = lastOfSession.size();
-    if (sessions > MAX_SESSIONS || (long) sessions * history.size > MAX_ENTRIES) {
+    int sessionCount = lastOfSession.size();
+    if (sessionCount > MAX_SESSIONS
+        || (long) sessionCount * history.transactionCount > MAX_ENTRIES) {
       return null;
     }
-    VectorClocks result = new VectorClocks(sessionOf, sessions);
+    VectorClocks result = new VectorClocks(sessionOf, sessionCount);
     for (int t : order) {
       deadline.check();
-      result.merge(sessionPredecessor[t], t);
+      result.mergeClockInto(sessionPredecessor[t], t);
       for (int read = history.firstRead[t]; read < history.firstRead[t + 1]; read++) {
-        result.merge(history.writer[history.source[read]], t);
+        result.mergeClockInto(history.writer[history.source[read]], t);
       }
-      result.clocks[t * sessions + sessionOf[t]]++;
+      result.clocks[t * sessionCount + sessionOf[t]]++;
     }
     return result;
   }
@@ -74,16 +75,16 @@ final class VectorClocks {
   /** Returns whether {@code writer} is {@code reader} or causally precedes it. */
   boolean isVisible(int writer, int reader) {
     int session = sessionOf[writer];
-    return clocks[writer * sessions + session] <= clocks[reader * sessions + session];
+    return clocks[writer * sessionCount + session] <= clocks[reader * sessionCount + session];
   }
 
-  private void merge(int observed, int observer) {
-    if (observed == NONE || isVisible(observed, observer)) {
+  private void mergeClockInto(int observedTransaction, int observingTransaction) {
+    if (observedTransaction == NONE || isVisible(observedTransaction, observingTransaction)) {
       return;
     }
-    int from = observed * sessions;
-    int to = observer * sessions;
-    for (int i = 0; i < sessions; i++) {
+    int from = observedTransaction * sessionCount;
+    int to = observingTransaction * sessionCount;
+    for (int i = 0; i < sessionCount; i++) {
       clocks[to + i] = Math.max(clocks[to + i], clocks[from + i]);
     }
   }

@@ -66,9 +66,11 @@ final class VisibilitySaturation implements Solver {
 
   private final int[] writeReached;
   private int searchId;
-  private int addedEdges;
+  private int addedEdgeCount;
   private int rounds;
-  private int examined;
+  private int examinedInRound;
+
+  /** The transactions involved in the proof that no order exists. */
   private final BitSet core = new BitSet();
 
   VisibilitySaturation(CommittedHistory history, Level level, Deadline deadline) {
@@ -78,9 +80,9 @@ final class VisibilitySaturation implements Solver {
     graph = new Precedence(history, level, deadline);
     boolean seesSession = level.hasSessionOrder() && level.reads() != Reads.MONOTONIC;
     sessionPredecessor = seesSession ? history.sessionPredecessors() : new int[0];
-    position = new int[history.size];
-    observer = new int[history.size];
-    reached = new int[history.size];
+    position = new int[history.transactionCount];
+    observer = new int[history.transactionCount];
+    reached = new int[history.transactionCount];
     overwrittenAt = new int[history.writer.length];
     nextWrite = new int[history.writer.length];
     writeReached = new int[history.writer.length];
@@ -93,15 +95,15 @@ final class VisibilitySaturation implements Solver {
       clocks = VectorClocks.of(history, sessionPredecessor, order, deadline);
     }
     while (order != null && level.reads() != Reads.COMMITTED) {
-      int before = addedEdges;
+      int before = addedEdgeCount;
       rounds++;
-      indexPositions(order);
-      for (examined = 0; examined < order.length; examined++) {
-        if (!examine(order[examined])) {
+      indexPositionsAndOverwrites(order);
+      for (examinedInRound = 0; examinedInRound < order.length; examinedInRound++) {
+        if (!examine(order[examinedInRound])) {
           return null;
         }
       }
-      if (addedEdges == before) {
+      if (addedEdgeCount == before) {
         break;
       }
       order = graph.sort(order);
@@ -113,7 +115,7 @@ final class VisibilitySaturation implements Solver {
     return graph.schedule(order);
   }
 
-  private void indexPositions(int[] order) {
+  private void indexPositionsAndOverwrites(int[] order) {
     int[] latest = new int[history.keys];
     Arrays.setAll(latest, key -> key);
     Arrays.fill(overwrittenAt, NOT_OVERWRITTEN);
@@ -165,7 +167,7 @@ final class VisibilitySaturation implements Solver {
           addPathToCore(other, reader);
           return false;
         }
-        requireOrder(other, history.writer[source], reader);
+        addCommitOrderEdge(other, history.writer[source], reader);
       }
     }
     return true;
@@ -188,22 +190,22 @@ final class VisibilitySaturation implements Solver {
           return false;
         }
         if (isVisible) {
-          requireOrder(other, history.writer[source], reader);
+          addCommitOrderEdge(other, history.writer[source], reader);
         }
       }
     }
     return true;
   }
 
-  private void requireOrder(int earlier, int later, int reader) {
-    if (causes.get(edge(earlier, later)) == LongTable.NONE) {
-      causes.put(edge(earlier, later), reader);
+  private void addCommitOrderEdge(int earlier, int later, int causingReader) {
+    if (causes.get(edgeKey(earlier, later)) == LongTable.NONE) {
+      causes.put(edgeKey(earlier, later), causingReader);
       graph.add(earlier, later);
-      addedEdges++;
+      addedEdgeCount++;
     }
   }
 
-  private static long edge(int from, int to) {
+  private static long edgeKey(int from, int to) {
     return (long) from << Integer.SIZE | to;
   }
 
@@ -214,10 +216,10 @@ final class VisibilitySaturation implements Solver {
 
   /** Finds the transactions from position {@code from} on that are visible to {@code reader}. */
   private void findVisible(int reader, int from) {
-    observeAll(reader, from);
+    markDirectPredecessorsVisible(reader, from);
     if (level.reads() == Reads.CAUSAL) {
       for (int i = 0; i < visible.size(); i++) {
-        observeAll(visible.get(i), from);
+        markDirectPredecessorsVisible(visible.get(i), from);
       }
     } else if (sessionPredecessor.length > 0) {
       for (int t = sessionPredecessor[reader];
@@ -228,23 +230,25 @@ final class VisibilitySaturation implements Solver {
     }
   }
 
-  private void observeAll(int t, int from) {
-    for (int read = history.firstRead[t]; read < history.firstRead[t + 1]; read++) {
-      observe(read, t, from);
+  private void markDirectPredecessorsVisible(int transaction, int minPosition) {
+    for (int read = history.firstRead[transaction];
+        read < history.firstRead[transaction + 1];
+        read++) {
+      observe(read, transaction, minPosition);
     }
     if (sessionPredecessor.length > 0
-        && sessionPredecessor[t] != NONE
-        && position[sessionPredecessor[t]] >= from) {
-      markVisible(sessionPredecessor[t], t);
+        && sessionPredecessor[transaction] != NONE
+        && position[sessionPredecessor[transaction]] >= minPosition) {
+      markVisible(sessionPredecessor[transaction], transaction);
     }
   }
 
   /** Makes the writers of everything that {@code read} returned visible. */
-  private void observe(int read, int reader, int from) {
+  private void observe(int read, int reader, int minPosition) {
     int write = history.source[read];
     while (write != NONE
         && !history.isInitial(write)
-        && position[history.writer[write]] >= from
+        && position[history.writer[write]] >= minPosition
         && writeReached[write] != searchId) {
       writeReached[write] = searchId;
       markVisible(history.writer[write], reader);
@@ -252,12 +256,12 @@ final class VisibilitySaturation implements Solver {
     }
   }
 
-  private void markVisible(int t, int observedBy) {
+  private void markVisible(int transaction, int observedBy) {
     deadline.check();
-    if (reached[t] != searchId) {
-      reached[t] = searchId;
-      observer[t] = observedBy;
-      visible.add(t);
+    if (reached[transaction] != searchId) {
+      reached[transaction] = searchId;
+      observer[transaction] = observedBy;
+      visible.add(transaction);
     }
   }
 
@@ -265,7 +269,7 @@ final class VisibilitySaturation implements Solver {
     int[] cycle = graph.cycle();
     core.or(graph.transactions(cycle));
     for (int i = 0; i < cycle.length; i++) {
-      int reader = causes.get(edge(cycle[i], cycle[(i + 1) % cycle.length]));
+      int reader = causes.get(edgeKey(cycle[i], cycle[(i + 1) % cycle.length]));
       if (reader != LongTable.NONE) {
         startSearch();
         findVisible(reader, position[cycle[i]]);
@@ -290,6 +294,9 @@ final class VisibilitySaturation implements Solver {
   @Override
   public String progress() {
     return "it had examined %d of %s in pass %d"
-        .formatted(examined, Plurals.of(history.size, "transaction"), Math.max(1, rounds));
+        .formatted(
+            examinedInRound,
+            Plurals.of(history.transactionCount, "transaction"),
+            Math.max(1, rounds));
   }
 }

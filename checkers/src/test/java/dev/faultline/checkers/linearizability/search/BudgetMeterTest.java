@@ -20,7 +20,7 @@ class BudgetMeterTest {
     for (int i = 0; i < 40; i++) {
       meter.tick();
     }
-    assertThat(meter.states()).isEqualTo(40);
+    assertThat(meter.visitedConfigurationCount()).isEqualTo(40);
   }
 
   @Test

@@ -51,7 +51,7 @@ class ConfigurationLayoutTest {
     long[] other = one.clone();
     other[layout.width] = 17;
     assertThat(layout.dominates(one, 0, other, 0)).isTrue();
-    assertThat(layout.distance(one, 0, other)).isZero();
+    assertThat(layout.hammingDistance(one, 0, other)).isZero();
   }
 
   @ParameterizedTest
@@ -108,7 +108,7 @@ class ConfigurationLayoutTest {
       for (int c = 0; c < one.used().size(); c++) {
         expected += Integer.bitCount(one.used().get(c) ^ other.used().get(c));
       }
-      assertThat(shape.layout.distance(moved(shape.packed(one), 6), 6, shape.packed(other)))
+      assertThat(shape.layout.hammingDistance(moved(shape.packed(one), 6), 6, shape.packed(other)))
           .isEqualTo(expected);
     }
   }
@@ -117,8 +117,8 @@ class ConfigurationLayoutTest {
   @MethodSource("shapes")
   void theBurdenCountsPendingOperationsAndScarceOnesUsed(Configurations shape) {
     Random random = new Random(6);
-    InFlight inFlight = new InFlight(shape.timeline, shape.layout.slotWords);
-    inFlight.moveTo(shape.timeline.size());
+    InFlight inFlight = new InFlight(shape.timeline, shape.layout.wordsPerSlotSet);
+    inFlight.moveTo(shape.timeline.eventCount());
     for (int i = 0; i < PAIRS; i++) {
       Plain plain = shape.random(random, 1);
       int expected = 32 * plain.must().size() - 16 * plain.may().size();
@@ -130,7 +130,7 @@ class ConfigurationLayoutTest {
   }
 
   private static void assertWords(Configurations shape, int slotWords, int width) {
-    assertThat(shape.layout.slotWords).isEqualTo(slotWords);
+    assertThat(shape.layout.wordsPerSlotSet).isEqualTo(slotWords);
     assertThat(shape.layout.mayOffset).isEqualTo(1);
     assertThat(shape.layout.mustOffset).isEqualTo(1 + slotWords);
     assertThat(shape.layout.countsOffset).isEqualTo(1 + 2 * slotWords);

@@ -37,8 +37,8 @@ class ConfigurationSelectionTest {
     offered.forEach(plain -> {
       boolean unused = frontier.add(shape.packed(plain));
     });
-    InFlight inFlight = new InFlight(shape.timeline, shape.layout.slotWords);
-    inFlight.moveTo(shape.timeline.size());
+    InFlight inFlight = new InFlight(shape.timeline, shape.layout.wordsPerSlotSet);
+    inFlight.moveTo(shape.timeline.eventCount());
     assertThat(frontier.best(1, inFlight, Limits.NONE)).containsAnyOf(1, 4).hasSize(1);
     assertThat(frontier.best(3, inFlight, Limits.NONE)).containsExactly(1, 4, 2);
     assertThat(frontier.best(4, inFlight, Limits.NONE)).containsExactly(1, 4, 2, 3);
@@ -52,7 +52,7 @@ class ConfigurationSelectionTest {
     boolean unused = frontier.add(shape.packed(new Plain(0, Set.of(), Set.of(0, 1), List.of(0))));
     boolean unused2 = frontier.add(shape.packed(new Plain(0, Set.of(), Set.of(0), List.of(0))));
     boolean unused3 = frontier.add(shape.packed(new Plain(0, Set.of(), Set.of(1), List.of(0))));
-    InFlight inFlight = new InFlight(shape.timeline, shape.layout.slotWords);
+    InFlight inFlight = new InFlight(shape.timeline, shape.layout.wordsPerSlotSet);
     assertThat(frontier.best(9, inFlight, Limits.NONE)).containsExactly(1, 2);
   }
 
@@ -75,8 +75,8 @@ class ConfigurationSelectionTest {
       }
     }
     assertThat(offered).hasSizeGreaterThan(1 << 14);
-    InFlight inFlight = new InFlight(shape.timeline, shape.layout.slotWords);
-    inFlight.moveTo(shape.timeline.size());
+    InFlight inFlight = new InFlight(shape.timeline, shape.layout.wordsPerSlotSet);
+    inFlight.moveTo(shape.timeline.eventCount());
     int[] all = frontier.best(offered.size(), inFlight, Limits.NONE);
     assertThat(IntStream.of(all).boxed()).doesNotHaveDuplicates().hasSize(offered.size());
     int[] taken = new int[6_000];
@@ -98,7 +98,7 @@ class ConfigurationSelectionTest {
     for (int state = 0; state < 20_000; state++) {
       boolean unused = frontier.add(shape.packed(owing(state, 0)));
     }
-    InFlight inFlight = new InFlight(shape.timeline, shape.layout.slotWords);
+    InFlight inFlight = new InFlight(shape.timeline, shape.layout.wordsPerSlotSet);
     AtomicInteger looks = new AtomicInteger();
     Limits counting = new Limits(1, 1 << 20, () -> Math.min(0, looks.getAndIncrement()));
     int[] unused = frontier.best(20_000, inFlight, counting);

@@ -99,7 +99,7 @@ final class Configurations {
     }
     List<Integer> used = new ArrayList<>();
     for (int i = 0; i < classSizes.length; i++) {
-      used.add(layout.used(words, i));
+      used.add(layout.usedCount(words, i));
     }
     return new Plain((int) words[0], may, must, used);
   }

@@ -85,20 +85,20 @@ class FrontierTest {
   @Test
   void clearedItIsLikeNewAndGivesBackWhatACrowdTook() {
     Frontier fresh = new Frontier(shape.layout);
-    assertThat(fresh.bytes()).isEqualTo(16L * shape.layout.stride * 8 + (16 + 16 + 32) * 4);
+    assertThat(fresh.memoryBytes()).isEqualTo(16L * shape.layout.stride * 8 + (16 + 16 + 32) * 4);
     Frontier frontier = new Frontier(shape.layout);
     for (int state = 0; state < 2_000; state++) {
       boolean unused =
           frontier.add(shape.packed(new Plain(state, Set.of(), Set.of(), List.of(0, 0))));
     }
-    long crowded = frontier.bytes();
+    long crowded = frontier.memoryBytes();
     assertThat(crowded).isGreaterThan(frontier.size() * (shape.layout.stride * 8L + 4 * 4));
     frontier.clear();
     // One crowd often follows another, so the room is kept for a while.
-    assertThat(frontier.bytes()).isEqualTo(crowded);
+    assertThat(frontier.memoryBytes()).isEqualTo(crowded);
     assertThat(frontier.size()).isEqualTo(frontier.liveCount()).isZero();
     frontier.clear();
-    assertThat(frontier.bytes()).isEqualTo(fresh.bytes());
+    assertThat(frontier.memoryBytes()).isEqualTo(fresh.memoryBytes());
     Plain plain = shape.random(random, STATES);
     assertThat(frontier.add(shape.packed(plain))).isTrue();
     assertThat(frontier.add(shape.packed(plain))).isFalse();
@@ -124,7 +124,7 @@ class FrontierTest {
     long[] words = new long[shape.layout.stride];
     for (int i = 0; i < frontier.size(); i++) {
       if (frontier.isAlive(i)) {
-        frontier.get(i, words);
+        frontier.copyConfiguration(i, words);
         assertThat(words[0]).isEqualTo(frontier.words()[frontier.offsetOf(i)]);
         alive.add(shape.unpacked(words));
       }

@@ -195,7 +195,7 @@ class FrontierWalkTest {
     FrontierWalk pass = new FrontierWalk(timeline, layout, Policy.DROP, meter, null);
     pass.setWidth(1);
     long before = meter.peakBytes();
-    assertThat(before).isEqualTo(3 * new Frontier(layout).bytes());
+    assertThat(before).isEqualTo(3 * new Frontier(layout).memoryBytes());
     assertThat(pass.advance(2_000)).isEqualTo(Outcome.REACHED_TARGET);
     long checkpoints = 2_000 / 64 + 1;
     assertThat(meter.peakBytes()).isEqualTo(before + checkpoints * layout.stride * Long.BYTES);
@@ -231,6 +231,6 @@ class FrontierWalkTest {
   }
 
   private static int size(History history) {
-    return new Timeline(OneKey.encoded(history)).size();
+    return new Timeline(OneKey.encoded(history)).eventCount();
   }
 }

@@ -47,10 +47,10 @@ class InFlightTest {
     for (int i = 0; i < 12; i++) {
       History history = new RandomHistories(random, 200, 4, 0, 0.2, true).next(300);
       Timeline timeline = new Timeline(OneKey.encoded(history));
-      int words = new ConfigurationLayout(timeline, false).slotWords;
+      int words = new ConfigurationLayout(timeline, false).wordsPerSlotSet;
       InFlight inFlight = new InFlight(timeline, words);
       for (int move = 0; move < 60; move++) {
-        int position = random.nextInt(timeline.size() + 1);
+        int position = random.nextInt(timeline.eventCount() + 1);
         inFlight.moveTo(position);
         assertIsAsAt(position, timeline, inFlight);
       }
@@ -74,12 +74,12 @@ class InFlightTest {
     expected.sort(Comparator.comparingInt(timeline.operations::completion));
     assertThat(inFlight(inFlight)).isEqualTo(expected);
     for (int i = 0; i < invoked.length; i++) {
-      assertThat(inFlight.invoked(i)).isEqualTo(invoked[i]);
+      assertThat(inFlight.invokedCount(i)).isEqualTo(invoked[i]);
     }
     assertThat(slots(inFlight.blind))
         .containsExactlyInAnyOrderElementsOf(
             expected.stream()
-                .filter(operation -> space.overwrites(timeline.call(operation)))
+                .filter(operation -> space.overwrites(timeline.callNumber(operation)))
                 .map(operation -> timeline.slotOrClass[operation])
                 .toList());
     // Twice, because the answers for a state are remembered.
@@ -90,7 +90,7 @@ class InFlightTest {
       assertThat(slots(Arrays.copyOfRange(inFlight.cachedSlots, from, to)))
           .containsExactlyInAnyOrderElementsOf(
               expected.stream()
-                  .filter(operation -> space.step(asked, timeline.call(operation)) == asked)
+                  .filter(operation -> space.step(asked, timeline.callNumber(operation)) == asked)
                   .map(operation -> timeline.slotOrClass[operation])
                   .toList());
     }

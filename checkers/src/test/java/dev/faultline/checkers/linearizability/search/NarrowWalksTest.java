@@ -117,6 +117,6 @@ class NarrowWalksTest {
     FrontierWalk pass =
         new FrontierWalk(timeline, layout, policy, new BudgetMeter(limits, 0), null);
     pass.setWidth(width);
-    return pass.advance(timeline.size());
+    return pass.advance(timeline.eventCount());
   }
 }

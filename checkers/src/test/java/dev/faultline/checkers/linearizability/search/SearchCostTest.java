@@ -46,7 +46,7 @@ class SearchCostTest {
           """)
   void ofMemory(String history, long room, String result) {
     Operations operations = operations(history);
-    long before = new Timeline(operations).bytes();
+    long before = new Timeline(operations).memoryBytes();
     Limits limits = new Limits(ENDLESS, before + room, () -> 0);
     assertThat(describe(Search.run(operations, limits), before)).isEqualTo(result);
   }
@@ -65,7 +65,7 @@ class SearchCostTest {
           """)
   void ofTime(String history, int looks, String result) {
     Operations operations = operations(history);
-    long before = new Timeline(operations).bytes();
+    long before = new Timeline(operations).memoryBytes();
     AtomicInteger left = new AtomicInteger(looks);
     Limits limits = new Limits(1, 1 << 28, () -> left.getAndDecrement() > 0 ? 0 : 1);
     assertThat(describe(Search.run(operations, limits), before)).isEqualTo(result);

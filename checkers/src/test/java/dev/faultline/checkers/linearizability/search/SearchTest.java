@@ -37,7 +37,7 @@ class SearchTest {
               new BudgetMeter(AMPLE, 0),
               null);
       wide.setWidth(1 << 20);
-      FrontierWalk.Outcome ending = wide.advance(timeline.size());
+      FrontierWalk.Outcome ending = wide.advance(timeline.eventCount());
       assertThat(wide.isExact()).isTrue();
       SearchResult result = Search.run(operations, AMPLE);
       if (ending == FrontierWalk.Outcome.REACHED_TARGET) {
@@ -67,7 +67,7 @@ class SearchTest {
       Timeline timeline = new Timeline(operations);
       FrontierWalk wide = pass(timeline, FrontierWalk.Policy.DROP);
       wide.setWidth(1 << 20);
-      FrontierWalk.Outcome ending = wide.advance(timeline.size());
+      FrontierWalk.Outcome ending = wide.advance(timeline.eventCount());
       assertThat(wide.isExact()).isTrue();
       assertThat(ending)
           .isIn(FrontierWalk.Outcome.REACHED_TARGET, FrontierWalk.Outcome.EMPTY_FRONTIER);
@@ -168,7 +168,7 @@ class SearchTest {
             });
     Operations busy =
         OneKey.encoded(new RandomHistories(random, 8, 4, 0.01, 0.02, false).next(1_500));
-    long before = new Timeline(busy).bytes();
+    long before = new Timeline(busy).memoryBytes();
     int furthest = 0;
     for (long room = 0; room < 1 << 20; room += 1 << 13) {
       Limits tight = new Limits(AMPLE.deadlineNanos(), before + room);
@@ -185,11 +185,15 @@ class SearchTest {
     Operations operations = OneKey.encoded(new Script().did(0, "write", "1"));
     Timeline timeline = new Timeline(operations);
     ConfigurationLayout layout = new ConfigurationLayout(timeline, false);
-    long frontiers = 3 * new Frontier(layout).bytes();
+    long frontiers = 3 * new Frontier(layout).memoryBytes();
     long checkpoint = (long) layout.stride * Long.BYTES;
     assertThat(Search.run(operations, AMPLE))
         .isEqualTo(
             new SearchResult.Linearizable(
-                1, timeline.bytes() + operations.space().bytes() + frontiers + checkpoint));
+                1,
+                timeline.memoryBytes()
+                    + operations.space().memoryBytes()
+                    + frontiers
+                    + checkpoint));
   }
 }

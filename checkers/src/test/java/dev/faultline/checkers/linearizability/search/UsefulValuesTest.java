@@ -74,7 +74,7 @@ class UsefulValuesTest {
     }
     Timeline timeline = new Timeline(encoded);
     ConfigurationLayout layout = new ConfigurationLayout(timeline, false);
-    InFlight inFlight = new InFlight(timeline, layout.slotWords);
+    InFlight inFlight = new InFlight(timeline, layout.wordsPerSlotSet);
     inFlight.moveTo(position);
     UsefulValues useful = new UsefulValues(space, timeline, inFlight);
     long[] configuration = new long[layout.stride];

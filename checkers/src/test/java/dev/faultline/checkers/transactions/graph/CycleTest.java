@@ -19,8 +19,8 @@ class CycleTest {
     assertThat(cycle.node(1)).isEqualTo(6);
     assertThat(cycle.node(3)).isEqualTo(5);
     assertThat(cycle.kind(2)).isEqualTo(REALTIME);
-    assertThat(cycle.isSimple()).isTrue();
-    assertThat(cycle(new int[] {5, 6, 5}, RW, WW, WW).isSimple()).isFalse();
+    assertThat(cycle.hasNoRepeatedNode()).isTrue();
+    assertThat(cycle(new int[] {5, 6, 5}, RW, WW, WW).hasNoRepeatedNode()).isFalse();
     assertThat(cycle).hasToString("G2-item: 5 -rw-> 6 -ww-> 7 -realtime-> 5");
   }
 

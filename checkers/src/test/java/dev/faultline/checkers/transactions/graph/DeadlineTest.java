@@ -143,7 +143,7 @@ class DeadlineTest {
   }
 
   private static void assertIsThere(DependencyGraph graph, Cycle cycle) {
-    assertThat(cycle.isSimple()).isTrue();
+    assertThat(cycle.hasNoRepeatedNode()).isTrue();
     for (int place = 0; place < cycle.length(); place++) {
       int to = cycle.node(place + 1);
       int kind = cycle.kind(place);

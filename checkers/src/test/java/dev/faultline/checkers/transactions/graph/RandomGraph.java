@@ -126,7 +126,7 @@ final class RandomGraph {
     int shortest = NO_WAY;
     for (int from = 0; from < nodes; from++) {
       for (int to = 0; to < nodes; to++) {
-        if (wanted.canStart(kinds[from][to])) {
+        if (wanted.isAllowedAsStartingEdge(kinds[from][to])) {
           shortest = Math.min(shortest, 1 + way[to][from]);
         }
       }
@@ -139,7 +139,7 @@ final class RandomGraph {
     int shortest = NO_WAY;
     for (int origin = 0; origin < nodes; origin++) {
       for (int to = 0; to < nodes; to++) {
-        if (wanted.canStart(kinds[origin][to])) {
+        if (wanted.isAllowedAsStartingEdge(kinds[origin][to])) {
           boolean[] visited = new boolean[nodes];
           visited[to] = true;
           shortest = Math.min(shortest, 1 + apart(wanted, to, true, origin, visited, shortest - 2));

@@ -151,7 +151,7 @@ class ShortestCycleSearchTest {
   }
 
   private static void assertIsOf(CycleClass wanted, Cycle cycle, int[][] kinds) {
-    assertThat(cycle.isSimple()).isTrue();
+    assertThat(cycle.hasNoRepeatedNode()).isTrue();
     assertThat(cycle.anomaly()).isEqualTo(wanted.anomaly());
     for (int place = 0; place < cycle.length(); place++) {
       int kind = cycle.kind(place);

@@ -154,7 +154,7 @@ class WitnessOracleTest {
 
   /** Every edge is there, of a kind that may be where it is. */
   private static void assertIs(RandomGraph graph, CycleClass wanted, Cycle cycle) {
-    assertThat(cycle.isSimple()).isTrue();
+    assertThat(cycle.hasNoRepeatedNode()).isTrue();
     assertThat(cycle.anomaly()).isEqualTo(wanted.anomaly());
     int needed = 0;
     for (int place = 0; place < cycle.length(); place++) {
@@ -164,7 +164,7 @@ class WitnessOracleTest {
           .as(cycle::toString)
           .isEqualTo(kind);
       assertThat(kind & (wanted.pathKinds() | wanted.requiredStartKinds())).isEqualTo(kind);
-      needed += wanted.canStart(kind) ? 1 : 0;
+      needed += wanted.isAllowedAsStartingEdge(kind) ? 1 : 0;
     }
     assertThat(needed).isPositive();
   }

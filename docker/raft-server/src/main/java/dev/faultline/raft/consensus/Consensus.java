@@ -140,8 +140,12 @@ public interface Consensus {
      */
     record ProposalDropped(long sequence, boolean definite) implements Effect {}
 
+    /**
+     * Reports that the read with this token may be served, because its read index has been applied.
+     */
     record ReadReady(long token, long index) implements Effect {}
 
+    /** Reports that the read with this token was abandoned and must not be served. */
     record ReadDropped(long token) implements Effect {}
 
     record RoleChanged(Role role, long term, @Nullable NodeId leader) implements Effect {}

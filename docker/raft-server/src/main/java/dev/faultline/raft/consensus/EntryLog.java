@@ -17,6 +17,7 @@ public class EntryLog {
     restart(previousIndex, previousTerm);
   }
 
+  /** Returns the index just before the first entry, which is 0 if nothing was compacted. */
   public final long previousIndex() {
     return previousIndex;
   }
@@ -46,6 +47,7 @@ public class EntryLog {
     return index == previousIndex ? previousTerm : entryAt(index).term();
   }
 
+  /** Returns a copy of the entries between two log indexes, both inclusive. */
   public final List<Entry> slice(long from, long to) {
     return from > to ? List.of() : List.copyOf(entries.subList(offsetOf(from), offsetOf(to) + 1));
   }
@@ -70,6 +72,7 @@ public class EntryLog {
     entries.subList(offsetOf(index), entries.size()).clear();
   }
 
+  /** Discards the entries up to and including {@code index}, if the log has that entry. */
   public void compact(long index) {
     if (has(index)) {
       long term = termAt(index);
@@ -79,6 +82,7 @@ public class EntryLog {
     }
   }
 
+  /** Discards all entries, so that the log continues after the given index and term. */
   public final void restart(long index, long term) {
     entries.clear();
     previousIndex = index;

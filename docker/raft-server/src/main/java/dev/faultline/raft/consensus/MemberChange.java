@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * does not support membership changes returns the request undecided.
  *
  * @param refusal the reason for the rejection, or null
- * @param member the affected member; a removal or promotion needs only its node and {@code since}
+ * @param member the affected member; a removal or promotion needs only its node and {@code
+ *     addedAtIndex}
  * @param newMembers the complete membership from this entry onward; empty if rejected or undecided
  */
 public record MemberChange(
@@ -37,12 +38,14 @@ public record MemberChange(
   public enum Refusal {
     EXISTS,
     NOT_FOUND,
+    /** The member to promote is already a voter. */
     NO_LEARNER,
     NOT_CAUGHT_UP,
     TOO_MANY_LEARNERS,
     LAST_VOTER,
     /** Voters that the cluster would need after the change are not responding. */
     UNHEALTHY,
+    /** The target of a leadership transfer is not a voter. */
     NO_VOTER
   }
 

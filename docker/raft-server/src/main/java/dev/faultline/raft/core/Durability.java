@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Durability {
 
+  /** The value of {@code dirtyFrom} when no log change is waiting to be flushed. */
   private static final long CLEAN = Long.MAX_VALUE;
 
   private static final class Write {
@@ -37,11 +38,17 @@ final class Durability {
   private final NodePolicy policy;
   private final Deque<Write> inFlight = new ArrayDeque<>();
   private long durableIndex;
+
+  /** The sequence number of the last write that was requested. */
   private long issuedSequence;
+
   private long persistedSequence;
   private long hardStateSequence;
   private boolean hardStateDirty;
+
+  /** The lowest log index that has changed since the last flush. */
   private long dirtyFrom = CLEAN;
+
   private @Nullable Snapshot newSnapshot;
 
   Durability(NodePolicy policy, long durableIndex) {
@@ -85,6 +92,7 @@ final class Durability {
     newSnapshot = snapshot;
   }
 
+  /** Returns a write of all changes since the last call, or null if there are none. */
   Effect.@Nullable Persist flush(HardState hardState, RaftLog log) {
     if (!hardStateDirty && dirtyFrom == CLEAN && newSnapshot == null) {
       return null;

@@ -71,6 +71,7 @@ final class Elections {
     }
   }
 
+  /** Records a vote. With a quorum, a pre-candidate campaigns and a candidate becomes leader. */
   private void countVote(NodeId voter) {
     if (!votesGranted.contains(voter) || !replica.keeps(Rule.COUNT_VOTES_ONCE)) {
       votesGranted.add(voter);

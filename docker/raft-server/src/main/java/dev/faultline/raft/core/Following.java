@@ -69,6 +69,7 @@ final class Following {
     }
   }
 
+  /** Appends the entries of a request that matches this log, and advances the commit index. */
   private void accept(RaftMessage.AppendRequest request) {
     appendNew(request.entries());
     long lastMatching = request.prevLogIndex() + request.entries().size();
@@ -86,6 +87,7 @@ final class Following {
     responseDue |= opensRound || isRetransmission;
   }
 
+  /** Returns whether the request's previous entry matches this log (the consistency check). */
   private boolean follows(RaftMessage.AppendRequest request) {
     RaftLog log = replica.log;
     long previous = request.prevLogIndex();
@@ -187,6 +189,9 @@ final class Following {
     log.truncateFrom(entry.index());
   }
 
+  /**
+   * Sends an append response if one is due, after committing the entries known to be on a quorum.
+   */
   void acknowledge() {
     NodeId to = leader;
     if (to == null || term != replica.term() || !replica.durability.isHardStateDurable()) {

@@ -27,6 +27,8 @@ final class Leader {
   private final RaftLog log;
   private final Map<NodeId, Progress> followers = new LinkedHashMap<>();
   private final Replication replication;
+
+  /** Handles membership changes and leadership transfers. */
   private final Reconfiguration members;
 
   /** The most recently removed member, until the leader starts notifying it of its removal. */
@@ -66,7 +68,8 @@ final class Leader {
   }
 
   /**
-   * Updates the tracked followers to match {@code now}. New followers start at {@code nextIndex}.
+   * Updates the tracked followers to match {@code configuration}. New followers start at {@code
+   * nextIndex}.
    */
   private void follow(Configuration now, long nextIndex) {
     for (Member member : now.members()) {
@@ -136,6 +139,7 @@ final class Leader {
     return members.defers(command) ? 0 : append(command);
   }
 
+  /** Appends an entry of the current term and returns its index. */
   long append(Payload payload) {
     Entry entry = new Entry(log.lastIndex() + 1, replica.term(), payload);
     replica.durability.logChangedFrom(entry.index());
@@ -159,6 +163,7 @@ final class Leader {
     }
   }
 
+  /** Records that clients of {@code follower} are waiting for it to apply {@code index}. */
   private void markAwaited(NodeId follower, long index) {
     Progress progress = followers.get(follower);
     if (progress != null) {
@@ -361,6 +366,10 @@ final class Leader {
     }
   }
 
+  /**
+   * Returns the highest value that a quorum has reached, with {@code leaderValue} as the leader's
+   * own, or {@code Long.MIN_VALUE} if there are too few voters.
+   */
   private long reachedByQuorum(ToLongFunction<Progress> value, long leaderValue) {
     long[] values = new long[followers.size() + 1];
     int i = 0;
@@ -403,6 +412,7 @@ final class Leader {
     return progress != null && progress.matchIndex >= Math.max(1, index);
   }
 
+  /** Returns whether {@code node} has replicated the leader's entire log. */
   boolean hasAll(NodeId node) {
     Progress progress = followers.get(node);
     return progress != null && progress.matchIndex == log.lastIndex();
@@ -440,6 +450,7 @@ final class Leader {
     progress.onSent(lastIndex, replica.commitIndex());
   }
 
+  /** Builds an append request with the entries between two log indexes, both inclusive. */
   private RaftMessage request(long from, long to) {
     return new RaftMessage.AppendRequest(
         replica.term(),

@@ -46,6 +46,8 @@ final class Progress {
   long nextIndex;
   boolean probing = true;
   private boolean probeInFlight;
+
+  /** The last log index of each unacknowledged request, oldest first. */
   private final Deque<Long> inflight = new ArrayDeque<>();
 
   /**
@@ -94,6 +96,7 @@ final class Progress {
     }
   }
 
+  /** Exempts the entries up to {@code index} from the batching delay. */
   void markUrgent(long index) {
     urgentIndex = Math.max(urgentIndex, index);
   }
@@ -125,6 +128,10 @@ final class Progress {
     return awaitedIndex > Math.max(sentStoredIndex, sentCommitIndex);
   }
 
+  /**
+   * Returns whether to report the leader's durable index to the follower, so that it can commit
+   * entries that its clients are waiting for.
+   */
   boolean needsStoredUpdate(long durableIndex) {
     return awaitsCommit() && !probing && durableIndex > Math.max(sentStoredIndex, sentCommitIndex);
   }
@@ -133,6 +140,10 @@ final class Progress {
     sentStoredIndex = index;
   }
 
+  /**
+   * Returns whether the follower has entry {@code index} and was sent a commit index that covers
+   * it.
+   */
   boolean knowsCommitted(long index) {
     return matchIndex >= index && sentCommitIndex >= index;
   }
@@ -157,6 +168,7 @@ final class Progress {
     }
   }
 
+  /** Raises the next index to at least {@code firstIndex}, the start of the compacted log. */
   void skipTo(long firstIndex) {
     nextIndex = Math.max(nextIndex, firstIndex);
   }
@@ -175,6 +187,7 @@ final class Progress {
     probe(Math.max(matchIndex + 1, Math.min(resumeIndex, nextIndex - 1)), false);
   }
 
+  /** Switches to probing at {@code index}, and forgets the pipelined requests. */
   void probe(long index, boolean isProbeSent) {
     nextIndex = index;
     probing = true;

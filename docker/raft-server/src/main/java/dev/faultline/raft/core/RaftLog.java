@@ -85,6 +85,7 @@ final class RaftLog extends EntryLog {
     }
   }
 
+  /** Discards all entries, so that the log continues after a snapshot with the given metadata. */
   void restart(long index, long term, Configuration configuration) {
     restart(index, term);
     configurations.clear();

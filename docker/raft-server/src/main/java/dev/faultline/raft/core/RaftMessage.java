@@ -100,6 +100,8 @@ public sealed interface RaftMessage extends Message {
   byte FORWARD_PROPOSAL = 20;
   byte READ_INDEX_REQUEST = 21;
   byte READ_INDEX_RESPONSE = 22;
+
+  /** The type of {@code MadeWay}, which announces a leadership transfer. */
   byte MADE_WAY = 23;
 
   /** A token that no read uses. */
@@ -186,6 +188,7 @@ public sealed interface RaftMessage extends Message {
     };
   }
 
+  /** Encodes a boolean as 1 or 0. */
   private static byte flag(boolean value) {
     return (byte) (value ? 1 : 0);
   }

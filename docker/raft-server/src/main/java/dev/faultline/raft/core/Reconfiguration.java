@@ -80,8 +80,9 @@ final class Reconfiguration {
     return change || successor != null;
   }
 
+  /** Starts queued changes, then completes a leadership transfer or promotes caught-up members. */
   void finishStep() {
-    while (successor == null && !pendingChanges.isEmpty() && mayChange()) {
+    while (successor == null && !pendingChanges.isEmpty() && mayStartChange()) {
       Payload.Command next = pendingChanges.remove();
       if (replica.isFinished(next.id())) {
         continue; // Skip a duplicate request.
@@ -99,7 +100,7 @@ final class Reconfiguration {
       return;
     }
     for (Member member : joining) {
-      if (leader.isPromotable(member.node()) && mayChange()) {
+      if (leader.isPromotable(member.node()) && mayStartChange()) {
         var internalId = new ProposalId(replica.self(), 0, 0, 0);
         append(internalId, new MemberChange(Action.PROMOTE, member));
       }
@@ -113,7 +114,7 @@ final class Reconfiguration {
     }
   }
 
-  private boolean mayChange() {
+  private boolean mayStartChange() {
     return replica.configuration().index() <= replica.appliedIndex()
         && ((leader.hasCommittedInTerm() && decidedIndex <= replica.appliedIndex())
             || !replica.keeps(Rule.COMMIT_BEFORE_RECONFIGURING));
@@ -137,10 +138,14 @@ final class Reconfiguration {
     };
   }
 
+  /** Accepts or refuses {@code change}, and appends the decision to the log. */
   private void append(ProposalId id, MemberChange change) {
     decidedIndex = leader.append(new Payload.Command(id, decide(change).toBytes()));
   }
 
+  /**
+   * Returns {@code change} either accepted, with the new membership, or refused, with the reason.
+   */
   private MemberChange decide(MemberChange change) {
     Configuration current = replica.configuration();
     boolean isAddOrRemove = change.action() == Action.ADD || change.action() == Action.REMOVE;
@@ -153,7 +158,7 @@ final class Reconfiguration {
     Refusal refusal =
         change.action() == Action.ADD
             ? refusalToAdd(change.member(), current)
-            : refusal(change, current);
+            : refusalToChangeMember(change, current);
     return refusal == null
         ? change.accepted(current, replica.log.lastIndex() + 1)
         : change.refused(refusal);
@@ -173,7 +178,7 @@ final class Reconfiguration {
         : null;
   }
 
-  private @Nullable Refusal refusal(MemberChange change, Configuration current) {
+  private @Nullable Refusal refusalToChangeMember(MemberChange change, Configuration current) {
     Member member = current.member(change.member().node());
     if (member == null || member.since() != change.member().since()) {
       return Refusal.NOT_FOUND;

@@ -25,11 +25,12 @@ final class Replica extends Participant {
 
   private static final long FOREVER_NANOS = Duration.ofDays(36_500).toNanos();
 
+  /** A message that is held until the disk write numbered {@code sequence} is durable. */
   private record PendingMessage(long sequence, NodeId to, RaftMessage message) {}
 
   final RaftLog log;
   final Durability durability;
-  private final Deque<PendingMessage> held = new ArrayDeque<>();
+  private final Deque<PendingMessage> messagesAwaitingDisk = new ArrayDeque<>();
   private HardState hardState;
   private long commitIndex;
   private @Nullable Leader leaderState;
@@ -69,6 +70,7 @@ final class Replica extends Participant {
     return boot.snapshot() == null ? 0 : boot.snapshot().term();
   }
 
+  /** Returns the term of the snapshot's last entry, or 0 if an injected bug loses it. */
   private long termBefore(Snapshot snapshot) {
     return keeps(Rule.REMEMBER_SNAPSHOT_TERM) ? snapshot.term() : 0;
   }
@@ -227,6 +229,7 @@ final class Replica extends Participant {
     return log.termAt(index) == term() || !keeps(Rule.COMMIT_CURRENT_TERM_ONLY);
   }
 
+  /** Installs {@code snapshot} in place of the whole log, and moves the commit index to it. */
   void restart(Snapshot snapshot) {
     durability.onSnapshotInstalled(snapshot, commitIndex);
     log.restart(snapshot.index(), termBefore(snapshot), membersOf(snapshot));
@@ -244,7 +247,7 @@ final class Replica extends Participant {
     if (durability.isPersisted(sequence) || !keeps(Rule.PERSIST_VOTE_BEFORE_SENDING)) {
       send(to, message);
     } else {
-      held.addLast(new PendingMessage(sequence, to, message));
+      messagesAwaitingDisk.addLast(new PendingMessage(sequence, to, message));
     }
   }
 
@@ -254,8 +257,9 @@ final class Replica extends Participant {
    */
   void onPersisted(long sequence) {
     durability.onPersisted(sequence);
-    while (!held.isEmpty() && durability.isPersisted(held.getFirst().sequence())) {
-      PendingMessage next = held.removeFirst();
+    while (!messagesAwaitingDisk.isEmpty()
+        && durability.isPersisted(messagesAwaitingDisk.getFirst().sequence())) {
+      PendingMessage next = messagesAwaitingDisk.removeFirst();
       boolean isStillRelevant =
           !(next.message() instanceof RaftMessage.VoteRequest) || role() == Role.CANDIDATE;
       if (next.message().term() == term() && isStillRelevant) {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
+/** A known bug that can be injected into the server. */
 public interface Deviation {
 
   String name();
@@ -24,6 +25,7 @@ public interface Deviation {
     return false;
   }
 
+  /** Returns the name as written on the command line, such as {@code forget-vote}. */
   default String flag() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

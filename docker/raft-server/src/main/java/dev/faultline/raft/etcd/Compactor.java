@@ -16,7 +16,7 @@ final class Compactor {
 
   private final long intervalNanos;
   private final long ageNanos;
-  private final long revisions;
+  private final long retainedRevisions;
   private final Deque<Sample> samples = new ArrayDeque<>();
   private boolean started;
   private long deadlineNanos = Long.MAX_VALUE;
@@ -24,7 +24,7 @@ final class Compactor {
   Compactor(AutoCompaction policy) {
     intervalNanos = TimeUnit.NANOSECONDS.convert(policy.interval());
     ageNanos = TimeUnit.NANOSECONDS.convert(policy.age());
-    revisions = policy.revisions();
+    retainedRevisions = policy.revisions();
   }
 
   long deadlineNanos() {
@@ -43,6 +43,6 @@ final class Compactor {
     while (!samples.isEmpty() && nowNanos - samples.getFirst().timeNanos() >= ageNanos) {
       expiredRevision = samples.remove().revision();
     }
-    return Math.max(NO_COMPACTION, expiredRevision - revisions);
+    return Math.max(NO_COMPACTION, expiredRevision - retainedRevisions);
   }
 }

@@ -113,7 +113,7 @@ public final class ConcurrencyService {
     if (!request.hasLeader()) {
       return CompletableFuture.failedStage(EtcdError.NO_LEADER_KEY.exception());
     }
-    return leave(request.getLeader())
+    return leaveQueue(request.getLeader())
         .thenApply(response -> ResignResponse.newBuilder().setHeader(response.getHeader()).build());
   }
 
@@ -159,14 +159,17 @@ public final class ConcurrencyService {
 
   // ---- queues
 
-  static KeyRange keys(ByteString name) {
+  static KeyRange queueKeyRange(ByteString name) {
     return KeyRange.of(
         name.concat(ByteString.copyFromUtf8("/")), name.concat(ByteString.copyFromUtf8("0")));
   }
 
+  /**
+   * Returns the key with the lowest create revision in queue {@code name}, or null if it is empty.
+   */
   private static @Nullable KeyValue first(KvSnapshot store, ByteString name) {
     KeyValue first = null;
-    for (KeyValue key : store.in(keys(name))) {
+    for (KeyValue key : store.in(queueKeyRange(name))) {
       if (first == null || key.getCreateRevision() < first.getCreateRevision()) {
         first = key;
       }
@@ -272,7 +275,7 @@ public final class ConcurrencyService {
         acquired.whenComplete((unused2, unused3) -> {
           store.removeListener(listener);
           if (acquired.isCancelled()) {
-            var unused4 = leave(leaderKey);
+            var unused4 = leaveQueue(leaderKey);
           }
         });
     if (!acquired.isDone()) {
@@ -299,7 +302,7 @@ public final class ConcurrencyService {
         etcd.txn(ifKeyExists(leaderKey, get(leaderKey.getKey())))
             .whenComplete((response, failure) -> {
               if (failure != null) {
-                var unused2 = leave(leaderKey);
+                var unused2 = leaveQueue(leaderKey);
                 acquired.completeExceptionally(failure);
               } else if (response.getSucceeded() || !policy.keeps(Rule.RECHECK_LEASE_AFTER_WAIT)) {
                 onAcquired.accept(response.getHeader());
@@ -309,7 +312,7 @@ public final class ConcurrencyService {
             });
   }
 
-  private CompletionStage<TxnResponse> leave(LeaderKey leaderKey) {
+  private CompletionStage<TxnResponse> leaveQueue(LeaderKey leaderKey) {
     DeleteRangeRequest deletion =
         DeleteRangeRequest.newBuilder().setKey(leaderKey.getKey()).build();
     return etcd.txn(ifKeyExists(leaderKey, RequestOp.newBuilder().setRequestDeleteRange(deletion)));

@@ -79,7 +79,7 @@ public final class EtcdService {
   }
 
   public CompletionStage<RangeResponse> range(RangeRequest request) {
-    return NodeCalls.checked(
+    return NodeCalls.validateThen(
         () -> RequestChecks.check(request),
         () ->
             calls.read(
@@ -97,10 +97,10 @@ public final class EtcdService {
 
   public CompletionStage<TxnResponse> txn(TxnRequest request) {
     Command.Txn command = new Command.Txn(request);
-    if (!operations(request).allMatch(RequestOp::hasRequestRange)) {
+    if (!operationsOfBothBranches(request).allMatch(RequestOp::hasRequestRange)) {
       return calls.propose(command);
     }
-    return NodeCalls.checked(
+    return NodeCalls.validateThen(
         () -> RequestChecks.check(command),
         () ->
             calls.read(
@@ -183,7 +183,7 @@ public final class EtcdService {
         AlarmResponse.newBuilder().setHeader(calls.header(machine.snapshot().revision())).build());
   }
 
-  private static Stream<RequestOp> operations(TxnRequest request) {
+  private static Stream<RequestOp> operationsOfBothBranches(TxnRequest request) {
     return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream());
   }
 
@@ -192,7 +192,7 @@ public final class EtcdService {
    * comparisons does not qualify, because comparisons are reads too.
    */
   private static boolean isSerializable(TxnRequest request) {
-    List<RequestOp> operations = operations(request).toList();
+    List<RequestOp> operations = operationsOfBothBranches(request).toList();
     return !operations.isEmpty()
         && operations.stream().allMatch(op -> op.getRequestRange().getSerializable());
   }

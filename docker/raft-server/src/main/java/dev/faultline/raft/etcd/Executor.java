@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class Executor {
 
   private final KvTransaction transaction;
-  private final KvSnapshot start;
+  private final KvSnapshot startSnapshot;
   private final LongPredicate leaseExists;
 
   Executor(KvTransaction transaction) {
@@ -47,20 +47,20 @@ final class Executor {
   Executor(KvTransaction transaction, LongPredicate leaseExists) {
     this.transaction = transaction;
     this.leaseExists = leaseExists;
-    this.start = transaction.start();
+    this.startSnapshot = transaction.startSnapshot();
   }
 
   RangeResponse range(RangeRequest request) {
     if (request.getRevision() > 0) {
       checkRevision(request.getRevision());
     }
-    return readChecked(request);
+    return executeRange(request);
   }
 
   PutResponse put(PutRequest request) {
     checkLease(request);
     checkPrevious(request);
-    return putChecked(request);
+    return executePut(request);
   }
 
   DeleteRangeResponse deleteRange(DeleteRangeRequest request) {
@@ -95,10 +95,10 @@ final class Executor {
   }
 
   CompactionResponse compact(CompactionRequest request) {
-    if (request.getRevision() <= start.compactedRevision()) {
+    if (request.getRevision() <= startSnapshot.compactedRevision()) {
       throw EtcdError.COMPACTED.exception();
     }
-    if (request.getRevision() > start.revision()) {
+    if (request.getRevision() > startSnapshot.revision()) {
       throw EtcdError.FUTURE_REVISION.exception();
     }
     return CompactionResponse.newBuilder().setHeader(header()).build();
@@ -123,13 +123,14 @@ final class Executor {
    */
   private boolean holds(List<Compare> comparisons) {
     for (Compare comparison : comparisons) {
-      if (!new TxnComparison(comparison).holds(start)) {
+      if (!new TxnComparison(comparison).holds(startSnapshot)) {
         return false;
       }
     }
     return true;
   }
 
+  /** Runs {@code check} on every operation of the branch and of its nested branches. */
   private static void check(Branch branch, Consumer<RequestOp> check) {
     for (Step step : branch.steps()) {
       if (step.nested() == null) {
@@ -158,8 +159,8 @@ final class Executor {
   private ResponseOp execute(RequestOp op) {
     ResponseOp.Builder response = ResponseOp.newBuilder();
     return switch (op.getRequestCase()) {
-      case REQUEST_RANGE -> response.setResponseRange(readChecked(op.getRequestRange())).build();
-      case REQUEST_PUT -> response.setResponsePut(putChecked(op.getRequestPut())).build();
+      case REQUEST_RANGE -> response.setResponseRange(executeRange(op.getRequestRange())).build();
+      case REQUEST_PUT -> response.setResponsePut(executePut(op.getRequestPut())).build();
       case REQUEST_DELETE_RANGE ->
           response.setResponseDeleteRange(deleteRange(op.getRequestDeleteRange())).build();
       case REQUEST_TXN, REQUEST_NOT_SET ->
@@ -172,23 +173,24 @@ final class Executor {
    * plain range request, but is rejected in a transaction.
    */
   private void checkRevision(long revision) {
-    if (revision > start.revision()) {
+    if (revision > startSnapshot.revision()) {
       throw EtcdError.FUTURE_REVISION.exception();
     }
-    if (revision < start.compactedRevision()) {
+    if (revision < startSnapshot.compactedRevision()) {
       throw EtcdError.COMPACTED.exception();
     }
   }
 
-  private RangeResponse readChecked(RangeRequest request) {
-    KvView view = request.getRevision() > 0 ? start.at(request.getRevision()) : transaction;
+  private RangeResponse executeRange(RangeRequest request) {
+    KvView view = request.getRevision() > 0 ? startSnapshot.at(request.getRevision()) : transaction;
     RangeResponse response = new RangeReader(request).read(view);
     return view == transaction ? response : response.toBuilder().setHeader(header()).build();
   }
 
+  /** Rejects a put that keeps the previous value or lease of a key that does not exist. */
   private void checkPrevious(PutRequest request) {
     boolean needsPrevious = request.getIgnoreValue() || request.getIgnoreLease();
-    if (needsPrevious && start.get(request.getKey()) == null) {
+    if (needsPrevious && startSnapshot.get(request.getKey()) == null) {
       throw EtcdError.KEY_NOT_FOUND.exception();
     }
   }
@@ -199,7 +201,7 @@ final class Executor {
     }
   }
 
-  private PutResponse putChecked(PutRequest request) {
+  private PutResponse executePut(PutRequest request) {
     ByteString key = request.getKey();
     KeyValue previous = transaction.get(key);
     ByteString value =

@@ -38,6 +38,11 @@ public final class KvStateMachine implements StateMachine<CommandResult> {
   private final NodePolicy policy;
   final Leases leases = new Leases();
   private final Compactor compactor;
+
+  /**
+   * The size at which snapshot blocks and fragmented watch responses are split, unless their own
+   * limits are lower.
+   */
   final int maxPartBytes;
 
   /** The interval between progress notifications to idle watchers, as in etcd. */
@@ -187,6 +192,10 @@ public final class KvStateMachine implements StateMachine<CommandResult> {
     return after;
   }
 
+  /**
+   * Makes {@code after} the current snapshot, and notifies listeners if it was written or
+   * compacted.
+   */
   private void publish(KvSnapshot after) {
     boolean changed =
         after.revision() != snapshot.revision()

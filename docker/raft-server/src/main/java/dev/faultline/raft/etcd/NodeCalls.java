@@ -34,7 +34,8 @@ final class NodeCalls {
    * @param servesClients whether the node accepts writes and linearizable reads; non-voters do not,
    *     because they may lag behind
    */
-  private record LocalMember(long membersIndex, ResponseHeader header, boolean servesClients) {}
+  private record LocalMember(
+      long configurationIndex, ResponseHeader header, boolean servesClients) {}
 
   NodeCalls(ConsensusNode<CommandResult> node, KvStateMachine machine, ClusterMembers cluster) {
     this.node = node;
@@ -44,7 +45,7 @@ final class NodeCalls {
 
   private LocalMember self(Configuration members) {
     LocalMember localMember = cachedMember;
-    if (localMember.membersIndex() != members.index()) {
+    if (localMember.configurationIndex() != members.index()) {
       localMember =
           new LocalMember(
               members.index(),
@@ -64,7 +65,7 @@ final class NodeCalls {
     }
   }
 
-  static <T> CompletionStage<T> checked(Runnable check, Supplier<CompletionStage<T>> then) {
+  static <T> CompletionStage<T> validateThen(Runnable check, Supplier<CompletionStage<T>> then) {
     try {
       check.run();
     } catch (EtcdException e) {
@@ -77,7 +78,7 @@ final class NodeCalls {
     CompletionStage<?> ready =
         serializable
             ? CompletableFuture.completedStage(null)
-            : checked(this::checkServesClients, node::readIndex);
+            : validateThen(this::checkServesClients, node::readIndex);
     return ready.handle((unused, failure) -> {
       if (failure != null) {
         // Either error would be correct for a read; choose the more informative one.
@@ -89,7 +90,7 @@ final class NodeCalls {
   }
 
   <R extends Message> CompletionStage<R> propose(Command<R> command) {
-    return checked(
+    return validateThen(
         () -> {
           RequestChecks.check(command);
           checkServesClients();

@@ -48,6 +48,10 @@ record RangeReader(RangeRequest request) {
     return response.build();
   }
 
+  /**
+   * Returns the filtered and sorted keys, which may exceed the limit. {@code count} is the range's
+   * size.
+   */
   private List<KeyValue> select(KvView view, KeyRange range, long count) {
     boolean limitsInKeyOrder =
         request.getLimit() > 0

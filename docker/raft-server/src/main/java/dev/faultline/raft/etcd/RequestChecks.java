@@ -125,6 +125,7 @@ final class RequestChecks {
       of(request.getFailureList());
     }
 
+    /** Collects the keys that {@code ops} write, and throws if two writes conflict. */
     private static TxnKeys of(List<RequestOp> ops) {
       TxnKeys keys = new TxnKeys();
       for (RequestOp op : ops) {

@@ -25,7 +25,7 @@ final class StoredContents implements Iterable<byte[]> {
   private static final byte LEASE = 16;
 
   private final KvSnapshot store;
-  private final int maxBytes;
+  private final int maxBlockBytes;
 
   /**
    * The first block, which holds the leases. They are mutable, so they are serialized at
@@ -33,9 +33,9 @@ final class StoredContents implements Iterable<byte[]> {
    */
   private final byte[] firstBlock;
 
-  StoredContents(KvSnapshot store, Leases leases, int maxBytes) {
+  StoredContents(KvSnapshot store, Leases leases, int maxBlockBytes) {
     this.store = store;
-    this.maxBytes = maxBytes;
+    this.maxBlockBytes = maxBlockBytes;
     var block = new BlockWriter().put(FORMAT_VERSION, List.of());
     for (Lease lease : leases.all()) {
       block.put(LEASE, List.of(), lease.id(), lease.ttlSeconds(), lease.renewalIndex());
@@ -45,7 +45,7 @@ final class StoredContents implements Iterable<byte[]> {
 
   @Override
   public Iterator<byte[]> iterator() {
-    return Iterators.concat(Iterators.singletonIterator(firstBlock), store.blocks(maxBytes));
+    return Iterators.concat(Iterators.singletonIterator(firstBlock), store.blocks(maxBlockBytes));
   }
 
   /**

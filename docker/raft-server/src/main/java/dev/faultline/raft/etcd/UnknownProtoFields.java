@@ -29,7 +29,7 @@ final class UnknownProtoFields {
     return varint(message, field) != 0;
   }
 
-  static UnknownFieldSet flag(int field) {
+  static UnknownFieldSet withTrueField(int field) {
     return UnknownFieldSet.newBuilder()
         .addField(field, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
         .build();

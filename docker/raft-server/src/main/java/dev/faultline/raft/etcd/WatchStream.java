@@ -38,7 +38,7 @@ public final class WatchStream implements KvStateMachine.Listener {
   private static final int FRAGMENT_BYTES = RequestChecks.MAX_REQUEST_BYTES + 512 * 1024;
 
   private final KvStateMachine store;
-  private final LongFunction<ResponseHeader> headers;
+  private final LongFunction<ResponseHeader> headerForRevision;
   private final NodePolicy policy;
   private final WatchClient client;
   private final SortedMap<Long, Watcher> watchers = new TreeMap<>();
@@ -49,11 +49,11 @@ public final class WatchStream implements KvStateMachine.Listener {
 
   WatchStream(
       KvStateMachine store,
-      LongFunction<ResponseHeader> headers,
+      LongFunction<ResponseHeader> headerForRevision,
       NodePolicy policy,
       WatchClient client) {
     this.store = store;
-    this.headers = headers;
+    this.headerForRevision = headerForRevision;
     this.policy = policy;
     this.client = client;
     store.addListener(this);
@@ -81,15 +81,15 @@ public final class WatchStream implements KvStateMachine.Listener {
     long revision = store.snapshot().revision();
     long id = UnknownProtoFields.varint(request, UnknownProtoFields.WATCH_ID);
     if (request.getStartRevision() < 0) {
-      refuse(EtcdError.COMPACTED.text());
+      rejectCreateRequest(EtcdError.COMPACTED.text());
       return;
     }
     if (range.to() != null && KeyRange.ORDER.compare(range.to(), range.from()) <= 0) {
-      refuse("mvcc: watcher range is empty");
+      rejectCreateRequest("mvcc: watcher range is empty");
       return;
     }
     if (id != 0 && watchers.containsKey(id)) {
-      refuse("mvcc: duplicate watch ID provided on the WatchStream");
+      rejectCreateRequest("mvcc: duplicate watch ID provided on the WatchStream");
       return;
     }
     if (id == 0) {
@@ -106,7 +106,7 @@ public final class WatchStream implements KvStateMachine.Listener {
     client.send(response(id, revision).setCreated(true).build());
   }
 
-  private void refuse(String reason) {
+  private void rejectCreateRequest(String reason) {
     client.send(
         response(ALL_WATCHES, store.snapshot().revision())
             .setCreated(true)
@@ -127,6 +127,7 @@ public final class WatchStream implements KvStateMachine.Listener {
     advance();
   }
 
+  /** Sends each watch its outstanding events for as long as the client is ready. */
   public void advance() {
     advanceAgain = true;
     if (advancing) {
@@ -144,6 +145,7 @@ public final class WatchStream implements KvStateMachine.Listener {
     }
   }
 
+  /** Sends watch {@code id} its outstanding events, or cancels it if they were compacted. */
   private void advance(long id) {
     KvSnapshot now = store.snapshot();
     Watcher watcher = watchers.get(id);
@@ -206,7 +208,8 @@ public final class WatchStream implements KvStateMachine.Listener {
             whole.toBuilder()
                 .clearEvents()
                 .addAllEvents(fragment)
-                .setUnknownFields(UnknownProtoFields.flag(UnknownProtoFields.RESPONSE_FRAGMENT))
+                .setUnknownFields(
+                    UnknownProtoFields.withTrueField(UnknownProtoFields.RESPONSE_FRAGMENT))
                 .build());
         fragment.clear();
         sizeBytes = 0;
@@ -218,11 +221,12 @@ public final class WatchStream implements KvStateMachine.Listener {
   }
 
   private WatchResponse.Builder response(long id, long revision) {
-    return WatchResponse.newBuilder().setHeader(headers.apply(revision)).setWatchId(id);
+    return WatchResponse.newBuilder().setHeader(headerForRevision.apply(revision)).setWatchId(id);
   }
 
   private static final class Watcher {
 
+    /** The value of {@code nextRevision} after a compaction has cancelled the watch. */
     private static final long CANCELLED = Long.MAX_VALUE;
 
     private final KeyRange range;
@@ -236,6 +240,7 @@ public final class WatchStream implements KvStateMachine.Listener {
       this.nextRevision = firstRevision;
     }
 
+    /** Returns whether this watch has advanced exactly to {@code revision}, or is cancelled. */
     boolean isAt(long revision) {
       return nextRevision == revision + 1 || nextRevision == CANCELLED;
     }

@@ -7,6 +7,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 
+/**
+ * Builds one block of a snapshot from records, each a kind byte followed by byte strings and
+ * varints.
+ */
 public final class BlockWriter {
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
   final CodedOutputStream out = CodedOutputStream.newInstance(bytes);

@@ -22,15 +22,17 @@ public record Change(KeyValue now, @Nullable KeyValue before, @Nullable Change p
     return now.getVersion() == 0;
   }
 
+  /** Copies the chain without the changes before {@code revision}. Returns null if none remain. */
   static @Nullable Change since(@Nullable Change newest, long revision) {
     Change retained = null;
-    for (Change change : ascending(newest, revision)) {
+    for (Change change : listOldestFirst(newest, revision)) {
       retained = new Change(change.now, change.before, retained);
     }
     return retained;
   }
 
-  static List<Change> ascending(@Nullable Change newest, long revision) {
+  /** Returns the chain's changes at or after {@code revision}. */
+  static List<Change> listOldestFirst(@Nullable Change newest, long revision) {
     var changes = new ArrayList<Change>();
     for (Change at = newest; at != null && at.revision() >= revision; at = at.previous) {
       changes.add(at);

@@ -76,6 +76,7 @@ record KeyTree(@Nullable Node root) {
     return only == null ? List.of() : List.of(only);
   }
 
+  /** Returns the number of keys that are less than {@code key}. */
   private int rank(ByteString key) {
     int rank = 0;
     Node node = root;
@@ -117,6 +118,7 @@ record KeyTree(@Nullable Node root) {
     return joined(node.left, node.right);
   }
 
+  /** Merges the two subtrees of a deleted node. */
   private static @Nullable Node joined(@Nullable Node left, @Nullable Node right) {
     if (left == null) {
       return right;

@@ -8,10 +8,10 @@ import java.util.List;
 /**
  * The retained history of a store. Immutable.
  *
- * <p>At a fixed interval of revisions, a checkpoint (milestone) stores the tree and the changes
- * since the previous checkpoint. A revision in between is reconstructed by undoing changes from the
- * next checkpoint. Keeping every tree would take several times the memory, and undoing from the
- * latest revision would take unbounded time.
+ * <p>At a fixed interval of revisions, a checkpoint stores the tree and the changes since the
+ * previous checkpoint. A revision in between is reconstructed by undoing changes from the next
+ * checkpoint. Keeping every tree would take several times the memory, and undoing from the latest
+ * revision would take unbounded time.
  */
 record KvHistory(long compactedRevision, List<KvSnapshot> checkpoints) {
 

@@ -46,11 +46,11 @@ public final class KvLoader {
         history = new KvHistory(in.readUInt64(), List.of());
       }
       case KEY -> {
-        KeyValue entry = keyValue(in);
+        KeyValue entry = readKeyValue(in);
         tree = tree.with(entry);
         sizeBytes += KvView.sizeBytes(entry);
       }
-      case CHANGE -> applyChange(keyValue(in));
+      case CHANGE -> applyChange(readKeyValue(in));
       default -> {
         return false;
       }
@@ -58,7 +58,7 @@ public final class KvLoader {
     return true;
   }
 
-  private static KeyValue keyValue(CodedInputStream in) throws IOException {
+  private static KeyValue readKeyValue(CodedInputStream in) throws IOException {
     return KeyValue.newBuilder()
         .setKey(in.readBytes())
         .setValue(in.readBytes())

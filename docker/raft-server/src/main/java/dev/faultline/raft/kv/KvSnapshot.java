@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The whole store at one revision, together with its retained history. Immutable.
  *
- * @param newest the latest change since the last checkpoint (milestone), or null if there is none
+ * @param newest the latest change since the last checkpoint, or null if there is none
  */
 public record KvSnapshot(
     long revision, KeyTree tree, long sizeBytes, @Nullable Change newest, KvHistory history)
@@ -44,10 +44,15 @@ public record KvSnapshot(
     return Math.max(1, history.compactedRevision());
   }
 
+  /**
+   * Serializes the store and its history in blocks. A block ends at the latest with the record that
+   * reaches {@code maxBytes}.
+   */
   public Iterator<byte[]> blocks(int maxBytes) {
     return new KvBlocks(this, maxBytes);
   }
 
+  /** Returns this store without the history before revision {@code oldest}. */
   public KvSnapshot compacted(long oldest) {
     if (oldest <= history.compactedRevision() || oldest > revision) {
       throw new IllegalArgumentException(
@@ -110,7 +115,7 @@ public record KvSnapshot(
    * that recent.
    */
   public List<Change> changesFrom(long first) {
-    return Change.ascending(checkpointAtOrAfter(first).newest, first);
+    return Change.listOldestFirst(checkpointAtOrAfter(first).newest, first);
   }
 
   /**

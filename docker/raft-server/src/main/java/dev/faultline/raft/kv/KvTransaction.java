@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KvTransaction implements KvView {
 
-  private final KvSnapshot start;
+  private final KvSnapshot startSnapshot;
   private KeyTree tree;
   private long sizeBytes;
 
@@ -23,20 +23,20 @@ public final class KvTransaction implements KvView {
 
   private boolean written;
 
-  KvTransaction(KvSnapshot start) {
-    this.start = start;
-    this.tree = start.tree();
-    this.sizeBytes = start.sizeBytes();
-    this.newest = start.newest();
+  KvTransaction(KvSnapshot startSnapshot) {
+    this.startSnapshot = startSnapshot;
+    this.tree = startSnapshot.tree();
+    this.sizeBytes = startSnapshot.sizeBytes();
+    this.newest = startSnapshot.newest();
   }
 
-  public KvSnapshot start() {
-    return start;
+  public KvSnapshot startSnapshot() {
+    return startSnapshot;
   }
 
   @Override
   public long revision() {
-    return written ? start.revision() + 1 : start.revision();
+    return written ? startSnapshot.revision() + 1 : startSnapshot.revision();
   }
 
   @Override
@@ -44,8 +44,9 @@ public final class KvTransaction implements KvView {
     return tree;
   }
 
+  /** Sets a key, and returns its previous state, or null if it did not exist. */
   public @Nullable KeyValue put(ByteString key, ByteString value, long lease) {
-    long revision = start.revision() + 1;
+    long revision = startSnapshot.revision() + 1;
     KeyValue before = tree.get(key);
     KeyValue.Builder next =
         before == null
@@ -57,7 +58,7 @@ public final class KvTransaction implements KvView {
   }
 
   public List<KeyValue> deleteRange(KeyRange range) {
-    long revision = start.revision() + 1;
+    long revision = startSnapshot.revision() + 1;
     List<KeyValue> deleted = new ArrayList<>();
     for (KeyValue entry : tree.in(range)) {
       deleted.add(entry);
@@ -74,14 +75,17 @@ public final class KvTransaction implements KvView {
   void write(KeyValue after, @Nullable KeyValue before) {
     // Take the previous value from the start snapshot, because a key may be written more than once
     // in a transaction.
-    var change = new Change(after, written ? start.get(after.getKey()) : before, newest);
+    var change = new Change(after, written ? startSnapshot.get(after.getKey()) : before, newest);
     tree = change.isDeletion() ? tree.without(after.getKey()) : tree.with(after);
     sizeBytes += (change.isDeletion() ? 0 : KvView.sizeBytes(after)) - KvView.sizeBytes(before);
     newest = change;
     written = true;
   }
 
+  /** Returns the store with this transaction's writes applied. */
   public KvSnapshot end() {
-    return written ? KvSnapshot.of(revision(), tree, sizeBytes, newest, start.history()) : start;
+    return written
+        ? KvSnapshot.of(revision(), tree, sizeBytes, newest, startSnapshot.history())
+        : startSnapshot;
   }
 }

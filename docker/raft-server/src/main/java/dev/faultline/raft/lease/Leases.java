@@ -164,6 +164,10 @@ public final class Leases {
     return currentStatus.role() == Role.LEADER || expiresOnFollowers ? expired() : List.of();
   }
 
+  /**
+   * Returns the leases whose expiry must be proposed now, and schedules their retry and the next
+   * check.
+   */
   private List<Lease> expired() {
     List<Lease> expired = new ArrayList<>();
     for (Lease lease : leases.values()) {

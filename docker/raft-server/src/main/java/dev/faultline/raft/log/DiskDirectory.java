@@ -44,7 +44,7 @@ public final class DiskDirectory implements LogDirectory {
    */
   private final FileChannel lock;
 
-  private LongConsumer syncTimer = unused -> {};
+  private LongConsumer syncNanosRecorder = unused -> {};
   private Duration syncDelay = Duration.ZERO;
 
   private DiskDirectory(Path path, FileChannel lock) {
@@ -96,8 +96,9 @@ public final class DiskDirectory implements LogDirectory {
             .formatted(directory));
   }
 
+  /** Reports the duration of each later file sync to {@code timer}, in nanoseconds. */
   public DiskDirectory withSyncTimer(LongConsumer timer) {
-    syncTimer = timer;
+    syncNanosRecorder = timer;
     return this;
   }
 
@@ -256,7 +257,7 @@ public final class DiskDirectory implements LogDirectory {
           throw new ClosedByInterruptException(); // As an interrupted sync would.
         }
       }
-      syncTimer.accept(System.nanoTime() - startNanos);
+      syncNanosRecorder.accept(System.nanoTime() - startNanos);
     }
 
     @Override

@@ -18,6 +18,7 @@ sealed interface LogRecord {
   byte ENTRY = 3;
   byte START = 4;
 
+  /** Identifies the node and incarnation that write the following records. */
   record Boot(NodeId node, long incarnation) implements LogRecord {}
 
   record State(DurableState state) implements LogRecord {}

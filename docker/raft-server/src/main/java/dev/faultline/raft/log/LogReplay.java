@@ -31,7 +31,7 @@ final class LogReplay extends EntryLog {
     this.state = protocol.initialState();
   }
 
-  BootState boot() {
+  BootState toBootState() {
     long nextIncarnation = incarnation == 0 ? firstIncarnation : incarnation + 1;
     return new BootState(state, snapshot, entries, nextIncarnation);
   }

@@ -33,6 +33,11 @@ public final class LogStorage implements AutoCloseable {
   public record Opened(BootState boot, LogStorage storage) {}
 
   private static final int SEGMENT_BYTES = 16 << 20;
+
+  /**
+   * The target size of a group: the records that are written and synced together under one
+   * checksum.
+   */
   private static final int GROUP_BYTES = 4 << 20;
 
   /**
@@ -107,7 +112,7 @@ public final class LogStorage implements AutoCloseable {
   private final List<Effect.Persist> buffered = new ArrayList<>();
 
   private long bufferedBytes;
-  private long flushedNanos;
+  private long lastFlushNanos;
 
   private LogStorage(
       LogDirectory directory,
@@ -131,7 +136,7 @@ public final class LogStorage implements AutoCloseable {
       throw segments.missingPrefixError(replay.previousIndex());
     }
     boolean logContinuesSnapshot = snapshot == null || replay.continueFrom(snapshot);
-    BootState boot = replay.boot();
+    BootState boot = replay.toBootState();
     this.incarnation = boot.incarnation();
     this.state = boot.state();
     this.written = new LogRecord.Start(replay.lastIndex(), replay.lastTerm());
@@ -148,7 +153,7 @@ public final class LogStorage implements AutoCloseable {
     this.snapshotIndex = snapshot == null ? 0 : snapshot.index();
     snapshots.deleteAllExcept(snapshot);
     segments.deleteSkippedSegments();
-    this.flushedNanos = clockNanos.getAsLong();
+    this.lastFlushNanos = clockNanos.getAsLong();
   }
 
   /**
@@ -173,7 +178,7 @@ public final class LogStorage implements AutoCloseable {
     try {
       var replay = new LogReplay(self, protocol, firstIncarnation);
       var storage = new LogStorage(directory, self, entropy, clockNanos, segmentBytes, replay);
-      return new Opened(replay.boot(), storage);
+      return new Opened(replay.toBootState(), storage);
     } catch (IOException e) {
       directory.close();
       throw asStorageException(e, directory.path());
@@ -197,7 +202,7 @@ public final class LogStorage implements AutoCloseable {
       bufferedBytes += persist.entries().stream().mapToLong(EntryCodec::sizeBytes).sum();
     }
     if (bufferedBytes >= MAX_BUFFERED_BYTES
-        || clockNanos.getAsLong() - flushedNanos >= FLUSH_NANOS) {
+        || clockNanos.getAsLong() - lastFlushNanos >= FLUSH_NANOS) {
       flush();
     }
   }
@@ -206,7 +211,7 @@ public final class LogStorage implements AutoCloseable {
     writeNow(buffered);
     buffered.clear();
     bufferedBytes = 0;
-    flushedNanos = clockNanos.getAsLong();
+    lastFlushNanos = clockNanos.getAsLong();
   }
 
   private void writeNow(List<Effect.Persist> batch) throws IOException {
@@ -218,6 +223,9 @@ public final class LogStorage implements AutoCloseable {
     }
   }
 
+  /**
+   * Marks the storage as permanently failed and throws, unless an injected bug ignores disk errors.
+   */
   private void fail(IOException e) throws IOException {
     if (policy.keeps(Rule.STOP_WHEN_THE_DISK_FAILS)) {
       failure = asStorageException(e, directory.path());
@@ -259,6 +267,7 @@ public final class LogStorage implements AutoCloseable {
     append(group);
   }
 
+  /** Converts a write to log records, and moves {@code lastIndex} to its last entry. */
   private List<LogRecord> records(Effect.Persist persist) {
     var records = new ArrayList<LogRecord>(persist.entries().size() + 1);
     if (persist.state() != null) {
@@ -316,7 +325,7 @@ public final class LogStorage implements AutoCloseable {
     abortSnapshot(); // A local snapshot in progress covers fewer entries.
     snapshotWriter = snapshots.begin(snapshot);
     while (snapshotWriter.writeNextChunk(0)) {}
-    finish(snapshotWriter, snapshot);
+    finishSnapshot(snapshotWriter, snapshot);
     snapshotWriter = null;
     written = new LogRecord.Start(snapshot.index(), snapshot.term());
     lastIndex = written.index();
@@ -370,7 +379,7 @@ public final class LogStorage implements AutoCloseable {
     boolean more = snapshotWriter.writeNextChunk(logGrowthBytes);
     logGrowthBytes = 0;
     if (!more) {
-      finish(snapshotWriter, requested.snapshot());
+      finishSnapshot(snapshotWriter, requested.snapshot());
       snapshotWriter = null;
     }
     return true;
@@ -385,7 +394,7 @@ public final class LogStorage implements AutoCloseable {
     segments.removeUpTo(index);
   }
 
-  private void finish(SnapshotWriter file, Snapshot snapshot) throws IOException {
+  private void finishSnapshot(SnapshotWriter file, Snapshot snapshot) throws IOException {
     file.close();
     snapshots.finish(snapshot);
     snapshotIndex = snapshot.index();
@@ -404,6 +413,7 @@ public final class LogStorage implements AutoCloseable {
     return snapshotBytes;
   }
 
+  /** Returns the records that start every segment. */
   private List<LogRecord> preamble() {
     return List.of(new LogRecord.Boot(self, incarnation), new LogRecord.State(state), written);
   }

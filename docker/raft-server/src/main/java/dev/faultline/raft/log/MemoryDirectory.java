@@ -31,13 +31,13 @@ public final class MemoryDirectory implements LogDirectory {
   private static final Pattern NUMBER = Pattern.compile("\\d+");
 
   private final Path path;
-  private Map<String, Content> names = new TreeMap<>();
+  private Map<String, Content> filesByName = new TreeMap<>();
   private Map<String, Content> durableEntries = new TreeMap<>();
-  private final List<Content> synced = new ArrayList<>();
-  private boolean directorySynced;
+  private final List<Content> filesWithPendingSync = new ArrayList<>();
+  private boolean directorySyncPending;
   private @Nullable String writeError;
   private @Nullable String syncError;
-  private int syncs;
+  private int syncCount;
   private Runnable onSync = () -> {};
   private @Nullable Consumer<String> onChange;
 
@@ -50,29 +50,31 @@ public final class MemoryDirectory implements LogDirectory {
   /** The open files. A crash closes all of them. */
   private Set<OpenFile> open = new HashSet<>(); // Never iterated, so its order is irrelevant.
 
-  private @Nullable Content damaged;
-  private int damagedAt;
-  private int damagedBit;
+  private @Nullable Content damagedFile;
+  private int damagedOffset;
+  private int damagedBitMask;
 
   public MemoryDirectory(String name) {
     path = Path.of(name);
   }
 
+  /** Makes later writes fail with the message {@code error}, or succeed again if it is null. */
   public void failWrites(@Nullable String error) {
     writeError = error;
   }
 
+  /** Makes later file syncs fail with the message {@code error}, or succeed again if it is null. */
   public void failSyncs(@Nullable String error) {
     syncError = error;
   }
 
-  public int syncs() {
-    return syncs;
+  public int syncCount() {
+    return syncCount;
   }
 
   @Override
-  public LogDirectory withSyncListener(Runnable synced) {
-    onSync = synced;
+  public LogDirectory withSyncListener(Runnable listener) {
+    onSync = listener;
     return this;
   }
 
@@ -90,7 +92,7 @@ public final class MemoryDirectory implements LogDirectory {
 
   private void onEntryChanged(String kind, String name) {
     if (onChange != null) {
-      unsyncedListings.add(new TreeMap<>(names));
+      unsyncedListings.add(new TreeMap<>(filesByName));
       notifyChange(kind, name);
     }
   }
@@ -102,25 +104,25 @@ public final class MemoryDirectory implements LogDirectory {
   }
 
   public void completeSyncs() {
-    synced.forEach(Content::makeDurable);
-    synced.clear();
-    if (directorySynced) {
+    filesWithPendingSync.forEach(Content::makeDurable);
+    filesWithPendingSync.clear();
+    if (directorySyncPending) {
       persistEntries();
     }
   }
 
   private void persistEntries() {
-    durableEntries = new TreeMap<>(names);
-    directorySynced = false;
+    durableEntries = new TreeMap<>(filesByName);
+    directorySyncPending = false;
     unsyncedListings.clear();
   }
 
   /** Discards all contents, as if the disk were replaced. No file may be open. */
   public void erase() {
-    names = new TreeMap<>();
+    filesByName = new TreeMap<>();
     persistEntries();
-    synced.clear();
-    damaged = null;
+    filesWithPendingSync.clear();
+    damagedFile = null;
   }
 
   /**
@@ -129,11 +131,12 @@ public final class MemoryDirectory implements LogDirectory {
    */
   public void crash(RandomGenerator random) {
     open = new HashSet<>();
-    synced.clear();
+    filesWithPendingSync.clear();
     int survivors = unsyncedListings.isEmpty() ? 0 : random.nextInt(unsyncedListings.size() + 1);
-    names = survivors == 0 ? new TreeMap<>(durableEntries) : unsyncedListings.get(survivors - 1);
+    filesByName =
+        survivors == 0 ? new TreeMap<>(durableEntries) : unsyncedListings.get(survivors - 1);
     persistEntries();
-    names.values().forEach(content -> content.crash(random));
+    filesByName.values().forEach(content -> content.crash(random));
   }
 
   /**
@@ -144,14 +147,14 @@ public final class MemoryDirectory implements LogDirectory {
    * @param files selects the files that may be damaged, by name
    */
   public Optional<FlippedBit> damage(RandomGenerator random, Predicate<String> files) {
-    for (Map.Entry<String, Content> file : names.entrySet()) {
+    for (Map.Entry<String, Content> file : filesByName.entrySet()) {
       Content content = file.getValue();
-      if (damaged == null && content.corruptibleBytes > 0 && files.test(file.getKey())) {
-        damaged = content;
-        damagedAt = random.nextInt(content.corruptibleBytes);
-        damagedBit = 1 << random.nextInt(Byte.SIZE);
-        content.flip(damagedAt, damagedBit);
-        return Optional.of(new FlippedBit(file.getKey(), damagedAt));
+      if (damagedFile == null && content.corruptibleBytes > 0 && files.test(file.getKey())) {
+        damagedFile = content;
+        damagedOffset = random.nextInt(content.corruptibleBytes);
+        damagedBitMask = 1 << random.nextInt(Byte.SIZE);
+        content.flip(damagedOffset, damagedBitMask);
+        return Optional.of(new FlippedBit(file.getKey(), damagedOffset));
       }
     }
     return Optional.empty();
@@ -162,13 +165,13 @@ public final class MemoryDirectory implements LogDirectory {
 
   /** Returns whether a file that still exists has a flipped bit. */
   public boolean isDamaged() {
-    return damaged != null && names.containsValue(damaged);
+    return damagedFile != null && filesByName.containsValue(damagedFile);
   }
 
   public void repair() {
-    if (damaged != null) {
-      damaged.flip(damagedAt, damagedBit);
-      damaged = null;
+    if (damagedFile != null) {
+      damagedFile.flip(damagedOffset, damagedBitMask);
+      damagedFile = null;
     }
   }
 
@@ -179,23 +182,23 @@ public final class MemoryDirectory implements LogDirectory {
 
   @Override
   public List<String> fileNames() {
-    return List.copyOf(names.keySet());
+    return List.copyOf(filesByName.keySet());
   }
 
   /** Returns the size of each file in bytes, keyed by name. */
   public Map<String, Integer> sizes() {
     Map<String, Integer> sizes = new TreeMap<>();
-    names.forEach((name, content) -> sizes.put(name, content.size));
+    filesByName.forEach((name, content) -> sizes.put(name, content.size));
     return sizes;
   }
 
   @Override
   public LogFile create(String name) throws IOException {
-    if (names.size() >= MAX_FILES) {
-      throw new IOException("No space left on device: it holds " + names.size() + " files");
+    if (filesByName.size() >= MAX_FILES) {
+      throw new IOException("No space left on device: it holds " + filesByName.size() + " files");
     }
     Content content = new Content();
-    names.put(name, content);
+    filesByName.put(name, content);
     onEntryChanged("create", name);
     return newHandle(name, content);
   }
@@ -215,7 +218,7 @@ public final class MemoryDirectory implements LogDirectory {
   }
 
   private Content content(String name) throws FileNotFoundException {
-    Content content = names.get(name);
+    Content content = filesByName.get(name);
     if (content == null) {
       throw new FileNotFoundException(name);
     }
@@ -224,21 +227,21 @@ public final class MemoryDirectory implements LogDirectory {
 
   @Override
   public void rename(String from, String to) throws FileNotFoundException {
-    names.put(to, content(from));
-    names.remove(from);
+    filesByName.put(to, content(from));
+    filesByName.remove(from);
     onEntryChanged("rename to", to);
   }
 
   @Override
   public void delete(String name) {
-    if (names.remove(name) != null) {
+    if (filesByName.remove(name) != null) {
       onEntryChanged("delete", name);
     }
   }
 
   @Override
   public void sync() {
-    directorySynced = true;
+    directorySyncPending = true;
     if (onChange != null) {
       persistEntries();
     }
@@ -283,10 +286,10 @@ public final class MemoryDirectory implements LogDirectory {
       corruptibleBytes = 0; // The last write may have been truncated away.
     }
 
-    void flip(int offset, int bit) {
-      bytes[offset] ^= (byte) bit;
+    void flip(int offset, int bitMask) {
+      bytes[offset] ^= (byte) bitMask;
       if (durable != null) {
-        durable[offset] ^= (byte) bit;
+        durable[offset] ^= (byte) bitMask;
       }
     }
 
@@ -303,7 +306,7 @@ public final class MemoryDirectory implements LogDirectory {
       int survivingBytes = changedFrom + random.nextInt(size - changedFrom + 1);
       if (survivingBytes > durableSize) {
         int previousCorruptibleBytes =
-            corruptibleBytes; // A torn write does not advance provenBytes.
+            corruptibleBytes; // A torn write does not advance corruptibleBytes.
         size = survivingBytes;
         makeDurable();
         corruptibleBytes = previousCorruptibleBytes;
@@ -358,11 +361,11 @@ public final class MemoryDirectory implements LogDirectory {
 
     @Override
     public void sync() throws IOException {
-      syncs++;
+      syncCount++;
       if (syncError != null) {
         throw new IOException(syncError);
       }
-      synced.add(content);
+      filesWithPendingSync.add(content);
       if (onChange != null) {
         content.makeDurable();
       }

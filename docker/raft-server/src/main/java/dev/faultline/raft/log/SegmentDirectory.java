@@ -29,7 +29,10 @@ final class SegmentDirectory {
   private static final String TEMP_FILE_NAME = "wal-next.tmp";
 
   private final LogDirectory directory;
+
+  /** The source of each segment's random number, which the checksums of its group headers cover. */
   private final RandomGenerator salts;
+
   private final NodePolicy policy;
 
   /** Maps each segment number to the last index of the log when that segment was started. */
@@ -50,7 +53,7 @@ final class SegmentDirectory {
    * undo some of the deletions.
    */
   private long[] afterLastGap() throws IOException {
-    long[] numbers = numbers();
+    long[] numbers = segmentNumbers();
     int first = numbers.length - 1;
     while (first > 0 && numbers[first - 1] == numbers[first] - 1) {
       first--;
@@ -62,7 +65,7 @@ final class SegmentDirectory {
    * Deletes the segments that {@link #replay} skipped. Called once they are known not to be needed.
    */
   void deleteSkippedSegments() throws IOException {
-    for (long number : numbers()) {
+    for (long number : segmentNumbers()) {
       if (!startIndexes.containsKey(number)) {
         directory.delete(name(number));
       }
@@ -82,7 +85,7 @@ final class SegmentDirectory {
                 .formatted(previousIndex));
   }
 
-  private long[] numbers() throws IOException {
+  private long[] segmentNumbers() throws IOException {
     return directory.fileNames().stream()
         .map(SEGMENT_NAME::matcher)
         .filter(Matcher::matches)
@@ -120,6 +123,10 @@ final class SegmentDirectory {
     }
   }
 
+  /**
+   * Replays the segments and truncates a torn write. Returns a writer for the last segment, or null
+   * if there are no segments.
+   */
   @Nullable SegmentWriter replay(LogReplay replay) throws IOException {
     directory.delete(TEMP_FILE_NAME); // It was never part of the log.
     long[] numbers = afterLastGap();
@@ -172,10 +179,10 @@ final class SegmentDirectory {
   }
 
   private static String name(long number) {
-    return "wal-" + digits(number) + ".log";
+    return "wal-" + zeroPadded(number) + ".log";
   }
 
-  static String digits(long number) {
+  static String zeroPadded(long number) {
     String digits = Long.toString(number);
     return "0".repeat(NUMBER_DIGITS - digits.length()) + digits;
   }

@@ -30,6 +30,11 @@ final class SegmentFormat {
 
   private SegmentFormat() {}
 
+  /**
+   * The header of a group: the records that are written together under one checksum. The file's
+   * random {@code salt} and the group's {@code offset} are not stored here but are covered by the
+   * header's checksum, so a copy of the group is invalid anywhere else.
+   */
   record GroupHeader(long salt, long offset, int lengthBytes, int bodyCrc) {
 
     void write(ByteBuffer out) {
@@ -50,6 +55,7 @@ final class SegmentFormat {
     return header.flip();
   }
 
+  /** Validates the header of segment {@code number}, and returns its salt. */
   static long readSalt(ByteBuffer header, Path file, long number) throws CorruptLogException {
     if (header.remaining() < SEGMENT_HEADER_BYTES) {
       throw new CorruptLogException(file, 0, "the segment's header is incomplete");

@@ -21,6 +21,8 @@ final class SegmentReader {
   private final Protocol protocol;
   private final boolean last;
   private final ByteBuffer segment;
+
+  /** The segment's random number, which the checksum of each group header covers. */
   final long salt;
 
   /** Reads the whole segment into memory. Only the last segment may end with a torn write. */
@@ -33,6 +35,7 @@ final class SegmentReader {
     this.salt = SegmentFormat.readSalt(segment.slice(), path, number);
   }
 
+  /** Visits the records in order, and returns the offset at which the valid data ends. */
   long replay(Visitor visitor) throws IOException {
     int offset = SegmentFormat.SEGMENT_HEADER_BYTES;
     while (offset < segment.limit()) {
@@ -63,6 +66,9 @@ final class SegmentReader {
     }
   }
 
+  /**
+   * Returns the body of the record group at {@code offset}, or null if it is incomplete or damaged.
+   */
   private @Nullable ByteBuffer readGroup(int offset) {
     GroupHeader header = SegmentFormat.readGroupHeader(segment.position(offset), salt, offset);
     if (header == null || header.lengthBytes() > segment.remaining()) {

@@ -11,7 +11,10 @@ final class SegmentWriter implements AutoCloseable {
   private static final int INITIAL_BUFFER_BYTES = 4 << 10;
 
   private final LogFile file;
+
+  /** The segment's random number, which the checksum of each group header covers. */
   private final long salt;
+
   private long endOffset;
 
   /** The end offset of the preallocated zeros. */
@@ -30,6 +33,7 @@ final class SegmentWriter implements AutoCloseable {
     return endOffset;
   }
 
+  /** Writes {@code records} under one checksum, and syncs the file. */
   void append(List<LogRecord> records) throws IOException {
     long totalBytes = 0;
     for (LogRecord record : records) {

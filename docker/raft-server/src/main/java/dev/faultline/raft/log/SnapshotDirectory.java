@@ -33,7 +33,7 @@ record SnapshotDirectory(LogDirectory directory, RandomGenerator salts, NodePoli
    */
   @Nullable Snapshot newest(long previousIndex) throws IOException {
     CorruptLogException corruption = null;
-    for (String name : names()) {
+    for (String name : fileNamesNewestFirst()) {
       try (LogFile file = directory.open(name)) {
         Snapshot snapshot = new SnapshotReader(file, directory.path().resolve(name)).read();
         if (snapshot.index() >= previousIndex) {
@@ -60,13 +60,14 @@ record SnapshotDirectory(LogDirectory directory, RandomGenerator salts, NodePoli
     }
   }
 
-  private List<String> names() throws IOException {
+  private List<String> fileNamesNewestFirst() throws IOException {
     return directory.fileNames().stream()
         .filter(name -> SNAPSHOT_NAME.matcher(name).matches())
         .sorted(Comparator.reverseOrder())
         .toList();
   }
 
+  /** Starts writing {@code snapshot} to a temporary file. */
   SnapshotWriter begin(Snapshot snapshot) throws IOException {
     LogFile file = directory.create(TEMP_FILE_NAME);
     try {
@@ -77,6 +78,7 @@ record SnapshotDirectory(LogDirectory directory, RandomGenerator salts, NodePoli
     }
   }
 
+  /** Durably renames the completed temporary file to the snapshot's final name. */
   void finish(Snapshot snapshot) throws IOException {
     directory.rename(TEMP_FILE_NAME, name(snapshot));
     if (policy.keeps(Rule.SYNC_DIRECTORY)) {
@@ -86,7 +88,7 @@ record SnapshotDirectory(LogDirectory directory, RandomGenerator salts, NodePoli
 
   void deleteAllExcept(@Nullable Snapshot retained) throws IOException {
     directory.delete(TEMP_FILE_NAME);
-    for (String name : names()) {
+    for (String name : fileNamesNewestFirst()) {
       if (retained == null || !name.equals(name(retained))) {
         directory.delete(name);
       }
@@ -94,7 +96,7 @@ record SnapshotDirectory(LogDirectory directory, RandomGenerator salts, NodePoli
   }
 
   private static String name(Snapshot snapshot) {
-    return "snap-" + SegmentDirectory.digits(snapshot.index()) + ".snap";
+    return "snap-" + SegmentDirectory.zeroPadded(snapshot.index()) + ".snap";
   }
 
   // ---- file format: a header, then groups as in a segment. The first group is the protocol's

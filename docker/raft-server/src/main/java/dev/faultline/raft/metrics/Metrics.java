@@ -12,7 +12,7 @@ import java.util.function.DoubleSupplier;
  */
 public final class Metrics {
 
-  private static final double INTEGRAL_LIMIT = 1e15;
+  private static final double INTEGER_FORMAT_LIMIT = 1e15;
 
   private final Map<String, Family> families = new LinkedHashMap<>();
 
@@ -99,7 +99,7 @@ public final class Metrics {
   }
 
   static String formatNumber(double value) {
-    return value == Math.rint(value) && Math.abs(value) < INTEGRAL_LIMIT
+    return value == Math.rint(value) && Math.abs(value) < INTEGER_FORMAT_LIMIT
         ? Long.toString((long) value)
         : Double.toString(value);
   }

@@ -141,6 +141,9 @@ final class Acceptor {
 
   // ---- learning
 
+  /**
+   * Learns the slots that the request reports as chosen, and requests any values this node lacks.
+   */
   private void learn(NodeId from, MultiPaxosMessage.Accept request) {
     highestChosenSlot = Math.max(highestChosenSlot, request.learnt());
     while (node.chosen.lastIndex() < request.learnt()) {
@@ -174,7 +177,7 @@ final class Acceptor {
 
   /**
    * Sends {@code learner} the chosen entries from {@code slot} onward, if there are any, or a
-   * snapshot if they have been compacted. If the student is this node, it learned them while its
+   * snapshot if they have been compacted. If the learner is this node, it learned them while its
    * request was waiting for the disk, so it is sent an empty message that prompts it to ask again.
    */
   void sendChosen(NodeId learner, long slot) {

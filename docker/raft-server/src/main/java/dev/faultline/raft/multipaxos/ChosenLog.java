@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChosenLog extends EntryLog {
 
-  private final SortedMap<Long, Entry> outOfOrder = new TreeMap<>();
+  private final SortedMap<Long, Entry> outOfOrderBySlot = new TreeMap<>();
 
   ChosenLog(BootState boot) {
     super(boot.snapshot() == null ? 0 : boot.snapshot().index(), term(boot.snapshot()));
@@ -34,20 +34,23 @@ final class ChosenLog extends EntryLog {
 
   void learn(Entry entry) {
     if (entry.index() > lastIndex()) {
-      outOfOrder.put(entry.index(), entry);
+      outOfOrderBySlot.put(entry.index(), entry);
       appendContiguous();
     }
   }
 
   private void appendContiguous() {
-    while (!outOfOrder.isEmpty() && outOfOrder.firstKey() == lastIndex() + 1) {
-      entries.add(outOfOrder.remove(outOfOrder.firstKey()));
+    while (!outOfOrderBySlot.isEmpty() && outOfOrderBySlot.firstKey() == lastIndex() + 1) {
+      entries.add(outOfOrderBySlot.remove(outOfOrderBySlot.firstKey()));
     }
   }
 
+  /**
+   * Replaces the log with {@code snapshot}, retaining later entries that were learned out of order.
+   */
   void restart(Snapshot snapshot) {
     restart(snapshot.index(), snapshot.term());
-    outOfOrder.headMap(snapshot.index() + 1).clear();
+    outOfOrderBySlot.headMap(snapshot.index() + 1).clear();
     appendContiguous();
   }
 

@@ -23,7 +23,7 @@ final class Leadership {
   /** A proposal that is not yet known to be chosen, and the acceptors that have accepted it. */
   private record PendingProposal(Entry entry, Set<NodeId> acceptors) {}
 
-  private record LastResponse(long nanos, long round) {}
+  private record LastResponse(long receivedNanos, long round) {}
 
   private final PaxosNode node;
   private final ChosenLog chosen;
@@ -42,9 +42,9 @@ final class Leadership {
   /** The time at which an acceptor first reported a promise to a higher proposal number. */
   private long preemptedNanos = Long.MAX_VALUE;
 
-  private long lastSlot;
-  private long sentSlot;
-  private long announcedSlot;
+  private long lastAssignedSlot;
+  private long lastSentSlot;
+  private long announcedChosenSlot;
   private long inFlightBytes;
 
   /**
@@ -55,23 +55,23 @@ final class Leadership {
   Leadership(PaxosNode node, PreparePhase prepared) {
     this.node = node;
     chosen = node.chosen;
-    proposalNumber = prepared.number;
-    lastSlot = chosen.lastIndex();
-    sentSlot = lastSlot;
+    proposalNumber = prepared.proposalNumber;
+    lastAssignedSlot = chosen.lastIndex();
+    lastSentSlot = lastAssignedSlot;
     for (NodeId acceptor : node.configuration().voters()) {
       lastResponses.put(acceptor, new LastResponse(node.nowNanos(), 0));
     }
-    prepared.entriesToRepropose(lastSlot + 1).forEach(this::add);
-    if (lastSlot == 0) {
+    prepared.entriesToRepropose(lastAssignedSlot + 1).forEach(this::add);
+    if (lastAssignedSlot == 0) {
       // Propose a no-op, so that all nodes see the cluster commit before any client request.
       add(new Entry(1, proposalNumber, new Payload.NoOp()));
     }
-    recoveredSlot = lastSlot;
+    recoveredSlot = lastAssignedSlot;
   }
 
   private void add(Entry entry) {
-    lastSlot = entry.index();
-    pending.put(lastSlot, new PendingProposal(entry, new TreeSet<>()));
+    lastAssignedSlot = entry.index();
+    pending.put(lastAssignedSlot, new PendingProposal(entry, new TreeSet<>()));
   }
 
   boolean hasProposed(long slot, long term) {
@@ -87,8 +87,9 @@ final class Leadership {
     }
   }
 
+  /** Assigns the next slot to {@code command}, and returns that slot. */
   long propose(Payload.Command command) {
-    Entry entry = new Entry(lastSlot + 1, proposalNumber, command);
+    Entry entry = new Entry(lastAssignedSlot + 1, proposalNumber, command);
     add(entry);
     node.emit(new Effect.Appended(entry));
     return entry.index();
@@ -101,7 +102,8 @@ final class Leadership {
     lastResponses.merge(
         from,
         new LastResponse(node.nowNanos(), response.round()),
-        (before, now) -> new LastResponse(now.nanos(), Math.max(before.round(), now.round())));
+        (before, now) ->
+            new LastResponse(now.receivedNanos(), Math.max(before.round(), now.round())));
     for (long slot : response.slots()) {
       PendingProposal found = pending.get(slot);
       if (found != null && recordAcceptance(found, from)) {
@@ -111,6 +113,7 @@ final class Leadership {
     }
   }
 
+  /** Records an acceptance, and returns whether a majority has now accepted the proposal. */
   private boolean recordAcceptance(PendingProposal proposal, NodeId acceptor) {
     proposal.acceptors().add(acceptor);
     return proposal.acceptors().size() >= node.configuration().quorum();
@@ -118,17 +121,18 @@ final class Leadership {
 
   private void removePending(long slot) {
     PendingProposal removed = pending.remove(slot);
-    if (removed != null && slot <= sentSlot) {
+    if (removed != null && slot <= lastSentSlot) {
       inFlightBytes -= EntryCodec.sizeBytes(removed.entry());
     }
   }
 
+  /** Sends new proposals, answers confirmed reads and announces newly chosen slots. */
   void finishStep() {
     while (!pending.isEmpty() && pending.firstKey() <= chosen.lastIndex()) {
       removePending(pending.firstKey());
     }
-    lastSlot = Math.max(lastSlot, chosen.lastIndex());
-    sentSlot = Math.max(sentSlot, chosen.lastIndex());
+    lastAssignedSlot = Math.max(lastAssignedSlot, chosen.lastIndex());
+    lastSentSlot = Math.max(lastSentSlot, chosen.lastIndex());
     List<Entry> batch = nextBatch();
     if (!batch.isEmpty()) {
       sendAccept(batch);
@@ -141,20 +145,21 @@ final class Leadership {
       beginRound();
       sendAccept(List.of());
     }
-    if (chosen.lastIndex() > announcedSlot) {
+    if (chosen.lastIndex() > announcedChosenSlot) {
       sendAccept(List.of());
     }
   }
 
   private List<Entry> nextBatch() {
     List<Entry> batch = new ArrayList<>();
-    while (sentSlot < lastSlot && sentSlot < chosen.lastIndex() + node.config().maxInflight()) {
-      PendingProposal next = pending.get(sentSlot + 1);
+    while (lastSentSlot < lastAssignedSlot
+        && lastSentSlot < chosen.lastIndex() + node.config().maxInflight()) {
+      PendingProposal next = pending.get(lastSentSlot + 1);
       int sizeBytes = next == null ? 0 : EntryCodec.sizeBytes(next.entry());
       if (inFlightBytes > 0 && inFlightBytes + sizeBytes > node.config().maxBatchBytes()) {
         break;
       }
-      sentSlot++;
+      lastSentSlot++;
       inFlightBytes += sizeBytes;
       if (next != null) {
         batch.add(next.entry());
@@ -164,9 +169,9 @@ final class Leadership {
   }
 
   private void sendAccept(List<Entry> entries) {
-    announcedSlot = chosen.lastIndex();
+    announcedChosenSlot = chosen.lastIndex();
     var request =
-        new MultiPaxosMessage.Accept(proposalNumber, entries, announcedSlot, reads.round());
+        new MultiPaxosMessage.Accept(proposalNumber, entries, announcedChosenSlot, reads.round());
     node.configuration().voters().forEach(acceptor -> node.send(acceptor, request));
   }
 
@@ -189,7 +194,7 @@ final class Leadership {
         pending.headMap(retransmitUpToSlot, true).values().stream()
             .map(PendingProposal::entry)
             .toList();
-    retransmitUpToSlot = sentSlot;
+    retransmitUpToSlot = lastSentSlot;
     if (!unanswered.isEmpty()) {
       sendAccept(unanswered);
     }
@@ -234,9 +239,10 @@ final class Leadership {
   }
 
   private long lastQuorumResponseNanos() {
-    return reachedByMajority(LastResponse::nanos);
+    return reachedByMajority(LastResponse::receivedNanos);
   }
 
+  /** Returns the highest value that the last responses of a majority have reached. */
   private long reachedByMajority(ToLongFunction<LastResponse> value) {
     long[] values = lastResponses.values().stream().mapToLong(value).toArray();
     Arrays.sort(values);

@@ -11,6 +11,10 @@ import java.util.List;
 
 public sealed interface MultiPaxosMessage extends Message {
 
+  /**
+   * Returns the proposal number (ballot) that this message concerns, or else the highest that its
+   * sender has seen.
+   */
   long number();
 
   /** A message that only the leader (distinguished proposer) processes. */
@@ -41,8 +45,10 @@ public sealed interface MultiPaxosMessage extends Message {
    */
   record Refused(long number, long promised) implements MultiPaxosMessage {}
 
+  /** Requests the chosen entries from {@code firstSlot} onward. */
   record LearnRequest(long number, long firstSlot) implements MultiPaxosMessage {}
 
+  /** Delivers chosen entries to a node that lags behind. */
   record Learnt(long number, List<Entry> chosen) implements MultiPaxosMessage {}
 
   record ForwardProposal(long number, Payload.Command command) implements ToProposer {}

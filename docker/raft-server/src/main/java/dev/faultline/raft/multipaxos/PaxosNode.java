@@ -156,6 +156,7 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
     }
   }
 
+  /** Installs {@code snapshot} if it extends beyond the chosen log. */
   private void restart(Snapshot snapshot) {
     if (snapshot.index() > chosen.lastIndex()) {
       chosen.restart(snapshot);
@@ -245,7 +246,7 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
     }
     if (leadership != null) {
       leadership.tick();
-    } else if (preparePhase != null && highestNumberSeen <= preparePhase.number) {
+    } else if (preparePhase != null && highestNumberSeen <= preparePhase.proposalNumber) {
       preparePhase.sendPrepare();
     } else {
       prepare();

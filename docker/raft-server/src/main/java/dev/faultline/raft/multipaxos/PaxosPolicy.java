@@ -5,6 +5,7 @@ import dev.faultline.raft.paxos.PaxosRules;
 
 public interface PaxosPolicy extends NodePolicy, PaxosRules {
 
+  /** The policy of a correct node, with no injected bug. */
   PaxosPolicy SOUND = new PaxosPolicy() {};
 
   /**

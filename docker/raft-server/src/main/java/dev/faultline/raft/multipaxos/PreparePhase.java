@@ -13,14 +13,14 @@ import java.util.TreeMap;
 /** Phase 1 of Paxos: collects promises for one proposal number from all acceptors. */
 final class PreparePhase {
 
-  final long number;
+  final long proposalNumber;
   private final PaxosNode node;
   private final Map<NodeId, List<Proposal<Entry>>> promises = new TreeMap<>();
   private long nextRetransmitNanos;
 
-  PreparePhase(PaxosNode node, long number) {
+  PreparePhase(PaxosNode node, long proposalNumber) {
     this.node = node;
-    this.number = number;
+    this.proposalNumber = proposalNumber;
   }
 
   long nextRetransmitNanos() {
@@ -35,13 +35,13 @@ final class PreparePhase {
   void sendPrepare(NodeId acceptor) {
     if (!promises.containsKey(acceptor)) {
       node.disk.sendWhenDurable(
-          acceptor, new MultiPaxosMessage.Prepare(number, node.chosen.lastIndex() + 1));
+          acceptor, new MultiPaxosMessage.Prepare(proposalNumber, node.chosen.lastIndex() + 1));
     }
   }
 
   /** Records a promise, and returns whether a majority has now promised. */
   boolean recordPromise(NodeId from, MultiPaxosMessage.Promise promise) {
-    if (promise.number() == number) {
+    if (promise.number() == proposalNumber) {
       promises.put(from, promise.accepted());
     }
     return promises.size() >= node.configuration().quorum();
@@ -63,7 +63,7 @@ final class PreparePhase {
     long lastSlot = bySlot.isEmpty() ? 0 : bySlot.lastKey();
     List<Entry> entries = new ArrayList<>();
     for (long slot = firstSlot; slot <= lastSlot; slot++) {
-      Entry noOp = new Entry(slot, number, new Payload.NoOp());
+      Entry noOp = new Entry(slot, proposalNumber, new Payload.NoOp());
       entries.add(node.policy.valueToPropose(bySlot.getOrDefault(slot, List.of()), noOp));
     }
     return entries;

@@ -52,6 +52,7 @@ final class WriteTracker {
     return inFlight != null;
   }
 
+  /** Makes the next write replace the log with {@code newSnapshot}. */
   void restart(Snapshot newSnapshot) {
     snapshot = newSnapshot;
   }
@@ -73,6 +74,7 @@ final class WriteTracker {
     }
   }
 
+  /** Returns the next write, or null if one is in flight or nothing needs to be written yet. */
   Effect.@Nullable Persist flush(Supplier<PaxosState> state, ChosenLog log) {
     boolean changed = stateVersion > lastDurable.stateVersion();
     boolean canDefer =

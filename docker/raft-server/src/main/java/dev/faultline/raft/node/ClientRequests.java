@@ -21,7 +21,10 @@ final class ClientRequests<R> implements ConsensusNode<R> {
   private final Semaphore proposalPermits = new Semaphore(MAX_PROPOSALS);
   private final Semaphore proposalBytePermits;
   private final Semaphore readPermits = new Semaphore(MAX_READS);
+
+  /** Submits an event to the node. Returns false if the node has stopped. */
   private final Predicate<NodeEvent<R>> eventSink;
+
   private final Supplier<ConsensusStatus> status;
   private final NodeMetrics metrics;
 

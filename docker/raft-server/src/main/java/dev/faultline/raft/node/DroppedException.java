@@ -12,6 +12,7 @@ public final class DroppedException extends Exception {
     TOO_MANY_REQUESTS,
     TOO_LARGE,
     STOPPED,
+    /** The consensus protocol abandoned the request, for example after a timeout. */
     GIVEN_UP
   }
 

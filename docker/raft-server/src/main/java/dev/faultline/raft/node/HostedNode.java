@@ -110,6 +110,7 @@ public final class HostedNode<R> {
     loop.scheduleWakeUp();
   }
 
+  /** Returns the interface through which clients propose commands and request reads. */
   public ConsensusNode<R> clients() {
     return clients;
   }
@@ -149,6 +150,9 @@ public final class HostedNode<R> {
       }
     }
 
+    /**
+     * Performs the queued writes and one compaction step, and repeats once durable if work remains.
+     */
     private void write() {
       List<Effect.Persist> batch = unwritten;
       unwritten = new ArrayList<>();

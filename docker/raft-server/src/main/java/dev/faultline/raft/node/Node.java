@@ -55,7 +55,10 @@ public final class Node<R> {
 
   private final Consensus consensus;
   private final NodeId self;
+
+  /** The limit on the total size of pending client proposals. */
   private final int maxHeldBytes;
+
   private final long incarnation;
   private final NodePolicy policy;
   private final Io io;
@@ -119,6 +122,9 @@ public final class Node<R> {
     snapshots.finishStep(nowNanos);
   }
 
+  /**
+   * Converts an event to the protocol's input, if any, and registers a client request as pending.
+   */
   private @Nullable Input input(NodeEvent<R> event, long nowNanos) {
     return switch (event) {
       case NodeEvent.MessageReceived<R>(NodeId from, SnapshotMessage message) ->
@@ -146,7 +152,8 @@ public final class Node<R> {
       case Effect.SendSnapshot(NodeId to) -> snapshots.scheduleSendTo(to);
       case Effect.Apply(Entry entry, boolean duplicate) -> apply(entry, duplicate);
       case Effect.Appended(Entry entry) -> onAppended(entry);
-      case Effect.ProposalDropped(long sequence, boolean definite) -> drop(sequence, definite);
+      case Effect.ProposalDropped(long sequence, boolean definite) ->
+          failProposal(sequence, definite);
       case Effect.ReadReady(long token, long index) -> reads.complete(token, index);
       case Effect.ReadDropped(long token) ->
           reads.fail(token, new DroppedException(Reason.GIVEN_UP, false));
@@ -165,7 +172,8 @@ public final class Node<R> {
     } else if (duplicate) {
       stateMachine.skip(entry.index(), entry.term());
       if (isLocalProposal(id)) {
-        drop(id.sequence(), false); // No-op if another copy has already answered the client.
+        failProposal(
+            id.sequence(), false); // No-op if another copy has already answered the client.
       }
     } else {
       R result = stateMachine.apply(entry.index(), entry.term(), command);
@@ -191,7 +199,7 @@ public final class Node<R> {
     return sameIncarnation && sameNode;
   }
 
-  private void drop(long sequence, boolean definite) {
+  private void failProposal(long sequence, boolean definite) {
     if (proposals.contains(sequence)) {
       metrics.failedProposals.increment();
       proposals.fail(sequence, new DroppedException(Reason.GIVEN_UP, definite));
@@ -214,6 +222,7 @@ public final class Node<R> {
     return consensus.status();
   }
 
+  /** Fails all pending and unprocessed client requests, because the node has stopped. */
   public void end(List<NodeEvent<R>> unprocessed) {
     for (NodeEvent<R> event : unprocessed) {
       rejectAsStopped(event);

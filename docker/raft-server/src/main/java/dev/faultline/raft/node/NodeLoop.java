@@ -35,6 +35,7 @@ final class NodeLoop<R> {
     this.scheduler = scheduler;
   }
 
+  /** Queues an event for the next step. Always returns true. */
   boolean submit(NodeEvent<R> event) {
     if (events.isEmpty()) {
       scheduler.scheduleAt(scheduler.nowNanos(), step);
@@ -75,6 +76,7 @@ final class NodeLoop<R> {
     }
   }
 
+  /** Fails all pending and queued client requests, because the node has stopped. */
   void end() {
     node.end(events);
   }

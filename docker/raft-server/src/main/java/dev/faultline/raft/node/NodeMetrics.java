@@ -15,36 +15,39 @@ import org.jspecify.annotations.Nullable;
 public final class NodeMetrics {
 
   private static final double FIRST_FSYNC_BOUND_SECONDS = 0.001;
-  private static final int FSYNC_BOUNDS = 14;
+  private static final int FSYNC_BUCKET_COUNT = 14;
 
   private final Metrics metrics;
-  final Histogram fsyncs;
-  final Histogram snapshots;
+  final Histogram fsyncDurations;
+  final Histogram snapshotSaveDurations;
+
+  /** The snapshot transfer counters, keyed by direction followed by peer name. */
   private final Map<String, Counter> transfers = new HashMap<>();
+
   private final Counter leaderChanges;
   final Counter failedProposals;
   private @Nullable NodeId lastLeader;
 
   public NodeMetrics(Metrics metrics) {
     this.metrics = metrics;
-    snapshots =
+    snapshotSaveDurations =
         metrics.histogram(
             "etcd_debugging_snap_save_total_duration_seconds",
             "The total latency distributions of save called by snapshot.",
             Map.of(),
-            Histogram.doublingBounds(FIRST_FSYNC_BOUND_SECONDS, FSYNC_BOUNDS));
+            Histogram.doublingBounds(FIRST_FSYNC_BOUND_SECONDS, FSYNC_BUCKET_COUNT));
     leaderChanges =
         metrics.counter(
             "etcd_server_leader_changes_seen_total", "The number of leader changes seen.");
     failedProposals =
         metrics.counter(
             "etcd_server_proposals_failed_total", "The total number of failed proposals seen.");
-    fsyncs =
+    fsyncDurations =
         metrics.histogram(
             "etcd_disk_wal_fsync_duration_seconds",
             "The latency distributions of fsync called by WAL.",
             Map.of(),
-            Histogram.doublingBounds(FIRST_FSYNC_BOUND_SECONDS, FSYNC_BOUNDS));
+            Histogram.doublingBounds(FIRST_FSYNC_BOUND_SECONDS, FSYNC_BUCKET_COUNT));
   }
 
   void watch(Metrics metrics, Supplier<ConsensusStatus> status, LongSupplier pendingProposals) {

@@ -145,6 +145,7 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
     }
   }
 
+  /** Stops accepting events and fails the pending requests. Runs on the node's thread. */
   private void end() {
     acceptsEvents = false;
     if (!terminated.isDone()) {
@@ -153,7 +154,7 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
     }
   }
 
-  private void stop() {
+  private void requestStop() {
     acceptsEvents = false;
     if (!terminated.isDone()) {
       eventLoop.execute(this::end);
@@ -259,7 +260,7 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
       LogStorage.Opened opened =
           LogStorage.open(
               DiskDirectory.open(config.dataDirectory())
-                  .withSyncTimer(metrics.fsyncs::record)
+                  .withSyncTimer(metrics.fsyncDurations::record)
                   .withSyncDelay(config.fsyncDelay()),
               config.self(),
               config.joinsExistingCluster()
@@ -307,6 +308,7 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
     }
   }
 
+  /** Shuts down the event loop and waits for it to terminate. */
   private static void end(EventLoop eventLoop) {
     var unused =
         eventLoop.parent().shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
@@ -344,9 +346,10 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
     return transport.localAddress();
   }
 
+  /** Stops the node and calls the fatal error handler, on the first call only. */
   private void fail(String message, Throwable cause) {
     if (failed.compareAndSet(false, true)) {
-      stop();
+      requestStop();
       onFatal.fatal(message, cause);
     }
   }
@@ -362,7 +365,7 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
     }
     try (storage) {
       transport.close();
-      stop();
+      requestStop();
       terminated.join();
       disk.close();
       end(eventLoop);

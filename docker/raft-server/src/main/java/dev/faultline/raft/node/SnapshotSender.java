@@ -58,7 +58,7 @@ final class SnapshotSender {
 
   private static final class Transfer {
 
-    private final long number;
+    private final long transferId;
     private final Snapshot snapshot;
     private Iterator<byte[]> blocks;
     private SnapshotMessage.Part part;
@@ -72,8 +72,8 @@ final class SnapshotSender {
     private long nanosPerByte = MIN_NANOS_PER_BYTE;
     private boolean done;
 
-    Transfer(long number, Snapshot snapshot, long nowNanos) {
-      this.number = number;
+    Transfer(long transferId, Snapshot snapshot, long nowNanos) {
+      this.transferId = transferId;
       this.startedNanos = nowNanos;
       this.lastAckNanos = nowNanos;
       this.snapshot = snapshot;
@@ -83,7 +83,7 @@ final class SnapshotSender {
 
     private SnapshotMessage.Part part(int index, byte[] bytes) {
       return new SnapshotMessage.Part(
-          number, snapshot.index(), snapshot.term(), index, !blocks.hasNext(), bytes);
+          transferId, snapshot.index(), snapshot.term(), index, !blocks.hasNext(), bytes);
     }
 
     long retransmitTimeoutNanos() {
@@ -102,6 +102,10 @@ final class SnapshotSender {
       startedNanos = nowNanos;
     }
 
+    /**
+     * Makes the requested part current. Returns false if it is past the last part, which means that
+     * the transfer is complete.
+     */
     boolean seekToRequestedPart() {
       if (requestedPart < part.number()) {
         blocks = snapshot.contents().iterator();
@@ -120,6 +124,7 @@ final class SnapshotSender {
     this.lastTransferId = incarnation << COUNTER_BITS;
   }
 
+  /** Starts a transfer, or retransmits the requested part of a running one if it has timed out. */
   void send(NodeId to, Supplier<Snapshot> snapshot, long nowNanos) {
     Transfer transfer = transfers.get(to);
     if (transfer == null || transfer.done) {
@@ -148,7 +153,7 @@ final class SnapshotSender {
    */
   void onPartRequested(NodeId from, SnapshotMessage.Wanted wanted, long nowNanos) {
     Transfer transfer = transfers.get(from);
-    if (transfer == null || transfer.done || transfer.number != wanted.transfer()) {
+    if (transfer == null || transfer.done || transfer.transferId != wanted.transfer()) {
       return;
     }
     transfer.lastAckNanos = nowNanos;

@@ -62,9 +62,9 @@ public final class Snapshots {
   private final SnapshotReceiver receiver;
   private final NodeMetrics metrics;
   private final Set<NodeId> pendingRecipients = new TreeSet<>();
-  private long startedNanos;
+  private long snapshotStartedNanos;
   private long lastIndex;
-  private long lastSizeBytes;
+  private long lastSnapshotBytes;
   private long appliedIndex;
   private long appliedBytes;
 
@@ -77,7 +77,7 @@ public final class Snapshots {
    */
   private final Deque<Mark> marks = new ArrayDeque<>(List.of(new Mark(0, 0)));
 
-  private boolean writing;
+  private boolean isWritingSnapshot;
 
   Snapshots(
       Consensus consensus,
@@ -98,13 +98,13 @@ public final class Snapshots {
   void restore(Snapshot snapshot) {
     stateMachine.restore(snapshot.index(), snapshot.contents());
     lastIndex = snapshot.index();
-    lastSizeBytes = 0;
+    lastSnapshotBytes = 0;
     for (byte[] block : snapshot.contents()) {
-      lastSizeBytes += block.length;
+      lastSnapshotBytes += block.length;
     }
     appliedIndex = lastIndex;
     lastAppliedBytes = appliedBytes;
-    writing = false;
+    isWritingSnapshot = false;
   }
 
   void onApplied(Entry entry) {
@@ -122,7 +122,7 @@ public final class Snapshots {
   /** Returns the highest index that is too old to be retained for any follower. */
   private long retentionCutoff() {
     long maxBytes =
-        Math.max(Math.min(MAX_RETAINED_LOG_BYTES, config.maxHeldBytes()), lastSizeBytes);
+        Math.max(Math.min(MAX_RETAINED_LOG_BYTES, config.maxHeldBytes()), lastSnapshotBytes);
     while (appliedBytes - marks.getFirst().appliedBytes() > maxBytes) {
       marks.removeFirst();
     }
@@ -133,6 +133,10 @@ public final class Snapshots {
     pendingRecipients.add(follower);
   }
 
+  /**
+   * Handles a transfer message. Returns the protocol's input if it completes a snapshot, otherwise
+   * null.
+   */
   @Nullable Input receive(NodeId from, SnapshotMessage message, long nowNanos) {
     return switch (message) {
       case SnapshotMessage.Wanted wanted -> {
@@ -151,10 +155,10 @@ public final class Snapshots {
   }
 
   Input written(NodeEvent.Compacted<?> done, long nowNanos) {
-    metrics.snapshots.record(nowNanos - startedNanos);
+    metrics.snapshotSaveDurations.record(nowNanos - snapshotStartedNanos);
     if (done.snapshotIndex() == lastIndex) { // Otherwise a newer snapshot has replaced it.
-      writing = false;
-      lastSizeBytes = done.sizeBytes();
+      isWritingSnapshot = false;
+      lastSnapshotBytes = done.sizeBytes();
     }
     // The entries that a snapshot receiver needs next are retained in memory only. After a leader
     // change it has to request a new snapshot anyway.
@@ -164,14 +168,15 @@ public final class Snapshots {
         retentionCutoff);
   }
 
+  /** Starts a compaction if one is due, and sends snapshots to the nodes that need one. */
   void finishStep(long nowNanos) {
-    if (!writing
+    if (!isWritingSnapshot
         && appliedIndex - lastIndex >= config.count()
-        && appliedBytes - lastAppliedBytes >= lastSizeBytes / GROWTH_DIVISOR) {
-      writing = true;
+        && appliedBytes - lastAppliedBytes >= lastSnapshotBytes / GROWTH_DIVISOR) {
+      isWritingSnapshot = true;
       Snapshot snapshot = consensus.snapshot(stateMachine.contents());
       if (snapshot != null) { // Null means no snapshot support; do not ask again.
-        startedNanos = nowNanos;
+        snapshotStartedNanos = nowNanos;
         lastIndex = snapshot.index();
         lastAppliedBytes = appliedBytes;
         io.compact(
@@ -224,6 +229,7 @@ public final class Snapshots {
       this.io = io;
     }
 
+    /** Acknowledges a part. Returns the snapshot if this part completes it, otherwise null. */
     @Nullable Snapshot receive(NodeId from, SnapshotMessage.Part part) {
       Transfer transfer = transfers.get(from);
       if (transfer == null || transfer.id != part.transfer()) {
@@ -256,6 +262,7 @@ public final class Snapshots {
     byte PART = 120;
     byte WANTED = 121;
 
+    /** Returns the ID of the transfer to which this message belongs. */
     long transfer();
 
     /**
@@ -266,6 +273,7 @@ public final class Snapshots {
     record Part(long transfer, long index, long term, int number, boolean last, byte[] bytes)
         implements SnapshotMessage {}
 
+    /** Requests part {@code number} of a transfer, and thereby acknowledges all earlier parts. */
     record Wanted(long transfer, int number) implements SnapshotMessage {}
 
     @Override

@@ -12,6 +12,7 @@ public interface StateMachine<R> {
 
   R apply(long index, long term, byte[] command);
 
+  /** Advances past an entry that must not change the state: a no-op or a duplicate proposal. */
   void skip(long index, long term);
 
   /**

@@ -30,7 +30,10 @@ public abstract class Participant {
   private final NodePolicy policy;
   private final ProposalTable proposals;
   private final ReadTable reads;
+
+  /** Whether snapshot metadata includes the node's current term, as in Raft but not in Paxos. */
   private final boolean snapshotsHaveTerm;
+
   private SessionTable sessions;
   private long appliedIndex;
   private long nowNanos;
@@ -97,6 +100,9 @@ public abstract class Participant {
     return config;
   }
 
+  /**
+   * Returns whether this node obeys {@code rule}, which it does unless an injected bug violates it.
+   */
   public final boolean keeps(Rule rule) {
     return policy.keeps(rule);
   }
@@ -126,6 +132,9 @@ public abstract class Participant {
 
   public abstract boolean hasEntry(long index, long term);
 
+  /**
+   * Emits a {@code RoleChanged} effect if the role, term or leader has changed since the last one.
+   */
   public final void announceRole() {
     if (lastAnnouncedRole == null
         || lastAnnouncedRole.role() != role

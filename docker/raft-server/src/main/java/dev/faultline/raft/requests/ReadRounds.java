@@ -31,7 +31,10 @@ public final class ReadRounds {
   private record Batch(long round, long index, List<Waiter> waiters) {}
 
   private long round;
+
+  /** The reads that have not joined a round yet. */
   private List<Waiter> arrived = new ArrayList<>();
+
   private final Deque<Batch> inFlight = new ArrayDeque<>();
 
   public long round() {

@@ -17,6 +17,9 @@ import java.util.PriorityQueue;
  */
 public final class ReadTable extends RequestTable<Long> {
 
+  /**
+   * The number of low bits of a wire token that count reads. The higher bits hold the incarnation.
+   */
   private static final int COUNTER_BITS = 40;
 
   private record IndexedRead(long index, long wireToken) {}
@@ -32,6 +35,7 @@ public final class ReadTable extends RequestTable<Long> {
     lastWireToken = incarnation << COUNTER_BITS;
   }
 
+  /** Registers a client's read, which {@code token} identifies in later effects. */
   public void read(long token) {
     add(++lastWireToken, token);
   }

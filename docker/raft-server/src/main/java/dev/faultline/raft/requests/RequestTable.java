@@ -66,6 +66,9 @@ abstract class RequestTable<T> {
     return pending.size();
   }
 
+  /**
+   * Returns the sequence number of the oldest pending request, or {@code Long.MAX_VALUE} if none.
+   */
   final long oldestNumber() {
     Pending<T> first = oldest();
     return first == null ? NEVER : first.number;
@@ -80,7 +83,7 @@ abstract class RequestTable<T> {
 
   /**
    * Stops retransmitting a request to the current leader, but keeps it pending. Returns false if
-   * the request is unknown or already settled.
+   * the request is unknown or already acknowledged.
    */
   final boolean acknowledge(long number) {
     Pending<T> found = pending.get(number);

@@ -70,6 +70,7 @@ public final class SessionTable {
         });
   }
 
+  /** Returns whether the proposal has been applied or never will be. */
   public boolean isFinished(ProposalId id) {
     Session session = sessions.get(id.origin());
     return session != null
@@ -120,6 +121,7 @@ public final class SessionTable {
       return sequence < firstPending || applied.get(Math.toIntExact(sequence - base));
     }
 
+    /** Records a proposal as applied. Returns false if it is a duplicate or obsolete. */
     boolean add(ProposalId id) {
       firstPending = Math.max(firstPending, id.firstPending());
       if (firstPending - base > MAX_OBSOLETE_BITS) {

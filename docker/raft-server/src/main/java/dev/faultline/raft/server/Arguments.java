@@ -48,8 +48,9 @@ final class Arguments {
     for (Iterator<String> remaining = args.iterator(); remaining.hasNext(); ) {
       String argument = remaining.next();
       int equals = argument.indexOf('=');
-      ServerOption option = named(equals < 0 ? argument : argument.substring(0, equals), argument);
-      String value = equals < 0 ? valueOf(option, remaining) : argument.substring(equals + 1);
+      ServerOption option =
+          findOption(equals < 0 ? argument : argument.substring(0, equals), argument);
+      String value = equals < 0 ? consumeValue(option, remaining) : argument.substring(equals + 1);
       if (!options.putIfAbsent(option, value)) {
         throw new ConfigException(option.flag() + " is given twice");
       }
@@ -65,7 +66,7 @@ final class Arguments {
     return Optional.of(options.toConfig());
   }
 
-  private static ServerOption named(String flag, String argument) throws ConfigException {
+  private static ServerOption findOption(String flag, String argument) throws ConfigException {
     List<String> flags = Arrays.stream(ServerOption.values()).map(ServerOption::flag).toList();
     return ServerOption.fromFlag(flag)
         .orElseThrow(() ->
@@ -73,14 +74,14 @@ final class Arguments {
                 "unknown option '" + argument + "'" + new NearestName(flags).hint(flag)));
   }
 
-  private static String valueOf(ServerOption option, Iterator<String> remaining)
+  private static String consumeValue(ServerOption option, Iterator<String> remaining)
       throws ConfigException {
     if (option.isSwitch()) {
       return "true";
     }
     String value = remaining.hasNext() ? remaining.next() : "";
     if (value.isEmpty() || ServerOption.fromFlag(value).isPresent()) {
-      throw new ConfigException(option.flag() + " needs a value: " + option.argument);
+      throw new ConfigException(option.flag() + " needs a value: " + option.valuePlaceholder);
     }
     return value;
   }
@@ -137,19 +138,19 @@ final class Arguments {
       }
     }
 
-    private void readLine(String line, int number, Map<String, String> values)
+    private void readLine(String line, int lineNumber, Map<String, String> values)
         throws ConfigException {
       Matcher parts = LINE.matcher(line);
       if (!parts.matches()) {
-        throw error(number, "expected 'key: value', found '" + line + "'");
+        throw error(lineNumber, "expected 'key: value', found '" + line + "'");
       }
       String key = parts.group(1).strip();
       if (!knownKeys.contains(key)) {
-        throw error(number, "unknown key '" + key + "'" + new NearestName(knownKeys).hint(key));
+        throw error(lineNumber, "unknown key '" + key + "'" + new NearestName(knownKeys).hint(key));
       }
       String value = QUOTED.matcher(parts.group(2).strip()).replaceFirst("$2");
       if (values.putIfAbsent(key, value) != null) {
-        throw error(number, "'" + key + "' is given twice");
+        throw error(lineNumber, "'" + key + "' is given twice");
       }
     }
 

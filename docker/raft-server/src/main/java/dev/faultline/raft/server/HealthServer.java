@@ -30,7 +30,7 @@ record HealthServer(HttpServer server, ExecutorService executor) implements Auto
 
   private static final int OK = 200;
   private static final int UNAVAILABLE = 503;
-  private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
+  private static final String PROMETHEUS_CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
   private static final int BAD_REQUEST = 400;
   private static final String TEXT = "text/plain; charset=utf-8";
 
@@ -57,7 +57,8 @@ record HealthServer(HttpServer server, ExecutorService executor) implements Auto
           boolean healthy = status.get().leader() != null;
           respond(exchange, healthy ? OK : UNAVAILABLE, JSON, healthJson(healthy, deviation));
         });
-    http.createContext("/metrics", exchange -> respond(exchange, OK, PROMETHEUS, metrics.get()));
+    http.createContext(
+        "/metrics", exchange -> respond(exchange, OK, PROMETHEUS_CONTENT_TYPE, metrics.get()));
     if (clock != null) {
       http.createContext("/clock", exchange -> handleClock(exchange, clock));
     }

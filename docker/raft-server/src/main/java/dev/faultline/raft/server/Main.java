@@ -103,7 +103,7 @@ public final class Main {
       ParentWatcher.ignoreInterrupts();
     }
     if (config.deviation() != null) {
-      warn(config.deviation());
+      warnOfInjectedBug(config.deviation());
     }
     if (config.fsyncDelay().isPositive()) {
       out.println(
@@ -128,7 +128,7 @@ public final class Main {
     new CountDownLatch(1).await();
   }
 
-  private void warn(Deviation deviation) {
+  private void warnOfInjectedBug(Deviation deviation) {
     String line = "*".repeat(78);
     out.println(line);
     out.println("*  THIS SERVER HAS AN INJECTED BUG: deviation " + deviation.flag());

@@ -12,13 +12,13 @@ record NearestName(Collection<String> names) {
    */
   String hint(String input) {
     return names.stream()
-        .min(comparingInt(name -> distance(input, name)))
-        .filter(name -> 3 * distance(input, name) <= Math.max(input.length(), name.length()))
+        .min(comparingInt(name -> editDistance(input, name)))
+        .filter(name -> 3 * editDistance(input, name) <= Math.max(input.length(), name.length()))
         .map(name -> "; did you mean " + name + "?")
         .orElse("");
   }
 
-  private static int distance(String from, String to) {
+  private static int editDistance(String from, String to) {
     int[] row = new int[to.length() + 1];
     for (int j = 0; j <= to.length(); j++) {
       row[j] = j;

@@ -202,11 +202,11 @@ final class NodeServer implements AutoCloseable {
     } catch (StorageException e) {
       throw new StartException(String.valueOf(e.getMessage()), ServerExitCode.CANNOT_START, e);
     } catch (IOException e) {
-      throw new StartException(describe(listen, e), ServerExitCode.CANNOT_START, e);
+      throw new StartException(describeStartFailure(listen, e), ServerExitCode.CANNOT_START, e);
     }
   }
 
-  private static String describe(HostAndPort listen, IOException e) {
+  private static String describeStartFailure(HostAndPort listen, IOException e) {
     Throwable root = Throwables.getRootCause(e);
     String message = String.valueOf(root.getMessage());
     return root instanceof BindException && message.contains("in use")

@@ -137,14 +137,14 @@ enum ServerOption {
       "File with these options, one 'key: value' per line. The command line overrides it."),
   HELP("", null, "Print this help and exit.");
 
-  final String argument;
+  final String valuePlaceholder;
   final @Nullable String defaultValue;
 
   @SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list.
   private final List<String> description;
 
-  ServerOption(String argument, @Nullable String defaultValue, String... description) {
-    this.argument = argument;
+  ServerOption(String valuePlaceholder, @Nullable String defaultValue, String... description) {
+    this.valuePlaceholder = valuePlaceholder;
     this.defaultValue = defaultValue;
     this.description = List.of(description);
   }
@@ -158,7 +158,7 @@ enum ServerOption {
   }
 
   boolean isSwitch() {
-    return argument.isEmpty();
+    return valuePlaceholder.isEmpty();
   }
 
   boolean isAllowedInConfigFile() {
@@ -172,7 +172,7 @@ enum ServerOption {
   }
 
   String help() {
-    String value = isSwitch() ? "" : " " + argument;
+    String value = isSwitch() ? "" : " " + valuePlaceholder;
     String defaultText = defaultValue == null ? "" : " (default: " + defaultValue + ")";
     return "  " + flag() + value + defaultText + "\n      " + String.join("\n      ", description);
   }

@@ -33,79 +33,82 @@ final class ServerOptions {
     return explicitValues.containsKey(option);
   }
 
+  /** Returns the option's unparsed value, else its default, else an empty string. */
   String text(ServerOption option) {
     String text = explicitValues.getOrDefault(option, option.defaultValue);
     return text == null ? "" : text;
   }
 
   ServerConfig toConfig() throws ConfigException {
-    NodeId self = required(ServerOption.NAME, NodeId::new);
-    HostAndPort listenPeer = required(ServerOption.LISTEN_PEER, ServerOptions::address);
-    var members = value(ServerOption.INITIAL_CLUSTER, ServerOptions::addresses);
-    var laterMembers = value(ServerOption.LATER_MEMBERS, ServerOptions::addresses);
-    var clients = value(ServerOption.CLIENT_ADDRESSES, ServerOptions::addresses);
-    ServerProtocol protocol = required(ServerOption.PROTOCOL, ServerProtocol::fromName);
+    NodeId self = parseRequired(ServerOption.NAME, NodeId::new);
+    HostAndPort listenPeer = parseRequired(ServerOption.LISTEN_PEER, ServerOptions::address);
+    var members = parseOrNull(ServerOption.INITIAL_CLUSTER, ServerOptions::addresses);
+    var laterMembers = parseOrNull(ServerOption.LATER_MEMBERS, ServerOptions::addresses);
+    var clients = parseOrNull(ServerOption.CLIENT_ADDRESSES, ServerOptions::addresses);
+    ServerProtocol protocol = parseRequired(ServerOption.PROTOCOL, ServerProtocol::fromName);
     return new ServerConfig(
             self,
-            required(ServerOption.DATA_DIR, Path::of),
-            required(ServerOption.LISTEN_CLIENT, ServerOptions::address),
+            parseRequired(ServerOption.DATA_DIR, Path::of),
+            parseRequired(ServerOption.LISTEN_CLIENT, ServerOptions::address),
             listenPeer,
-            value(ServerOption.LISTEN_METRICS, ServerOptions::address),
+            parseOrNull(ServerOption.LISTEN_METRICS, ServerOptions::address),
             members == null ? new TreeMap<>(Map.of(self, listenPeer)) : members,
             laterMembers == null ? new TreeMap<>() : laterMembers,
-            required(
+            parseRequired(
                 ServerOption.INITIAL_CLUSTER_STATE,
                 text -> !isFirstChoice(text, "new", "existing")),
             clients == null ? new TreeMap<>() : clients,
-            required(ServerOption.CLUSTER_TOKEN, Function.identity()),
+            parseRequired(ServerOption.CLUSTER_TOKEN, Function.identity()),
             TlsOptions.of(this),
             protocol,
             ProtocolConfig.of(
-                    required(ServerOption.HEARTBEAT_INTERVAL, ServerOptions::millis),
-                    required(ServerOption.ELECTION_TIMEOUT, ServerOptions::millis))
+                    parseRequired(ServerOption.HEARTBEAT_INTERVAL, ServerOptions::millis),
+                    parseRequired(ServerOption.ELECTION_TIMEOUT, ServerOptions::millis))
                 .withReplicationLimits(
-                    required(ServerOption.MAX_BATCH_BYTES, ServerOptions::number),
-                    required(ServerOption.MAX_INFLIGHT, ServerOptions::number))
+                    parseRequired(ServerOption.MAX_BATCH_BYTES, ServerOptions::number),
+                    parseRequired(ServerOption.MAX_INFLIGHT, ServerOptions::number))
                 .withRaftOptions(
                     isEnabled(ServerOption.ENTRIES_IN_HEARTBEATS),
-                    required(ServerOption.STRICT_RECONFIG_CHECK, ServerOptions::parseBoolean))
+                    parseRequired(ServerOption.STRICT_RECONFIG_CHECK, ServerOptions::parseBoolean))
                 .withLimits(
-                    required(ServerOption.MAX_STEP_ENTRIES, ServerOptions::number),
+                    parseRequired(ServerOption.MAX_STEP_ENTRIES, ServerOptions::number),
                     Math.min(ProtocolConfig.MAX_HELD_BYTES, size(ServerOption.MAX_HELD_BYTES))),
             new SnapshotConfig(
-                    required(ServerOption.SNAPSHOT_COUNT, ServerOptions::number),
-                    required(ServerOption.SNAPSHOT_CATCHUP_ENTRIES, ServerOptions::number),
+                    parseRequired(ServerOption.SNAPSHOT_COUNT, ServerOptions::number),
+                    parseRequired(ServerOption.SNAPSHOT_CATCHUP_ENTRIES, ServerOptions::number),
                     size(ServerOption.MAX_PART_BYTES))
                 .withMaxHeldBytes(size(ServerOption.MAX_HELD_BYTES)),
-            required(
+            parseRequired(
                 ServerOption.AUTO_COMPACTION_RETENTION,
-                required(ServerOption.AUTO_COMPACTION_MODE, ServerOptions::compactionMode)),
-            required(ServerOption.FSYNC_DELAY, ServerOptions::millis),
+                parseRequired(
+                    ServerOption.AUTO_COMPACTION_MODE, ServerOptions::retentionParserForMode)),
+            parseRequired(ServerOption.FSYNC_DELAY, ServerOptions::millis),
             isEnabled(ServerOption.SETTABLE_CLOCK),
-            value(ServerOption.DEVIATION, protocol::deviation),
+            parseOrNull(ServerOption.DEVIATION, protocol::deviation),
             isEnabled(ServerOption.EXIT_WITH_STDIN),
-            required(ServerOption.LOG_LEVEL, ServerOptions::level))
+            parseRequired(ServerOption.LOG_LEVEL, ServerOptions::level))
         .validate();
   }
 
   /** Returns the value of a size limit, which is unlimited unless the option is given. */
   private int size(ServerOption option) throws ConfigException {
-    return has(option) ? required(option, ServerOptions::number) : SnapshotConfig.UNLIMITED;
+    return has(option) ? parseRequired(option, ServerOptions::number) : SnapshotConfig.UNLIMITED;
   }
 
   boolean isEnabled(ServerOption option) throws ConfigException {
-    return has(option) && required(option, ServerOptions::parseBoolean);
+    return has(option) && parseRequired(option, ServerOptions::parseBoolean);
   }
 
-  private <T> T required(ServerOption option, Function<String, T> parser) throws ConfigException {
-    T value = value(option, parser);
+  private <T> T parseRequired(ServerOption option, Function<String, T> parser)
+      throws ConfigException {
+    T value = parseOrNull(option, parser);
     if (value == null) {
       throw new ConfigException(option.flag() + " is required");
     }
     return value;
   }
 
-  private <T> @Nullable T value(ServerOption option, Function<String, T> parser)
+  private <T> @Nullable T parseOrNull(ServerOption option, Function<String, T> parser)
       throws ConfigException {
     String text = explicitValues.getOrDefault(option, option.defaultValue);
     try {
@@ -167,7 +170,7 @@ final class ServerOptions {
     return byNode;
   }
 
-  private static Function<String, AutoCompaction> compactionMode(String text) {
+  private static Function<String, AutoCompaction> retentionParserForMode(String text) {
     return isFirstChoice(text, "periodic", "revision")
         ? ServerOptions::periodicCompaction
         : ServerOptions::revisionCompaction;

@@ -15,6 +15,7 @@ public enum ServerProtocol {
   RAFT,
   PAXOS;
 
+  /** Returns the known bugs that can be injected into this protocol. */
   public List<Deviation> deviations() {
     return switch (this) {
       case RAFT -> List.of(RaftDeviation.values());

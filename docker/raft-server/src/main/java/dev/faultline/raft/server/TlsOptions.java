@@ -36,11 +36,13 @@ record TlsOptions(
             ServerOption.PEER_CLIENT_CERT_AUTH);
     boolean metricsUseTls = options.text(ServerOption.LISTEN_METRICS).startsWith(HTTPS_PREFIX);
     if (metricsUseTls) {
-      checkScheme(options, ServerOption.LISTEN_METRICS, clients, ServerOption.CERT_FILE);
+      requireSchemeMatchesTls(
+          options, ServerOption.LISTEN_METRICS, clients, ServerOption.CERT_FILE);
     }
-    checkScheme(options, ServerOption.LISTEN_CLIENT, clients, ServerOption.CERT_FILE);
-    checkScheme(options, ServerOption.LISTEN_PEER, peers, ServerOption.PEER_CERT_FILE);
-    checkScheme(options, ServerOption.INITIAL_CLUSTER, peers, ServerOption.PEER_CERT_FILE);
+    requireSchemeMatchesTls(options, ServerOption.LISTEN_CLIENT, clients, ServerOption.CERT_FILE);
+    requireSchemeMatchesTls(options, ServerOption.LISTEN_PEER, peers, ServerOption.PEER_CERT_FILE);
+    requireSchemeMatchesTls(
+        options, ServerOption.INITIAL_CLUSTER, peers, ServerOption.PEER_CERT_FILE);
     return new TlsOptions(clients, peers, metricsUseTls);
   }
 
@@ -78,7 +80,7 @@ record TlsOptions(
     return text.isEmpty() ? null : new TlsFile(option.flag(), Path.of(text));
   }
 
-  private static void checkScheme(
+  private static void requireSchemeMatchesTls(
       ServerOptions options,
       ServerOption addresses,
       @Nullable TlsSettings tls,

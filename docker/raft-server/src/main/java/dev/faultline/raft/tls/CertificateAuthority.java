@@ -156,10 +156,9 @@ public final class CertificateAuthority {
     return extension("551d0f", true, Der.bitString(unusedBits, new byte[] {(byte) bits}));
   }
 
-  private static byte[] extension(String identifier, boolean critical, byte[] value) {
+  private static byte[] extension(String oidHex, boolean critical, byte[] value) {
     byte[] wrapped = Der.encode(Der.OCTET_STRING, value);
-    return Der.sequence(
-        Der.objectIdentifier(identifier), critical ? Der.TRUE : new byte[0], wrapped);
+    return Der.sequence(Der.objectIdentifier(oidHex), critical ? Der.TRUE : new byte[0], wrapped);
   }
 
   private X509Certificate sign(
@@ -171,9 +170,9 @@ public final class CertificateAuthority {
                 Der.CONTEXT_CONSTRUCTED, Der.encode(Der.INTEGER, new byte[] {2})), // version 3
             Der.encode(Der.INTEGER, new BigInteger(SERIAL_BITS, random).toByteArray()),
             SIGNATURE_ALGORITHM,
-            commonName(name),
-            Der.sequence(time(from), time(notAfter)),
-            commonName(subject),
+            encodeCommonName(name),
+            Der.sequence(encodeTime(from), encodeTime(notAfter)),
+            encodeCommonName(subject),
             subjectKey.getEncoded(),
             Der.encode(
                 Der.CONTEXT_CONSTRUCTED | 3,
@@ -202,12 +201,12 @@ public final class CertificateAuthority {
     return Arrays.copyOf(digest.digest(), KEY_ID_BYTES);
   }
 
-  private static byte[] commonName(String name) {
+  private static byte[] encodeCommonName(String name) {
     byte[] text = Der.encode(Der.UTF8_STRING, name.getBytes(StandardCharsets.UTF_8));
     return Der.sequence(Der.encode(Der.SET, Der.sequence(Der.objectIdentifier("550403"), text)));
   }
 
-  private static byte[] time(Instant time) {
+  private static byte[] encodeTime(Instant time) {
     OffsetDateTime utc = time.atOffset(ZoneOffset.UTC);
     boolean usesUtcTime = utc.getYear() < FIRST_GENERALIZED_TIME_YEAR;
     String pattern = usesUtcTime ? "yyMMddHHmmss'Z'" : "yyyyMMddHHmmss'Z'";

@@ -33,7 +33,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
   static Identity read(TlsFile certificateFile, TlsFile keyFile, Instant now)
       throws TlsFileException {
     List<X509Certificate> chain = certificates(certificateFile);
-    requireValid(chain.getFirst(), certificateFile, now);
+    requireWithinValidityPeriod(chain.getFirst(), certificateFile, now);
     PublicKey publicKey = chain.getFirst().getPublicKey();
     PrivateKey key = privateKey(keyFile, publicKey);
     if (!isKeyPair(key, publicKey)) {
@@ -69,7 +69,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
             .generateCertificate(new ByteArrayInputStream(bytes));
   }
 
-  static void requireValid(X509Certificate certificate, TlsFile file, Instant now)
+  static void requireWithinValidityPeriod(X509Certificate certificate, TlsFile file, Instant now)
       throws TlsFileException {
     Instant from = certificate.getNotBefore().toInstant();
     Instant until = certificate.getNotAfter().toInstant();

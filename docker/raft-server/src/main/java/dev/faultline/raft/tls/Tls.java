@@ -52,7 +52,7 @@ public final class Tls {
     if (authorities != null) {
       trusted = Identity.certificates(authorities);
       if (trusted.size() == 1) {
-        Identity.requireValid(trusted.getFirst(), authorities, now);
+        Identity.requireWithinValidityPeriod(trusted.getFirst(), authorities, now);
       }
     }
     return new Tls(settings, identity, trusted);
@@ -85,6 +85,7 @@ public final class Tls {
     }
   }
 
+  /** Delivers one outbound buffer, and returns whether there was one. */
   private static boolean forward(EmbeddedChannel from, EmbeddedChannel to) {
     Object bytes = from.readOutbound();
     if (bytes != null) {
@@ -156,6 +157,7 @@ public final class Tls {
     return engine;
   }
 
+  /** Reloads the certificate and key files, and returns whether the certificate changed. */
   boolean renew(Instant now) throws TlsFileException {
     Identity next = Identity.read(settings.certificate(), settings.key(), now);
     if (next.chain().equals(identity.chain())) {

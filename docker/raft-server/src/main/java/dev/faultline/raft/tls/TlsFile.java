@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+/** A PEM file, and the command-line option that named it, for error messages. */
 public record TlsFile(String option, Path path) {
 
   List<PemBlock> read() throws TlsFileException {

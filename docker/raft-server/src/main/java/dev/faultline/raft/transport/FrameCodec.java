@@ -27,6 +27,7 @@ final class FrameCodec {
   private static final byte PING = 1;
   private static final byte PONG = 2;
 
+  /** A decoder that rejects every message, for connections that expect only pongs. */
   static final Function<ByteBuffer, Message> NO_MESSAGES =
       unused -> {
         throw new IllegalArgumentException("no message is expected here");

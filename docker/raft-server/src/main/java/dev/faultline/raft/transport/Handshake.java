@@ -16,8 +16,10 @@ final class Handshake {
   /** The transport version. Version 2 allows padding in pings. */
   static final byte VERSION = 2;
 
+  /** The purpose of a connection that carries another node's messages. */
   static final byte PEER = 1;
 
+  /** The purpose of a connection that only sends pings, to test reachability. */
   static final byte PROBE = 2;
 
   private static final int MAGIC = 0x464c_5050; // "FLPP"
@@ -52,6 +54,10 @@ final class Handshake {
     }
   }
 
+  /**
+   * Writes the acceptor's response. {@code refusal} is the reason for a rejection, or empty to
+   * accept.
+   */
   static void writeResponse(ByteBuf out, String refusal) {
     writeText(out.writeInt(MAGIC).writeByte(VERSION), refusal);
   }

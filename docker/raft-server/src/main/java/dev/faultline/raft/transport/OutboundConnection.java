@@ -31,7 +31,10 @@ final class OutboundConnection extends ByteToMessageDecoder {
   private long unansweredPings;
 
   private boolean handshakeAccepted;
+
+  /** Whether the connection failed with a rejected handshake, a protocol error or a TLS error. */
   private boolean refused;
+
   private String closeReason = "the peer closed the connection";
 
   OutboundConnection(TransportConfig config, NodeId peer, long clusterId, PeerLink link) {
@@ -54,10 +57,10 @@ final class OutboundConnection extends ByteToMessageDecoder {
         context
             .executor()
             .scheduleWithFixedDelay(
-                () -> ping(context), pingNanos, pingNanos, TimeUnit.NANOSECONDS);
+                () -> pingOrCloseIfSilent(context), pingNanos, pingNanos, TimeUnit.NANOSECONDS);
   }
 
-  private void ping(ChannelHandlerContext context) {
+  private void pingOrCloseIfSilent(ChannelHandlerContext context) {
     if (unansweredPings++ >= maxUnansweredPings) {
       close(context, "no answer for " + config.timing().idleTimeout());
     } else if (handshakeAccepted) {

@@ -136,7 +136,7 @@ final class PeerAcceptor {
     private final Function<ByteBuffer, Message> messageDecoder;
     private final BiConsumer<NodeId, Message> handler;
     private final ConnectionWarnings warnings;
-    private final long pingNanos;
+    private final long pingIntervalNanos;
     private State state = State.NEW;
 
     /** The time of the last response to the connecting side. */
@@ -154,7 +154,7 @@ final class PeerAcceptor {
       this.messageDecoder = messageDecoder;
       this.handler = handler;
       this.warnings = warnings;
-      this.pingNanos = config.timing().pingInterval().toNanos();
+      this.pingIntervalNanos = config.timing().pingInterval().toNanos();
     }
 
     /** Reports to the peer that its data is arriving, even if a frame takes long to complete. */
@@ -162,7 +162,7 @@ final class PeerAcceptor {
     public void channelReadComplete(ChannelHandlerContext context) throws Exception {
       if (state == State.ACCEPTED
           && from != null
-          && System.nanoTime() - lastResponseNanos > pingNanos) {
+          && System.nanoTime() - lastResponseNanos > pingIntervalNanos) {
         sendPong(context, PeerFrame.Pong.STILL_READING);
       }
       super.channelReadComplete(context);
@@ -230,6 +230,7 @@ final class PeerAcceptor {
       }
     }
 
+    /** Returns why the connection must be rejected, or an empty string to accept it. */
     private String refusalReason(Handshake.Hello hello) {
       if (hello.version() != Handshake.VERSION) {
         return "version %d is spoken here, not %d".formatted(Handshake.VERSION, hello.version());

@@ -40,7 +40,7 @@ final class PeerLink {
 
   private static final Logger log = LoggerFactory.getLogger(PeerLink.class);
 
-  private static final long QUEUE_BYTES = 4 << 20;
+  private static final long MAX_QUEUE_BYTES = 4 << 20;
   private static final int BATCH_BYTES = 64 << 10;
 
   /** Kept small, so that little stale data waits in the kernel when a link stalls. */
@@ -59,7 +59,11 @@ final class PeerLink {
   private final PeerQueue queue;
   private final List<Message> batch = new ArrayList<>();
   private final Runnable flush = this::flush;
+
+  /** The channel of the last connection attempt, whether or not it succeeded. */
   private @Nullable Channel latestChannel;
+
+  /** The channel whose handshake was accepted, or null while disconnected. */
   private @Nullable Channel connection;
 
   /** The cluster ID to send in the handshake. See {@link ClusterIds}. */
@@ -79,7 +83,8 @@ final class PeerLink {
     this.roundTrips = roundTrips;
     this.clusterId = config.cluster().membership();
     this.queue =
-        new PeerQueue(QUEUE_BYTES, config.timing().maxMessageAge().toNanos(), dropped::increment);
+        new PeerQueue(
+            MAX_QUEUE_BYTES, config.timing().maxMessageAge().toNanos(), dropped::increment);
   }
 
   void start() {
@@ -212,7 +217,7 @@ final class PeerLink {
       if (sizeBytes == 0) {
         break;
       }
-      write(channel, sizeBytes);
+      writeBatch(channel, sizeBytes);
       written = true;
     }
     if (written) {
@@ -220,7 +225,7 @@ final class PeerLink {
     }
   }
 
-  private void write(Channel channel, int sizeBytes) {
+  private void writeBatch(Channel channel, int sizeBytes) {
     ByteBuf buffer = channel.alloc().ioBuffer(sizeBytes, sizeBytes);
     try {
       ByteBuffer frames = buffer.internalNioBuffer(0, sizeBytes);

@@ -12,6 +12,7 @@ import java.util.List;
  */
 final class PeerQueue {
 
+  /** Messages up to this size may exceed the queue's size limit by a quarter. */
   private static final int SMALL_MESSAGE_BYTES = 4 << 10;
 
   private final Deque<QueuedMessage> queue = new ArrayDeque<>();

@@ -26,7 +26,7 @@ public final class PeerTransport implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(PeerTransport.class);
 
   private static final double FIRST_ROUND_TRIP_BOUND_SECONDS = 0.0001;
-  private static final int ROUND_TRIP_BOUNDS = 16;
+  private static final int ROUND_TRIP_BUCKET_COUNT = 16;
 
   private final EventLoop loop;
   private final PeerAcceptor acceptor;
@@ -52,7 +52,7 @@ public final class PeerTransport implements AutoCloseable {
               "etcd_network_peer_round_trip_time_seconds",
               "Round-Trip-Time histogram between peers",
               Map.of("To", peer.name()),
-              Histogram.doublingBounds(FIRST_ROUND_TRIP_BOUND_SECONDS, ROUND_TRIP_BOUNDS));
+              Histogram.doublingBounds(FIRST_ROUND_TRIP_BOUND_SECONDS, ROUND_TRIP_BUCKET_COUNT));
       var dropped =
           metrics.counter(
               "etcd_network_peer_sent_failures_total",

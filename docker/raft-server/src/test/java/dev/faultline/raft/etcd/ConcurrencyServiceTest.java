@@ -53,7 +53,8 @@ class ConcurrencyServiceTest {
     CompletableFuture<LockResponse> impatient = lock(2);
     CompletableFuture<LockResponse> patient = lock(3);
     impatient.cancel(false);
-    assertThat(machine.snapshot().count(ConcurrencyService.keys(utf8("name")))).isEqualTo(2);
+    assertThat(machine.snapshot().count(ConcurrencyService.queueKeyRange(utf8("name"))))
+        .isEqualTo(2);
 
     unlock(first);
     assertThat(patient).isCompleted();

@@ -164,7 +164,7 @@ class WatchStreamTest {
       service.put(
           put("k" + i, "").toBuilder().setValue(ByteString.copyFrom(new byte[MEBIBYTE])).build());
     }
-    UnknownFieldSet fragment = UnknownProtoFields.flag(UnknownProtoFields.WATCH_FRAGMENT);
+    UnknownFieldSet fragment = UnknownProtoFields.withTrueField(UnknownProtoFields.WATCH_FRAGMENT);
     stream.request(watch(everything().setStartRevision(2).setUnknownFields(fragment)));
 
     List<WatchResponse> told = heard.subList(1, heard.size());

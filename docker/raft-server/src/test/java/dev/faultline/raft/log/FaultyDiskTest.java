@@ -35,13 +35,13 @@ class FaultyDiskTest {
           .isInstanceOf(StorageException.class)
           .hasMessageContaining("Input/output error");
       disk.failSyncs(null);
-      int syncs = disk.syncs();
+      int syncs = disk.syncCount();
 
       assertThatThrownBy(() -> storage.write(BATCH))
           .as("a second sync could report success for pages that were dropped")
           .isInstanceOf(StorageException.class)
           .hasMessageContaining("failed before");
-      assertThat(disk.syncs()).isEqualTo(syncs);
+      assertThat(disk.syncCount()).isEqualTo(syncs);
     }
   }
 

@@ -53,7 +53,7 @@ class DiskWriterTest {
                 () -> 0,
                 SnapshotConfig.UNLIMITED)
             .storage();
-    syncsOfStart = directory.syncs();
+    syncsOfStart = directory.syncCount();
     directory.withSyncListener(this::awaitProceed);
     writer = writer(NodePolicy.SOUND);
   }
@@ -82,7 +82,7 @@ class DiskWriterTest {
   void writesWhatGatheredDuringASyncAsOneBatch() {
     writeWhileSyncing();
 
-    assertThat(directory.syncs()).isEqualTo(syncsOfStart + 2);
+    assertThat(directory.syncCount()).isEqualTo(syncsOfStart + 2);
     assertThat(persisted).containsExactly(1L, 50L);
     assertThat(fatalErrors).isEmpty();
   }
@@ -100,7 +100,7 @@ class DiskWriterTest {
     writer = writer(RaftDeviation.SHARE_WRITES);
     writeWhileSyncing();
 
-    assertThat(directory.syncs()).isEqualTo(syncsOfStart + 1);
+    assertThat(directory.syncCount()).isEqualTo(syncsOfStart + 1);
     assertThat(persisted).containsExactly(50L);
   }
 
@@ -127,7 +127,7 @@ class DiskWriterTest {
     writer.close();
 
     assertThat(fatalErrors).singleElement().asString().contains("I/O error");
-    assertThat(directory.syncs()).isEqualTo(syncsOfStart + 1);
+    assertThat(directory.syncCount()).isEqualTo(syncsOfStart + 1);
     assertThat(persisted).isEmpty();
   }
 

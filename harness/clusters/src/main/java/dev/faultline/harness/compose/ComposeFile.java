@@ -44,16 +44,16 @@ public record ComposeFile(
    */
   public static final String TEST_COMMANDS_DIRECTORY = "/opt/antithesis/test/v1";
 
-  private static final String SERVICES = "services";
-  private static final String EXTENSION = "x-faultline";
-  private static final String SETUP_COMPLETE = "setup-complete";
-  private static final String CLIENTS = "clients";
-  private static final String ROLES = "roles";
+  private static final String SERVICES_KEY = "services";
+  private static final String FAULTLINE_EXTENSION_KEY = "x-faultline";
+  private static final String SETUP_COMPLETE_KEY = "setup-complete";
+  private static final String CLIENTS_KEY = "clients";
+  private static final String ROLES_KEY = "roles";
   private static final String PROJECT_VARIABLE = "COMPOSE_PROJECT_NAME";
   private static final String PROFILES_VARIABLE = "COMPOSE_PROFILES";
 
-  private static final List<String> KEYS =
-      List.of("version", "name", SERVICES, "volumes", "networks", "configs", "secrets");
+  private static final List<String> TOP_LEVEL_KEYS =
+      List.of("version", "name", SERVICES_KEY, "volumes", "networks", "configs", "secrets");
 
   /** Queries about the images of services, answered without running them. */
   public interface Images {
@@ -73,28 +73,29 @@ public record ComposeFile(
    * services} and is therefore a Faultline system file.
    */
   public static Optional<ComposeFile> readIfCompose(
-      Path file, YamlNode content, List<String> arguments) throws IOException {
-    return content instanceof YamlNode.Mapping keys && keys.value(SERVICES).isPresent()
-        ? Optional.of(of(file, keys, arguments))
+      Path file, YamlNode content, List<String> variableAssignments) throws IOException {
+    return content instanceof YamlNode.Mapping keys && keys.value(SERVICES_KEY).isPresent()
+        ? Optional.of(of(file, keys, variableAssignments))
         : Optional.empty();
   }
 
   /**
-   * Reads {@code file}. Variables come from {@code arguments}, the process's environment and the
-   * {@code .env} file next to it, in that order of precedence.
+   * Reads {@code file}. Variables come from {@code variableAssignments}, the process's environment
+   * and the {@code .env} file next to it, in that order of precedence.
    *
-   * @param arguments variable definitions of the form {@code NAME=value}
+   * @param variableAssignments variable definitions of the form {@code NAME=value}
    * @throws IOException if a file cannot be read
    * @throws UserError if the file contains an invalid or unsupported setting; the message gives its
    *     location
    */
-  public static ComposeFile read(Path file, List<String> arguments) throws IOException {
-    return of(file, YamlNode.read(file).mapping("a Compose file", List.of()), arguments);
+  public static ComposeFile read(Path file, List<String> variableAssignments) throws IOException {
+    return of(file, YamlNode.read(file).mapping("a Compose file", List.of()), variableAssignments);
   }
 
-  private static ComposeFile of(Path file, YamlNode.Mapping content, List<String> arguments)
-      throws IOException {
-    for (YamlNode.Entry service : content.childMapping(SERVICES, List.of()).entries().values()) {
+  private static ComposeFile of(
+      Path file, YamlNode.Mapping content, List<String> variableAssignments) throws IOException {
+    for (YamlNode.Entry service :
+        content.childMapping(SERVICES_KEY, List.of()).entries().values()) {
       if (service.value() instanceof YamlNode.Mapping keys && keys.value("program").isPresent()) {
         throw new UserError(
             service.location(),
@@ -102,23 +103,23 @@ public record ComposeFile(
       }
     }
     for (Map.Entry<String, YamlNode.Entry> key : content.entries().entrySet()) {
-      if (!KEYS.contains(key.getKey()) && !key.getKey().startsWith("x-")) {
+      if (!TOP_LEVEL_KEYS.contains(key.getKey()) && !key.getKey().startsWith("x-")) {
         throw new UserError(
             key.getValue().location(),
             "unsupported top-level key '"
                 + key.getKey()
                 + "'"
-                + NearestName.hint(key.getKey(), KEYS));
+                + NearestName.hint(key.getKey(), TOP_LEVEL_KEYS));
       }
     }
-    Path directory = directory(file);
+    Path directory = parentDirectory(file);
     Warnings warnings = new Warnings();
-    Variables environment = variables(directory, arguments, warnings);
-    String project = project(content, directory, environment);
+    Variables environment = loadVariables(directory, variableAssignments, warnings);
+    String project = projectName(content, directory, environment);
     Variables variables =
         new Variables(Map.of(PROJECT_VARIABLE, project), warnings)
             .withDefaults(environment.values());
-    YamlNode.Mapping settings = content.childMapping(EXTENSION, List.of());
+    YamlNode.Mapping settings = content.childMapping(FAULTLINE_EXTENSION_KEY, List.of());
     NetworkReader networks =
         new NetworkReader(project, interpolatedSection(content, "networks", variables), warnings);
     MountReader volumes =
@@ -144,7 +145,7 @@ public record ComposeFile(
         warnings.lines());
   }
 
-  private static String project(YamlNode.Mapping content, Path directory, Variables variables) {
+  private static String projectName(YamlNode.Mapping content, Path directory, Variables variables) {
     return Optional.ofNullable(variables.values().get(PROJECT_VARIABLE))
         .filter(name -> !name.isEmpty())
         .or(() ->
@@ -165,11 +166,11 @@ public record ComposeFile(
     Map<String, List<String>> containers = new LinkedHashMap<>();
     Set<String> inactive = new LinkedHashSet<>();
     for (Map.Entry<String, YamlNode.Entry> entry :
-        content.childMapping(SERVICES, List.of()).entries().entrySet()) {
+        content.childMapping(SERVICES_KEY, List.of()).entries().entrySet()) {
       String name = entry.getKey();
       YamlNode.Mapping config =
           definitions.resolve(new YamlNode.Text(entry.getValue().location(), name));
-      if (isActive(config, reader.variables())) {
+      if (isEnabledByProfiles(config, reader.variables())) {
         active.put(name, config);
         containers.put(
             name,
@@ -179,7 +180,7 @@ public record ComposeFile(
         inactive.add(name);
       }
     }
-    YamlNode.Mapping settings = content.childMapping(EXTENSION, List.of());
+    YamlNode.Mapping settings = content.childMapping(FAULTLINE_EXTENSION_KEY, List.of());
     Set<String> clients = clients(settings, active.keySet());
     checkRoles(settings, Sets.union(active.keySet(), inactive), clients);
     Dependencies dependencies = new Dependencies(containers, inactive, reader.warnings());
@@ -194,7 +195,7 @@ public record ComposeFile(
               containers.getOrDefault(name, List.of()),
               ServiceReader.tcpPorts(config),
               hasClients));
-      Map<String, Integer> ports = ports(hasClients ? settings : roleKeys(settings, name));
+      Map<String, Integer> ports = portsByName(hasClients ? settings : roleKeys(settings, name));
       for (Service service : reader.read(name, config, dependencies.of(name, config), ports)) {
         if (services.put(service.name(), service) != null) {
           throw config.error(
@@ -219,7 +220,7 @@ public record ComposeFile(
   /** Returns the services that get clients: those that the file names, or else all. */
   private static Set<String> clients(YamlNode.Mapping settings, Set<String> services) {
     Set<String> named = new LinkedHashSet<>();
-    for (YamlNode.Text name : settings.list(CLIENTS)) {
+    for (YamlNode.Text name : settings.list(CLIENTS_KEY)) {
       if (!services.contains(name.value())) {
         throw name.error(
             "unknown service '"
@@ -232,14 +233,14 @@ public record ComposeFile(
     return named.isEmpty() ? services : named;
   }
 
-  private static Path directory(Path file) {
+  private static Path parentDirectory(Path file) {
     return Optional.ofNullable(file.toAbsolutePath().normalize().getParent()).orElse(Path.of("/"));
   }
 
-  private static Variables variables(Path directory, List<String> arguments, Warnings warnings)
-      throws IOException {
+  private static Variables loadVariables(
+      Path directory, List<String> variableAssignments, Warnings warnings) throws IOException {
     Map<String, String> overrides = new LinkedHashMap<>();
-    for (String argument : arguments) {
+    for (String argument : variableAssignments) {
       String[] parts = argument.split("=", 2);
       if (parts.length < 2) {
         throw new UserError(
@@ -267,16 +268,16 @@ public record ComposeFile(
     return variables.interpolate(section(content, key)).mapping("'" + key + "'", List.of());
   }
 
-  private static Map<String, Integer> ports(YamlNode.Mapping settings) {
+  private static Map<String, Integer> portsByName(YamlNode.Mapping settings) {
     Map<String, Integer> ports = new LinkedHashMap<>();
     settings
         .childMapping("ports", List.of())
         .texts()
-        .forEach((name, port) -> ports.put(name, ContainerSettings.integer(port)));
+        .forEach((name, port) -> ports.put(name, ContainerSettings.parseInteger(port)));
     return ports;
   }
 
-  private static boolean isActive(YamlNode.Mapping service, Variables variables) {
+  private static boolean isEnabledByProfiles(YamlNode.Mapping service, Variables variables) {
     List<String> profiles = service.list("profiles").stream().map(YamlNode.Text::value).toList();
     List<String> activeProfiles =
         Arrays.asList(variables.values().getOrDefault(PROFILES_VARIABLE, "").split("\\s*,\\s*"));
@@ -288,12 +289,12 @@ public record ComposeFile(
   /** Returns the services as one system under test. */
   public SystemDescription system(ClassLoader loader) throws IOException {
     Map<String, YamlNode.Entry> systemKeys = new LinkedHashMap<>(settings.entries());
-    systemKeys.keySet().removeAll(List.of(SETUP_COMPLETE, CLIENTS, ROLES));
+    systemKeys.keySet().removeAll(List.of(SETUP_COMPLETE_KEY, CLIENTS_KEY, ROLES_KEY));
     ComposeProject project =
         new ComposeProject(
             services,
             groups,
-            settings.value(SETUP_COMPLETE).map(ContainerSettings::isTrue),
+            settings.value(SETUP_COMPLETE_KEY).map(ContainerSettings::isTrue),
             warnings);
     return new ServiceRoles(this, project, loader)
         .describe(new YamlNode.Mapping(settings.location(), systemKeys));
@@ -301,14 +302,14 @@ public record ComposeFile(
 
   /** Returns the keys that describe a {@code service} which gets no clients; there may be none. */
   static YamlNode.Mapping roleKeys(YamlNode.Mapping settings, String service) {
-    return settings.childMapping(ROLES, List.of()).childMapping(service, List.of());
+    return settings.childMapping(ROLES_KEY, List.of()).childMapping(service, List.of());
   }
 
   /** Requires that {@code roles} describes only services that get no clients. */
   private static void checkRoles(
       YamlNode.Mapping settings, Set<String> services, Set<String> clients) {
     settings
-        .childMapping(ROLES, List.of())
+        .childMapping(ROLES_KEY, List.of())
         .entries()
         .forEach((name, role) -> {
           if (!services.contains(name)) {

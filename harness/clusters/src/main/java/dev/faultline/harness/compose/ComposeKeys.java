@@ -79,7 +79,7 @@ final class ComposeKeys {
   static List<String> known() {
     List<String> known = new ArrayList<>(SUPPORTED);
     known.addAll(IGNORED);
-    known.addAll(ContainerSettings.keys());
+    known.addAll(ContainerSettings.supportedKeys());
     return known;
   }
 

@@ -37,11 +37,11 @@ final class ContainerSettings {
       new LinkedHashMap<>();
 
   static {
-    PARSERS.put("user", textSetting(CreateContainerCmd::withUser));
-    PARSERS.put("working_dir", textSetting(CreateContainerCmd::withWorkingDir));
-    PARSERS.put("stop_signal", textSetting(CreateContainerCmd::withStopSignal));
-    PARSERS.put("tty", flagSetting(CreateContainerCmd::withTty));
-    PARSERS.put("stdin_open", flagSetting(CreateContainerCmd::withStdinOpen));
+    PARSERS.put("user", textSettingParser(CreateContainerCmd::withUser));
+    PARSERS.put("working_dir", textSettingParser(CreateContainerCmd::withWorkingDir));
+    PARSERS.put("stop_signal", textSettingParser(CreateContainerCmd::withStopSignal));
+    PARSERS.put("tty", booleanSettingParser(CreateContainerCmd::withTty));
+    PARSERS.put("stdin_open", booleanSettingParser(CreateContainerCmd::withStdinOpen));
     PARSERS.put(
         "healthcheck",
         value -> {
@@ -62,42 +62,49 @@ final class ContainerSettings {
         "group_add",
         hostSetting((value, host) -> host.withGroupAdd(stringList("group_add", value))));
     PARSERS.put(
-        "cap_add", hostSetting((value, host) -> host.withCapAdd(capabilities("cap_add", value))));
+        "cap_add",
+        hostSetting((value, host) -> host.withCapAdd(parseCapabilities("cap_add", value))));
     PARSERS.put(
         "cap_drop",
-        hostSetting((value, host) -> host.withCapDrop(capabilities("cap_drop", value))));
+        hostSetting((value, host) -> host.withCapDrop(parseCapabilities("cap_drop", value))));
     PARSERS.put(
         "security_opt",
         hostSetting((value, host) -> host.withSecurityOpts(stringList("security_opt", value))));
     PARSERS.put("privileged", hostSetting((value, host) -> host.withPrivileged(isTrue(value))));
     PARSERS.put("read_only", hostSetting((value, host) -> host.withReadonlyRootfs(isTrue(value))));
     PARSERS.put("init", hostSetting((value, host) -> host.withInit(isTrue(value))));
-    PARSERS.put("shm_size", hostSetting((value, host) -> host.withShmSize(bytes(value))));
-    PARSERS.put("mem_limit", hostSetting((value, host) -> host.withMemory(bytes(value))));
+    PARSERS.put("shm_size", hostSetting((value, host) -> host.withShmSize(sizeBytes(value))));
+    PARSERS.put("mem_limit", hostSetting((value, host) -> host.withMemory(sizeBytes(value))));
     PARSERS.put(
         "memswap_limit",
         hostSetting((value, host) ->
-            host.withMemorySwap(scalar(value).value().equals("-1") ? -1 : bytes(value))));
+            host.withMemorySwap(
+                requireScalar(value).value().equals("-1") ? -1 : sizeBytes(value))));
     PARSERS.put(
-        "mem_reservation", hostSetting((value, host) -> host.withMemoryReservation(bytes(value))));
+        "mem_reservation",
+        hostSetting((value, host) -> host.withMemoryReservation(sizeBytes(value))));
     PARSERS.put(
         "mem_swappiness",
-        hostSetting((value, host) -> host.withMemorySwappiness((long) number(value))));
-    PARSERS.put("cpu_shares", hostSetting((value, host) -> host.withCpuShares(integer(value))));
+        hostSetting((value, host) -> host.withMemorySwappiness((long) parseNumber(value))));
     PARSERS.put(
-        "cpu_period", hostSetting((value, host) -> host.withCpuPeriod((long) number(value))));
-    PARSERS.put("cpu_quota", hostSetting((value, host) -> host.withCpuQuota((long) number(value))));
-    PARSERS.put("sysctls", hostSetting((value, host) -> host.withSysctls(containerSysctls(value))));
+        "cpu_shares", hostSetting((value, host) -> host.withCpuShares(parseInteger(value))));
+    PARSERS.put(
+        "cpu_period", hostSetting((value, host) -> host.withCpuPeriod((long) parseNumber(value))));
+    PARSERS.put(
+        "cpu_quota", hostSetting((value, host) -> host.withCpuQuota((long) parseNumber(value))));
+    PARSERS.put(
+        "sysctls", hostSetting((value, host) -> host.withSysctls(nonNetworkSysctls(value))));
     PARSERS.put(
         "runtime",
         hostSetting((value, host) ->
-            host.withRuntime(scalar(value).choice(List.of("runc"), item -> item))));
+            host.withRuntime(requireScalar(value).choice(List.of("runc"), item -> item))));
     PARSERS.put(
-        "pids_limit", hostSetting((value, host) -> host.withPidsLimit((long) number(value))));
+        "pids_limit", hostSetting((value, host) -> host.withPidsLimit((long) parseNumber(value))));
     PARSERS.put(
-        "cpus", hostSetting((value, host) -> host.withNanoCPUs(Math.round(number(value) * 1e9))));
+        "cpus",
+        hostSetting((value, host) -> host.withNanoCPUs(Math.round(parseNumber(value) * 1e9))));
     PARSERS.put("ulimits", hostSetting((value, host) -> host.withUlimits(ulimits(value))));
-    PARSERS.put("tmpfs", hostSetting((value, host) -> host.withTmpFs(tmpfs(value))));
+    PARSERS.put("tmpfs", hostSetting((value, host) -> host.withTmpFs(tmpfsOptionsByPath(value))));
     PARSERS.put(
         "stop_grace_period",
         value -> {
@@ -116,7 +123,7 @@ final class ContainerSettings {
 
   private ContainerSettings() {}
 
-  static Set<String> keys() {
+  static Set<String> supportedKeys() {
     return PARSERS.keySet();
   }
 
@@ -134,14 +141,15 @@ final class ContainerSettings {
     return create -> all.forEach(setting -> setting.accept(create));
   }
 
-  private static Function<YamlNode, Consumer<CreateContainerCmd>> textSetting(TextSetting setting) {
+  private static Function<YamlNode, Consumer<CreateContainerCmd>> textSettingParser(
+      TextSetting setting) {
     return value -> {
-      String text = scalar(value).value();
+      String text = requireScalar(value).value();
       return create -> setting.set(create, text);
     };
   }
 
-  private static Function<YamlNode, Consumer<CreateContainerCmd>> flagSetting(
+  private static Function<YamlNode, Consumer<CreateContainerCmd>> booleanSettingParser(
       BiFunction<CreateContainerCmd, Boolean, CreateContainerCmd> setting) {
     return value -> {
       boolean isTrue = isTrue(value);
@@ -162,7 +170,7 @@ final class ContainerSettings {
     };
   }
 
-  static YamlNode.Text scalar(YamlNode value) {
+  static YamlNode.Text requireScalar(YamlNode value) {
     if (value instanceof YamlNode.Text text) {
       return text;
     }
@@ -189,13 +197,13 @@ final class ContainerSettings {
   }
 
   /** The engine refuses parameters that are not namespaced, so none can affect the host. */
-  private static Map<String, String> containerSysctls(YamlNode value) {
+  private static Map<String, String> nonNetworkSysctls(YamlNode value) {
     Map<String, String> sysctls = stringMap(value);
     sysctls.keySet().removeIf(ContainerSettings::isNetworkSysctl);
     return sysctls;
   }
 
-  private static Capability[] capabilities(String key, YamlNode value) {
+  private static Capability[] parseCapabilities(String key, YamlNode value) {
     List<Capability> all = new ArrayList<>();
     for (String item : stringList(key, value)) {
       try {
@@ -208,43 +216,44 @@ final class ContainerSettings {
   }
 
   static boolean isTrue(YamlNode value) {
-    return switch (scalar(value).value().toLowerCase(Locale.ROOT)) {
+    return switch (requireScalar(value).value().toLowerCase(Locale.ROOT)) {
       case "true", "yes", "y", "on" -> true;
       case "false", "no", "n", "off", "" -> false;
       default ->
-          throw value.error("'" + scalar(value).value() + "' is not a boolean; use true or false");
+          throw value.error(
+              "'" + requireScalar(value).value() + "' is not a boolean; use true or false");
     };
   }
 
-  static double number(YamlNode value) {
+  static double parseNumber(YamlNode value) {
     try {
-      return Double.parseDouble(scalar(value).value());
+      return Double.parseDouble(requireScalar(value).value());
     } catch (NumberFormatException unused) {
-      throw value.error("'" + scalar(value).value() + "' is not a number");
+      throw value.error("'" + requireScalar(value).value() + "' is not a number");
     }
   }
 
-  static int integer(YamlNode value) {
-    double number = number(value);
+  static int parseInteger(YamlNode value) {
+    double number = parseNumber(value);
     if (number != (int) number) {
-      throw value.error("'" + scalar(value).value() + "' is not a whole number");
+      throw value.error("'" + requireScalar(value).value() + "' is not a whole number");
     }
     return (int) number;
   }
 
   /** Parses permission bits: octal after {@code 0} or {@code 0o} as in YAML, otherwise decimal. */
   static int fileMode(YamlNode value) {
-    String text = scalar(value).value();
+    String text = requireScalar(value).value();
     return text.matches("0o?[0-7]{1,4}")
         ? Integer.parseInt(text.replace("o", ""), 8)
-        : integer(value);
+        : parseInteger(value);
   }
 
-  static long bytes(YamlNode value) {
-    Matcher parts = SIZE.matcher(scalar(value).value().toLowerCase(Locale.ROOT).strip());
+  static long sizeBytes(YamlNode value) {
+    Matcher parts = SIZE.matcher(requireScalar(value).value().toLowerCase(Locale.ROOT).strip());
     if (!parts.matches()) {
       throw value.error(
-          "'" + scalar(value).value() + "' is not a valid size; write it like 64m or 1gb");
+          "'" + requireScalar(value).value() + "' is not a valid size; write it like 64m or 1gb");
     }
     int power = "bkmgt".indexOf(parts.group(2));
     return Math.round(Double.parseDouble(parts.group(1)) * (1L << (10 * Math.max(0, power))));
@@ -252,7 +261,7 @@ final class ContainerSettings {
 
   /** Parses a duration such as {@code 1m30s}. */
   static Duration duration(YamlNode value) {
-    String text = scalar(value).value().strip();
+    String text = requireScalar(value).value().strip();
     if (text.equals("0")) {
       return Duration.ZERO;
     }
@@ -284,7 +293,7 @@ final class ContainerSettings {
         .entries()
         .forEach((name, limit) -> {
           if (limit.value() instanceof YamlNode.Text text) {
-            limits.add(new Ulimit(name, (long) number(text), (long) number(text)));
+            limits.add(new Ulimit(name, (long) parseNumber(text), (long) parseNumber(text)));
           } else {
             YamlNode.Mapping softAndHard =
                 limit.value().mapping("a limit", List.of("soft", "hard"));
@@ -292,11 +301,11 @@ final class ContainerSettings {
                 new Ulimit(
                     name,
                     (long)
-                        number(
+                        parseNumber(
                             softAndHard.required(
                                 "soft", "a ulimit needs both soft and hard, or a single number")),
                     (long)
-                        number(
+                        parseNumber(
                             softAndHard.required(
                                 "hard", "a ulimit needs both soft and hard, or a single number"))));
           }
@@ -304,7 +313,7 @@ final class ContainerSettings {
     return limits;
   }
 
-  private static Map<String, String> tmpfs(YamlNode value) {
+  private static Map<String, String> tmpfsOptionsByPath(YamlNode value) {
     Map<String, String> mounts = new LinkedHashMap<>();
     for (String item : stringList("tmpfs", value)) {
       int colon = item.indexOf(':');
@@ -346,7 +355,7 @@ final class ContainerSettings {
     config.value("interval").ifPresent(time -> check.withInterval(duration(time).toNanos()));
     config.value("timeout").ifPresent(time -> check.withTimeout(duration(time).toNanos()));
     config.value("start_period").ifPresent(time -> check.withStartPeriod(duration(time).toNanos()));
-    config.value("retries").ifPresent(retries -> check.withRetries((int) number(retries)));
+    config.value("retries").ifPresent(retries -> check.withRetries((int) parseNumber(retries)));
     return check;
   }
 }

@@ -27,7 +27,7 @@ record Dependencies(Map<String, List<String>> containers, Set<String> inactive, 
         throw link.error(
             "link aliases are not supported; use 'aliases' under the linked service's 'networks'");
       }
-      containersOf(service, link.value(), link.location())
+      requireContainersOfDependency(service, link.value(), link.location())
           .forEach(container -> dependencies.put(container, Milestone.STARTED));
     }
     config
@@ -44,25 +44,27 @@ record Dependencies(Map<String, List<String>> containers, Set<String> inactive, 
           Milestone milestone =
               settings
                   .text("condition")
-                  .map(text -> text.choice(List.of(Milestone.values()), Dependencies::label))
+                  .map(text ->
+                      text.choice(List.of(Milestone.values()), Dependencies::composeConditionName))
                   .orElse(Milestone.STARTED);
           if (!inactive.contains(other)
               || settings.value("required").map(ContainerSettings::isTrue).orElse(true)) {
-            containersOf(service, other, entry.location())
+            requireContainersOfDependency(service, other, entry.location())
                 .forEach(container -> dependencies.put(container, milestone));
           }
         });
     return dependencies;
   }
 
-  private List<String> containersOf(String service, String dependency, String location) {
+  private List<String> requireContainersOfDependency(
+      String dependentService, String dependency, String sourceLocation) {
     List<String> names = containers.get(dependency);
     if (names == null) {
       throw new UserError(
-          location,
+          sourceLocation,
           "%s depends on '%s', which %s"
               .formatted(
-                  service,
+                  dependentService,
                   dependency,
                   inactive.contains(dependency)
                       ? "is in an inactive profile; enable that profile with COMPOSE_PROFILES"
@@ -72,7 +74,7 @@ record Dependencies(Map<String, List<String>> containers, Set<String> inactive, 
     return names;
   }
 
-  private static String label(Milestone milestone) {
+  private static String composeConditionName(Milestone milestone) {
     return switch (milestone) {
       case STARTED -> "service_started";
       case HEALTHY -> "service_healthy";
@@ -82,13 +84,14 @@ record Dependencies(Map<String, List<String>> containers, Set<String> inactive, 
 
   /** Returns whether {@code container} depends on itself, directly or through others. */
   static boolean isInCycle(String container, Map<String, Service> services) {
-    return waitsFor(container, container, services, new HashSet<>());
+    return dependsOnTransitively(container, container, services, new HashSet<>());
   }
 
-  private static boolean waitsFor(
+  private static boolean dependsOnTransitively(
       String container, String target, Map<String, Service> services, Set<String> seen) {
     return Objects.requireNonNull(services.get(container)).startsAfter().keySet().stream()
         .anyMatch(other ->
-            other.equals(target) || (seen.add(other) && waitsFor(other, target, services, seen)));
+            other.equals(target)
+                || (seen.add(other) && dependsOnTransitively(other, target, services, seen)));
   }
 }

@@ -34,7 +34,7 @@ record Deployment(int replicas, RestartPolicy restart, Map<String, YamlNode.Entr
     return new Deployment(
         replicas(service, deploy),
         deploy.value("restart_policy").isPresent()
-            ? restartPolicy(deploy, warnings)
+            ? readDeployRestartPolicy(deploy, warnings)
             : service.text("restart").map(Deployment::restart).orElse(RestartPolicy.NEVER),
         limits(deploy, warnings));
   }
@@ -44,11 +44,11 @@ record Deployment(int replicas, RestartPolicy restart, Map<String, YamlNode.Entr
     if (configured.isEmpty()) {
       return 1;
     }
-    int replicas = ContainerSettings.integer(configured.get());
+    int replicas = ContainerSettings.parseInteger(configured.get());
     if (replicas < 0 || replicas > MAX_REPLICAS) {
       throw configured.get().error("the number of replicas must be from 0 to " + MAX_REPLICAS);
     }
-    if (service.value("scale").map(ContainerSettings::integer).orElse(replicas) != replicas) {
+    if (service.value("scale").map(ContainerSettings::parseInteger).orElse(replicas) != replicas) {
       throw configured.get().error("'replicas' differs from 'scale'; remove one of them");
     }
     if (replicas > 1 && service.value("container_name").isPresent()) {
@@ -57,7 +57,7 @@ record Deployment(int replicas, RestartPolicy restart, Map<String, YamlNode.Entr
     return replicas;
   }
 
-  private static RestartPolicy restartPolicy(YamlNode.Mapping deploy, Warnings warnings) {
+  private static RestartPolicy readDeployRestartPolicy(YamlNode.Mapping deploy, Warnings warnings) {
     YamlNode.Mapping policy =
         warnings.checkChild(
             deploy,
@@ -66,21 +66,25 @@ record Deployment(int replicas, RestartPolicy restart, Map<String, YamlNode.Entr
             List.of("window"));
     return new RestartPolicy(
         policy.text("condition").map(text -> condition(text, text.value())).orElse(Condition.ANY),
-        policy.value("max_attempts").map(ContainerSettings::integer).orElse(0),
+        policy.value("max_attempts").map(ContainerSettings::parseInteger).orElse(0),
         policy.value("delay").map(ContainerSettings::duration).orElse(RestartPolicy.DEFAULT_DELAY));
   }
 
+  /** Parses a service's {@code restart} value, such as {@code on-failure:3}. */
   private static RestartPolicy restart(YamlNode.Text text) {
     String[] parts = text.value().split(":", 2);
     return new RestartPolicy(
         condition(text, parts[0]),
         parts.length == 2
-            ? ContainerSettings.integer(new YamlNode.Text(text.location(), parts[1]))
+            ? ContainerSettings.parseInteger(new YamlNode.Text(text.location(), parts[1]))
             : 0,
         RestartPolicy.DEFAULT_DELAY);
   }
 
-  /** Docker Compose accepts the words of either key in both. */
+  /**
+   * Parses a value of {@code restart} or {@code restart_policy.condition}. Docker Compose accepts
+   * the values of either key in both.
+   */
   private static Condition condition(YamlNode.Text text, String label) {
     return switch (label) {
       case "no", "none", "false" -> Condition.NONE;
@@ -93,6 +97,10 @@ record Deployment(int replicas, RestartPolicy restart, Map<String, YamlNode.Entr
     };
   }
 
+  /**
+   * Reads {@code deploy.resources}, keyed by the equivalent service keys, such as {@code
+   * mem_limit}.
+   */
   private static Map<String, YamlNode.Entry> limits(YamlNode.Mapping deploy, Warnings warnings) {
     YamlNode.Mapping resources =
         warnings.checkChild(

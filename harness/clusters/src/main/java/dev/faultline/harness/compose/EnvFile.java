@@ -56,18 +56,19 @@ final class EnvFile {
     Matcher key = KEY.matcher(text);
     while (position < text.length()) {
       if (skipped.region(position, text.length()).lookingAt()) {
-        advance(skipped.end());
+        advanceTo(skipped.end());
         continue;
       }
-      String location = file + ":" + line;
+      String sourceLocation = file + ":" + line;
       if (!key.region(position, text.length()).lookingAt()) {
-        throw new UserError(location, "'" + restOfLine() + "' must have the form NAME=value");
+        throw new UserError(
+            sourceLocation, "'" + consumeRestOfLine() + "' must have the form NAME=value");
       }
-      advance(key.end());
+      advanceTo(key.end());
       String value =
           key.group(2) == null
               ? variables.values().get(key.group(1))
-              : readValue(variables.withDefaults(values), location);
+              : readValue(variables.withDefaults(values), sourceLocation);
       if (value != null) {
         values.put(key.group(1), value);
       }
@@ -76,18 +77,19 @@ final class EnvFile {
   }
 
   /** Single-quoted text is literal. Double-quoted text has escapes, and is interpolated. */
-  private String readValue(Variables variables, String location) {
+  private String readValue(Variables variables, String sourceLocation) {
     if (text.startsWith("'", position)) {
-      return readQuoted(location);
+      return readQuoted(sourceLocation);
     }
     if (text.startsWith("\"", position)) {
       return variables.interpolate(
           ESCAPE
-              .matcher(readQuoted(location))
+              .matcher(readQuoted(sourceLocation))
               .replaceAll(escape -> Matcher.quoteReplacement(unescape(escape.group(1)))),
-          location);
+          sourceLocation);
     }
-    return variables.interpolate(restOfLine().split(" #", 2)[0].stripTrailing(), location);
+    return variables.interpolate(
+        consumeRestOfLine().split(" #", 2)[0].stripTrailing(), sourceLocation);
   }
 
   private static String unescape(String escape) {
@@ -99,13 +101,13 @@ final class EnvFile {
   }
 
   /** Reads up to the closing quote, which may be on a later line. Unescapes only that quote. */
-  private String readQuoted(String location) {
+  private String readQuoted(String sourceLocation) {
     char quote = text.charAt(position);
     StringBuilder value = new StringBuilder();
     for (int i = position + 1; i < text.length(); i++) {
       char next = text.charAt(i);
       if (next == quote) {
-        advance(i + 1);
+        advanceTo(i + 1);
         return value.toString();
       }
       if (next == '\\' && i + 1 < text.length()) {
@@ -115,18 +117,18 @@ final class EnvFile {
         value.append(next);
       }
     }
-    throw new UserError(location, "this quote is never closed");
+    throw new UserError(sourceLocation, "this quote is never closed");
   }
 
-  private String restOfLine() {
+  private String consumeRestOfLine() {
     int end = text.indexOf('\n', position);
     String rest = text.substring(position, end < 0 ? text.length() : end);
-    advance(position + rest.length());
+    advanceTo(position + rest.length());
     return rest;
   }
 
-  private void advance(int to) {
-    for (; position < to; position++) {
+  private void advanceTo(int newPosition) {
+    for (; position < newPosition; position++) {
       line += text.charAt(position) == '\n' ? 1 : 0;
     }
   }

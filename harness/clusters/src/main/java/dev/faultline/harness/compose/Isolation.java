@@ -26,7 +26,7 @@ record Isolation(boolean hostAccess, long maxCopyBytes) {
         settings.value("host-access").filter(ContainerSettings::isTrue).isPresent(),
         settings
             .value("max-copy-size")
-            .map(ContainerSettings::bytes)
+            .map(ContainerSettings::sizeBytes)
             .orElse(DEFAULT_MAX_COPY_BYTES));
   }
 
@@ -49,6 +49,10 @@ record Isolation(boolean hostAccess, long maxCopyBytes) {
     return true;
   }
 
+  /**
+   * Returns whether the path is the root, {@code /run}, or in {@code /proc}, {@code /sys} or {@code
+   * /dev}, except {@code /dev/shm}.
+   */
   private static boolean isSystemPath(Path path) {
     return path.getParent() == null
         || path.equals(Path.of("/run"))

@@ -39,7 +39,7 @@ record MountReader(Path directory, YamlNode.Mapping volumes, Warnings warnings) 
     String target =
         entry instanceof YamlNode.Mapping mapping
             ? mapping.required("target", "set it to the path inside the container").value()
-            : ShortSyntax.parse(ContainerSettings.scalar(entry).value()).target();
+            : ShortSyntax.parse(ContainerSettings.requireScalar(entry).value()).target();
     return target.replaceFirst("(?<=.)/+$", "");
   }
 
@@ -54,7 +54,7 @@ record MountReader(Path directory, YamlNode.Mapping volumes, Warnings warnings) 
   ServiceMount read(YamlNode entry, Isolation isolation) {
     return entry instanceof YamlNode.Mapping mapping
         ? readLongSyntax(mapping, isolation)
-        : readShortSyntax(ContainerSettings.scalar(entry), isolation);
+        : readShortSyntax(ContainerSettings.requireScalar(entry), isolation);
   }
 
   ServiceMount readOnlyBind(YamlNode entry, Path path, String target, Isolation isolation) {
@@ -74,7 +74,9 @@ record MountReader(Path directory, YamlNode.Mapping volumes, Warnings warnings) 
     Source source =
         name.isEmpty()
             ? new Source(Kind.ANONYMOUS_VOLUME, "")
-            : name.matches("(?s)[./~].*") ? hostPath(entry, name, target) : volume(entry, name);
+            : name.matches("(?s)[./~].*")
+                ? resolveHostPathSource(entry, name, target)
+                : resolveNamedVolume(entry, name);
     List<String> modes = List.of(parts.mode().split(","));
     for (String mode : modes) {
       if (!List.of("", "ro", "rw", "nocopy").contains(mode)) {
@@ -108,11 +110,12 @@ record MountReader(Path directory, YamlNode.Mapping volumes, Warnings warnings) 
         switch (type.value()) {
           case "tmpfs" -> new Source(Kind.TMPFS, "");
           case "bind" ->
-              hostPath(entry, entry.required("source", "set it to a host path").value(), target);
+              resolveHostPathSource(
+                  entry, entry.required("source", "set it to a host path").value(), target);
           case "volume" ->
               entry
                   .text("source")
-                  .map(name -> volume(entry, name.value()))
+                  .map(name -> resolveNamedVolume(entry, name.value()))
                   .orElse(new Source(Kind.ANONYMOUS_VOLUME, ""));
           default ->
               throw type.error(type.invalidChoiceMessage(List.of("bind", "volume", "tmpfs")));
@@ -125,9 +128,12 @@ record MountReader(Path directory, YamlNode.Mapping volumes, Warnings warnings) 
     }
     Options options =
         new Options(
-            volume.text("subpath").map(text -> subpath(text, source)).orElse(""),
+            volume
+                .text("subpath")
+                .map(text -> validateAndNormalizeSubpath(text, source))
+                .orElse(""),
             volume.value("nocopy").filter(ContainerSettings::isTrue).isPresent(),
-            tmpfs.value("size").map(ContainerSettings::bytes).orElse(0L),
+            tmpfs.value("size").map(ContainerSettings::sizeBytes).orElse(0L),
             tmpfs.value("mode").map(ContainerSettings::fileMode).orElse(0));
     return mount(entry, source, target, readOnly, options, isolation);
   }
@@ -135,7 +141,7 @@ record MountReader(Path directory, YamlNode.Mapping volumes, Warnings warnings) 
   /**
    * Other volumes hold copies of the user's files, in which a symbolic link could lead anywhere.
    */
-  private static String subpath(YamlNode.Text text, Source source) {
+  private static String validateAndNormalizeSubpath(YamlNode.Text text, Source source) {
     Path path = Path.of(text.value()).normalize();
     if (source.kind() != Kind.VOLUME) {
       throw text.error("'subpath' is supported only for named volumes that the run creates");
@@ -146,6 +152,10 @@ record MountReader(Path directory, YamlNode.Mapping volumes, Warnings warnings) 
     return path.toString();
   }
 
+  /**
+   * Creates the mount. A host path that cannot be copied becomes a {@code HOST_RESOURCE}, or is
+   * rejected if {@code isolation} forbids that.
+   */
   private static ServiceMount mount(
       YamlNode entry,
       Source source,
@@ -161,7 +171,7 @@ record MountReader(Path directory, YamlNode.Mapping volumes, Warnings warnings) 
         : mount;
   }
 
-  private Source volume(YamlNode entry, String name) {
+  private Source resolveNamedVolume(YamlNode entry, String name) {
     Map<String, YamlNode.Entry> declared = volumes.entries();
     if (!declared.containsKey(name)) {
       throw entry.error(
@@ -199,7 +209,7 @@ record MountReader(Path directory, YamlNode.Mapping volumes, Warnings warnings) 
     return new Source(Kind.BOUND_VOLUME, resolve(device).toString());
   }
 
-  private Source hostPath(YamlNode entry, String source, String target) {
+  private Source resolveHostPathSource(YamlNode entry, String source, String target) {
     Path path = resolve(source);
     String name = String.valueOf(path.getFileName());
     if (Files.notExists(path) && name.matches(".+\\.\\w+") && Path.of(target).endsWith(name)) {

@@ -23,17 +23,17 @@ final class NetworkReader {
   private final String project;
   private final Warnings warnings;
   private final Map<String, YamlNode.Mapping> networks = new LinkedHashMap<>();
-  private final List<StaticAddress> addresses = new ArrayList<>();
+  private final List<StaticAddress> reservedAddresses = new ArrayList<>();
 
   /** Creates a reader for a file whose top-level {@code networks} are {@code declared}. */
   NetworkReader(String project, YamlNode.Mapping declared, Warnings warnings) {
     this.project = project;
     this.warnings = warnings;
     networks.put(DEFAULT, new YamlNode.Mapping(declared.location(), Map.of()));
-    declared.entries().forEach((name, entry) -> networks.put(name, check(entry.value())));
+    declared.entries().forEach((name, entry) -> networks.put(name, validateNetwork(entry.value())));
   }
 
-  private YamlNode.Mapping check(YamlNode declared) {
+  private YamlNode.Mapping validateNetwork(YamlNode declared) {
     YamlNode.Mapping network =
         warnings.check(
             declared,
@@ -78,21 +78,22 @@ final class NetworkReader {
     Optional<StaticAddress> address = Optional.empty();
     for (Map.Entry<String, YamlNode.Entry> entry :
         config.childMapping("networks", List.of()).entries().entrySet()) {
-      YamlNode.Mapping network = network(entry.getKey(), entry.getValue().location());
+      YamlNode.Mapping network =
+          requireDeclaredNetwork(entry.getKey(), entry.getValue().location());
       YamlNode.Mapping attachment = attachment(entry.getValue().value());
       Set<String> aliases = new LinkedHashSet<>(commonNames);
       attachment.list("aliases").forEach(alias -> aliases.add(alias.value()));
       names.put(entry.getKey(), aliases);
       Optional<YamlNode.Text> configured = attachment.text("ipv4_address");
       if (configured.isPresent()) {
-        address = Optional.of(reserve(configured.get(), network));
+        address = Optional.of(reserveStaticAddress(configured.get(), network));
       }
     }
     if (names.isEmpty()) {
       names.put(DEFAULT, commonNames);
     }
     names.forEach((network, aliases) ->
-        List.copyOf(aliases).forEach(name -> aliases.add(name + "." + dockerName(network))));
+        List.copyOf(aliases).forEach(name -> aliases.add(name + "." + dockerNetworkName(network))));
     Map<String, String> sysctls =
         ContainerSettings.stringMap(config.childMapping("sysctls", List.of()));
     sysctls.keySet().removeIf(name -> !ContainerSettings.isNetworkSysctl(name));
@@ -105,6 +106,7 @@ final class NetworkReader {
         address);
   }
 
+  /** Validates and returns a service's settings for one of its networks. */
   private YamlNode.Mapping attachment(YamlNode configured) {
     if (configured instanceof YamlNode.Mapping mapping) {
       for (String key : List.of("ipv6_address", "link_local_ips", "mac_address")) {
@@ -121,32 +123,32 @@ final class NetworkReader {
         List.of("driver_opts", "gw_priority", "interface_name", "priority"));
   }
 
-  private YamlNode.Mapping network(String name, String location) {
+  private YamlNode.Mapping requireDeclaredNetwork(String name, String sourceLocation) {
     YamlNode.Mapping network = networks.get(name);
     if (network == null) {
       throw new UserError(
-          location,
+          sourceLocation,
           "the network '%s' is not declared under the top-level 'networks'%s"
               .formatted(name, NearestName.hint(name, List.copyOf(networks.keySet()))));
     }
     return network;
   }
 
-  private String dockerName(String name) {
-    YamlNode.Mapping network = network(name, "");
+  private String dockerNetworkName(String name) {
+    YamlNode.Mapping network = requireDeclaredNetwork(name, "");
     return network
         .text("name")
         .map(YamlNode.Text::value)
         .orElse(MountReader.isExternal(network) ? name : project + "_" + name);
   }
 
-  private StaticAddress reserve(YamlNode.Text configured, YamlNode.Mapping network) {
+  private StaticAddress reserveStaticAddress(YamlNode.Text configured, YamlNode.Mapping network) {
     int address =
         Subnet.parseAddress(configured.value())
             .orElseThrow(
                 () -> configured.error("'" + configured.value() + "' is not an IPv4 address"));
     Subnet subnet =
-        subnets(network).stream()
+        readIpamSubnets(network).stream()
             .filter(one -> one.isAssignable(address))
             .findFirst()
             .orElseThrow(() ->
@@ -155,19 +157,19 @@ final class NetworkReader {
                         + " is not a host address in a subnet of this network; declare the subnet"
                         + " with 'ipam: {config: [{subnet: ...}]}' under the top-level 'networks'"));
     StaticAddress reserved = new StaticAddress(address, subnet);
-    if (addresses.contains(reserved)) {
+    if (reservedAddresses.contains(reserved)) {
       throw configured.error("two containers have the address " + configured.value());
     }
-    if (!addresses.isEmpty() && !addresses.getFirst().subnet().equals(subnet)) {
+    if (!reservedAddresses.isEmpty() && !reservedAddresses.getFirst().subnet().equals(subnet)) {
       throw configured.error(
           "a run has one network, so all static addresses must be in one subnet, but others are in "
-              + addresses.getFirst().subnet());
+              + reservedAddresses.getFirst().subnet());
     }
-    addresses.add(reserved);
+    reservedAddresses.add(reserved);
     return reserved;
   }
 
-  private List<Subnet> subnets(YamlNode.Mapping network) {
+  private List<Subnet> readIpamSubnets(YamlNode.Mapping network) {
     YamlNode.Mapping ipam =
         warnings.checkChild(
             network, "networks.ipam", List.of("config", "driver"), List.of("options"));
@@ -195,7 +197,8 @@ final class NetworkReader {
   /** Warns about declared subnets that the run does not use. Call this after the last service. */
   void warnOfUnusedSubnets() {
     for (YamlNode.Mapping network : networks.values()) {
-      if (addresses.isEmpty() || !subnets(network).contains(addresses.getFirst().subnet())) {
+      if (reservedAddresses.isEmpty()
+          || !readIpamSubnets(network).contains(reservedAddresses.getFirst().subnet())) {
         network.value("ipam").ifPresent(ipam -> warnings.ignore(ipam.location(), "networks.ipam"));
       }
     }

@@ -14,7 +14,7 @@ record NodeSelection(Collection<Service> services, ComposeFile.Images images) {
   List<String> nodes() {
     List<Service> longRunning = without(List.copyOf(services), this::isJob);
     List<Service> servers = without(longRunning, this::isClient);
-    return without(servers, this::hasCommands).stream().map(Service::name).toList();
+    return without(servers, this::hasTestCommands).stream().map(Service::name).toList();
   }
 
   /** Removes the matching services, unless that leaves none. */
@@ -23,6 +23,10 @@ record NodeSelection(Collection<Service> services, ComposeFile.Images images) {
     return rest.isEmpty() ? services : rest;
   }
 
+  /**
+   * Returns whether the service is expected to exit: its role is {@code JOB}, or another waits for
+   * it to complete.
+   */
   private boolean isJob(Service service) {
     return service.role() == Service.Role.JOB
         || services.stream()
@@ -41,7 +45,7 @@ record NodeSelection(Collection<Service> services, ComposeFile.Images images) {
         && !images.exposesPorts(service);
   }
 
-  private boolean hasCommands(Service service) {
+  private boolean hasTestCommands(Service service) {
     return service.mountsTestCommands() || images.hasTestCommands(service);
   }
 }

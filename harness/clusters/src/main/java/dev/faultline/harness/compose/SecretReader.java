@@ -21,11 +21,17 @@ record SecretReader(
   private static final int DEFAULT_MODE = 0444;
   private static final List<String> OWNERSHIP_KEYS = List.of("uid", "gid", "mode");
 
-  /** Returns the path in the container of an element of {@code kind}. */
-  static String target(String kind, YamlNode reference) {
-    YamlNode.Mapping settings = longSyntax(reference);
-    String name = settings.text("target").orElseGet(() -> source(settings)).value();
-    return name.startsWith("/") ? name : (kind.equals("secrets") ? "/run/secrets/" : "/") + name;
+  /**
+   * Returns the path in the container of a secret or config.
+   *
+   * @param sectionKey {@code secrets} or {@code configs}
+   */
+  static String target(String sectionKey, YamlNode reference) {
+    YamlNode.Mapping settings = toLongSyntax(reference);
+    String name = settings.text("target").orElseGet(() -> requireSourceName(settings)).value();
+    return name.startsWith("/")
+        ? name
+        : (sectionKey.equals("secrets") ? "/run/secrets/" : "/") + name;
   }
 
   /** Adds the secrets and configs of {@code service} to {@code mounts} and {@code files}. */
@@ -34,17 +40,18 @@ record SecretReader(
       Isolation isolation,
       List<ServiceMount> mounts,
       List<ServiceFile> files) {
-    for (String kind : List.of("configs", "secrets")) {
-      for (YamlNode reference : ServiceReader.items(service.value(kind))) {
-        YamlNode.Mapping settings = longSyntax(reference);
-        YamlNode.Mapping definition = definition(kind, source(settings));
+    for (String sectionKey : List.of("configs", "secrets")) {
+      for (YamlNode reference : ServiceReader.items(service.value(sectionKey))) {
+        YamlNode.Mapping settings = toLongSyntax(reference);
+        YamlNode.Mapping definition =
+            readTopLevelDefinition(sectionKey, requireSourceName(settings));
         Optional<YamlNode.Text> hostFile = definition.text("file");
         warnings.check(
             settings,
-            kind,
+            sectionKey,
             List.of("source", "target", "uid", "gid", "mode"),
             hostFile.isPresent() ? OWNERSHIP_KEYS : List.of());
-        String target = target(kind, reference);
+        String target = target(sectionKey, reference);
         if (hostFile.isPresent()) {
           Path path = volumes.resolve(hostFile.get().value());
           if (Files.notExists(path)) {
@@ -53,21 +60,21 @@ record SecretReader(
           mounts.add(volumes.readOnlyBind(reference, path, target, isolation));
         } else if (service.value("read_only").filter(ContainerSettings::isTrue).isPresent()) {
           throw reference.error(
-              "a 'read_only' service can use only " + kind + " that have a 'file'");
+              "a 'read_only' service can use only " + sectionKey + " that have a 'file'");
         } else {
           files.add(
               new ServiceFile(
                   target,
-                  content(definition),
-                  settings.value("uid").map(ContainerSettings::integer).orElse(0),
-                  settings.value("gid").map(ContainerSettings::integer).orElse(0),
+                  inlineOrEnvironmentContent(definition),
+                  settings.value("uid").map(ContainerSettings::parseInteger).orElse(0),
+                  settings.value("gid").map(ContainerSettings::parseInteger).orElse(0),
                   settings.value("mode").map(ContainerSettings::fileMode).orElse(DEFAULT_MODE)));
         }
       }
     }
   }
 
-  private static YamlNode.Mapping longSyntax(YamlNode reference) {
+  private static YamlNode.Mapping toLongSyntax(YamlNode reference) {
     return reference instanceof YamlNode.Mapping mapping
         ? mapping
         : new YamlNode.Mapping(
@@ -75,12 +82,12 @@ record SecretReader(
             Map.of("source", new YamlNode.Entry(reference.location(), reference)));
   }
 
-  private static YamlNode.Text source(YamlNode.Mapping reference) {
+  private static YamlNode.Text requireSourceName(YamlNode.Mapping reference) {
     return reference.required("source", "set it to the name of a top-level secret or config");
   }
 
-  private YamlNode.Mapping definition(String kind, YamlNode.Text name) {
-    YamlNode.Mapping declared = ComposeFile.section(file, kind);
+  private YamlNode.Mapping readTopLevelDefinition(String sectionKey, YamlNode.Text name) {
+    YamlNode.Mapping declared = ComposeFile.section(file, sectionKey);
     YamlNode rawDefinition =
         declared
             .value(name.value())
@@ -89,25 +96,26 @@ record SecretReader(
                     "'%s' is not declared under the top-level '%s'%s"
                         .formatted(
                             name.value(),
-                            kind,
+                            sectionKey,
                             NearestName.hint(
                                 name.value(), List.copyOf(declared.entries().keySet())))));
     YamlNode.Mapping definition =
         warnings.check(
             variables.interpolate(rawDefinition),
-            kind,
+            sectionKey,
             List.of("file", "environment", "content", "external"),
             List.of("name", "labels"));
     if (MountReader.isExternal(definition)) {
-      throw definition.error("external " + kind + " exist only in a swarm; use 'file' instead");
+      throw definition.error(
+          "external " + sectionKey + " exist only in a swarm; use 'file' instead");
     }
     return definition;
   }
 
-  private String content(YamlNode.Mapping definition) {
+  private String inlineOrEnvironmentContent(YamlNode.Mapping definition) {
     Optional<YamlNode> content = definition.value("content");
     if (content.isPresent()) {
-      return ContainerSettings.scalar(content.get()).value();
+      return ContainerSettings.requireScalar(content.get()).value();
     }
     YamlNode.Text name = definition.required("environment", "set it, or 'file' or 'content'");
     return Optional.ofNullable(variables.values().get(name.value()))

@@ -28,7 +28,7 @@ import java.util.function.UnaryOperator;
  */
 final class ServiceDefinitions {
 
-  private static final int MAX_EXTENDS = 100;
+  private static final int MAX_EXTENDS_DEPTH = 100;
 
   /** Keys whose list form has the elements {@code NAME} or {@code NAME=value}. */
   private static final List<String> MAPPING_KEYS =
@@ -55,11 +55,11 @@ final class ServiceDefinitions {
     return resolve(mainFile, name, 0);
   }
 
-  private Mapping resolve(Path file, Text name, int depth) throws IOException {
-    if (depth > MAX_EXTENDS) {
+  private Mapping resolve(Path file, Text name, int extendsDepth) throws IOException {
+    if (extendsDepth > MAX_EXTENDS_DEPTH) {
       throw name.error(name.value() + " extends itself; remove the cycle from 'extends'");
     }
-    Mapping services = services(file, name);
+    Mapping services = loadServicesOf(file, name);
     YamlNode rawDefinition =
         services
             .value(name.value())
@@ -79,17 +79,18 @@ final class ServiceDefinitions {
     Mapping base =
         parent == null || parent.style() == Style.NULL
             ? new Mapping(service.location(), Map.of())
-            : resolveParent(file, parent.value(), depth);
+            : resolveExtendedService(file, parent.value(), extendsDepth);
     Map<String, Entry> merged = merge("", base, new Mapping(service.location(), declared));
     merged.values().removeIf(entry -> entry.style() == Style.NULL);
     return new Mapping(service.location(), merged);
   }
 
-  private Mapping resolveParent(Path file, YamlNode parent, int depth) throws IOException {
-    if (parent instanceof Text name) {
-      return resolve(file, name, depth + 1);
+  private Mapping resolveExtendedService(Path file, YamlNode extendsValue, int extendsDepth)
+      throws IOException {
+    if (extendsValue instanceof Text name) {
+      return resolve(file, name, extendsDepth + 1);
     }
-    Mapping reference = parent.mapping("'extends'", List.of("file", "service"));
+    Mapping reference = extendsValue.mapping("'extends'", List.of("file", "service"));
     return resolve(
         reference
             .text("file")
@@ -97,14 +98,14 @@ final class ServiceDefinitions {
             .orElse(file)
             .normalize(),
         reference.required("service", "set it to the name of the service to extend"),
-        depth + 1);
+        extendsDepth + 1);
   }
 
-  private Mapping services(Path file, Text reference) throws IOException {
+  private Mapping loadServicesOf(Path file, Text referenceForErrors) throws IOException {
     Mapping services = servicesByFile.get(file);
     if (services == null) {
       if (!Files.isRegularFile(file)) {
-        throw reference.error(TextFile.notFoundMessage(file));
+        throw referenceForErrors.error(TextFile.notFoundMessage(file));
       }
       services =
           YamlNode.read(file)
@@ -115,6 +116,10 @@ final class ServiceDefinitions {
     return services;
   }
 
+  /**
+   * Converts a key that has several syntaxes to one of them, and makes the relative paths of an
+   * extended file absolute.
+   */
   private Entry normalize(String key, Entry entry, Path file) {
     if (entry.style() == Style.NULL || entry.style() == Style.RESET) {
       return entry;
@@ -123,7 +128,7 @@ final class ServiceDefinitions {
     if (MAPPING_KEYS.contains(key) && !(value instanceof Mapping)) {
       Map<String, Entry> pairs = new LinkedHashMap<>();
       for (YamlNode item : ServiceReader.items(Optional.of(value))) {
-        String[] parts = ContainerSettings.scalar(item).value().split("=", 2);
+        String[] parts = ContainerSettings.requireScalar(item).value().split("=", 2);
         Text text = new Text(item.location(), parts.length == 2 ? parts[1] : "");
         pairs.put(
             parts[0],
@@ -164,7 +169,8 @@ final class ServiceDefinitions {
       entries.computeIfPresent(
           isEnvFile ? "path" : "source",
           (unused, path) ->
-              new Entry(path.location(), absolute.apply(ContainerSettings.scalar(path.value()))));
+              new Entry(
+                  path.location(), absolute.apply(ContainerSettings.requireScalar(path.value()))));
     }
     return new Mapping(mapping.location(), entries);
   }

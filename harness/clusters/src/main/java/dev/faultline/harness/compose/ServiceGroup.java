@@ -13,7 +13,10 @@ import java.util.List;
 public record ServiceGroup(
     String name, List<String> containers, List<Integer> ports, boolean hasClients) {
 
-  /** Returns the name by which faults target it, which must differ from those of variants. */
+  /**
+   * Returns the name by which faults target it, which gets the suffix {@code -service} if it would
+   * be mistaken for a fault's variant, the part after the colon.
+   */
   String faultTargetName() {
     return FaultSpec.names().stream().anyMatch(fault -> fault.endsWith(":" + name))
         ? name + "-service"

@@ -84,7 +84,7 @@ record ServiceReader(
             0,
             ports.getOrDefault("metrics", client),
             "");
-    Launch launch = new Launch(command(config, "command"), environment(config));
+    Launch launch = new Launch(readArgumentList(config, "command"), environment(config));
     Deployment deployment = Deployment.read(config, warnings);
     Map<String, YamlNode.Entry> settings = new LinkedHashMap<>(config.entries());
     settings.putAll(deployment.limits());
@@ -102,12 +102,13 @@ record ServiceReader(
               networks.read(name, container, containers.size() + 1, config),
               startsAfter,
               deployment.restart(),
-              role(name, config, deployment)));
+              inferRole(name, config, deployment)));
     }
     return containers;
   }
 
-  private static Service.Role role(String name, YamlNode.Mapping config, Deployment deployment) {
+  private static Service.Role inferRole(
+      String name, YamlNode.Mapping config, Deployment deployment) {
     if (List.of("ports", "expose", "healthcheck").stream().anyMatch(config.entries()::containsKey)
         || deployment.restart().condition() == RestartPolicy.Condition.ANY) {
       return Service.Role.SERVER;
@@ -136,6 +137,7 @@ record ServiceReader(
     return config.text("image").isPresent() && !policy.equals("never") && !policy.equals("build");
   }
 
+  /** Returns the elements of a list. Any other value counts as a list of one element. */
   static List<YamlNode> items(Optional<YamlNode> value) {
     return value.isEmpty()
         ? List.of()
@@ -146,11 +148,11 @@ record ServiceReader(
 
   /** Returns the entry point. An explicitly empty one clears the image's entry point. */
   private List<String> entryPoint(YamlNode.Mapping config) {
-    List<String> arguments = command(config, "entrypoint");
+    List<String> arguments = readArgumentList(config, "entrypoint");
     return arguments.isEmpty() && config.value("entrypoint").isPresent() ? List.of("") : arguments;
   }
 
-  private List<String> command(YamlNode.Mapping config, String key) {
+  private List<String> readArgumentList(YamlNode.Mapping config, String key) {
     return config.value(key).orElse(null) instanceof YamlNode.Text text
         ? CommandSplitter.split(text, warnings)
         : config.list(key).stream().map(YamlNode.Text::value).toList();
@@ -163,7 +165,7 @@ record ServiceReader(
         .childMapping("environment", List.of())
         .entries()
         .forEach((name, entry) -> {
-          String text = ContainerSettings.scalar(entry.value()).value();
+          String text = ContainerSettings.requireScalar(entry.value()).value();
           String value =
               switch (entry.style()) {
                 case NULL -> variables.values().get(name);
@@ -178,7 +180,7 @@ record ServiceReader(
         });
     Map<String, String> all = new LinkedHashMap<>();
     for (YamlNode file : items(config.value("env_file"))) {
-      all.putAll(envFile(file, variables.withDefaults(inline).withDefaults(all)));
+      all.putAll(readEnvFile(file, variables.withDefaults(inline).withDefaults(all)));
     }
     unset.forEach(all::remove);
     all.putAll(inline);
@@ -199,7 +201,8 @@ record ServiceReader(
         : text;
   }
 
-  private Map<String, String> envFile(YamlNode file, Variables scope) throws IOException {
+  private Map<String, String> readEnvFile(YamlNode file, Variables interpolationVariables)
+      throws IOException {
     YamlNode.Mapping settings =
         file instanceof YamlNode.Mapping mapping
             ? mapping.mapping("an 'env_file' entry", List.of("path", "required", "format"))
@@ -214,14 +217,11 @@ record ServiceReader(
       return Map.of();
     }
     return settings.text("format").map(text -> text.choice(List.of("raw"), raw -> raw)).isPresent()
-        ? EnvFile.readRaw(path, scope)
-        : EnvFile.read(path, scope);
+        ? EnvFile.readRaw(path, interpolationVariables)
+        : EnvFile.read(path, interpolationVariables);
   }
 
-  /**
-   * Returns the container port of the first TCP entry in {@code ports} or {@code expose}, or 0 if
-   * there is none.
-   */
+  /** Returns the container ports of the TCP entries in {@code ports} and {@code expose}. */
   static List<Integer> tcpPorts(YamlNode.Mapping config) {
     List<Integer> ports = new ArrayList<>();
     List<YamlNode> declared = new ArrayList<>(items(config.value("ports")));
@@ -231,7 +231,7 @@ record ServiceReader(
           port instanceof YamlNode.Mapping mapping
               ? mapping.required("target", "set it to the port inside the container").value()
                   + mapping.text("protocol").map(protocol -> "/" + protocol.value()).orElse("")
-              : ContainerSettings.scalar(port).value();
+              : ContainerSettings.requireScalar(port).value();
       Matcher parts = PORT.matcher(configured);
       if (!parts.matches()) {
         throw port.error(

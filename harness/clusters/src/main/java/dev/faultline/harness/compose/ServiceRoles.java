@@ -74,8 +74,9 @@ final class ServiceRoles {
       Upgradable toAnotherTag = firstReplica(group)::hasRepositoryOf;
       roles.put(
           group.faultTargetName(), role.with(new Launcher(), role.abilities().with(toAnotherTag)));
-      placements.add(placement(group, role, group.hasClients() ? clients.faults() : List.of()));
-      queries.putAll(queriesOf(group, role, clientKeys));
+      placements.add(
+          faultTargetRole(group, role, group.hasClients() ? clients.faults() : List.of()));
+      queries.putAll(ruleQueryTargetsOf(group, role, clientKeys));
     }
     RoleQueries roleQueries = new RoleQueries(queries);
     return new SystemDescription(
@@ -92,7 +93,8 @@ final class ServiceRoles {
     return project.service(group.containers().getFirst());
   }
 
-  private Role placement(ServiceGroup group, RoleDescription role, List<FaultProvider> faults) {
+  private Role faultTargetRole(
+      ServiceGroup group, RoleDescription role, List<FaultProvider> faults) {
     List<String> uses =
         Stream.concat(
                 group.containers().stream(), firstReplica(group).startsAfter().keySet().stream())
@@ -111,7 +113,7 @@ final class ServiceRoles {
         faults.stream().map(FaultProvider::name).toList());
   }
 
-  private Map<String, RoleQueries.Target> queriesOf(
+  private Map<String, RoleQueries.Target> ruleQueryTargetsOf(
       ServiceGroup group, RoleDescription role, YamlNode.Mapping clientKeys) {
     Map<String, RoleQueries.Target> queries =
         SystemFileRules.queriesOf(clientKeys, group.name(), group.containers(), role.driver());
@@ -145,17 +147,17 @@ final class ServiceRoles {
   /** The cluster itself starts all services, in the order of their dependencies. */
   private final class Stages implements StartPlan {
 
-    private final StartPlan ofClients;
+    private final StartPlan clientRoleStartPlan;
 
-    Stages(StartPlan ofClients) {
-      this.ofClients = ofClients;
+    Stages(StartPlan clientRoleStartPlan) {
+      this.clientRoleStartPlan = clientRoleStartPlan;
     }
 
     /** The setup steps run for the nodes that get clients, once all services have been started. */
     @Override
     public List<StartStage> stages(List<String> nodes) {
       List<String> clients = file.clientNodes(nodes);
-      return clients.isEmpty() ? List.of() : ofClients.stages(clients);
+      return clients.isEmpty() ? List.of() : clientRoleStartPlan.stages(clients);
     }
 
     /** Returns a stage for each node. A restart policy takes the place of supervision. */

@@ -27,8 +27,8 @@ public enum SetupSignal {
   private static final Pattern SIGNAL_PATTERN =
       Pattern.compile("(?i)antithesis_setup|setup_?complete\\s*\\(");
 
-  private static final int MAX_DEPTH = 3;
-  private static final int MAX_FILES = 200;
+  private static final int MAX_SCAN_DEPTH = 3;
+  private static final int MAX_SCANNED_FILES = 200;
   private static final int MAX_FILE_BYTES = 1 << 16;
 
   /**
@@ -52,19 +52,19 @@ public enum SetupSignal {
       if (isBuiltForAntithesis
           || service.files().stream()
               .anyMatch(file -> SIGNAL_PATTERN.matcher(file.content()).find())
-          || service.mounts().stream().anyMatch(SetupSignal::mentionsSignal)) {
+          || service.mounts().stream().anyMatch(SetupSignal::hasFileMentioningSetupComplete)) {
         return LIKELY;
       }
     }
     return UNLIKELY;
   }
 
-  private static boolean mentionsSignal(ServiceMount mount) {
+  private static boolean hasFileMentioningSetupComplete(ServiceMount mount) {
     if (!mount.isHostData()) {
       return false;
     }
-    try (Stream<Path> files = Files.walk(Path.of(mount.source()), MAX_DEPTH)) {
-      for (Iterator<Path> all = files.limit(MAX_FILES).iterator(); all.hasNext(); ) {
+    try (Stream<Path> files = Files.walk(Path.of(mount.source()), MAX_SCAN_DEPTH)) {
+      for (Iterator<Path> all = files.limit(MAX_SCANNED_FILES).iterator(); all.hasNext(); ) {
         Path file = all.next();
         if (Files.isRegularFile(file)
             && Files.size(file) <= MAX_FILE_BYTES

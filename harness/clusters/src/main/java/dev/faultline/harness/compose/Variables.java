@@ -20,7 +20,7 @@ record Variables(Map<String, String> values, Warnings warnings) {
   private static final int MAX_NESTING = 100;
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
-  private static final Pattern WITHIN_BRACES =
+  private static final Pattern REFERENCE_BODY =
       Pattern.compile("(" + NAME + ")(?:(:?[-?+])(.*))?", Pattern.DOTALL);
 
   /** Returns the union of these variables and {@code defaults}, with these taking precedence. */
@@ -62,8 +62,8 @@ record Variables(Map<String, String> values, Warnings warnings) {
     return interpolate(text, location, 0);
   }
 
-  private String interpolate(String text, String location, int depth) {
-    if (depth > MAX_NESTING) {
+  private String interpolate(String text, String location, int nestingDepth) {
+    if (nestingDepth > MAX_NESTING) {
       throw new UserError(location, "variables are nested more than " + MAX_NESTING + " deep");
     }
     StringBuilder result = new StringBuilder();
@@ -78,11 +78,11 @@ record Variables(Map<String, String> values, Warnings warnings) {
         if (end < 0) {
           throw new UserError(location, "missing '}' in '" + text.substring(position) + "'");
         }
-        result.append(expand(text.substring(position + 2, end), location, depth));
+        result.append(expandReference(text.substring(position + 2, end), location, nestingDepth));
         position = end + 1;
       } else if (text.charAt(position) == '$'
           && name.region(position + 1, text.length()).lookingAt()) {
-        result.append(expand(name.group(), location, depth));
+        result.append(expandReference(name.group(), location, nestingDepth));
         position = name.end();
       } else {
         result.append(text.charAt(position));
@@ -107,8 +107,8 @@ record Variables(Map<String, String> values, Warnings warnings) {
     return last;
   }
 
-  private String expand(String reference, String location, int depth) {
-    Matcher parts = WITHIN_BRACES.matcher(reference);
+  private String expandReference(String reference, String location, int nestingDepth) {
+    Matcher parts = REFERENCE_BODY.matcher(reference);
     if (!parts.matches()) {
       throw new UserError(location, "'${" + reference + "}' is not a valid variable reference");
     }
@@ -125,8 +125,9 @@ record Variables(Map<String, String> values, Warnings warnings) {
     Optional<String> effectiveValue =
         operator.startsWith(":") ? value.filter(text -> !text.isEmpty()) : value;
     return switch (operator.charAt(operator.length() - 1)) {
-      case '-' -> effectiveValue.orElseGet(() -> interpolate(operand, location, depth + 1));
-      case '+' -> effectiveValue.isPresent() ? interpolate(operand, location, depth + 1) : "";
+      case '-' -> effectiveValue.orElseGet(() -> interpolate(operand, location, nestingDepth + 1));
+      case '+' ->
+          effectiveValue.isPresent() ? interpolate(operand, location, nestingDepth + 1) : "";
       default ->
           effectiveValue.orElseThrow(() ->
               new UserError(
@@ -136,7 +137,7 @@ record Variables(Map<String, String> values, Warnings warnings) {
                       + " is required but not set"
                       + (operand.isEmpty()
                           ? ""
-                          : ": " + interpolate(operand, location, depth + 1))));
+                          : ": " + interpolate(operand, location, nestingDepth + 1))));
     };
   }
 }

@@ -11,17 +11,17 @@ import java.util.StringJoiner;
 final class Warnings {
 
   /** The first location of each message. Anchors repeat a setting in many services. */
-  private final Map<String, String> messages = new LinkedHashMap<>();
+  private final Map<String, String> locationByMessage = new LinkedHashMap<>();
 
-  private final Map<String, String> ignored = new LinkedHashMap<>();
+  private final Map<String, String> locationByIgnoredKey = new LinkedHashMap<>();
 
   void add(String location, String message) {
-    messages.putIfAbsent(message, location);
+    locationByMessage.putIfAbsent(message, location);
   }
 
   /** Records that {@code key}, such as {@code deploy.placement}, has no effect. */
   void ignore(String location, String key) {
-    ignored.putIfAbsent(key, location);
+    locationByIgnoredKey.putIfAbsent(key, location);
   }
 
   /**
@@ -64,10 +64,10 @@ final class Warnings {
   /** Returns one line for each warning, and one for all ignored keys. */
   List<String> lines() {
     List<String> lines = new ArrayList<>();
-    messages.forEach((message, location) -> lines.add(location + ": " + message));
-    if (!ignored.isEmpty()) {
+    locationByMessage.forEach((message, location) -> lines.add(location + ": " + message));
+    if (!locationByIgnoredKey.isEmpty()) {
       StringJoiner keys = new StringJoiner(", ", "these Compose keys have no effect: ", "");
-      ignored.forEach((key, location) ->
+      locationByIgnoredKey.forEach((key, location) ->
           keys.add(key + location.replaceFirst("(?s).*:(\\d+):\\d+$", " (line $1)")));
       lines.add(keys.toString());
     }

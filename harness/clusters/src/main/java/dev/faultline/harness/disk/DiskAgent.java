@@ -114,13 +114,13 @@ public final class DiskAgent {
       return;
     }
     try {
-      new DiskAgent(disk, () -> Files.exists(Path.of(arguments[1]))).serve();
+      new DiskAgent(disk, () -> Files.exists(Path.of(arguments[1]))).serveStandardInput();
     } finally {
       disk.close();
     }
   }
 
-  private void serve() throws IOException {
+  private void serveStandardInput() throws IOException {
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     System.out.println(SUCCESS_PREFIX);

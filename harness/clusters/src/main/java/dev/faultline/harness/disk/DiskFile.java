@@ -71,8 +71,10 @@ final class DiskFile {
     return names.size() > 1 && names.remove(new DirectoryEntry(directory, name));
   }
 
-  void rename(DiskFile from, String name, DiskFile to, String newName) {
-    names.set(names.indexOf(new DirectoryEntry(from, name)), new DirectoryEntry(to, newName));
+  void rename(DiskFile oldDirectory, String name, DiskFile newDirectory, String newName) {
+    names.set(
+        names.indexOf(new DirectoryEntry(oldDirectory, name)),
+        new DirectoryEntry(newDirectory, newName));
   }
 
   /** Marks the file as having no links left. Its content remains accessible while it is open. */
@@ -89,21 +91,21 @@ final class DiskFile {
   }
 
   /** Returns whether the file has more than one open file description. */
-  boolean isOpenTwice() {
+  boolean hasMultipleOpenHandles() {
     return openCount > 1;
   }
 
-  void open() throws IOException {
-    channel();
+  void openHandle() throws IOException {
+    ensureChannelOpen();
     openCount++;
   }
 
-  void release() throws IOException {
+  void releaseHandle() throws IOException {
     openCount--;
     closeIfUnused();
   }
 
-  private FileChannel channel() throws IOException {
+  private FileChannel ensureChannelOpen() throws IOException {
     if (channel == null) {
       try {
         channel = FileChannel.open(path(), READ, WRITE);
@@ -122,27 +124,28 @@ final class DiskFile {
   }
 
   long size() throws IOException {
-    return channel().size();
+    return ensureChannelOpen().size();
   }
 
   void read(ByteBuffer buffer, long position) throws IOException {
     long offset = position;
-    for (int read; buffer.hasRemaining() && (read = channel().read(buffer, offset)) > 0; ) {
+    for (int read;
+        buffer.hasRemaining() && (read = ensureChannelOpen().read(buffer, offset)) > 0; ) {
       offset += read;
     }
   }
 
   void write(ByteBuffer data, long position) throws IOException {
     for (long offset = position; data.hasRemaining(); ) {
-      offset += channel().write(data, offset);
+      offset += ensureChannelOpen().write(data, offset);
     }
   }
 
-  void resize(long bytes) throws IOException {
-    if (bytes > size()) {
-      write(ByteBuffer.allocate(1), bytes - 1);
+  void resize(long newSizeBytes) throws IOException {
+    if (newSizeBytes > size()) {
+      write(ByteBuffer.allocate(1), newSizeBytes - 1);
     } else {
-      channel().truncate(bytes);
+      ensureChannelOpen().truncate(newSizeBytes);
     }
     closeIfUnused();
   }

@@ -55,7 +55,7 @@ final class DiskFiles {
   private static final int S_IFMT = 0170000;
   private static final int ZERO_CHUNK_BYTES = 1 << 16;
 
-  private final Map<Long, DiskFile> files = new HashMap<>();
+  private final Map<Long, DiskFile> filesByNodeId = new HashMap<>();
 
   /** The files that have a name, by the inode number of their backing file. */
   private final Map<Long, DiskFile> filesByInode = new HashMap<>();
@@ -74,7 +74,7 @@ final class DiskFiles {
   /** Whether the node has not started since the disk was mounted or erased. */
   private boolean isBeingSetUp = true;
 
-  private long lastId = ROOT_ID;
+  private long lastNodeId = ROOT_ID;
   private DiskState state = DiskState.HEALTHY;
 
   /**
@@ -94,18 +94,18 @@ final class DiskFiles {
     this.model = new CrashModel(directory, WritebackOrder.ANY_ORDER, DataFile::new);
     this.probeModel = new CrashModel(directory, WritebackOrder.IN_ORDER, DataFile::new);
     Path root = model.directory();
-    files.put(ROOT_ID, new DiskFile(ROOT_ID, inodeAt(root), null, root.toString()));
+    filesByNodeId.put(ROOT_ID, new DiskFile(ROOT_ID, inodeAt(root), null, root.toString()));
   }
 
   private static long inodeAt(Path path) throws IOException {
     return (long) Files.getAttribute(path, "unix:ino", LinkOption.NOFOLLOW_LINKS);
   }
 
-  private static boolean isAt(DiskFile file, Path path) throws IOException {
+  private static boolean hasSameInodeAsPath(DiskFile file, Path path) throws IOException {
     return Files.exists(path, LinkOption.NOFOLLOW_LINKS) && inodeAt(path) == file.inode;
   }
 
-  private CrashModel modelOf(DiskFile file) {
+  private CrashModel crashModelOf(DiskFile file) {
     return file.name().equals(PROBE_FILE_NAME) ? probeModel : model;
   }
 
@@ -157,8 +157,8 @@ final class DiskFiles {
     isBeingSetUp = true;
   }
 
-  DiskFile file(long id) throws NoSuchFileException {
-    DiskFile file = files.get(id);
+  DiskFile fileByNodeId(long id) throws NoSuchFileException {
+    DiskFile file = filesByNodeId.get(id);
     if (file == null) {
       throw new NoSuchFileException("file " + id);
     }
@@ -204,9 +204,9 @@ final class DiskFiles {
     }
     long inode = inodeAt(directory.path().resolve(name));
     DiskFile file = filesByInode.get(inode);
-    if (file == null || !isAt(file, file.path())) {
-      file = new DiskFile(++lastId, inode, directory, name);
-      files.put(file.id, file);
+    if (file == null || !hasSameInodeAsPath(file, file.path())) {
+      file = new DiskFile(++lastNodeId, inode, directory, name);
+      filesByNodeId.put(file.id, file);
       filesByInode.put(inode, file);
     } else {
       file.link(directory, name);
@@ -285,31 +285,32 @@ final class DiskFiles {
     if (file != null && !file.unlink(directory, name)) {
       file.markDeleted();
       filesByInode.remove(file.inode);
-      modelOf(file).forget(file.inode);
+      crashModelOf(file).forget(file.inode);
       if (!file.isOpen()) {
-        files.remove(file.id);
+        filesByNodeId.remove(file.id);
       }
     }
   }
 
-  void release(DiskFile file) throws IOException {
-    file.release();
+  void releaseHandle(DiskFile file) throws IOException {
+    file.releaseHandle();
     if (file.isDeleted() && !file.isOpen()) {
-      files.remove(file.id);
+      filesByNodeId.remove(file.id);
     }
   }
 
-  void rename(DiskFile from, DiskFile to, String name, String newName) throws IOException {
-    DiskFile file = find(from, name);
-    Path target = to.path().resolve(newName);
-    model.beforeRename(from.path().resolve(name), target);
-    Files.move(from.path().resolve(name), target, StandardCopyOption.ATOMIC_MOVE);
-    if (file == to.children.get(newName)) {
+  void rename(DiskFile oldDirectory, DiskFile newDirectory, String name, String newName)
+      throws IOException {
+    DiskFile file = find(oldDirectory, name);
+    Path target = newDirectory.path().resolve(newName);
+    model.beforeRename(oldDirectory.path().resolve(name), target);
+    Files.move(oldDirectory.path().resolve(name), target, StandardCopyOption.ATOMIC_MOVE);
+    if (file == newDirectory.children.get(newName)) {
       return; // Hard links to the same file: both remain. See rename(2).
     }
-    from.children.remove(name);
-    onUnlinked(to.children.put(newName, file), to, newName);
-    file.rename(from, name, to, newName);
+    oldDirectory.children.remove(name);
+    onUnlinked(newDirectory.children.put(newName, file), newDirectory, newName);
+    file.rename(oldDirectory, name, newDirectory, newName);
   }
 
   static List<String> list(DiskFile directory) throws IOException {
@@ -325,16 +326,16 @@ final class DiskFiles {
   void write(DiskFile file, ByteBuffer data, long position) throws IOException {
     requireSpace(file.name());
     if (!file.isDeleted()) {
-      modelOf(file).beforeWrite(file.path(), position, data.remaining());
+      crashModelOf(file).beforeWrite(file.path(), position, data.remaining());
     }
     file.write(data, position);
   }
 
-  void resize(DiskFile file, long bytes) throws IOException {
+  void resize(DiskFile file, long newSizeBytes) throws IOException {
     if (!file.isDeleted()) {
-      modelOf(file).beforeResize(file.path(), bytes);
+      crashModelOf(file).beforeResize(file.path(), newSizeBytes);
     }
-    file.resize(bytes);
+    file.resize(newSizeBytes);
   }
 
   /** Extends the file to at least {@code bytes}, as fallocate(2) does. */
@@ -354,29 +355,29 @@ final class DiskFiles {
   }
 
   void sync(DiskFile file) throws IOException {
-    CrashModel.Sync sync = modelOf(file).beginSync(file.path(), file.inode);
+    CrashModel.Sync sync = crashModelOf(file).beginSync(file.path(), file.inode);
     if (state.failing()) {
       // Only the caller gets the error, so the data must stay dirty for any other descriptor.
-      if (!file.isOpenTwice()) {
-        modelOf(file).fail(sync);
+      if (!file.hasMultipleOpenHandles()) {
+        crashModelOf(file).fail(sync);
       }
-      throw injectedError(file.name(), ErrorNumber.EIO);
+      throw recordInjectedError(file.name(), ErrorNumber.EIO);
     }
-    modelOf(file).complete(sync);
+    crashModelOf(file).complete(sync);
   }
 
   /**
    * Throws ENOSPC if the disk is full. A full disk rejects even writes that overwrite existing
    * data.
    */
-  private void requireSpace(String name) {
+  private void requireSpace(String fileName) {
     if (state.full()) {
-      throw injectedError(name, ErrorNumber.ENOSPC);
+      throw recordInjectedError(fileName, ErrorNumber.ENOSPC);
     }
   }
 
-  private LastErrorException injectedError(String name, int errno) {
-    if (!name.equals(PROBE_FILE_NAME)) {
+  private LastErrorException recordInjectedError(String fileName, int errno) {
+    if (!fileName.equals(PROBE_FILE_NAME)) {
       lastErrorNanos.set(System.nanoTime());
     }
     return new LastErrorException(errno);
@@ -386,7 +387,7 @@ final class DiskFiles {
   synchronized void close() throws IOException {
     model.close();
     probeModel.close();
-    Files.deleteIfExists(file(ROOT_ID).path().resolve(PROBE_FILE_NAME));
+    Files.deleteIfExists(fileByNodeId(ROOT_ID).path().resolve(PROBE_FILE_NAME));
   }
 
   /**
@@ -400,7 +401,7 @@ final class DiskFiles {
     }
     model.losePower(random, /* losesAll= */ !random.nextBoolean());
     probeModel.losePower(random, /* losesAll= */ true);
-    evictStaleEntries(file(ROOT_ID));
+    evictStaleEntries(fileByNodeId(ROOT_ID));
   }
 
   /**
@@ -411,7 +412,7 @@ final class DiskFiles {
     for (String name : List.copyOf(directory.children.keySet())) {
       DiskFile child = Objects.requireNonNull(directory.children.get(name));
       Path path = directory.path().resolve(name);
-      if (directory.isDeleted() || !isAt(child, path)) {
+      if (directory.isDeleted() || !hasSameInodeAsPath(child, path)) {
         onUnlinked(directory.children.remove(name), directory, name);
       }
       evictStaleEntries(child);

@@ -24,11 +24,11 @@ final class ErrorNumber {
   private static final int ENOSYS = 38;
   private static final int MAX_ERRNO = 133;
 
-  private static final Map<String, Integer> BY_TEXT = byText();
+  private static final Map<String, Integer> ERRNO_BY_MESSAGE = buildErrnoByMessage();
 
   private ErrorNumber() {}
 
-  private static Map<String, Integer> byText() {
+  private static Map<String, Integer> buildErrnoByMessage() {
     ImmutableMap.Builder<String, Integer> numbers = ImmutableMap.builder();
     for (int number = 1; number <= MAX_ERRNO; number++) {
       numbers.put(FuseMount.LibC.INSTANCE.strerror(number), number);
@@ -50,7 +50,7 @@ final class ErrorNumber {
     };
   }
 
-  private static int of(@Nullable String text) {
-    return text == null ? EIO : BY_TEXT.getOrDefault(text, EIO);
+  private static int of(@Nullable String strerrorMessage) {
+    return strerrorMessage == null ? EIO : ERRNO_BY_MESSAGE.getOrDefault(strerrorMessage, EIO);
   }
 }

@@ -96,10 +96,10 @@ final class FuseMount {
     NativeLong recvmsg(int descriptor, Pointer message, int flags) throws LastErrorException;
   }
 
-  private final int device;
+  private final int deviceFd;
 
-  private FuseMount(int device) {
-    this.device = device;
+  private FuseMount(int deviceFd) {
+    this.deviceFd = deviceFd;
   }
 
   /**
@@ -118,18 +118,19 @@ final class FuseMount {
     }
   }
 
+  /** Mounts with mount(2), and returns the FUSE descriptor. */
   private static int mount(Path directory) {
-    int device = LibC.INSTANCE.open("/dev/fuse", O_RDWR_CLOEXEC);
+    int deviceFd = LibC.INSTANCE.open("/dev/fuse", O_RDWR_CLOEXEC);
     try {
       LibC.INSTANCE.mount(
           SOURCE,
           directory.toString(),
           TYPE,
           new NativeLong(MS_NOSUID_NODEV),
-          "fd=" + device + ",rootmode=40000,user_id=0,group_id=0,allow_other");
-      return device;
+          "fd=" + deviceFd + ",rootmode=40000,user_id=0,group_id=0,allow_other");
+      return deviceFd;
     } catch (LastErrorException e) {
-      LibC.INSTANCE.close(device);
+      LibC.INSTANCE.close(deviceFd);
       throw e;
     }
   }
@@ -232,7 +233,7 @@ final class FuseMount {
   int receive(Pointer request, int maxBytes) {
     while (true) {
       try {
-        return LibC.INSTANCE.read(device, request, new NativeLong(maxBytes)).intValue();
+        return LibC.INSTANCE.read(deviceFd, request, new NativeLong(maxBytes)).intValue();
       } catch (LastErrorException e) {
         if (e.getErrorCode() != EINTR && e.getErrorCode() != EAGAIN && e.getErrorCode() != ENOENT) {
           return -1;
@@ -244,7 +245,7 @@ final class FuseMount {
   /** Sends a reply. It is dropped if the request was interrupted. */
   void send(Pointer reply, int length) {
     try {
-      LibC.INSTANCE.write(device, reply, new NativeLong(length));
+      LibC.INSTANCE.write(deviceFd, reply, new NativeLong(length));
     } catch (LastErrorException unused) {
       // The request was interrupted, or the file system is unmounted.
     }
@@ -252,6 +253,6 @@ final class FuseMount {
 
   /** Closes the FUSE descriptor, which fails all pending requests. */
   void closeDevice() {
-    LibC.INSTANCE.close(device);
+    LibC.INSTANCE.close(deviceFd);
   }
 }

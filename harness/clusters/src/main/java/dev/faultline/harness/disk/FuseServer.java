@@ -79,14 +79,14 @@ final class FuseServer implements Runnable {
 
   private final FuseMount mount;
   private final DiskFiles files;
-  private final FileStore store;
-  private final Map<Long, List<String>> listings = new HashMap<>();
+  private final FileStore backingFileStore;
+  private final Map<Long, List<String>> listingsByHandle = new HashMap<>();
   private long lastDirectoryHandle;
 
   FuseServer(FuseMount mount, DiskFiles files) throws IOException {
     this.mount = mount;
     this.files = files;
-    this.store = Files.getFileStore(files.file(DiskFiles.ROOT_ID).path());
+    this.backingFileStore = Files.getFileStore(files.fileByNodeId(DiskFiles.ROOT_ID).path());
   }
 
   @Override
@@ -100,10 +100,11 @@ final class FuseServer implements Runnable {
         out.clear().position(OUT_HEADER_BYTES);
         switch (in.getInt(OPCODE_OFFSET)) {
           case FORGET, BATCH_FORGET, INTERRUPT -> {} // These requests take no reply.
-          case FSYNC, FSYNCDIR -> sync(in.getLong(NODE_ID_OFFSET), in.getLong(UNIQUE_OFFSET));
+          case FSYNC, FSYNCDIR ->
+              syncAndReplyAfterDelay(in.getLong(NODE_ID_OFFSET), in.getLong(UNIQUE_OFFSET));
           default -> {
             int error = perform(() -> dispatch(in, out));
-            send(
+            sendReply(
                 reply,
                 error == 0 ? out.position() : OUT_HEADER_BYTES,
                 error,
@@ -116,13 +117,13 @@ final class FuseServer implements Runnable {
     }
   }
 
-  private void sync(long file, long unique) {
+  private void syncAndReplyAfterDelay(long nodeId, long requestId) {
     Duration delay = files.state().syncDelay();
     Runnable sync =
         () -> {
-          int error = perform(() -> files.sync(files.file(file)));
+          int error = perform(() -> files.sync(files.fileByNodeId(nodeId)));
           try (Memory reply = new Memory(OUT_HEADER_BYTES)) {
-            send(reply, OUT_HEADER_BYTES, error, unique);
+            sendReply(reply, OUT_HEADER_BYTES, error, requestId);
           }
         };
     if (delay.isZero()) {
@@ -151,21 +152,21 @@ final class FuseServer implements Runnable {
     }
   }
 
-  private void send(Memory reply, int length, int error, long unique) {
+  private void sendReply(Memory reply, int length, int errno, long requestId) {
     reply.setInt(0, length);
-    reply.setInt(4, -error);
-    reply.setLong(8, unique);
+    reply.setInt(4, -errno);
+    reply.setLong(8, requestId);
     mount.send(reply, length);
   }
 
   private void dispatch(ByteBuffer in, ByteBuffer out) throws IOException {
     int opcode = in.getInt(OPCODE_OFFSET);
     if (opcode == INIT) {
-      init(in, out);
+      handleInit(in, out);
       return;
     }
     DiskFile file =
-        files.file(
+        files.fileByNodeId(
             opcode == STATFS || opcode == DESTROY ? DiskFiles.ROOT_ID : in.getLong(NODE_ID_OFFSET));
     in.position(BODY_OFFSET);
     switch (opcode) {
@@ -183,7 +184,7 @@ final class FuseServer implements Runnable {
       case CREATE -> {
         int mode = in.getInt(BODY_OFFSET + 4);
         DiskFile created = files.create(file, readString(in.position(BODY_OFFSET + 16)), mode);
-        created.open();
+        created.openHandle();
         putEntry(in, out, created);
         out.putLong(0).putLong(0);
       }
@@ -194,17 +195,18 @@ final class FuseServer implements Runnable {
       case SYMLINK -> putEntry(in, out, files.createSymlink(file, readString(in), readString(in)));
       case READLINK -> out.put(bytes(Files.readSymbolicLink(file.path()).toString()));
       case LINK -> {
-        DiskFile linked = files.file(in.getLong());
+        DiskFile linked = files.fileByNodeId(in.getLong());
         files.link(linked, file, readString(in));
         putEntry(in, out, linked);
       }
       case UNLINK, RMDIR -> files.delete(file, readString(in));
-      case RENAME -> files.rename(file, files.file(in.getLong()), readString(in), readString(in));
+      case RENAME ->
+          files.rename(file, files.fileByNodeId(in.getLong()), readString(in), readString(in));
       case OPEN -> {
-        file.open();
+        file.openHandle();
         out.putLong(0).putLong(0);
       }
-      case RELEASE -> files.release(file);
+      case RELEASE -> files.releaseHandle(file);
       case READ -> {
         out.limit(OUT_HEADER_BYTES + Math.min(in.getInt(BODY_OFFSET + 16), MAX_WRITE));
         file.read(out, in.getLong(BODY_OFFSET + 8));
@@ -225,23 +227,23 @@ final class FuseServer implements Runnable {
         }
       }
       case STATFS -> {
-        long free = files.state().full() ? 0 : store.getUsableSpace() / BLOCK_BYTES;
-        out.putLong(store.getTotalSpace() / BLOCK_BYTES).putLong(free).putLong(free);
+        long free = files.state().full() ? 0 : backingFileStore.getUsableSpace() / BLOCK_BYTES;
+        out.putLong(backingFileStore.getTotalSpace() / BLOCK_BYTES).putLong(free).putLong(free);
         out.putLong(1 << 30).putLong(1 << 30).putInt(BLOCK_BYTES).putInt(255).putInt(BLOCK_BYTES);
         out.put(new byte[28]);
       }
       case OPENDIR -> {
-        listings.put(++lastDirectoryHandle, DiskFiles.list(file));
+        listingsByHandle.put(++lastDirectoryHandle, DiskFiles.list(file));
         out.putLong(lastDirectoryHandle).putLong(0);
       }
       case READDIR -> readdir(in, out);
-      case RELEASEDIR -> listings.remove(in.getLong());
+      case RELEASEDIR -> listingsByHandle.remove(in.getLong());
       case FLUSH, DESTROY -> {}
       default -> throw new UnsupportedOperationException("request " + opcode);
     }
   }
 
-  private static void init(ByteBuffer in, ByteBuffer out) {
+  private static void handleInit(ByteBuffer in, ByteBuffer out) {
     int readAhead = in.getInt(BODY_OFFSET + 8);
     int bigWrites = 1 << 5;
     out.putInt(7).putInt(31).putInt(readAhead).putInt(bigWrites);
@@ -307,7 +309,7 @@ final class FuseServer implements Runnable {
   }
 
   private void readdir(ByteBuffer in, ByteBuffer out) {
-    List<String> names = listings.getOrDefault(in.getLong(BODY_OFFSET), List.of());
+    List<String> names = listingsByHandle.getOrDefault(in.getLong(BODY_OFFSET), List.of());
     int maxBytes = Math.min(in.getInt(BODY_OFFSET + 16), MAX_WRITE);
     for (int i = (int) in.getLong(BODY_OFFSET + 8); i < names.size(); i++) {
       byte[] name = bytes(names.get(i));

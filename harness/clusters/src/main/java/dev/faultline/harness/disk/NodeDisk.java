@@ -35,7 +35,9 @@ public final class NodeDisk {
   private static final long EXIT_AFTER_ERROR_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+  /** The data directory as the node sees it: the mount point, if the disk has one. */
   private final Path nodePath;
+
   private final @Nullable DiskFiles files;
 
   private NodeDisk(Path nodePath, @Nullable DiskFiles files) {
@@ -93,7 +95,7 @@ public final class NodeDisk {
     return files != null;
   }
 
-  private DiskFiles files() {
+  private DiskFiles requireFaultInjectableFiles() {
     if (files == null) {
       throw new UnsupportedOperationException("this disk does not support fault injection");
     }
@@ -142,13 +144,13 @@ public final class NodeDisk {
    * has exited or has survived the error by three seconds.
    */
   public void setState(DiskState state, BooleanSupplier isNodeRunning) throws IOException {
-    files().setState(state);
+    requireFaultInjectableFiles().setState(state);
     if (!isNodeRunning.getAsBoolean()) {
       onNodeKilled();
     }
     while (!state.returnsErrors()
         && isNodeRunning.getAsBoolean()
-        && files().hasReturnedErrorWithin(EXIT_AFTER_ERROR_TIMEOUT_NANOS)) {
+        && requireFaultInjectableFiles().hasReturnedErrorWithin(EXIT_AFTER_ERROR_TIMEOUT_NANOS)) {
       LockSupport.parkNanos(POLL_NANOS);
     }
   }

@@ -28,7 +28,7 @@ final class CleanExits {
   }
 
   /** Returns false if the exit of {@code service} is to be reported as unexpected. */
-  synchronized boolean accept(Service service) {
+  synchronized boolean handleCleanExit(Service service) {
     String name = service.name();
     if (!nodes.contains(name)) {
       return true;

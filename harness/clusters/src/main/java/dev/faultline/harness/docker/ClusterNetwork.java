@@ -30,6 +30,8 @@ record ClusterNetwork(String id, Subnet subnet) {
   private static final Path CONTAINER_MARKER_FILE = Path.of("/.dockerenv");
 
   private static final int MAX_ATTEMPTS = 30;
+
+  /** The offset within the subnet of the first address to assign. */
   private static final int FIRST_NODE_OFFSET = 11;
 
   /** Another live run has the same id, as Faultline processes in two containers can. */

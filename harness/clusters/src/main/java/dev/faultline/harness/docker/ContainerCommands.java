@@ -122,35 +122,40 @@ record ContainerCommands(
 
   @Override
   public RunningCommand start(TestCommand command, Map<String, String> environment) {
-    int number = startedCount.incrementAndGet();
+    int commandNumber = startedCount.incrementAndGet();
     Map<String, String> variables =
-        ProgramOutput.commandEnvironment(ContainerFactory.OUTPUT_MOUNT_POINT, number);
+        ProgramOutput.commandEnvironment(ContainerFactory.OUTPUT_MOUNT_POINT, commandNumber);
     variables.putAll(environment);
-    String marker = name + "-" + number;
+    String marker = name + "-" + commandNumber;
     variables.put(MARKER_VARIABLE, marker);
-    Execution execution = new Execution(marker, number);
+    Execution execution = new Execution(marker, commandNumber);
     workers.execute(() -> execution.launch(command, variables));
     return execution;
   }
 
   private final class Execution extends CapturedOutput implements RunningCommand {
 
+    /** The value of {@code MARKER_VARIABLE} in this command's processes. */
     private final String marker;
-    private final CompletableFuture<TestCommandResult> end = new CompletableFuture<>();
+
+    private final CompletableFuture<TestCommandResult> result = new CompletableFuture<>();
+
+    /** Completes once the engine has been asked to start the command. */
     private final CompletableFuture<Execution> launched = new CompletableFuture<>();
-    private final int number;
+
+    private final int commandNumber;
     private final BooleanSupplier containerExited = exitWatch.get();
-    private volatile String id = "";
+    private volatile String execId = "";
     private volatile boolean isCancelled;
 
-    Execution(String marker, int number) {
-      this.number = number;
+    Execution(String marker, int commandNumber) {
+      this.commandNumber = commandNumber;
       this.marker = marker;
     }
 
     void launch(TestCommand command, Map<String, String> environment) {
       try {
-        id =
+        execId =
             client
                 .execCreateCmd(container)
                 .withCmd(
@@ -167,17 +172,17 @@ record ContainerCommands(
                 .withAttachStderr(true)
                 .exec()
                 .getId();
-        client.execStartCmd(id).exec(this);
+        client.execStartCmd(execId).exec(this);
         launched.complete(this);
       } catch (RuntimeException e) { // From the Docker client or its transport.
-        end.completeExceptionally(
+        result.completeExceptionally(
             new IOException("cannot run " + command + ": " + e.getMessage(), e));
       }
     }
 
     @Override
     public void onError(Throwable failure) {
-      end.completeExceptionally(
+      result.completeExceptionally(
           new IOException(
               "lost the connection to the container engine while the command was running",
               failure));
@@ -196,17 +201,17 @@ record ContainerCommands(
      */
     private void complete() {
       try {
-        Long code = client.inspectExecCmd(id).exec().getExitCodeLong();
+        Long code = client.inspectExecCmd(execId).exec().getExitCodeLong();
         if (code == null || (code != 0 && hasContainerStopped(code))) {
           throw new IOException(
               "the container of " + name + " stopped while the command was running");
         }
         if (code == 0) {
-          output.commandSucceeded(number);
+          output.commandSucceeded(commandNumber);
         }
-        end.complete(new TestCommandResult(code.intValue(), text()));
+        result.complete(new TestCommandResult(code.intValue(), text()));
       } catch (IOException | RuntimeException e) {
-        end.completeExceptionally(e);
+        result.completeExceptionally(e);
       }
     }
 
@@ -231,7 +236,7 @@ record ContainerCommands(
 
     @Override
     public CompletionStage<TestCommandResult> onExit() {
-      return end.minimalCompletionStage();
+      return result.minimalCompletionStage();
     }
 
     /**
@@ -245,7 +250,7 @@ record ContainerCommands(
     }
 
     private void killProcesses() {
-      if (end.isDone()) {
+      if (result.isDone()) {
         return;
       }
       String helper = "";
@@ -265,7 +270,8 @@ record ContainerCommands(
         client.startContainerCmd(helper).exec();
         client.waitContainerCmd(helper).start().awaitStatusCode();
       } catch (RuntimeException e) {
-        end.completeExceptionally(new IOException("cannot kill the command: " + e.getMessage(), e));
+        result.completeExceptionally(
+            new IOException("cannot kill the command: " + e.getMessage(), e));
       } finally {
         if (!helper.isEmpty()) {
           DockerSweeper.remove(client, helper);

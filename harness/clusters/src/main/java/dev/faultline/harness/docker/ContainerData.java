@@ -35,7 +35,7 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
  *     there would not be limited to this node
  */
 record ContainerData(
-    DockerClient client, String id, String directory, List<Path> sharedMountPoints) {
+    DockerClient client, String containerId, String directory, List<Path> sharedMountPoints) {
 
   /** Returns the mount points of {@code node} whose files another of {@code services} can see. */
   static List<Path> sharedMounts(String node, Map<String, List<ServiceMount>> services) {
@@ -52,23 +52,25 @@ record ContainerData(
   /** A file in the container: its absolute path, and its owner and mode. */
   private record ContainerFile(Path path, TarArchiveEntry entry) {}
 
-  private List<Path> writableVolumes() {
+  private List<Path> unsharedWritableVolumePaths() {
     return mounts().stream()
         .filter(
             mount -> !Strings.isNullOrEmpty(mount.getName()) && Boolean.TRUE.equals(mount.getRW()))
-        .map(ContainerData::target)
+        .map(ContainerData::mountPointOf)
         .filter(target -> !sharedMountPoints.contains(target))
         .toList();
   }
 
   private List<InspectContainerResponse.Mount> mounts() {
-    return Objects.requireNonNullElse(client.inspectContainerCmd(id).exec().getMounts(), List.of());
+    return Objects.requireNonNullElse(
+        client.inspectContainerCmd(containerId).exec().getMounts(), List.of());
   }
 
-  private static Path target(InspectContainerResponse.Mount mount) {
+  private static Path mountPointOf(InspectContainerResponse.Mount mount) {
     return Path.of(Objects.requireNonNull(mount.getDestination()).getPath());
   }
 
+  /** Downloads the files that {@code corruption} may damage, and lets it back them up. */
   void backUp(Corruption corruption) throws IOException {
     Path copy = Files.createTempDirectory("faultline-data");
     try {
@@ -87,7 +89,7 @@ record ContainerData(
       Optional<Damage> damage = corruption.apply(copy);
       if (damage.isPresent()) {
         String file = damage.get().file();
-        upload(copy.resolve(file), Objects.requireNonNull(originals.get(file)), copy);
+        overwriteInContainer(copy.resolve(file), Objects.requireNonNull(originals.get(file)), copy);
       }
       return damage;
     } finally {
@@ -99,8 +101,8 @@ record ContainerData(
   private Map<String, ContainerFile> download(Path destination, Corruption corruption)
       throws IOException {
     Path base = Path.of(directory.isEmpty() ? "/" : directory);
-    List<Path> mountPoints = mounts().stream().map(ContainerData::target).toList();
-    List<Path> roots = directory.isEmpty() ? writableVolumes() : List.of(base);
+    List<Path> mountPoints = mounts().stream().map(ContainerData::mountPointOf).toList();
+    List<Path> roots = directory.isEmpty() ? unsharedWritableVolumePaths() : List.of(base);
     Map<String, ContainerFile> originals = new LinkedHashMap<>();
     for (Path root : roots) {
       // The archive includes what is mounted below the root, which may be a directory of the host.
@@ -110,7 +112,8 @@ record ContainerData(
               .toList();
       try (TarArchiveInputStream tar =
           new TarArchiveInputStream(
-              client.copyArchiveFromContainerCmd(id, root.toString()).exec(), UTF_8.name())) {
+              client.copyArchiveFromContainerCmd(containerId, root.toString()).exec(),
+              UTF_8.name())) {
         for (TarArchiveEntry entry; (entry = tar.getNextEntry()) != null; ) {
           Path path = root.resolveSibling(entry.getName()).normalize();
           String name = base.relativize(path).toString();
@@ -130,24 +133,25 @@ record ContainerData(
     return originals;
   }
 
-  private void upload(Path file, ContainerFile original, Path scratch) throws IOException {
+  private void overwriteInContainer(Path localFile, ContainerFile original, Path temporaryDirectory)
+      throws IOException {
     TarArchiveEntry entry = new TarArchiveEntry(String.valueOf(original.path().getFileName()));
-    entry.setSize(Files.size(file));
+    entry.setSize(Files.size(localFile));
     entry.setUserId(original.entry().getLongUserId());
     entry.setGroupId(original.entry().getLongGroupId());
     entry.setMode(original.entry().getMode());
-    Path archive = Files.createTempFile(scratch, "upload", ".tar");
+    Path archive = Files.createTempFile(temporaryDirectory, "upload", ".tar");
     try (TarArchiveOutputStream tar =
         new TarArchiveOutputStream(Files.newOutputStream(archive), UTF_8.name())) {
       tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
       tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
       tar.putArchiveEntry(entry);
-      Files.copy(file, tar);
+      Files.copy(localFile, tar);
       tar.closeArchiveEntry();
     }
     try (InputStream content = Files.newInputStream(archive)) {
       client
-          .copyArchiveToContainerCmd(id)
+          .copyArchiveToContainerCmd(containerId)
           .withTarInputStream(content)
           .withRemotePath(String.valueOf(original.path().getParent()))
           .exec();

@@ -41,7 +41,7 @@ final class ContainerFactory {
   private final DockerInfrastructure infrastructure;
   private final DockerClient client;
   private final String node;
-  private final @Nullable Path certificates;
+  private final @Nullable Path certificateDirectory;
   private final ProgramOutput output;
   private final NodeDisk disk;
 
@@ -51,13 +51,13 @@ final class ContainerFactory {
   ContainerFactory(
       DockerInfrastructure infrastructure,
       String node,
-      @Nullable Path certificates,
+      @Nullable Path certificateDirectory,
       ProgramOutput output,
       NodeDisk disk) {
     this.infrastructure = infrastructure;
     this.client = infrastructure.engine.client();
     this.node = node;
-    this.certificates = certificates;
+    this.certificateDirectory = certificateDirectory;
     this.output = output;
     this.disk = disk;
   }
@@ -102,7 +102,7 @@ final class ContainerFactory {
     CreateContainerCmd create =
         client
             .createContainerCmd(image.reference())
-            .withLabels(infrastructure.labels())
+            .withLabels(infrastructure.runResourceLabels())
             .withEnv(environment)
             .withAttachStdout(true)
             .withAttachStderr(true)
@@ -115,24 +115,24 @@ final class ContainerFactory {
     }
     service.settings().accept(create);
     String created = create.exec().getId();
-    if (certificates != null) {
+    if (certificateDirectory != null) {
       client
           .copyArchiveToContainerCmd(created)
-          .withHostResource(certificates.toString())
+          .withHostResource(certificateDirectory.toString())
           .withRemotePath("/")
           .exec();
     }
     if (!service.files().isEmpty()) {
       client
           .copyArchiveToContainerCmd(created)
-          .withTarInputStream(new ByteArrayInputStream(archive(service.files())))
+          .withTarInputStream(new ByteArrayInputStream(toTarArchive(service.files())))
           .withRemotePath("/")
           .exec();
     }
     return new ContainerHandle(client, created, node);
   }
 
-  private static byte[] archive(List<ServiceFile> files) throws IOException {
+  private static byte[] toTarArchive(List<ServiceFile> files) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (TarArchiveOutputStream tar = new TarArchiveOutputStream(bytes, UTF_8.name())) {
       tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
@@ -159,8 +159,8 @@ final class ContainerFactory {
   private HostConfig hostConfig(Service service, @Nullable String volumesFrom) {
     String outputDirectory = output.directory().toString();
     Pod pod = Objects.requireNonNull(infrastructure.pods.get(node), node);
-    HostConfig host = HostConfig.newHostConfig().withNetworkMode("container:" + pod.id());
-    List<Mount> mounts = mounts(service);
+    HostConfig host = HostConfig.newHostConfig().withNetworkMode("container:" + pod.containerId());
+    List<Mount> mounts = resolveServiceAndDataMounts(service);
     if (hasUpgrade()) {
       // The engine drops an anonymous mount with its first container, even if another one uses it.
       mounts.replaceAll(
@@ -181,7 +181,7 @@ final class ContainerFactory {
     return host.withMounts(mounts);
   }
 
-  private List<Mount> mounts(Service service) {
+  private List<Mount> resolveServiceAndDataMounts(Service service) {
     List<Mount> mounts = new ArrayList<>();
     service
         .mounts()
@@ -204,20 +204,22 @@ final class ContainerFactory {
     return mounts;
   }
 
+  /** Returns whether the run has a second version to which it may upgrade the nodes. */
   private boolean hasUpgrade() {
     return !infrastructure.upgradedServices.isEmpty();
   }
 
-  private void copyData(String directory, String from, String to) throws IOException {
+  private void copyData(String directory, String sourceContainerId, String targetContainerId)
+      throws IOException {
     InputStream data;
     try {
-      data = client.copyArchiveFromContainerCmd(from, directory).exec();
+      data = client.copyArchiveFromContainerCmd(sourceContainerId, directory).exec();
     } catch (NotFoundException unused) {
       return; // The node has not written any data yet.
     }
     try (data) {
       client
-          .copyArchiveToContainerCmd(to)
+          .copyArchiveToContainerCmd(targetContainerId)
           .withTarInputStream(data)
           .withRemotePath(directory.substring(0, directory.lastIndexOf('/') + 1))
           .exec();

@@ -26,10 +26,10 @@ final class ContainerIncarnation {
   private static final long LOG_TIMEOUT_SECONDS = 3;
 
   private final DockerClient client;
-  private final String id;
+  private final String containerId;
   private final String node;
-  private final EngineMonitor watch;
-  private final BooleanSupplier diskCausedExit;
+  private final EngineMonitor engineMonitor;
+  private final BooleanSupplier hadInjectedDiskError;
   private final IntPredicate isExitAcceptable;
   private final NodeLogWriter output;
   private volatile AllowedExit allowedExit = AllowedExit.NONE;
@@ -45,18 +45,18 @@ final class ContainerIncarnation {
    */
   ContainerIncarnation(
       DockerClient client,
-      String id,
+      String containerId,
       String node,
       Path log,
-      EngineMonitor watch,
-      BooleanSupplier diskCausedExit,
+      EngineMonitor engineMonitor,
+      BooleanSupplier hadInjectedDiskError,
       IntPredicate isExitAcceptable)
       throws IOException {
     this.client = client;
-    this.id = id;
+    this.containerId = containerId;
     this.node = node;
-    this.watch = watch;
-    this.diskCausedExit = diskCausedExit;
+    this.engineMonitor = engineMonitor;
+    this.hadInjectedDiskError = hadInjectedDiskError;
     this.isExitAcceptable = isExitAcceptable;
     this.output = new NodeLogWriter(log);
   }
@@ -67,7 +67,7 @@ final class ContainerIncarnation {
    */
   void attachOutput() {
     client
-        .attachContainerCmd(id)
+        .attachContainerCmd(containerId)
         .withStdOut(true)
         .withStdErr(true)
         .withFollowStream(true)
@@ -81,7 +81,7 @@ final class ContainerIncarnation {
 
   /** Registers a callback for the exit of the running container. Does not block. */
   void watchForExit() {
-    client.waitContainerCmd(id).exec(new ExitCallback());
+    client.waitContainerCmd(containerId).exec(new ExitCallback());
   }
 
   private final class ExitCallback extends ResultCallback.Adapter<WaitResponse> {
@@ -90,20 +90,20 @@ final class ContainerIncarnation {
     public void onNext(WaitResponse exit) {
       hasExited = true;
       awaitLog();
-      if (allowedExit.includes(exit.getStatusCode()) || diskCausedExit.getAsBoolean()) {
+      if (allowedExit.includes(exit.getStatusCode()) || hadInjectedDiskError.getAsBoolean()) {
         return;
       }
       if (isExitAcceptable.test(exit.getStatusCode())) {
         allowedExit = AllowedExit.ANY;
       } else {
-        exitConfirmed = watch.reportExit(new NodeExit(node, exit.getStatusCode()));
+        exitConfirmed = engineMonitor.reportExit(new NodeExit(node, exit.getStatusCode()));
       }
     }
 
     @Override
     public void onError(Throwable failure) {
       if (!hasExited && allowedExit == AllowedExit.NONE) {
-        watch.reportMonitoringFailure(failure);
+        engineMonitor.reportMonitoringFailure(failure);
       }
       super.onError(failure);
     }
@@ -127,7 +127,7 @@ final class ContainerIncarnation {
 
   /** Returns whether an exit is expected, or is explained by an injected disk error. */
   boolean isExitExpected() {
-    return allowedExit != AllowedExit.NONE || diskCausedExit.getAsBoolean();
+    return allowedExit != AllowedExit.NONE || hadInjectedDiskError.getAsBoolean();
   }
 
   /**
@@ -138,6 +138,7 @@ final class ContainerIncarnation {
     return exitConfirmed;
   }
 
+  /** Waits briefly for the container's remaining output, then closes the log. */
   void awaitLog() {
     try {
       output.awaitCompletion(LOG_TIMEOUT_SECONDS, TimeUnit.SECONDS);
@@ -145,7 +146,7 @@ final class ContainerIncarnation {
     } catch (InterruptedException unused) {
       Thread.currentThread().interrupt();
     } catch (IOException e) {
-      watch.reportMonitoringFailure(e);
+      engineMonitor.reportMonitoringFailure(e);
     }
   }
 

@@ -48,7 +48,7 @@ public final class DockerCluster {
     Map<String, Pod> pods = infrastructure.pods;
     ClusterLinks links = null;
     try {
-      links = infrastructure.links(layout, events);
+      links = infrastructure.createLinks(layout, events);
 
       Map<String, Map<String, Integer>> extraPorts =
           NodeProvisioning.allocateExtraPorts(

@@ -49,7 +49,7 @@ final class DockerInfrastructure implements Closeable {
   private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(60);
 
   final Engine engine;
-  final EngineMonitor watch;
+  final EngineMonitor engineMonitor;
   final CleanExits cleanExits;
 
   /** All services of the cluster by name, including supporting services that are not nodes. */
@@ -80,7 +80,7 @@ final class DockerInfrastructure implements Closeable {
       Ports ports) {
     this.engine = engine;
     this.ports = ports;
-    this.watch = new EngineMonitor(engine, events);
+    this.engineMonitor = new EngineMonitor(engine, events);
     this.services = services;
     this.cleanExits = new CleanExits(nodes, events);
     this.disks = new ClusterDisks(ledger);
@@ -100,7 +100,7 @@ final class DockerInfrastructure implements Closeable {
     Engine engine = Engine.connect();
     Images images =
         new Images(new EngineImages(engine.client(), events::progress), events::progress);
-    images.ensure(Pod.IMAGE, Optional.of(Pod.RECIPE));
+    images.ensure(Pod.IMAGE, Optional.of(Pod.IMAGE_RECIPE));
     Set<String> ensured = new HashSet<>();
     for (Service service : Iterables.concat(services.values(), upgraded.values())) {
       if (ensured.add(service.image().reference())) {
@@ -117,7 +117,7 @@ final class DockerInfrastructure implements Closeable {
       infrastructure.mounts.copy(
           services.values().stream().flatMap(service -> service.mounts().stream()).toList(),
           events::progress);
-      infrastructure.watch.start();
+      infrastructure.engineMonitor.start();
       return infrastructure;
     } catch (ClusterNetwork.NameTakenException e) {
       throw e; // Everything that has this run's label belongs to the other run.
@@ -157,7 +157,7 @@ final class DockerInfrastructure implements Closeable {
             .map(StaticAddress::subnet)
             .findFirst();
     ClusterNetwork network =
-        ClusterNetwork.create(engine.client(), ledger.id(), labels(), required, random);
+        ClusterNetwork.create(engine.client(), ledger.id(), runResourceLabels(), required, random);
     if (network.isUnreachable()) {
       throw new EnvironmentException(
           "Faultline is running in a container that cannot reach the cluster's network",
@@ -181,16 +181,17 @@ final class DockerInfrastructure implements Closeable {
     starting.forEach((node, pod) -> pods.put(node, pod.join()));
   }
 
-  private Pod startPod(ClusterNetwork network, Service service, Map<String, String> addresses) {
+  private Pod startPod(
+      ClusterNetwork network, Service service, Map<String, String> addressByService) {
     try {
       return Pod.start(
           engine.client(),
           network,
           containerName(service.name()) + "-pod",
-          Objects.requireNonNull(addresses.get(service.name())),
-          labels(),
+          Objects.requireNonNull(addressByService.get(service.name())),
+          runResourceLabels(),
           service,
-          service.hostsFile(services.values(), addresses),
+          service.hostsFile(services.values(), addressByService),
           ports);
     } catch (IOException e) {
       throw new CompletionException(e.getMessage(), e);
@@ -201,20 +202,21 @@ final class DockerInfrastructure implements Closeable {
     return "faultline-" + ledger.id() + "-" + node;
   }
 
-  Map<String, String> labels() {
-    return Engine.labels(ledger.id());
+  Map<String, String> runResourceLabels() {
+    return Engine.runResourceLabels(ledger.id());
   }
 
   /** Returns the runner for test commands in the container of {@code node}, which may have none. */
-  CommandRunner commands(String node, ProgramOutput output, Supplier<BooleanSupplier> exitWatch) {
+  CommandRunner commands(
+      String node, ProgramOutput output, Supplier<BooleanSupplier> exitCheckFactory) {
     return new ContainerCommands(
         engine.client(),
         node,
         containerName(node),
-        labels(),
+        runResourceLabels(),
         workers,
         output,
-        exitWatch,
+        exitCheckFactory,
         new AtomicInteger());
   }
 
@@ -255,7 +257,7 @@ final class DockerInfrastructure implements Closeable {
     return error;
   }
 
-  ClusterLinks links(ClusterLayout layout, ClusterEvents events)
+  ClusterLinks createLinks(ClusterLayout layout, ClusterEvents events)
       throws IOException, EnvironmentException {
     return switch (layout.links()) {
       case PACKETS -> {
@@ -284,9 +286,9 @@ final class DockerInfrastructure implements Closeable {
    */
   @Override
   public void close() throws IOException {
-    watch.close();
+    engineMonitor.close();
     try {
-      CompletableFuture.runAsync(this::sweep, workers)
+      CompletableFuture.runAsync(this::removeRunResources, workers)
           .orTimeout(CLEANUP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
           .join();
       workers.shutdown();
@@ -301,7 +303,7 @@ final class DockerInfrastructure implements Closeable {
     }
   }
 
-  private void sweep() {
+  private void removeRunResources() {
     try {
       try {
         DockerSweeper.sweep(engine.client(), ledger.id());

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class DockerSweeper implements Sweeper {
 
   private static final String KIND = "docker";
-  private static final String FILTER = "filter";
+  private static final String PACKET_FILTER_RECORD = "filter";
 
   /**
    * The label of the sweeper's helper container, which must not be mistaken for a resource of the
@@ -38,7 +38,7 @@ public final class DockerSweeper implements Sweeper {
    */
   private static final String HELPER_LABEL = "dev.faultline.sweeper";
 
-  private static final long FILTER_TIMEOUT_SECONDS = 20;
+  private static final long FILTER_REMOVAL_TIMEOUT_SECONDS = 20;
   private static final long REMOVAL_TIMEOUT_SECONDS = 20;
   private static final long POLL_INTERVAL_MILLIS = 50;
 
@@ -53,7 +53,7 @@ public final class DockerSweeper implements Sweeper {
    * installed filter drops nothing, so the gap is harmless.
    */
   static void registerFilter(RunLedger ledger) throws IOException {
-    ledger.register(KIND, ledger.id(), FILTER);
+    ledger.register(KIND, ledger.id(), PACKET_FILTER_RECORD);
   }
 
   @Override
@@ -70,7 +70,7 @@ public final class DockerSweeper implements Sweeper {
     try {
       DockerClient client = Engine.connect().client();
       if (fields.size() > 1) {
-        if (fields.get(1).equals(FILTER)) {
+        if (fields.get(1).equals(PACKET_FILTER_RECORD)) {
           removeFilter(client, runId);
         }
         return List.of();
@@ -91,30 +91,32 @@ public final class DockerSweeper implements Sweeper {
    * @throws IOException if a resource remains after all removals have been attempted
    */
   static List<String> sweep(DockerClient client, String runId) throws IOException {
-    List<String> removed = new ArrayList<>();
+    List<String> removedDescriptions = new ArrayList<>();
     List<String> label = List.of(Engine.RUN_LABEL + "=" + runId);
     try (Closer removals = Closer.create()) { // Attempts all, in reverse order.
       @Nullable List<InspectVolumeResponse> volumes =
           client.listVolumesCmd().withFilter("label", label).exec().getVolumes();
       if (volumes != null) { // Engines return null if there are none.
-        volumes.forEach(volume -> removals.register(() -> remove(client, volume, removed)));
+        volumes.forEach(
+            volume -> removals.register(() -> remove(client, volume, removedDescriptions)));
       }
       for (Network network : client.listNetworksCmd().withFilter("label", label).exec()) {
-        removals.register(() -> remove(client, network, removed));
+        removals.register(() -> remove(client, network, removedDescriptions));
       }
       for (Container container :
           client.listContainersCmd().withShowAll(true).withLabelFilter(label).exec()) {
-        removals.register(() -> remove(client, container, removed));
+        removals.register(() -> remove(client, container, removedDescriptions));
       }
     }
-    return removed;
+    return removedDescriptions;
   }
 
-  private static void remove(DockerClient client, Container container, List<String> removed)
+  private static void remove(
+      DockerClient client, Container container, List<String> removedDescriptions)
       throws IOException {
     try {
       client.removeContainerCmd(container.getId()).withForce(true).withRemoveVolumes(true).exec();
-      removed.add("container " + container.getNames()[0].substring(1));
+      removedDescriptions.add("container " + container.getNames()[0].substring(1));
     } catch (NotFoundException unused) {
       // Another sweeper has already removed it.
     } catch (ConflictException unused) {
@@ -122,20 +124,21 @@ public final class DockerSweeper implements Sweeper {
     }
   }
 
-  private static void remove(DockerClient client, Network network, List<String> removed) {
+  private static void remove(
+      DockerClient client, Network network, List<String> removedDescriptions) {
     try {
       client.removeNetworkCmd(network.getId()).exec();
-      removed.add("network " + network.getName());
+      removedDescriptions.add("network " + network.getName());
     } catch (NotFoundException unused) {
       // Another sweeper has already removed it.
     }
   }
 
   private static void remove(
-      DockerClient client, InspectVolumeResponse volume, List<String> removed) {
+      DockerClient client, InspectVolumeResponse volume, List<String> removedDescriptions) {
     try {
       client.removeVolumeCmd(volume.getName()).exec();
-      removed.add("volume " + volume.getName());
+      removedDescriptions.add("volume " + volume.getName());
     } catch (NotFoundException unused) {
       // Another sweeper has already removed it.
     }
@@ -177,7 +180,7 @@ public final class DockerSweeper implements Sweeper {
           client
               .waitContainerCmd(id)
               .start()
-              .awaitStatusCode(FILTER_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+              .awaitStatusCode(FILTER_REMOVAL_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       if (code != 0) {
         throw new IOException("cannot delete the nftables table " + table);
       }

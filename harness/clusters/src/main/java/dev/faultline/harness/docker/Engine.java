@@ -32,13 +32,13 @@ public final class Engine {
 
   static final String RUN_LABEL = "dev.faultline.run";
 
-  private static final String RYUK_DISABLED = "TESTCONTAINERS_RYUK_DISABLED";
+  private static final String RYUK_DISABLED_VARIABLE = "TESTCONTAINERS_RYUK_DISABLED";
   private static final String UNIX_SCHEME = "unix://";
   private static final String DEFAULT_HOST = UNIX_SCHEME + "/var/run/docker.sock";
   private static final long CONNECT_TIMEOUT_SECONDS = 60;
   private static final long PING_TIMEOUT_SECONDS = 5;
 
-  private static final String REMEDY =
+  private static final String INSTALL_DOCKER_ADVICE =
       "Install Docker (Debian: apt-get install docker.io) and start it (systemctl start docker),"
           + " or use another --cluster.";
 
@@ -75,12 +75,12 @@ public final class Engine {
           ? new EnvironmentException(
               "the container engine did not respond within " + CONNECT_TIMEOUT_SECONDS + " s",
               "Testcontainers may be trying to pull a helper image. To prevent that, set "
-                  + RYUK_DISABLED
+                  + RYUK_DISABLED_VARIABLE
                   + "=true and, inside a container, TESTCONTAINERS_HOST_OVERRIDE=localhost.",
               e)
           : new EnvironmentException(
               "cannot connect to a container engine",
-              REMEDY + " Set FAULTLINE_LOG=error to see which sockets were tried.",
+              INSTALL_DOCKER_ADVICE + " Set FAULTLINE_LOG=error to see which sockets were tried.",
               e);
     }
   }
@@ -183,15 +183,16 @@ public final class Engine {
     return client;
   }
 
-  static Map<String, String> labels(String id) {
+  static Map<String, String> runResourceLabels(String runId) {
     Map<String, String> labels = new LinkedHashMap<>();
-    if (!Boolean.parseBoolean(Optional.ofNullable(System.getenv(RYUK_DISABLED)).orElse(""))) {
+    if (!Boolean.parseBoolean(
+        Optional.ofNullable(System.getenv(RYUK_DISABLED_VARIABLE)).orElse(""))) {
       // Ryuk removes resources with these labels after this JVM exits. Without Ryuk, Testcontainers
       // would remove them in a shutdown hook, while we may still be healing faults and reading
       // logs.
       labels.putAll(DockerClientFactory.DEFAULT_LABELS);
     }
-    labels.put(RUN_LABEL, id);
+    labels.put(RUN_LABEL, runId);
     return labels;
   }
 }

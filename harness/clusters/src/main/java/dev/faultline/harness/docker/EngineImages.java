@@ -52,7 +52,7 @@ record EngineImages(DockerClient client, Consumer<String> progress) implements I
     progress.accept("pulling " + reference);
     String reason;
     try (ResultCallback.Adapter<PullResponseItem> pulling =
-        client.pullImageCmd(withTag(reference)).start()) {
+        client.pullImageCmd(withLatestTagIfUntagged(reference)).start()) {
       if (pulling.awaitCompletion(PULL_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
           && isLocal(reference)) {
         return;
@@ -70,7 +70,7 @@ record EngineImages(DockerClient client, Consumer<String> progress) implements I
   }
 
   /** Given a name without a tag, the engine would pull every tag and replace the local ones. */
-  private static String withTag(String reference) {
+  private static String withLatestTagIfUntagged(String reference) {
     return reference.lastIndexOf(':') > reference.lastIndexOf('/')
         ? reference
         : reference + ":latest";

@@ -35,10 +35,13 @@ final class EngineMonitor implements AutoCloseable {
   void start() {
     var unused =
         timer.scheduleWithFixedDelay(
-            this::poll, POLL_INTERVAL_SECONDS, POLL_INTERVAL_SECONDS, TimeUnit.SECONDS);
+            this::pingAndReportIfUnresponsive,
+            POLL_INTERVAL_SECONDS,
+            POLL_INTERVAL_SECONDS,
+            TimeUnit.SECONDS);
   }
 
-  private void poll() {
+  private void pingAndReportIfUnresponsive() {
     unansweredPolls = engine.isResponsive() ? 0 : unansweredPolls + 1;
     if (unansweredPolls == MAX_UNANSWERED_POLLS) {
       events.lost("the container engine stopped responding");

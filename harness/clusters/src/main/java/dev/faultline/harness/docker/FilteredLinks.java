@@ -37,7 +37,7 @@ final class FilteredLinks implements ClusterLinks {
 
   // Guarded by this.
   private Map<Link, LinkState> appliedStates = Map.of();
-  private CompletableFuture<?> lastEdit = CompletableFuture.completedFuture(null);
+  private CompletableFuture<?> lastFilterUpdate = CompletableFuture.completedFuture(null);
 
   /**
    * Creates the links between {@code pods}.
@@ -69,14 +69,17 @@ final class FilteredLinks implements ClusterLinks {
       onFault.run();
     }
     CompletableFuture<Set<Link>> edit =
-        lastEdit.handle((unused, unused2) -> desired).thenApplyAsync(this::applyStates, workers);
-    lastEdit = edit;
+        lastFilterUpdate
+            .handle((unused, unused2) -> desired)
+            .thenApplyAsync(this::applyStates, workers);
+    lastFilterUpdate = edit;
     return edit.thenCompose(this::resetConnections).minimalCompletionStage();
   }
 
+  /** Updates the packet filter, and returns the links that were cut and no longer are. */
   private Set<Link> applyStates(Map<Link, LinkState> desired) {
     try {
-      filter.shape(desired);
+      filter.applyLinkStates(desired);
     } catch (IOException e) {
       throw new CompletionException(e.getMessage(), e);
     }

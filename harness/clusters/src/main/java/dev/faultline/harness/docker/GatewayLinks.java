@@ -58,7 +58,7 @@ record GatewayLinks(
             isLocalNetwork ? gateway : LOOPBACK,
             seed);
     GatewayLinks links = new GatewayLinks(role, proxies, pods, peerPort, harnessAddress);
-    if (!isLocalNetwork && !links.areReachableFrom(first.getKey())) {
+    if (!isLocalNetwork && !links.areProxiesReachableFrom(first.getKey())) {
       links.close();
       throw new EnvironmentException(
           "the containers cannot reach the link proxies on this machine, at "
@@ -69,7 +69,7 @@ record GatewayLinks(
     return links;
   }
 
-  private boolean areReachableFrom(String node) {
+  private boolean areProxiesReachableFrom(String node) {
     Optional<InetSocketAddress> proxyAddress =
         socksProxyOf(node)
             .or(() ->
@@ -101,16 +101,16 @@ record GatewayLinks(
                     ? InetSocketAddress.createUnresolved(address.getHostString(), peerPort)
                     : peer.equals(node)
                         ? pod(node).internalAddress(peerPort)
-                        : internalAddress(address)));
+                        : addressForContainers(address)));
     return addresses;
   }
 
   @Override
   public Optional<InetSocketAddress> socksProxyOf(String node) {
-    return proxies.socksProxyOf(node).map(this::internalAddress);
+    return proxies.socksProxyOf(node).map(this::addressForContainers);
   }
 
-  private InetSocketAddress internalAddress(InetSocketAddress address) {
+  private InetSocketAddress addressForContainers(InetSocketAddress address) {
     return new InetSocketAddress(harnessAddress, address.getPort());
   }
 

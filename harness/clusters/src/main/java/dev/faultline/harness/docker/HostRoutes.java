@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
  */
 record HostRoutes(List<Route> routes) {
 
-  private static final int TRIES_PER_RANGE = 100;
+  private static final int ATTEMPTS_PER_ADDRESS_RANGE = 100;
 
   /** A shorter prefix is a default route, or one of the halves that VPNs replace it with. */
   private static final int MIN_PREFIX_BITS = 8;
@@ -39,12 +39,13 @@ record HostRoutes(List<Route> routes) {
             .skip(1)
             .map(line -> line.split("\\s+"))
             .filter(fields -> fields.length > 7)
-            .map(fields -> new Route(address(fields[1]), address(fields[7])))
+            .map(fields ->
+                new Route(parseNativeOrderAddress(fields[1]), parseNativeOrderAddress(fields[7])))
             .filter(route -> Integer.bitCount(route.mask()) >= MIN_PREFIX_BITS)
             .toList());
   }
 
-  private static int address(String hex) {
+  private static int parseNativeOrderAddress(String hex) {
     int value = Integer.parseUnsignedInt(hex, 16);
     return ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN ? Integer.reverseBytes(value) : value;
   }
@@ -61,8 +62,8 @@ record HostRoutes(List<Route> routes) {
    * 2544 reserves for tests.
    */
   String freePrefix(RandomGenerator random) throws EnvironmentException {
-    for (int attempt = 0; attempt < 2 * TRIES_PER_RANGE; attempt++) {
-      int first = attempt < TRIES_PER_RANGE ? 10 : 198;
+    for (int attempt = 0; attempt < 2 * ATTEMPTS_PER_ADDRESS_RANGE; attempt++) {
+      int first = attempt < ATTEMPTS_PER_ADDRESS_RANGE ? 10 : 198;
       int second = first == 10 ? random.nextInt(128, 256) : random.nextInt(18, 20);
       int third = random.nextInt(0, 256);
       String prefix = first + "." + second + "." + third;

@@ -14,6 +14,9 @@ import java.util.function.Consumer;
  */
 record Images(Sources sources, Consumer<String> progress) {
 
+  /**
+   * Inspects, builds and pulls images. A recipe is an image's name in {@code docker/build-images}.
+   */
   interface Sources {
 
     boolean isLocal(String reference) throws EnvironmentException;

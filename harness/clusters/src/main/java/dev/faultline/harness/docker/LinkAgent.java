@@ -34,7 +34,7 @@ record LinkAgent(InetSocketAddress address) {
    */
   long probe(InetSocketAddress target, Duration timeout) throws IOException {
     long startedNanos = System.nanoTime();
-    String response = requestConnect(target, timeout);
+    String response = requestProbeResponse(target, timeout);
     if (response.startsWith(OK_PREFIX)) {
       return Long.parseLong(response.substring(OK_PREFIX.length()).strip());
     }
@@ -50,10 +50,11 @@ record LinkAgent(InetSocketAddress address) {
   }
 
   boolean canConnect(InetSocketAddress target, Duration timeout) throws IOException {
-    return requestConnect(target, timeout).startsWith(OK_PREFIX);
+    return requestProbeResponse(target, timeout).startsWith(OK_PREFIX);
   }
 
-  private String requestConnect(InetSocketAddress target, Duration timeout) throws IOException {
+  private String requestProbeResponse(InetSocketAddress target, Duration timeout)
+      throws IOException {
     String host = target.getAddress().getHostAddress();
     return request(
         "probe " + host + " " + target.getPort() + " " + timeout.toMillis(),

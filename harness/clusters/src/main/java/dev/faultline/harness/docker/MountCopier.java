@@ -29,7 +29,7 @@ record MountCopier(DockerClient client, Map<String, String> labels) {
 
   private static final int MAX_FILES = 200_000;
   private static final long TIMEOUT_MINUTES = 15;
-  private static final int LOG_LINES = 5;
+  private static final int LOG_TAIL_LINES = 5;
 
   // Exit codes of the script.
   private static final int TOO_MANY_FILES = 101;
@@ -66,13 +66,17 @@ record MountCopier(DockerClient client, Map<String, String> labels) {
   /**
    * Fills {@code volume}. Blocks.
    *
-   * @param name what messages call the source
+   * @param sourceDescription what messages call the source
    * @param source the type and source of a mount; empty if there is nothing to copy
    * @param subpaths relative paths that are created as directories if the source lacks them
    * @throws EnvironmentException if the source is too large or cannot be copied
    */
   void copy(
-      String name, Optional<Mount> source, String volume, List<String> subpaths, long maxBytes)
+      String sourceDescription,
+      Optional<Mount> source,
+      String volume,
+      List<String> subpaths,
+      long maxBytes)
       throws EnvironmentException {
     List<Mount> mounts = new ArrayList<>();
     source.ifPresent(mount -> mounts.add(mount.withTarget("/source").withReadOnly(true)));
@@ -99,21 +103,22 @@ record MountCopier(DockerClient client, Map<String, String> labels) {
             .getId();
     try {
       client.startContainerCmd(id).exec();
-      int code =
+      int exitCode =
           client.waitContainerCmd(id).start().awaitStatusCode(TIMEOUT_MINUTES, TimeUnit.MINUTES);
-      if (code != 0) {
-        throw failure(name, code, output(id), maxBytes);
+      if (exitCode != 0) {
+        throw errorForExitCode(sourceDescription, exitCode, readLogTail(id), maxBytes);
       }
     } finally {
       DockerSweeper.remove(client, id);
     }
   }
 
-  private static EnvironmentException failure(String name, int code, String output, long maxBytes) {
-    String prefix = "cannot copy " + name + " for the run: ";
+  private static EnvironmentException errorForExitCode(
+      String sourceDescription, int exitCode, String output, long maxBytes) {
+    String prefix = "cannot copy " + sourceDescription + " for the run: ";
     String sizeAdvice =
         "Mount a smaller directory, or mount it read-only (:ro) so it needs no copy.";
-    return switch (code) {
+    return switch (exitCode) {
       case TOO_MANY_FILES ->
           new EnvironmentException(
               prefix + String.format(Locale.ROOT, "it has more than %,d files", MAX_FILES),
@@ -139,14 +144,14 @@ record MountCopier(DockerClient client, Map<String, String> labels) {
     };
   }
 
-  private String output(String container) {
+  private String readLogTail(String containerId) {
     CapturedOutput output = new CapturedOutput();
     try {
       client
-          .logContainerCmd(container)
+          .logContainerCmd(containerId)
           .withStdOut(true)
           .withStdErr(true)
-          .withTail(LOG_LINES)
+          .withTail(LOG_TAIL_LINES)
           .exec(output)
           .awaitCompletion(TIMEOUT_MINUTES, TimeUnit.MINUTES);
     } catch (InterruptedException unused) {

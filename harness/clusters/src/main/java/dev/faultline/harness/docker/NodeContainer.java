@@ -44,16 +44,16 @@ final class NodeContainer implements ClusterNode {
   private final DockerClient client;
   private final Pod pod;
   private final String node;
-  private final Version original;
+  private final Version originalVersion;
   private final ContainerFactory factory;
   private final Path log;
   private final ProgramOutput output;
   private final NodeDisk disk;
-  private final AtomicInteger restarts = new AtomicInteger();
+  private final AtomicInteger policyRestartCount = new AtomicInteger();
   private final CommandRunner commandRunner;
 
-  private @Nullable Version upgraded;
-  private volatile Version installed;
+  private @Nullable Version upgradedVersion;
+  private volatile Version installedVersion;
   private Launch command;
   private volatile ContainerHandle container;
   private AllowedExit allowedExit = AllowedExit.NONE;
@@ -81,9 +81,9 @@ final class NodeContainer implements ClusterNode {
     this.client = infrastructure.engine.client();
     this.pod = Objects.requireNonNull(infrastructure.pods.get(node), node);
     this.node = node;
-    this.original =
+    this.originalVersion =
         new Version(Objects.requireNonNull(infrastructure.services.get(node), node), commands);
-    this.installed = original;
+    this.installedVersion = originalVersion;
     this.log = log;
     this.output = new ProgramOutput(log.toAbsolutePath().resolveSibling(""));
     this.disk = disk;
@@ -91,7 +91,7 @@ final class NodeContainer implements ClusterNode {
     this.commandRunner = infrastructure.commands(node, output, this::watchExit);
     this.command = commands.apply(List.of());
     try {
-      this.container = factory.create(original.service(), command);
+      this.container = factory.create(originalVersion.service(), command);
       container.rename(infrastructure.containerName(node));
     } catch (DockerException e) {
       throw new IOException("cannot create the container of " + node + ": " + e.getMessage(), e);
@@ -100,13 +100,13 @@ final class NodeContainer implements ClusterNode {
 
   /** Sets the commands of the new version, as those of the constructor are for the original. */
   void prepareUpgrade(Function<List<String>, Launch> commands) {
-    upgraded =
+    upgradedVersion =
         new Version(
             Objects.requireNonNull(infrastructure.upgradedServices.get(node), node), commands);
   }
 
   private Service service() {
-    return installed.service();
+    return installedVersion.service();
   }
 
   @Override
@@ -139,13 +139,13 @@ final class NodeContainer implements ClusterNode {
    * Returns whether an unrequested exit is acceptable. That is so if the service's restart policy
    * applies, in which case a restart is scheduled, or if {@link CleanExits} accepts it.
    */
-  private boolean isExitAcceptable(int exitCode, @Nullable ContainerIncarnation exited) {
-    if (service().restart().restarts(exitCode, restarts.get())) {
-      restarts.incrementAndGet();
+  private boolean acceptExitOrScheduleRestart(int exitCode, @Nullable ContainerIncarnation exited) {
+    if (service().restart().restarts(exitCode, policyRestartCount.get())) {
+      policyRestartCount.incrementAndGet();
       infrastructure.schedule(service().restart().delay(), () -> restart(exited));
       return true;
     }
-    return exitCode == 0 && infrastructure.cleanExits.accept(service());
+    return exitCode == 0 && infrastructure.cleanExits.handleCleanExit(service());
   }
 
   private boolean isFinishedJob() {
@@ -158,7 +158,7 @@ final class NodeContainer implements ClusterNode {
       try {
         start();
       } catch (IOException e) {
-        infrastructure.watch.reportMonitoringFailure(e);
+        infrastructure.engineMonitor.reportMonitoringFailure(e);
       }
     }
   }
@@ -176,9 +176,9 @@ final class NodeContainer implements ClusterNode {
             container.id(),
             node,
             log,
-            infrastructure.watch,
+            infrastructure.engineMonitor,
             disk.beginIncarnation(),
-            exitCode -> isExitAcceptable(exitCode, incarnation));
+            exitCode -> acceptExitOrScheduleRestart(exitCode, incarnation));
     next.setAllowedExit(allowedExit);
     next.attachOutput();
     try {
@@ -238,7 +238,7 @@ final class NodeContainer implements ClusterNode {
     if (isRunning()) {
       return;
     }
-    Launch joining = installed.launchForMembers().apply(members);
+    Launch joining = installedVersion.launchForMembers().apply(members);
     if (!joining.equals(command)) {
       replace(joining, true);
     }
@@ -260,8 +260,8 @@ final class NodeContainer implements ClusterNode {
 
   @Override
   public synchronized void install(boolean isUpgraded) throws IOException {
-    installed = isUpgraded ? Objects.requireNonNull(upgraded) : original;
-    replace(installed.launchForMembers().apply(List.of()), true);
+    installedVersion = isUpgraded ? Objects.requireNonNull(upgradedVersion) : originalVersion;
+    replace(installedVersion.launchForMembers().apply(List.of()), true);
   }
 
   @Override
@@ -269,16 +269,18 @@ final class NodeContainer implements ClusterNode {
     if (disk.supportsFaults()) {
       disk.backUp(corruption);
     } else {
-      data().backUp(corruption);
+      dataFilesInContainer().backUp(corruption);
     }
   }
 
   @Override
   public Optional<Damage> corrupt(Corruption corruption) throws IOException {
-    return disk.supportsFaults() ? disk.corrupt(corruption) : data().corrupt(corruption);
+    return disk.supportsFaults()
+        ? disk.corrupt(corruption)
+        : dataFilesInContainer().corrupt(corruption);
   }
 
-  private ContainerData data() {
+  private ContainerData dataFilesInContainer() {
     return new ContainerData(
         client,
         container.id(),

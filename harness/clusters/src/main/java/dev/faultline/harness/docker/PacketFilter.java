@@ -30,10 +30,11 @@ import java.util.TreeMap;
  * @param sidecar the id of a container on the host's network that is allowed to edit the filter
  */
 record PacketFilter(
-    DockerClient client, String sidecar, String table, Map<String, String> addresses) {
+    DockerClient client, String sidecar, String table, Map<String, String> addressByNode) {
 
-  static String table(String id) {
-    return "faultline_" + Integer.toHexString(id.hashCode());
+  /** Returns the name of the run's nftables table. */
+  static String table(String runId) {
+    return "faultline_" + Integer.toHexString(runId.hashCode());
   }
 
   /** Returns the nft command that deletes {@code table}, and succeeds even if it does not exist. */
@@ -45,7 +46,7 @@ record PacketFilter(
   static PacketFilter install(DockerClient client, String runId, Map<String, Pod> pods)
       throws IOException {
     String sidecar =
-        createNftContainer(client, Engine.labels(runId))
+        createNftContainer(client, Engine.runResourceLabels(runId))
             .withName("faultline-" + runId + "-filter")
             .withEntrypoint("sleep")
             .withCmd("2147483647")
@@ -57,7 +58,10 @@ record PacketFilter(
     filter.runNft(
         ("%2$s; add table bridge %1$s; add set bridge %1$s cut { type ipv4_addr . ipv4_addr ; };"
                 + " add chain bridge %1$s links { type filter hook forward priority -300 ; }; %3$s")
-            .formatted(filter.table, deleteTableCommand(filter.table), filter.cutRule()));
+            .formatted(
+                filter.table,
+                deleteTableCommand(filter.table),
+                filter.addCutLinkDropRuleCommand()));
     return filter;
   }
 
@@ -73,11 +77,11 @@ record PacketFilter(
             HostConfig.newHostConfig().withNetworkMode("host").withCapAdd(Capability.NET_ADMIN));
   }
 
-  private String cutRule() {
+  private String addCutLinkDropRuleCommand() {
     return "add rule bridge " + table + " links ip saddr . ip daddr @cut counter drop";
   }
 
-  void shape(Map<Link, LinkState> states) throws IOException {
+  void applyLinkStates(Map<Link, LinkState> states) throws IOException {
     runNft(String.join("; ", nftCommands(states)));
   }
 
@@ -98,7 +102,7 @@ record PacketFilter(
     if (!cuts.isEmpty()) {
       nftCommands.add("add element bridge " + table + " cut { " + String.join(", ", cuts) + " }");
     }
-    nftCommands.add(cutRule());
+    nftCommands.add(addCutLinkDropRuleCommand());
     losses.forEach((link, lossProbability) ->
         nftCommands.add(
             String.format(
@@ -113,7 +117,7 @@ record PacketFilter(
   }
 
   private String address(String node) {
-    return Objects.requireNonNull(addresses.get(node), node);
+    return Objects.requireNonNull(addressByNode.get(node), node);
   }
 
   private void runNft(String commands) throws IOException {

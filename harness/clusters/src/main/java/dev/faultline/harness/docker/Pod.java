@@ -39,13 +39,15 @@ import org.jspecify.annotations.Nullable;
 record Pod(
     DockerClient client,
     ClusterNetwork network,
-    String id,
+    String containerId,
     String address,
     Map<Integer, Integer> publishedPorts,
     int peerPort) {
 
   static final String IMAGE = "faultline/net:latest";
-  static final String RECIPE = "net";
+
+  /** The name under which {@code docker/build-images} builds the image. */
+  static final String IMAGE_RECIPE = "net";
 
   private static final int AGENT_PORT = 7999;
 
@@ -55,7 +57,7 @@ record Pod(
   private static final Duration AGENT_START_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration AGENT_REQUEST_TIMEOUT = Duration.ofSeconds(2);
   private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-  private static final int PORT_TRIES = 5;
+  private static final int MAX_START_ATTEMPTS = 5;
 
   /**
    * Environment variable. The value {@code published} forces the use of published ports on any
@@ -83,7 +85,7 @@ record Pod(
   static Pod start(
       DockerClient client,
       ClusterNetwork network,
-      String name,
+      String containerName,
       String address,
       Map<String, String> labels,
       Service service,
@@ -95,12 +97,13 @@ record Pod(
         new LinkedHashSet<>(List.of(image.clientPort(), image.peerPort(), image.metricsPort()));
     containerPorts.remove(0);
     for (int attempt = 1; ; attempt++) {
-      Map<Integer, Integer> publishedPorts = publish(network, containerPorts, portAllocator);
+      Map<Integer, Integer> publishedPorts =
+          allocatePublishedPorts(network, containerPorts, portAllocator);
       List<PortBinding> bindings =
           publishedPorts.entrySet().stream()
               .map(port -> PortBinding.parse("127.0.0.1:" + port.getValue() + ":" + port.getKey()))
               .toList();
-      String id = null;
+      String containerId = null;
       try {
         List<String> extraHosts = new ArrayList<>(hosts);
         extraHosts.add(HARNESS_HOST_NAME + ":host-gateway");
@@ -113,7 +116,7 @@ record Pod(
         CreateContainerCmd create =
             client
                 .createContainerCmd(IMAGE)
-                .withName(name)
+                .withName(containerName)
                 .withLabels(labels)
                 .withIpv4Address(address)
                 .withExposedPorts(bindings.stream().map(PortBinding::getExposedPort).toList())
@@ -124,17 +127,18 @@ record Pod(
               .withDomainName(service.network().domainName());
           host.withDns(DEAD_DNS_SERVER).withSysctls(service.network().sysctls());
         }
-        id = create.exec().getId();
-        client.startContainerCmd(id).exec();
-        Pod pod = new Pod(client, network, id, address, publishedPorts, image.peerPort());
-        pod.awaitAgent(name);
+        containerId = create.exec().getId();
+        client.startContainerCmd(containerId).exec();
+        Pod pod = new Pod(client, network, containerId, address, publishedPorts, image.peerPort());
+        pod.awaitAgent(containerName);
         return pod;
       } catch (DockerException e) {
-        if (id != null) {
-          DockerSweeper.remove(client, id);
+        if (containerId != null) {
+          DockerSweeper.remove(client, containerId);
         }
-        if (attempt == PORT_TRIES || !isPortConflict(e)) {
-          throw new IOException("cannot start the container " + name + ": " + e.getMessage(), e);
+        if (attempt == MAX_START_ATTEMPTS || !isPortConflict(e)) {
+          throw new IOException(
+              "cannot start the container " + containerName + ": " + e.getMessage(), e);
         }
       }
     }
@@ -145,7 +149,7 @@ record Pod(
    * would assign new ones at each start. Returns an empty map if this machine is on the containers'
    * network, since it then uses their own addresses, which survive kills and restarts.
    */
-  private static Map<Integer, Integer> publish(
+  private static Map<Integer, Integer> allocatePublishedPorts(
       ClusterNetwork network, Set<Integer> containerPorts, Ports portAllocator) throws IOException {
     Map<Integer, Integer> publishedPorts = new LinkedHashMap<>();
     if (!network.isOnThisMachine() || "published".equals(System.getenv(PORT_MODE_VARIABLE))) {
@@ -169,7 +173,7 @@ record Pod(
         || message.contains("address already in use");
   }
 
-  private void awaitAgent(String name) throws IOException {
+  private void awaitAgent(String containerName) throws IOException {
     long deadlineNanos = System.nanoTime() + AGENT_START_TIMEOUT.toNanos();
     while (true) {
       try {
@@ -180,7 +184,7 @@ record Pod(
           throw new IOException(
               "the container %s does not respond at %s%s"
                   .formatted(
-                      name,
+                      containerName,
                       NodeAddresses.text(agent().address()),
                       publishedPorts.isEmpty()
                           ? ""
@@ -211,7 +215,7 @@ record Pod(
    */
   void resetConnections(Pod peer, Duration timeout) throws IOException {
     if (peerPort == 0) {
-      resetAll("dst " + peer.address);
+      resetConnectionsMatching("dst " + peer.address);
     } else {
       agent().resetConnections(peer.internalAddress(peerPort), timeout);
     }
@@ -223,20 +227,20 @@ record Pod(
    */
   void resetConnections(int clientPort, Duration timeout) throws IOException {
     if (peerPort == 0) {
-      resetAll("not dst 127.0.0.0/8");
+      resetConnectionsMatching("not dst 127.0.0.0/8");
     } else {
       agent().resetConnections(peerPort, timeout);
       agent().resetConnections(clientPort, timeout);
     }
   }
 
-  private void resetAll(String addressFilter) throws IOException {
+  private void resetConnectionsMatching(String addressFilter) throws IOException {
     String filter =
         "( %s and sport != :%2$d and dport != :%2$d )".formatted(addressFilter, AGENT_PORT);
     var unused =
         new ContainerCommand(
                 List.of("ss", "-KHtn", "state", "connected", "exclude", "time-wait", filter))
-            .run(client, id);
+            .run(client, containerId);
   }
 
   /** Returns the address at which the harness reaches {@code port} of the node. */
@@ -256,7 +260,7 @@ record Pod(
    * hosts file.
    */
   InetAddress harnessAddress() throws IOException {
-    String hosts = new ContainerCommand(List.of("cat", "/etc/hosts")).run(client, id);
+    String hosts = new ContainerCommand(List.of("cat", "/etc/hosts")).run(client, containerId);
     return hosts
         .lines()
         .filter(line -> line.endsWith(HARNESS_HOST_NAME))
@@ -274,7 +278,7 @@ record Pod(
       client
           .disconnectFromNetworkCmd()
           .withNetworkId(network.id())
-          .withContainerId(id)
+          .withContainerId(containerId)
           .withForce(true)
           .exec();
     } catch (DockerException e) {
@@ -291,7 +295,7 @@ record Pod(
     client
         .connectToNetworkCmd()
         .withNetworkId(network.id())
-        .withContainerId(id)
+        .withContainerId(containerId)
         .withContainerNetwork(
             new ContainerNetwork()
                 .withIpamConfig(new ContainerNetwork.Ipam().withIpv4Address(address)))
@@ -300,7 +304,7 @@ record Pod(
 
   private boolean isConnected() {
     return client
-        .inspectContainerCmd(id)
+        .inspectContainerCmd(containerId)
         .exec()
         .getNetworkSettings()
         .getNetworks()

@@ -68,7 +68,7 @@ record RedirectedLinks(ConnectionProxies proxies, DockerInfrastructure infrastru
               node.getKey()
                   + " has no known port, so network faults miss connections to it; add 'expose' if it listens");
         }
-        links.redirect(node.getKey(), ports);
+        links.redirectOutgoingConnections(node.getKey(), ports);
       }
       return links;
     } catch (IOException | RuntimeException e) {
@@ -97,11 +97,12 @@ record RedirectedLinks(ConnectionProxies proxies, DockerInfrastructure infrastru
     return ports;
   }
 
-  private void redirect(String from, Map<String, Set<Integer>> ports) throws IOException {
+  private void redirectOutgoingConnections(String from, Map<String, Set<Integer>> portsByNode)
+      throws IOException {
     List<String> commands = new ArrayList<>();
     commands.add("add table ip faultline");
     commands.add("add chain ip faultline links { type nat hook output priority -100 ; }");
-    for (Map.Entry<String, Set<Integer>> to : ports.entrySet()) {
+    for (Map.Entry<String, Set<Integer>> to : portsByNode.entrySet()) {
       if (to.getKey().equals(from)) {
         continue;
       }
@@ -116,7 +117,7 @@ record RedirectedLinks(ConnectionProxies proxies, DockerInfrastructure infrastru
     }
     try {
       new ContainerCommand(List.of("nft", String.join("; ", commands)))
-          .run(infrastructure.engine.client(), pod(from).id());
+          .run(infrastructure.engine.client(), pod(from).containerId());
     } catch (IOException e) {
       throw new IOException(
           "cannot redirect the connections of " + from + ": " + e.getMessage(), e);

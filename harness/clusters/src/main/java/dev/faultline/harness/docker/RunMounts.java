@@ -41,12 +41,12 @@ final class RunMounts {
   private final DockerClient client;
   private final String volumePrefix;
   private final Map<String, String> labels;
-  private final Map<ServiceMount, Mount> copied = new HashMap<>();
+  private final Map<ServiceMount, Mount> replacementMounts = new HashMap<>();
 
   RunMounts(DockerClient client, String runId) {
     this.client = client;
     this.volumePrefix = "faultline-" + runId;
-    this.labels = Engine.labels(runId);
+    this.labels = Engine.runResourceLabels(runId);
   }
 
   /**
@@ -61,7 +61,7 @@ final class RunMounts {
       copyTree(tree.getKey(), tree.getValue(), progress);
     }
     for (ServiceMount mount : mounts) {
-      if (mount.kind() == Kind.EXTERNAL_VOLUME && !copied.containsKey(mount)) {
+      if (mount.kind() == Kind.EXTERNAL_VOLUME && !replacementMounts.containsKey(mount)) {
         copyVolume(
             mount.source(),
             mounts.stream()
@@ -70,25 +70,26 @@ final class RunMounts {
                 .toList(),
             progress);
       }
-      if (!mount.options().subpath().isEmpty() && !copied.containsKey(mount)) {
-        createSubpath(mount);
+      if (!mount.options().subpath().isEmpty() && !replacementMounts.containsKey(mount)) {
+        createVolumeSubpathMount(mount);
       }
     }
   }
 
-  private void createSubpath(ServiceMount mount) throws EnvironmentException {
+  private void createVolumeSubpathMount(ServiceMount mount) throws EnvironmentException {
     String volume = volumePrefix + "-" + mount.source();
     String subpath = mount.options().subpath();
     client.createVolumeCmd().withName(volume).withLabels(labels).exec(); // Idempotent.
     new MountCopier(client, labels)
         .copy("the volume " + mount.source(), Optional.empty(), volume, List.of(subpath), 0);
     String mountPoint = client.inspectVolumeCmd(volume).exec().getMountpoint();
-    copied.put(mount, newMount(mount, MountType.BIND).withSource(mountPoint + "/" + subpath));
+    replacementMounts.put(
+        mount, newMount(mount, MountType.BIND).withSource(mountPoint + "/" + subpath));
   }
 
   /** Returns what the container really mounts in place of {@code mount}. */
   Mount resolve(ServiceMount mount) {
-    Mount copy = copied.get(mount);
+    Mount copy = replacementMounts.get(mount);
     if (copy != null) {
       return copy;
     }
@@ -100,7 +101,7 @@ final class RunMounts {
                       .withSizeBytes(mount.options().tmpfsBytes())
                       .withMode(mount.options().tmpfsMode()));
       case ANONYMOUS_VOLUME -> anonymousVolume(mount);
-      case VOLUME -> volume(mount, volumePrefix + "-" + mount.source());
+      case VOLUME -> volumeMount(mount, volumePrefix + "-" + mount.source());
       case HOST_RESOURCE -> newMount(mount, MountType.BIND).withSource(mount.source());
       case HOST_PATH, BOUND_VOLUME, EXTERNAL_VOLUME -> {
         if (!mount.readOnly() || !mount.isHostData()) {
@@ -153,10 +154,10 @@ final class RunMounts {
       List<ServiceMount> mounts, List<Path> writableMountPoints) {
     List<ServiceMount> onHost = mounts.stream().filter(ServiceMount::isHostData).toList();
     List<Path> writablePaths =
-        onHost.stream().filter(mount -> !mount.readOnly()).map(RunMounts::path).toList();
+        onHost.stream().filter(mount -> !mount.readOnly()).map(RunMounts::sourcePath).toList();
     List<ServiceMount> toCopy = new ArrayList<>();
     for (ServiceMount mount : onHost) {
-      Path path = path(mount);
+      Path path = sourcePath(mount);
       if (Files.notExists(path)
           || writablePaths.stream()
               .anyMatch(other -> other.startsWith(path) || path.startsWith(other))
@@ -167,15 +168,18 @@ final class RunMounts {
     }
     Map<Path, List<ServiceMount>> trees = new LinkedHashMap<>();
     for (ServiceMount mount : toCopy) {
-      Path root = path(mount);
+      Path root = sourcePath(mount);
       for (ServiceMount other : toCopy) {
-        root = root.startsWith(path(other)) ? path(other) : root;
+        root = root.startsWith(sourcePath(other)) ? sourcePath(other) : root;
       }
       trees.computeIfAbsent(root, unused -> new ArrayList<>()).add(mount);
     }
     return trees;
   }
 
+  /**
+   * Copies the host path {@code root} into a new volume, and redirects {@code mounts} to the copy.
+   */
   private void copyTree(Path root, List<ServiceMount> mounts, Consumer<String> progress)
       throws EnvironmentException {
     Optional<Mount> source = Optional.empty();
@@ -185,10 +189,10 @@ final class RunMounts {
     }
     List<String> subpaths =
         mounts.stream()
-            .map(mount -> root.relativize(path(mount)).toString())
+            .map(mount -> root.relativize(sourcePath(mount)).toString())
             .filter(subpath -> !subpath.isEmpty())
             .toList();
-    String volume = createVolume();
+    String volume = createCopyVolume();
     if (source.isPresent() || !subpaths.isEmpty()) {
       new MountCopier(client, labels)
           .copy(root.toString(), source, volume, subpaths, maxCopyBytes(mounts));
@@ -199,48 +203,54 @@ final class RunMounts {
       String subpath =
           Files.isRegularFile(root)
               ? MountCopier.SINGLE_FILE_NAME
-              : root.relativize(path(mount)).toString();
-      copied.put(
+              : root.relativize(sourcePath(mount)).toString();
+      replacementMounts.put(
           mount,
           subpath.isEmpty()
-              ? volume(mount, volume)
+              ? volumeMount(mount, volume)
               : newMount(mount, MountType.BIND).withSource(mountPoint + "/" + subpath));
     }
   }
 
-  private void copyVolume(String name, List<ServiceMount> mounts, Consumer<String> progress)
+  /** Copies an external volume into a new one, and redirects {@code mounts} to the copy. */
+  private void copyVolume(String volumeName, List<ServiceMount> mounts, Consumer<String> progress)
       throws EnvironmentException {
     try {
-      client.inspectVolumeCmd(name).exec(); // Mounting a missing volume would create it.
+      client.inspectVolumeCmd(volumeName).exec(); // Mounting a missing volume would create it.
     } catch (NotFoundException e) {
       throw new EnvironmentException(
-          "the external volume " + name + " does not exist",
+          "the external volume " + volumeName + " does not exist",
           "Create it with 'docker volume create', or remove 'external' from the Compose file.",
           e);
     }
-    progress.accept("copying the volume " + name + " for this run");
+    progress.accept("copying the volume " + volumeName + " for this run");
     Mount source =
         new Mount()
             .withType(MountType.VOLUME)
-            .withSource(name)
+            .withSource(volumeName)
             .withVolumeOptions(new VolumeOptions().withNoCopy(true));
-    String volume = createVolume();
+    String volume = createCopyVolume();
     new MountCopier(client, labels)
-        .copy("the volume " + name, Optional.of(source), volume, List.of(), maxCopyBytes(mounts));
-    mounts.forEach(mount -> copied.put(mount, volume(mount, volume)));
+        .copy(
+            "the volume " + volumeName,
+            Optional.of(source),
+            volume,
+            List.of(),
+            maxCopyBytes(mounts));
+    mounts.forEach(mount -> replacementMounts.put(mount, volumeMount(mount, volume)));
   }
 
   /** The dot keeps these names apart from those of the file's own volumes. */
-  private String createVolume() {
-    String name = volumePrefix + ".copy" + copied.size();
+  private String createCopyVolume() {
+    String name = volumePrefix + ".copy" + replacementMounts.size();
     client.createVolumeCmd().withName(name).withLabels(labels).exec();
     return name;
   }
 
   /** Docker fills an empty volume from the image, but never a bind mount. */
-  private Mount volume(ServiceMount mount, String name) {
+  private Mount volumeMount(ServiceMount mount, String volumeName) {
     return newMount(mount, MountType.VOLUME)
-        .withSource(name)
+        .withSource(volumeName)
         .withVolumeOptions(
             new VolumeOptions()
                 .withLabels(labels)
@@ -255,7 +265,7 @@ final class RunMounts {
     return mounts.stream().mapToLong(ServiceMount::maxCopyBytes).max().orElseThrow();
   }
 
-  private static Path path(ServiceMount mount) {
+  private static Path sourcePath(ServiceMount mount) {
     return Path.of(mount.source());
   }
 

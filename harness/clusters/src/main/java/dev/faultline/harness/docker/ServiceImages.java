@@ -26,13 +26,13 @@ public final class ServiceImages implements ComposeFile.Images {
    * The label of temporary inspection containers. Its value is the id of the process that must
    * remove them.
    */
-  private static final String LABEL = "dev.faultline.look";
+  private static final String OWNER_PID_LABEL = "dev.faultline.look";
 
   private static final Duration ABANDONED_AFTER = Duration.ofMinutes(1);
 
   private static final String CURRENT_PID = Long.toString(ProcessHandle.current().pid());
 
-  private final Map<String, Boolean> haveCommands = new LinkedHashMap<>();
+  private final Map<String, Boolean> hasTestCommandsByImage = new LinkedHashMap<>();
   private boolean hasTriedToConnect;
   private Optional<DockerClient> client = Optional.empty();
 
@@ -60,8 +60,12 @@ public final class ServiceImages implements ComposeFile.Images {
   private static void removeAbandonedContainers(DockerClient engine) {
     long cutoffSeconds = Instant.now().minus(ABANDONED_AFTER).getEpochSecond();
     for (Container container :
-        engine.listContainersCmd().withShowAll(true).withLabelFilter(List.of(LABEL)).exec()) {
-      Long owner = Longs.tryParse(container.getLabels().getOrDefault(LABEL, ""));
+        engine
+            .listContainersCmd()
+            .withShowAll(true)
+            .withLabelFilter(List.of(OWNER_PID_LABEL))
+            .exec()) {
+      Long owner = Longs.tryParse(container.getLabels().getOrDefault(OWNER_PID_LABEL, ""));
       if (owner != null
           && "created".equals(container.getState())
           && container.getCreated() < cutoffSeconds
@@ -71,6 +75,10 @@ public final class ServiceImages implements ComposeFile.Images {
     }
   }
 
+  /**
+   * Makes the service's image available and returns the client; empty if there is no engine or no
+   * image.
+   */
   private Optional<DockerClient> clientWithImage(Service service) {
     if (client().isPresent()) {
       try {
@@ -95,7 +103,7 @@ public final class ServiceImages implements ComposeFile.Images {
 
   @Override
   public boolean hasTestCommands(Service service) {
-    return haveCommands.computeIfAbsent(
+    return hasTestCommandsByImage.computeIfAbsent(
         service.image().reference(),
         image ->
             clientWithImage(service)
@@ -109,7 +117,7 @@ public final class ServiceImages implements ComposeFile.Images {
       id =
           engine
               .createContainerCmd(image)
-              .withLabels(Map.of(LABEL, CURRENT_PID))
+              .withLabels(Map.of(OWNER_PID_LABEL, CURRENT_PID))
               .withCmd("-") // The image may have no default command.
               .exec()
               .getId();

@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
 /** Removes the data that a crashed run left in an existing cluster. */
 public final class KeySweeper implements Sweeper {
 
-  private static final String KIND = "keys";
+  private static final String LEDGER_ENTRY_KIND = "keys";
 
   /** Old ledgers do not record the system. */
   private static final String DEFAULT_SYSTEM = "etcd";
@@ -75,12 +75,12 @@ public final class KeySweeper implements Sweeper {
     for (Path plugin : source.plugins()) {
       fields.add(URLEncoder.encode(plugin.toString(), StandardCharsets.UTF_8));
     }
-    ledger.register(KIND, fields.toArray(String[]::new));
+    ledger.register(LEDGER_ENTRY_KIND, fields.toArray(String[]::new));
   }
 
   @Override
   public String kind() {
-    return KIND;
+    return LEDGER_ENTRY_KIND;
   }
 
   @Override

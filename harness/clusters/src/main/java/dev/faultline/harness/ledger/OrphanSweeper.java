@@ -20,13 +20,13 @@ import java.util.Set;
  */
 public final class OrphanSweeper {
 
-  private static final String OWNER = "owner";
+  private static final String OWNER_LINE_KIND = "owner";
 
-  private final Path directory;
+  private final Path ledgerDirectory;
   private final Map<String, Sweeper> sweepers = new LinkedHashMap<>();
 
-  public OrphanSweeper(Path directory, List<Sweeper> sweepers) {
-    this.directory = directory;
+  public OrphanSweeper(Path ledgerDirectory, List<Sweeper> sweepers) {
+    this.ledgerDirectory = ledgerDirectory;
     sweepers.forEach(sweeper -> this.sweepers.put(sweeper.kind(), sweeper));
   }
 
@@ -39,10 +39,11 @@ public final class OrphanSweeper {
   public List<String> sweep() throws IOException {
     List<String> removed = new ArrayList<>();
     List<IOException> failures = new ArrayList<>();
-    if (!Files.isDirectory(directory)) {
+    if (!Files.isDirectory(ledgerDirectory)) {
       return removed;
     }
-    try (DirectoryStream<Path> ledgers = Files.newDirectoryStream(directory, RunLedger::isLedger)) {
+    try (DirectoryStream<Path> ledgers =
+        Files.newDirectoryStream(ledgerDirectory, RunLedger::isLedger)) {
       for (Path ledger : ledgers) {
         try {
           sweep(ledger, removed, failures);
@@ -117,7 +118,8 @@ public final class OrphanSweeper {
   }
 
   private static boolean isLivingOwner(List<String> line) {
-    return line.getFirst().equals(OWNER) && ProcessTable.isAlive(line.subList(1, line.size()));
+    return line.getFirst().equals(OWNER_LINE_KIND)
+        && ProcessTable.isAlive(line.subList(1, line.size()));
   }
 
   /** Removes one kind of resource that a dead harness left behind. */

@@ -53,7 +53,7 @@ public final class ProcessTable {
       if (startTime.contains(BOOT_ID_SEPARATOR)) {
         return startTime(pid).equals(Optional.of(startTime));
       }
-      OptionalLong actualStart = wallClockStart(pid);
+      OptionalLong actualStart = startEpochMillis(pid);
       return actualStart.isPresent()
           && Math.abs(actualStart.getAsLong() - Long.parseLong(startTime))
               <= START_TOLERANCE_MILLIS;
@@ -68,7 +68,7 @@ public final class ProcessTable {
   }
 
   private static boolean isZombie(long pid) {
-    return stat(directory(pid)).filter(fields -> "Z".equals(fields[STATE_FIELD])).isPresent();
+    return stat(procDirectory(pid)).filter(fields -> "Z".equals(fields[STATE_FIELD])).isPresent();
   }
 
   /** Returns whether all threads of process {@code pid} are stopped by a signal. */
@@ -79,7 +79,7 @@ public final class ProcessTable {
           new ExternalCommand(ps, Duration.ofSeconds(30)).separateErrors().run().output();
       return state.strip().startsWith("T");
     }
-    try (var threads = Files.newDirectoryStream(directory(pid).resolve("task"))) {
+    try (var threads = Files.newDirectoryStream(procDirectory(pid).resolve("task"))) {
       for (Path thread : threads) {
         if (!isThreadStopped(thread)) {
           return false;
@@ -109,10 +109,10 @@ public final class ProcessTable {
   public static Optional<String> startTime(long pid) {
     Optional<String> boot = bootId();
     return boot.isPresent()
-        ? stat(directory(pid))
+        ? stat(procDirectory(pid))
             .filter(fields -> fields.length > START_TICKS_FIELD && !"Z".equals(fields[STATE_FIELD]))
             .map(fields -> fields[START_TICKS_FIELD] + BOOT_ID_SEPARATOR + boot.get())
-        : wallClockStart(pid).stream().mapToObj(Long::toString).findFirst();
+        : startEpochMillis(pid).stream().mapToObj(Long::toString).findFirst();
   }
 
   private static Optional<String> bootId() {
@@ -136,11 +136,11 @@ public final class ProcessTable {
     }
   }
 
-  private static Path directory(long pid) {
+  private static Path procDirectory(long pid) {
     return Path.of("/proc", Long.toString(pid));
   }
 
-  private static OptionalLong wallClockStart(long pid) {
+  private static OptionalLong startEpochMillis(long pid) {
     return ProcessHandle.of(pid)
         .filter(ProcessHandle::isAlive)
         .flatMap(handle -> handle.info().startInstant())

@@ -37,7 +37,7 @@ public final class RunLedger implements AutoCloseable {
   private final Path file;
   private final String id;
   private final FileOutputStream out;
-  private volatile boolean isRetained;
+  private volatile boolean keepsFileOnClose;
 
   private RunLedger(Path file, String id, FileOutputStream out) {
     this.out = out;
@@ -62,13 +62,13 @@ public final class RunLedger implements AutoCloseable {
     return base.resolve("faultline").resolve("ledgers");
   }
 
-  public static RunLedger open(Path directory, String name) throws IOException {
+  public static RunLedger open(Path directory, String runName) throws IOException {
     Files.createDirectories(directory);
     ProcessHandle self = ProcessHandle.current();
-    String id = self.pid() + "-" + name;
+    String id = self.pid() + "-" + runName;
     // Concurrent runs with different output directories can have the same name.
     for (int copy = 2; !OPEN_LEDGERS.add(directory.resolve(id + SUFFIX).toAbsolutePath()); copy++) {
-      id = self.pid() + "-" + copy + "-" + name;
+      id = self.pid() + "-" + copy + "-" + runName;
     }
     Path file = directory.resolve(id + SUFFIX);
     String start = ProcessTable.startTime(self.pid()).orElse("0");
@@ -140,14 +140,14 @@ public final class RunLedger implements AutoCloseable {
    * cleanup.
    */
   public void retain() {
-    isRetained = true;
+    keepsFileOnClose = true;
   }
 
-  /** Closes the ledger and deletes its file, unless {@code keep} was called. */
+  /** Closes the ledger and deletes its file, unless {@code retain} was called. */
   @Override
   public void close() throws IOException {
     try (out) {
-      if (!isRetained) {
+      if (!keepsFileOnClose) {
         Files.deleteIfExists(file);
       }
     } finally {

@@ -18,17 +18,18 @@ final class ListeningPorts {
 
   /** Returns whether a socket listens on {@code port}. Always false on systems other than Linux. */
   static boolean contains(int port) {
-    String suffix = String.format(Locale.ROOT, ":%04X", port);
-    return Stream.of("/proc/net/tcp", "/proc/net/tcp6").anyMatch(table -> contains(table, suffix));
+    String hexPortSuffix = String.format(Locale.ROOT, ":%04X", port);
+    return Stream.of("/proc/net/tcp", "/proc/net/tcp6")
+        .anyMatch(procNetFile -> contains(procNetFile, hexPortSuffix));
   }
 
-  private static boolean contains(String table, String suffix) {
-    try (Stream<String> lines = Files.lines(Path.of(table))) {
+  private static boolean contains(String procNetFile, String hexPortSuffix) {
+    try (Stream<String> lines = Files.lines(Path.of(procNetFile))) {
       return lines
           .skip(1)
           .map(line -> line.strip().split(" +", 5)) // Slot, local address, remote address, state.
           .takeWhile(fields -> fields[3].equals(TCP_LISTEN)) // The kernel lists these first.
-          .anyMatch(fields -> fields[1].endsWith(suffix));
+          .anyMatch(fields -> fields[1].endsWith(hexPortSuffix));
     } catch (IOException | UncheckedIOException unused) {
       return false;
     }

@@ -110,6 +110,8 @@ final class NodeProcess implements ClusterNode {
     private final NodeProgram program;
     private final BooleanSupplier diskCausedExit;
     private volatile boolean exitRequested;
+
+    /** The exits of this incarnation that are not reported as unexpected. */
     private volatile AllowedExit expectedExit = allowedExit;
 
     /**
@@ -123,11 +125,14 @@ final class NodeProcess implements ClusterNode {
       this.diskCausedExit = diskCausedExit;
     }
 
-    void watch() {
-      Thread.ofPlatform().daemon().name("exit-of-" + name).start(this::reportExit);
+    void startExitWatcher() {
+      Thread.ofPlatform()
+          .daemon()
+          .name("exit-of-" + name)
+          .start(this::awaitExitAndReportIfUnexpected);
     }
 
-    private void reportExit() {
+    private void awaitExitAndReportIfUnexpected() {
       try {
         int exitCode = program.awaitExit();
         if (!exitRequested && !expectedExit.includes(exitCode) && !diskCausedExit.getAsBoolean()) {
@@ -188,7 +193,7 @@ final class NodeProcess implements ClusterNode {
       kill();
       throw e;
     }
-    next.watch();
+    next.startExitWatcher();
   }
 
   /** Kills all of the node's processes with SIGKILL and waits until they have exited. */
@@ -317,7 +322,7 @@ final class NodeProcess implements ClusterNode {
     if (current == null || !current.program.isRunning()) {
       throw new IOException(name + " is not running");
     }
-    current.program.tree().stop();
+    current.program.tree().pause();
   }
 
   @Override

@@ -54,10 +54,10 @@ final class NodeProgram {
       boolean detached =
           process.exitValue() == 0
               && (!hasOpenedClientPort || ListeningPorts.contains(clientPort))
-              && hasDaemon();
+              && hasRunningDaemon();
       state = detached ? State.DAEMON : State.EXITED;
       exitCode = detached ? UNKNOWN_EXIT_CODE : process.exitValue();
-    } else if (state == State.DAEMON && !hasDaemon()) {
+    } else if (state == State.DAEMON && !hasRunningDaemon()) {
       state = State.EXITED;
     }
     return state != State.EXITED;
@@ -73,7 +73,7 @@ final class NodeProgram {
         : ProcessTree.roots(marker.processes()).stream().findFirst().map(ProcessHandle::pid);
   }
 
-  private boolean hasDaemon() {
+  private boolean hasRunningDaemon() {
     if (daemons.stream()
         .anyMatch(daemon -> daemon.isAlive() && !ProcessTable.hasExited(daemon.pid()))) {
       return true;

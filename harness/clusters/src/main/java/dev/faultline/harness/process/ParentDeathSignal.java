@@ -34,7 +34,7 @@ public final class ParentDeathSignal {
    * if that is not supported.
    */
   static Launch killWithParent(Launch launch) {
-    List<String> argv = withSignal("KILL", launch.words());
+    List<String> argv = withParentDeathSignal("KILL", launch.words());
     if (argv.equals(launch.words())) {
       return launch;
     }
@@ -48,7 +48,7 @@ public final class ParentDeathSignal {
    * if that is not supported.
    */
   public static List<String> withSigterm(List<String> command) {
-    return withSignal("TERM", command);
+    return withParentDeathSignal("TERM", command);
   }
 
   /**
@@ -56,10 +56,10 @@ public final class ParentDeathSignal {
    * if that is not supported.
    */
   static List<String> withSigkill(List<String> command) {
-    return withSignal("KILL", command);
+    return withParentDeathSignal("KILL", command);
   }
 
-  private static List<String> withSignal(String signal, List<String> command) {
+  private static List<String> withParentDeathSignal(String signal, List<String> command) {
     Optional<Path> setpriv = SETPRIV.onPath();
     if (setpriv.isEmpty()) {
       return command;

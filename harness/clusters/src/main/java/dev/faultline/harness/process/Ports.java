@@ -41,7 +41,7 @@ public final class Ports implements AutoCloseable {
   public synchronized int next() throws IOException {
     for (int i = 0; i < MAX_TRIES; i++) {
       int port = random.nextInt(MIN_PORT, MAX_PORT);
-      if (reserve(port)) {
+      if (tryReserve(port)) {
         return port;
       }
     }
@@ -57,7 +57,7 @@ public final class Ports implements AutoCloseable {
     reservations.clear();
   }
 
-  private boolean reserve(int port) {
+  private boolean tryReserve(int port) {
     DatagramSocket reservation;
     try {
       reservation = new DatagramSocket(Loopback.at(port + RESERVATION_OFFSET));

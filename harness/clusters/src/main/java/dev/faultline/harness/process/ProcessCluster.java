@@ -59,22 +59,22 @@ public final class ProcessCluster {
           "cc is missing or failed, so libfaketime 0.9.10 may make time.sleep fail in Python");
     }
     Ports ports = new Ports(random);
-    Map<String, InetSocketAddress> peers = addresses(layout.nodes(), ports);
+    Map<String, InetSocketAddress> peers = allocateAddresses(layout.nodes(), ports);
     Map<String, Map<String, Integer>> extraPorts =
         NodeProvisioning.allocateExtraPorts(
             layout.system(), layout.nodes(), (port, node) -> ports.next());
-    Map<String, InetSocketAddress> clients = addresses(layout.nodes(), ports);
-    ClusterLinks links = links(layout, peers, extraPorts, clients);
+    Map<String, InetSocketAddress> clients = allocateAddresses(layout.nodes(), ports);
+    ClusterLinks links = createLinks(layout, peers, extraPorts, clients);
     ClusterDisks disks = new ClusterDisks(ledger);
     try {
-      Map<String, InetSocketAddress> metrics = addresses(layout.nodes(), ports);
+      Map<String, InetSocketAddress> metrics = allocateAddresses(layout.nodes(), ports);
       Map<String, NodeAddresses> configured = new LinkedHashMap<>();
       Map<String, NodeProcess> processes = new LinkedHashMap<>();
       for (String node : layout.nodes()) {
         InetSocketAddress client = Objects.requireNonNull(clients.get(node));
         NodeDisk disk = disks.add(layout, node);
         NodeAddresses addresses =
-            withCertificates(
+            issueCertificatesIfEnabled(
                 layout,
                 new NodeAddresses(
                         node,
@@ -93,7 +93,7 @@ public final class ProcessCluster {
             new NodeProcess(
                 node,
                 client.getPort(),
-                prepareFirstStart(layout, addresses),
+                writeFilesAndBuildStartConfig(layout, addresses),
                 new NodeStartConfigs(layout, addresses),
                 disk,
                 layout.logDirectory().resolve(node).resolve("node.log"),
@@ -122,8 +122,8 @@ public final class ProcessCluster {
     }
   }
 
-  private static NodeProcess.StartConfig prepareFirstStart(ClusterLayout layout, NodeAddresses node)
-      throws IOException, EnvironmentException {
+  private static NodeProcess.StartConfig writeFilesAndBuildStartConfig(
+      ClusterLayout layout, NodeAddresses node) throws IOException, EnvironmentException {
     NodeProvisioning.writeFiles(layout.system(), node, layout.options());
     return startConfig(layout, node);
   }
@@ -150,20 +150,20 @@ public final class ProcessCluster {
 
   /** The later starts of one node. */
   private static final class NodeStartConfigs implements NodeProcess.StartConfigFactory {
-    private final ClusterLayout original;
+    private final ClusterLayout originalLayout;
     private final NodeAddresses node;
-    private ClusterLayout installed;
+    private ClusterLayout installedLayout;
 
-    NodeStartConfigs(ClusterLayout original, NodeAddresses node) {
-      this.original = original;
+    NodeStartConfigs(ClusterLayout originalLayout, NodeAddresses node) {
+      this.originalLayout = originalLayout;
       this.node = node;
-      this.installed = original;
+      this.installedLayout = originalLayout;
     }
 
     @Override
     public NodeProcess.StartConfig forJoin(List<String> members) throws IOException {
       try {
-        return prepareFirstStart(installed, node.joining(members));
+        return writeFilesAndBuildStartConfig(installedLayout, node.joining(members));
       } catch (EnvironmentException e) {
         throw new IOException(e.getMessage(), e);
       }
@@ -171,16 +171,16 @@ public final class ProcessCluster {
 
     @Override
     public NodeProcess.StartConfig install(boolean upgraded) throws IOException {
-      installed = upgraded ? original.upgraded().orElseThrow() : original;
+      installedLayout = upgraded ? originalLayout.upgraded().orElseThrow() : originalLayout;
       try {
-        return startConfig(installed, node);
+        return startConfig(installedLayout, node);
       } catch (EnvironmentException e) {
         throw new IOException(e.getMessage(), e);
       }
     }
   }
 
-  private static Map<String, InetSocketAddress> addresses(List<String> nodes, Ports ports)
+  private static Map<String, InetSocketAddress> allocateAddresses(List<String> nodes, Ports ports)
       throws IOException {
     Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
     for (String node : nodes) {
@@ -189,7 +189,7 @@ public final class ProcessCluster {
     return addresses;
   }
 
-  private static NodeAddresses withCertificates(ClusterLayout layout, NodeAddresses node)
+  private static NodeAddresses issueCertificatesIfEnabled(ClusterLayout layout, NodeAddresses node)
       throws IOException {
     NodeCertificates certificates = layout.certificates().orElse(null);
     return certificates == null
@@ -198,7 +198,7 @@ public final class ProcessCluster {
             node, certificates.directoryOf(node.node()).toAbsolutePath().toString());
   }
 
-  private static ClusterLinks links(
+  private static ClusterLinks createLinks(
       ClusterLayout layout,
       Map<String, InetSocketAddress> peers,
       Map<String, Map<String, Integer>> extraPorts,

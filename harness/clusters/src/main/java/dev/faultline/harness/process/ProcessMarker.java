@@ -31,7 +31,7 @@ record ProcessMarker(long value) {
   private static final long MIN_VALUE = 1L << 62;
 
   private static final Program PRLIMIT = new Program("prlimit", "part of util-linux");
-  private static final Pattern LIMIT = Pattern.compile("Max file locks +(\\w+) +(\\w+)");
+  private static final Pattern LOCK_LIMIT_LINE = Pattern.compile("Max file locks +(\\w+) +(\\w+)");
 
   static ProcessMarker random() {
     return new ProcessMarker(new SecureRandom().nextLong(MIN_VALUE, Long.MAX_VALUE));
@@ -94,11 +94,16 @@ record ProcessMarker(long value) {
     return killed;
   }
 
+  /**
+   * Returns a match with the soft limit in group 1 and the hard limit in group 2.
+   *
+   * @param process a pid, or {@code self}
+   */
   private static Optional<Matcher> readLockLimit(String process) {
     try {
       String limits =
           Files.readString(Path.of("/proc", process, "limits"), StandardCharsets.ISO_8859_1);
-      return Optional.of(LIMIT.matcher(limits)).filter(Matcher::find);
+      return Optional.of(LOCK_LIMIT_LINE.matcher(limits)).filter(Matcher::find);
     } catch (IOException unused) {
       return Optional.empty(); // The process has exited, or this is not Linux.
     }

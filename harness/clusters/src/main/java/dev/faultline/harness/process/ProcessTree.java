@@ -38,7 +38,7 @@ public final class ProcessTree {
     this.marker = marker;
   }
 
-  void stop() throws IOException {
+  void pause() throws IOException {
     Set<ProcessHandle> all = sendStop();
     long deadlineNanos = System.nanoTime() + STOP_TIMEOUT_NANOS;
     for (ProcessHandle process : all) {
@@ -104,12 +104,12 @@ public final class ProcessTree {
     return List.copyOf(all);
   }
 
-  private static void addWithDescendants(ProcessHandle process, Set<ProcessHandle> all) {
+  private static void addWithDescendants(ProcessHandle process, Set<ProcessHandle> collected) {
     // The JDK finds descendants by pid alone, and the pid of an exited process may have been
     // reused.
     if (process.isAlive()) {
-      all.add(process);
-      process.descendants().forEach(all::add);
+      collected.add(process);
+      process.descendants().forEach(collected::add);
     }
   }
 
@@ -195,7 +195,7 @@ public final class ProcessTree {
     Process child = new ProcessBuilder("cat").start();
     try {
       ProcessTree tree = new ProcessTree(child.toHandle());
-      tree.stop();
+      tree.pause();
       tree.resume();
       long deadlineNanos = System.nanoTime() + STOP_TIMEOUT_NANOS;
       while (tree.isStopped()) {
@@ -221,8 +221,8 @@ public final class ProcessTree {
 
     private final int number;
 
-    Signal(int onLinux, int onMacOs) {
-      this.number = ProcessTable.IS_MAC_OS ? onMacOs : onLinux;
+    Signal(int linuxNumber, int macOsNumber) {
+      this.number = ProcessTable.IS_MAC_OS ? macOsNumber : linuxNumber;
     }
 
     void send(long pid) throws IOException {

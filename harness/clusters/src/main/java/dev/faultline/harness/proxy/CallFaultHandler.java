@@ -13,13 +13,17 @@ import java.util.function.Function;
  */
 final class CallFaultHandler extends ChannelInboundHandlerAdapter {
 
-  private final Function<ByteBuf, CallInjector.Action> decide;
+  private final Function<ByteBuf, CallInjector.Action> actionForData;
 
-  private CallFaultHandler(Function<ByteBuf, CallInjector.Action> decide) {
-    this.decide = decide;
+  private CallFaultHandler(Function<ByteBuf, CallInjector.Action> actionForData) {
+    this.actionForData = actionForData;
   }
 
-  /** Adds a filter to both sockets. Must be called before their pipes are added. */
+  /**
+   * Adds a filter to both sockets. Must be called before their pipes are added.
+   *
+   * @param register registers the connection with the injector, given an action that resets it
+   */
   static void install(
       SocketChannel client,
       SocketChannel server,
@@ -40,7 +44,7 @@ final class CallFaultHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     ByteBuf data = (ByteBuf) message;
-    CallInjector.Action action = decide.apply(data);
+    CallInjector.Action action = actionForData.apply(data);
     if (!action.forwards()) {
       data.release();
       return;

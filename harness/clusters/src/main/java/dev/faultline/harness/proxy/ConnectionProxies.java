@@ -30,7 +30,7 @@ public final class ConnectionProxies implements AutoCloseable {
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
   private static final HealthCheck PROBE = HealthCheck.http("/");
 
-  private static final String PROBE_PORT = "probe";
+  private static final String PROBE_PORT_NAME = "probe";
 
   private final LinkProxies proxies;
   private final Map<Link, InetSocketAddress> probeProxies = new LinkedHashMap<>();
@@ -56,7 +56,7 @@ public final class ConnectionProxies implements AutoCloseable {
       }
     }
     try {
-      started.probeProxies.putAll(started.proxies.create(PROBE_PORT, upstreams, Map.of()));
+      started.probeProxies.putAll(started.proxies.create(PROBE_PORT_NAME, upstreams, Map.of()));
       return started;
     } catch (IOException e) {
       started.close();
@@ -73,7 +73,7 @@ public final class ConnectionProxies implements AutoCloseable {
   /** Lets {@code calls} see the connections of the nodes, but not those of probes. */
   public void intercept(CallInjector calls) {
     proxies.portNames().stream()
-        .filter(port -> !port.equals(PROBE_PORT))
+        .filter(port -> !port.equals(PROBE_PORT_NAME))
         .forEach(port -> proxies.intercept(port, calls));
   }
 

@@ -68,6 +68,7 @@ final class LinkDriver {
     return link;
   }
 
+  /** Registers one direction of {@code proxy} as a carrier of this link's messages. */
   void add(Proxy proxy, ToxicDirection direction) {
     streams.add(new Stream(proxy, direction, new HashMap<>()));
   }
@@ -92,11 +93,11 @@ final class LinkDriver {
     LinkState from = appliedState == null ? clear() : appliedState;
     appliedState = null;
     if (to.cut() != from.cut()) {
-      replace(
+      replaceToxic(
           "cut", to.cut(), (toxics, id, toxicDirection) -> toxics.timeout(id, toxicDirection, 0));
     }
     if (!to.latency().equals(from.latency()) || !to.jitter().equals(from.jitter())) {
-      replace(
+      replaceToxic(
           "slow",
           to.latency().isPositive() || to.jitter().isPositive(),
           (toxics, id, toxicDirection) ->
@@ -105,7 +106,7 @@ final class LinkDriver {
                   .setJitter(to.jitter().toMillis()));
     }
     if (to.bytesPerSecond() != from.bytesPerSecond()) {
-      replace(
+      replaceToxic(
           "bandwidth",
           to.bytesPerSecond() > 0,
           (toxics, id, toxicDirection) ->
@@ -113,7 +114,7 @@ final class LinkDriver {
     }
     if (to.pieceBytes() != from.pieceBytes() || !to.pieceDelay().equals(from.pieceDelay())) {
       long delayMicros = TimeUnit.NANOSECONDS.toMicros(to.pieceDelay().toNanos());
-      replace(
+      replaceToxic(
           "slicer",
           to.pieceBytes() > 0,
           (toxics, id, toxicDirection) ->
@@ -122,10 +123,10 @@ final class LinkDriver {
                   .setSizeVariation(to.pieceBytes() / 2));
     }
     if (to.stallProbability() != from.stallProbability() || !to.stall().equals(from.stall())) {
-      stall(to.stallProbability(), to.stall());
+      startIntermittentStalls(to.stallProbability(), to.stall());
     }
     if (!to.resetEvery().equals(from.resetEvery())) {
-      reset(to.resetEvery());
+      startPeriodicResets(to.resetEvery());
     }
     appliedState = to;
   }
@@ -134,7 +135,7 @@ final class LinkDriver {
    * Stalls the link for a fraction p of the time. The interval between stalls is exponentially
    * distributed with mean {@code stall * (1 - p) / p}.
    */
-  private void stall(double probability, Duration stall) throws IOException {
+  private void startIntermittentStalls(double probability, Duration stall) throws IOException {
     double meanOffNanos = stall.toNanos() * (1 - probability) / probability;
     startToggling(
         "stall",
@@ -147,7 +148,7 @@ final class LinkDriver {
    * Resets connections that carry data during a short window, which recurs with the period {@code
    * period}, plus or minus 25%.
    */
-  private void reset(Duration period) throws IOException {
+  private void startPeriodicResets(Duration period) throws IOException {
     long nanos = period.toNanos();
     long window = Math.min(RESET_WINDOW.toNanos(), nanos / 2);
     startToggling(
@@ -166,17 +167,19 @@ final class LinkDriver {
       String toxicName, long onNanos, LongSupplier offNanos, ToxicFactory toxic)
       throws IOException {
     int generation = generations.merge(toxicName, 1, Integer::sum);
-    replace(toxicName, onNanos > 0, toxic);
+    replaceToxic(toxicName, onNanos > 0, toxic);
     if (onNanos > 0) {
-      schedule(onNanos, () -> toggle(toxicName, generation, false, onNanos, offNanos, toxic));
+      schedule(
+          onNanos,
+          () -> toggleAndReschedule(toxicName, generation, false, onNanos, offNanos, toxic));
     }
   }
 
-  private void schedule(long nanos, Runnable task) {
-    CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, workers).execute(task);
+  private void schedule(long delayNanos, Runnable task) {
+    CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, workers).execute(task);
   }
 
-  private synchronized void toggle(
+  private synchronized void toggleAndReschedule(
       String toxicName,
       int generation,
       boolean on,
@@ -187,18 +190,19 @@ final class LinkDriver {
       return;
     }
     try {
-      replace(toxicName, on, toxic);
+      replaceToxic(toxicName, on, toxic);
     } catch (IOException e) {
       appliedState = null;
       LOG.warn("{}: {} not switched {}: {}", link, toxicName, on ? "on" : "off", e.getMessage());
     }
     schedule(
         on ? onNanos : offNanos.getAsLong(),
-        () -> toggle(toxicName, generation, !on, onNanos, offNanos, toxic));
+        () -> toggleAndReschedule(toxicName, generation, !on, onNanos, offNanos, toxic));
   }
 
   /** Removes the toxic for {@code toxicName}, if any, and adds a new one if {@code enabled}. */
-  private void replace(String toxicName, boolean enabled, ToxicFactory factory) throws IOException {
+  private void replaceToxic(String toxicName, boolean enabled, ToxicFactory factory)
+      throws IOException {
     IOException failure = null;
     for (Stream stream : streams) {
       try {
@@ -226,7 +230,7 @@ final class LinkDriver {
 
   /**
    * Removes all of this link's toxics from the server, including any that this driver does not know
-   * about.
+   * about. Returns the resulting healthy state.
    */
   private LinkState clear() throws IOException {
     stop();

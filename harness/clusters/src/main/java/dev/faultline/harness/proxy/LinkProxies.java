@@ -34,7 +34,7 @@ public final class LinkProxies implements AutoCloseable {
   private final ToxiproxyClient client;
   private final String host;
   private final boolean twoWay;
-  private final SplittableRandom seeds;
+  private final SplittableRandom driverRandomSource;
 
   /**
    * Uses platform threads, because a driver calls the server while holding its monitor. Before Java
@@ -70,7 +70,7 @@ public final class LinkProxies implements AutoCloseable {
     this.client = new ToxiproxyClient(server.host(), server.port());
     this.host = host;
     this.twoWay = twoWay;
-    this.seeds = new SplittableRandom(seed);
+    this.driverRandomSource = new SplittableRandom(seed);
   }
 
   /**
@@ -98,9 +98,9 @@ public final class LinkProxies implements AutoCloseable {
               formatAddress(listenAddress),
               formatAddress(upstream.getValue()));
       proxyNames.computeIfAbsent(name, unused -> new LinkedHashMap<>()).put(link, proxy.getName());
-      driver(link).add(proxy, ToxicDirection.UPSTREAM);
+      getOrCreateDriver(link).add(proxy, ToxicDirection.UPSTREAM);
       if (twoWay) {
-        driver(link.reverse()).add(proxy, ToxicDirection.DOWNSTREAM);
+        getOrCreateDriver(link.reverse()).add(proxy, ToxicDirection.DOWNSTREAM);
       }
       String listen = proxy.getListen();
       int port = Integer.parseInt(listen.substring(listen.lastIndexOf(':') + 1));
@@ -115,9 +115,9 @@ public final class LinkProxies implements AutoCloseable {
   }
 
   /** Lets {@code calls} see the connections that the proxies of a port accept from now on. */
-  void intercept(String port, CallInjector calls) {
+  void intercept(String portName, CallInjector calls) {
     proxyNames
-        .getOrDefault(port, Map.of())
+        .getOrDefault(portName, Map.of())
         .forEach((link, proxy) -> server.intercept(proxy, reset -> calls.connection(link, reset)));
   }
 
@@ -125,8 +125,9 @@ public final class LinkProxies implements AutoCloseable {
     return InetAddresses.toUriString(address.getAddress()) + ":" + address.getPort();
   }
 
-  private LinkDriver driver(Link link) {
-    return drivers.computeIfAbsent(link, l -> new LinkDriver(link, seeds.split(), workers));
+  private LinkDriver getOrCreateDriver(Link link) {
+    return drivers.computeIfAbsent(
+        link, l -> new LinkDriver(link, driverRandomSource.split(), workers));
   }
 
   /**
@@ -153,13 +154,15 @@ public final class LinkProxies implements AutoCloseable {
     return update.minimalCompletionStage();
   }
 
+  /** Updates the links, and returns the nanoseconds between the first and the last change. */
   private long applyStates(Map<Link, LinkState> desired) {
     List<CompletableFuture<Long>> changes =
         drivers.entrySet().stream()
-            .filter(link -> link.getValue().differs(state(desired, link.getKey())))
+            .filter(link -> link.getValue().differs(stateOrHealthy(desired, link.getKey())))
             .map(link ->
                 CompletableFuture.supplyAsync(
-                    () -> change(link.getValue(), state(desired, link.getKey())), workers))
+                    () -> applyState(link.getValue(), stateOrHealthy(desired, link.getKey())),
+                    workers))
             .toList();
     CompletableFuture.allOf(changes.toArray(CompletableFuture<?>[]::new)).join();
     LongSummaryStatistics times =
@@ -167,11 +170,12 @@ public final class LinkProxies implements AutoCloseable {
     return times.getCount() == 0 ? 0 : times.getMax() - times.getMin();
   }
 
-  private static LinkState state(Map<Link, LinkState> states, Link link) {
+  private static LinkState stateOrHealthy(Map<Link, LinkState> states, Link link) {
     return states.getOrDefault(link, LinkState.HEALTHY);
   }
 
-  private static long change(LinkDriver driver, LinkState state) {
+  /** Updates one link, and returns the {@code System.nanoTime()} at which that finished. */
+  private static long applyState(LinkDriver driver, LinkState state) {
     try {
       driver.apply(state);
       return System.nanoTime();

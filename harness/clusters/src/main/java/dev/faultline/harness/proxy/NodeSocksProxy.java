@@ -75,7 +75,7 @@ public final class NodeSocksProxy implements AutoCloseable {
       throws IOException {
     this.routes = routes;
     try {
-      this.listener = Pipe.listen(loop, listenOn, openChannels, this::serve);
+      this.listener = Pipe.listen(loop, listenOn, openChannels, this::installHandshakeHandlers);
     } catch (IOException e) {
       close();
       throw e;
@@ -99,7 +99,7 @@ public final class NodeSocksProxy implements AutoCloseable {
     loop.shutdownGracefully(0, 10, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 
-  private void serve(SocketChannel client) {
+  private void installHandshakeHandlers(SocketChannel client) {
     client
         .pipeline()
         .addLast(
@@ -159,7 +159,7 @@ public final class NodeSocksProxy implements AutoCloseable {
                   Pipe.dial(client, route, openChannels)
                       .addListener((ChannelFuture connection) -> {
                         if (connection.isSuccess()) {
-                          relay((SocketChannel) connection.channel());
+                          completeHandshakeAndForward((SocketChannel) connection.channel());
                         } else {
                           refuse(Socks5CommandStatus.CONNECTION_REFUSED);
                         }
@@ -175,7 +175,7 @@ public final class NodeSocksProxy implements AutoCloseable {
       return client.writeAndFlush(new DefaultSocks5CommandResponse(status, Socks5AddressType.IPv4));
     }
 
-    private void relay(SocketChannel server) {
+    private void completeHandshakeAndForward(SocketChannel server) {
       sendReply(Socks5CommandStatus.SUCCESS);
       List<ChannelHandler> handshakeHandlers = List.copyOf(client.pipeline().toMap().values());
       Pipe.startForwarding(

@@ -52,7 +52,7 @@ final class Pipe extends ChannelInboundHandlerAdapter {
 
   private static final int BACKLOG = 511;
   private static final int CONNECT_TIMEOUT_MILLIS = 10_000;
-  private static final double FOREVER_NANOS = 1L << 60;
+  private static final double MAX_TRANSMIT_NANOS = 1L << 60;
 
   /** The maximum lateness of an event loop timer that is compensated for when pacing data. */
   private static final long MAX_TIMER_LAG_NANOS = 1_000_000;
@@ -65,13 +65,13 @@ final class Pipe extends ChannelInboundHandlerAdapter {
 
   private final SocketChannel source;
   private final SocketChannel destination;
-  private final Supplier<ProxyState> proxy;
+  private final Supplier<ProxyState> currentState;
   private final ProxyState stateAtAccept;
-  private final Function<ProxyState, Toxic.Effect> direction;
+  private final Function<ProxyState, Toxic.Effect> effectForDirection;
   private final SplittableRandom random;
   private final Queue<Chunk> queue = new ArrayDeque<>();
   private Toxic.Effect effect = Toxic.Effect.NONE;
-  private @Nullable Future<?> timer;
+  private @Nullable Future<?> scheduledForward;
 
   /** The size of the next piece to write; 0 if it has not been chosen yet. */
   private int pieceBytes;
@@ -89,15 +89,15 @@ final class Pipe extends ChannelInboundHandlerAdapter {
   private Pipe(
       SocketChannel source,
       SocketChannel destination,
-      Supplier<ProxyState> proxy,
+      Supplier<ProxyState> currentState,
       ProxyState stateAtAccept,
-      Function<ProxyState, Toxic.Effect> direction,
+      Function<ProxyState, Toxic.Effect> effectForDirection,
       SplittableRandom random) {
     this.source = source;
     this.destination = destination;
-    this.proxy = proxy;
+    this.currentState = currentState;
     this.stateAtAccept = stateAtAccept;
-    this.direction = direction;
+    this.effectForDirection = effectForDirection;
     this.random = random;
   }
 
@@ -171,11 +171,14 @@ final class Pipe extends ChannelInboundHandlerAdapter {
   static void startForwarding(
       SocketChannel client,
       SocketChannel server,
-      Supplier<ProxyState> proxy,
+      Supplier<ProxyState> currentState,
       ProxyState stateAtAccept,
       SplittableRandom random) {
-    Pipe toServer = new Pipe(client, server, proxy, stateAtAccept, ProxyState::up, random.split());
-    Pipe reverse = new Pipe(server, client, proxy, stateAtAccept, ProxyState::down, random.split());
+    Pipe toServer =
+        new Pipe(client, server, currentState, stateAtAccept, ProxyState::upstream, random.split());
+    Pipe reverse =
+        new Pipe(
+            server, client, currentState, stateAtAccept, ProxyState::downstream, random.split());
     toServer.reverse = reverse;
     reverse.reverse = toServer;
     client.pipeline().addLast(toServer);
@@ -249,14 +252,14 @@ final class Pipe extends ChannelInboundHandlerAdapter {
 
   /** Writes the queued pieces that the current toxics allow, and schedules itself for the rest. */
   private void forward() {
-    ProxyState state = proxy.get();
+    ProxyState state = currentState.get();
     if (state.cutEndedSince(stateAtAccept)) {
       discardQueued();
       reset(source);
       reset(destination);
       return;
     }
-    Toxic.Effect currentEffect = direction.apply(state);
+    Toxic.Effect currentEffect = effectForDirection.apply(state);
     if (!currentEffect.equals(effect)) {
       effect = currentEffect;
       pieceBytes = 0;
@@ -265,9 +268,9 @@ final class Pipe extends ChannelInboundHandlerAdapter {
       discardQueued();
       return;
     }
-    if (timer != null) {
-      timer.cancel(false);
-      timer = null;
+    if (scheduledForward != null) {
+      scheduledForward.cancel(false);
+      scheduledForward = null;
     }
     if (effect.cut()) {
       discardQueued();
@@ -277,9 +280,10 @@ final class Pipe extends ChannelInboundHandlerAdapter {
       return;
     }
     while (!queue.isEmpty() && destination.isWritable()) {
-      long waitNanos = nanosUntilNext(queue.element());
+      long waitNanos = nanosUntilNextPiece(queue.element());
       if (waitNanos > 0) {
-        timer = source.eventLoop().schedule(this::forward, waitNanos, TimeUnit.NANOSECONDS);
+        scheduledForward =
+            source.eventLoop().schedule(this::forward, waitNanos, TimeUnit.NANOSECONDS);
         break;
       }
       ByteBuf data = queue.element().data();
@@ -306,13 +310,13 @@ final class Pipe extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private long nanosUntilNext(Chunk chunk) {
+  private long nanosUntilNextPiece(Chunk chunk) {
     if (pieceBytes == 0) {
       pieceBytes = effect.nextPieceBytes(chunk.data().readableBytes(), random);
     }
     long delay = effect.latencyNanos() + (long) (chunk.jitterFactor() * effect.jitterNanos());
     long startNanos = Math.max(chunk.arrivedNanos() + Math.max(0, delay), nextSendNanos);
-    double transmitNanos = Math.min(pieceBytes * effect.nanosPerByte(), FOREVER_NANOS);
+    double transmitNanos = Math.min(pieceBytes * effect.nanosPerByte(), MAX_TRANSMIT_NANOS);
     return startNanos + (long) transmitNanos - System.nanoTime();
   }
 

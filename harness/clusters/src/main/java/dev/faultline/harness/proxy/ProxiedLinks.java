@@ -27,8 +27,8 @@ import java.util.concurrent.CompletionStage;
  * same address for a peer, each node also gets a SOCKS5 proxy in front of its link proxies.
  * Thread-safe.
  *
- * <p>All proxies keep listening for the cluster's lifetime, so it is safe to let the operating role
- * choose their ports.
+ * <p>All proxies keep listening for the cluster's lifetime, so it is safe to let the operating
+ * system choose their ports.
  */
 public final class ProxiedLinks implements ClusterLinks {
 
@@ -50,7 +50,7 @@ public final class ProxiedLinks implements ClusterLinks {
   private final List<Port> ports;
   private final LinkProxies proxies;
   private final Map<String, NodeSocksProxy> socksProxies = new LinkedHashMap<>();
-  private volatile CallInjector calls = new CallInjector();
+  private volatile CallInjector callInjector = new CallInjector();
 
   private ProxiedLinks(RoleDescription role, List<Port> ports, LinkProxies proxies) {
     this.role = role;
@@ -104,13 +104,14 @@ public final class ProxiedLinks implements ClusterLinks {
     LinkProxies proxies =
         new LinkProxies(ToxiproxyServer.start(seed), host, routing.isTwoWay(), seed);
     try {
-      List<Port> ports = new ArrayList<>(List.of(port(proxies, routing, "", peers)));
+      List<Port> ports =
+          new ArrayList<>(List.of(createProxiesForPort(proxies, routing, "", peers)));
       for (Map.Entry<String, Map<String, Integer>> extraPort : extraPorts.entrySet()) {
         Map<String, InetSocketAddress> nodes = new LinkedHashMap<>();
         extraPort
             .getValue()
             .forEach((node, number) -> nodes.put(node, new InetSocketAddress(host(peers), number)));
-        ports.add(port(proxies, routing, extraPort.getKey(), nodes));
+        ports.add(createProxiesForPort(proxies, routing, extraPort.getKey(), nodes));
       }
       ProxiedLinks links = new ProxiedLinks(role, ports, proxies);
       links.startSocksProxies(host);
@@ -126,14 +127,17 @@ public final class ProxiedLinks implements ClusterLinks {
     return peers.values().iterator().next().getAddress();
   }
 
-  private static Port port(
-      LinkProxies proxies, PeerRouting routing, String name, Map<String, InetSocketAddress> nodes)
+  private static Port createProxiesForPort(
+      LinkProxies proxies,
+      PeerRouting routing,
+      String portName,
+      Map<String, InetSocketAddress> addressesByNode)
       throws IOException {
-    List<String> names = List.copyOf(nodes.keySet());
+    List<String> names = List.copyOf(addressesByNode.keySet());
     Map<Link, InetSocketAddress> upstreams = new LinkedHashMap<>();
     Map<Link, InetSocketAddress> listenAddresses = new LinkedHashMap<>();
     for (String from : names) {
-      nodes.forEach((to, address) -> {
+      addressesByNode.forEach((to, address) -> {
         if (!from.equals(to)) {
           upstreams.put(new Link(from, to), address);
         }
@@ -145,19 +149,20 @@ public final class ProxiedLinks implements ClusterLinks {
         }
       });
     }
-    return new Port(new LinkedHashMap<>(nodes), proxies.create(name, upstreams, listenAddresses));
+    return new Port(
+        new LinkedHashMap<>(addressesByNode), proxies.create(portName, upstreams, listenAddresses));
   }
 
-  private void startSocksProxies(String host) throws IOException {
+  private void startSocksProxies(String listenHost) throws IOException {
     if (!routing.usesSocksProxy()) {
       return;
     }
     try {
-      for (String node : peers().keySet()) {
+      for (String node : peerAddressesByNode().keySet()) {
         socksProxies.put(
             node,
             new NodeSocksProxy(
-                new InetSocketAddress(host, 0), destination -> route(node, destination)));
+                new InetSocketAddress(listenHost, 0), destination -> route(node, destination)));
       }
     } catch (IOException e) {
       socksProxies.values().forEach(NodeSocksProxy::close);
@@ -165,7 +170,7 @@ public final class ProxiedLinks implements ClusterLinks {
     }
   }
 
-  private Map<String, InetSocketAddress> peers() {
+  private Map<String, InetSocketAddress> peerAddressesByNode() {
     return ports.getFirst().nodes();
   }
 
@@ -175,7 +180,7 @@ public final class ProxiedLinks implements ClusterLinks {
    */
   private Optional<InetSocketAddress> route(String from, InetSocketAddress destination) {
     if (routing == PeerRouting.SOCKS) {
-      return peers().keySet().stream()
+      return peerAddressesByNode().keySet().stream()
           .filter(node -> destination.getHostString().equals(virtualHost(node)))
           .findFirst()
           .map(to -> ports.getFirst().connectAddress(from, to));
@@ -200,13 +205,13 @@ public final class ProxiedLinks implements ClusterLinks {
   }
 
   private String virtualHost(String node) {
-    return VIRTUAL_HOST_PREFIX + (List.copyOf(peers().keySet()).indexOf(node) + 1);
+    return VIRTUAL_HOST_PREFIX + (List.copyOf(peerAddressesByNode().keySet()).indexOf(node) + 1);
   }
 
   @Override
   public Map<String, InetSocketAddress> peerAddressesFor(String node) {
     Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
-    peers()
+    peerAddressesByNode()
         .forEach((peer, address) ->
             addresses.put(
                 peer,
@@ -228,7 +233,7 @@ public final class ProxiedLinks implements ClusterLinks {
   @Override
   public CompletionStage<Long> probe(Link link, int payloadBytes) {
     InetSocketAddress proxy = ports.getFirst().connectAddress(link.from(), link.to());
-    Runnable resume = calls.suspend(link);
+    Runnable resume = callInjector.suspend(link);
     return role.probes()
         .probePeer(proxy, payloadBytes, PROBE_TIMEOUT)
         .whenComplete((unused, failure) -> resume.run());
@@ -250,7 +255,7 @@ public final class ProxiedLinks implements ClusterLinks {
 
   @Override
   public void intercept(CallInjector injector) {
-    calls = injector;
+    callInjector = injector;
     proxies.portNames().forEach(port -> proxies.intercept(port, injector));
   }
 

@@ -8,13 +8,13 @@ package dev.faultline.harness.proxy;
  *     this differs from the count at which it was accepted. Comparing effects is not enough,
  *     because the event loop may never have looked at the connection during the cut
  */
-record ProxyState(Toxic.Effect up, Toxic.Effect down, long endedCuts) {
+record ProxyState(Toxic.Effect upstream, Toxic.Effect downstream, long endedCuts) {
 
   static final ProxyState NO_TOXICS = new ProxyState(Toxic.Effect.NONE, Toxic.Effect.NONE, 0);
 
   /** Returns the state that follows this one when the effects change. */
   ProxyState next(Toxic.Effect newUp, Toxic.Effect newDown) {
-    boolean cutEnded = (up.cut() && !newUp.cut()) || (down.cut() && !newDown.cut());
+    boolean cutEnded = (upstream.cut() && !newUp.cut()) || (downstream.cut() && !newDown.cut());
     return new ProxyState(newUp, newDown, cutEnded ? endedCuts + 1 : endedCuts);
   }
 
@@ -23,7 +23,7 @@ record ProxyState(Toxic.Effect up, Toxic.Effect down, long endedCuts) {
    * ended: if messages travel one way only, nothing shows whether the other way is cut too.
    */
   boolean isCut() {
-    return up.cut() || down.cut();
+    return upstream.cut() || downstream.cut();
   }
 
   boolean cutEndedSince(ProxyState earlier) {

@@ -44,20 +44,20 @@ public final class RoleLinks implements ClusterLinks {
    *
    * @param peers each node's peer address
    * @param extraPorts the numbers of additional peer ports, by port name and then by node name
-   * @param clients each node's client address
+   * @param clientAddresses each node's client address
    * @param host the local address on which all proxies listen
    */
   public static RoleLinks create(
       ClusterLayout layout,
       Map<String, InetSocketAddress> peers,
       Map<String, Map<String, Integer>> extraPorts,
-      Map<String, InetSocketAddress> clients,
+      Map<String, InetSocketAddress> clientAddresses,
       String host)
       throws IOException {
     long seed = layout.linkSeed();
     RoleLinks links = new RoleLinks(layout.roles(ClusterKind.PROCESS), host, seed);
     try {
-      links.connectRoles(clients);
+      links.createClientPortProxies(clientAddresses);
       for (Role role : links.roles.all()) {
         RoleDescription description = layout.system().roleOf(role.nodes().getFirst());
         Map<String, InetSocketAddress> rolePeers = Maps.filterKeys(peers, role.nodes()::contains);
@@ -82,11 +82,13 @@ public final class RoleLinks implements ClusterLinks {
     return roles.links().stream().filter(link -> !isWithinRole(link)).toList();
   }
 
-  private void connectRoles(Map<String, InetSocketAddress> clients) throws IOException {
+  private void createClientPortProxies(Map<String, InetSocketAddress> clientAddresses)
+      throws IOException {
     for (Link link : linksBetweenRoles()) {
       if (roles.of(link.from()).uses().contains(roles.of(link.to()).name())) {
         clientPortProxies.put(
-            link, crossRoleProxies.forward(link, Objects.requireNonNull(clients.get(link.to()))));
+            link,
+            crossRoleProxies.forward(link, Objects.requireNonNull(clientAddresses.get(link.to()))));
       }
     }
   }

@@ -35,6 +35,8 @@ final class TcpProxy implements AutoCloseable {
   private final Channel listener;
   private final List<Toxic> toxics = new ArrayList<>();
   private volatile ProxyState state = ProxyState.NO_TOXICS;
+
+  /** Registers a new connection for call faults, given the task that resets it. */
   private volatile @Nullable Function<Runnable, CallInjector.Connection> callInterceptor;
 
   /**
@@ -47,12 +49,12 @@ final class TcpProxy implements AutoCloseable {
   TcpProxy(String name, String listen, String upstream, EventLoopGroup loops, long seed)
       throws IOException {
     this.name = name;
-    this.upstream = address(upstream);
+    this.upstream = parseAddress(upstream);
     this.random = new SplittableRandom(seed + name.hashCode());
-    this.listener = Pipe.listen(loops, address(listen), openChannels, this::dial);
+    this.listener = Pipe.listen(loops, parseAddress(listen), openChannels, this::dial);
   }
 
-  private static InetSocketAddress address(String text) throws IOException {
+  private static InetSocketAddress parseAddress(String text) throws IOException {
     try {
       HostAndPort parts = HostAndPort.fromString(text);
       return new InetSocketAddress(InetAddresses.forString(parts.getHost()), parts.getPort());
@@ -80,12 +82,12 @@ final class TcpProxy implements AutoCloseable {
       toxics.add(toxic);
     }
     toxics.replaceAll(old -> old.name().equals(toxic.name()) ? toxic : old);
-    apply();
+    onToxicsChanged();
   }
 
   synchronized void remove(Toxic toxic) {
     toxics.remove(toxic);
-    apply();
+    onToxicsChanged();
   }
 
   /** Subjects new connections to call faults. {@code register} gets the task that resets one. */
@@ -93,13 +95,14 @@ final class TcpProxy implements AutoCloseable {
     callInterceptor = register;
   }
 
-  private void apply() {
-    state = state.next(effect("upstream"), effect("downstream"));
+  private void onToxicsChanged() {
+    state = state.next(combinedEffect("upstream"), combinedEffect("downstream"));
     openChannels.forEach(socket -> socket.pipeline().fireUserEventTriggered(Pipe.TOXICS_CHANGED));
   }
 
-  private Toxic.Effect effect(String stream) {
-    return Toxic.Effect.of(toxics.stream().filter(toxic -> toxic.stream().equals(stream)).toList());
+  private Toxic.Effect combinedEffect(String direction) {
+    return Toxic.Effect.of(
+        toxics.stream().filter(toxic -> toxic.stream().equals(direction)).toList());
   }
 
   /** Stops listening and closes every connection. */

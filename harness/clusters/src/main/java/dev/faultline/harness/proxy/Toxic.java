@@ -41,13 +41,15 @@ record Toxic(
   }
 
   /**
-   * The combined effect of all toxics on one direction.
+   * The combined effect of all toxics on one direction. With {@code cut}, all data is dropped. With
+   * {@code reset}, a connection is reset when it carries data.
    *
    * @param latencyNanos the delay before received data is forwarded
    * @param jitterNanos the maximum deviation from that delay, in either direction
    * @param nanosPerByte the transmission time per byte; infinity blocks all data
    * @param pieceBytes the size of the chunks that data is sliced into; 0 for no slicing
    * @param variationBytes the maximum deviation from that size, in either direction
+   * @param pauseNanos the delay after each chunk
    */
   record Effect(
       boolean cut,
@@ -68,19 +70,19 @@ record Toxic(
       return new Effect(
           toxics.stream().anyMatch(toxic -> toxic.type.equalsIgnoreCase("timeout")),
           toxics.stream().anyMatch(toxic -> toxic.type.equalsIgnoreCase("reset_peer")),
-          TimeUnit.MILLISECONDS.toNanos(sum(toxics, "latency")),
-          TimeUnit.MILLISECONDS.toNanos(sum(toxics, "jitter")),
+          TimeUnit.MILLISECONDS.toNanos(sumAttribute(toxics, "latency")),
+          TimeUnit.MILLISECONDS.toNanos(sumAttribute(toxics, "jitter")),
           toxics.stream()
               .filter(toxic -> toxic.type.equalsIgnoreCase("bandwidth"))
               .mapToDouble(toxic -> 1e6 / toxic.attributes.getOrDefault("rate", 0L))
               .max()
               .orElse(0),
-          sum(toxics, "average_size"),
-          sum(toxics, "size_variation"),
-          TimeUnit.MICROSECONDS.toNanos(sum(toxics, "delay")));
+          sumAttribute(toxics, "average_size"),
+          sumAttribute(toxics, "size_variation"),
+          TimeUnit.MICROSECONDS.toNanos(sumAttribute(toxics, "delay")));
     }
 
-    private static long sum(List<Toxic> toxics, String attribute) {
+    private static long sumAttribute(List<Toxic> toxics, String attribute) {
       return toxics.stream().mapToLong(toxic -> toxic.attributes.getOrDefault(attribute, 0L)).sum();
     }
 

@@ -79,8 +79,9 @@ public final class ToxiproxyServer implements AutoCloseable {
   }
 
   /** See {@link TcpProxy#intercept}. Toxiproxy's API has no equivalent. */
-  synchronized void intercept(String proxy, Function<Runnable, CallInjector.Connection> calls) {
-    Objects.requireNonNull(proxies.get(proxy), proxy).intercept(calls);
+  synchronized void intercept(
+      String proxy, Function<Runnable, CallInjector.Connection> registerConnection) {
+    Objects.requireNonNull(proxies.get(proxy), proxy).intercept(registerConnection);
   }
 
   /** Stops listening and closes every connection. Idempotent. */
@@ -114,45 +115,46 @@ public final class ToxiproxyServer implements AutoCloseable {
     }
   }
 
+  /** Executes an API request, and returns the object to send as its JSON response. */
   private synchronized Object dispatch(String method, String path, byte[] body)
       throws ApiException {
     String[] parts = path.split("/", -1);
     return switch (method + " " + path.replaceAll("/(proxies|toxics)/[^/]+", "/$1/*")) {
-      case "POST /proxies" -> create(parse(body)).toApiView();
-      case "GET /proxies/*" -> proxy(parts[2]).toApiView();
+      case "POST /proxies" -> createProxy(parse(body)).toApiView();
+      case "GET /proxies/*" -> requireProxy(parts[2]).toApiView();
       case "DELETE /proxies/*" -> {
-        proxy(parts[2]).close();
+        requireProxy(parts[2]).close();
         proxies.remove(parts[2]);
         yield Map.of();
       }
-      case "GET /proxies/*/toxics" -> proxy(parts[2]).toxics();
+      case "GET /proxies/*/toxics" -> requireProxy(parts[2]).toxics();
       case "POST /proxies/*/toxics" -> {
-        List<Toxic> existing = proxy(parts[2]).toxics();
-        JsonNode requested = parse(body);
-        String name = requiredText(requested, "name");
+        List<Toxic> existing = requireProxy(parts[2]).toxics();
+        JsonNode requestBody = parse(body);
+        String name = requiredText(requestBody, "name");
         if (existing.stream().anyMatch(toxic -> toxic.name().equals(name))) {
           throw new ApiException(409, "toxic already exists");
         }
-        String stream = requiredText(requested, "stream").toLowerCase(Locale.ROOT);
+        String stream = requiredText(requestBody, "stream").toLowerCase(Locale.ROOT);
         if (!stream.equals("upstream") && !stream.equals("downstream")) {
           throw new ApiException(400, "stream was invalid, can be either upstream or downstream");
         }
-        yield put(
+        yield putToxic(
             parts[2],
-            new Toxic(name, requiredText(requested, "type"), stream, 1, Map.of()),
-            requested);
+            new Toxic(name, requiredText(requestBody, "type"), stream, 1, Map.of()),
+            requestBody);
       }
-      case "GET /proxies/*/toxics/*" -> toxic(parts);
-      case "POST /proxies/*/toxics/*" -> put(parts[2], toxic(parts), parse(body));
+      case "GET /proxies/*/toxics/*" -> requireToxic(parts);
+      case "POST /proxies/*/toxics/*" -> putToxic(parts[2], requireToxic(parts), parse(body));
       case "DELETE /proxies/*/toxics/*" -> {
-        proxy(parts[2]).remove(toxic(parts));
+        requireProxy(parts[2]).remove(requireToxic(parts));
         yield Map.of();
       }
       default -> throw new ApiException(404, "there is no call " + method + " " + path);
     };
   }
 
-  private TcpProxy proxy(String name) throws ApiException {
+  private TcpProxy requireProxy(String name) throws ApiException {
     TcpProxy proxy = proxies.get(name);
     if (proxy == null) {
       throw new ApiException(404, "proxy not found");
@@ -160,14 +162,15 @@ public final class ToxiproxyServer implements AutoCloseable {
     return proxy;
   }
 
-  private TcpProxy create(JsonNode requested) throws ApiException {
-    String name = requiredText(requested, "name");
+  private TcpProxy createProxy(JsonNode requestBody) throws ApiException {
+    String name = requiredText(requestBody, "name");
     if (proxies.containsKey(name)) {
       throw new ApiException(409, "proxy already exists");
     }
-    String listen = requiredText(requested, "listen");
+    String listen = requiredText(requestBody, "listen");
     try {
-      TcpProxy proxy = new TcpProxy(name, listen, requiredText(requested, "upstream"), loops, seed);
+      TcpProxy proxy =
+          new TcpProxy(name, listen, requiredText(requestBody, "upstream"), loops, seed);
       proxies.put(name, proxy);
       return proxy;
     } catch (IOException e) {
@@ -175,9 +178,9 @@ public final class ToxiproxyServer implements AutoCloseable {
     }
   }
 
-  private Toxic toxic(String[] path) throws ApiException {
-    return proxy(path[2]).toxics().stream()
-        .filter(toxic -> toxic.name().equals(path[4]))
+  private Toxic requireToxic(String[] urlPathSegments) throws ApiException {
+    return requireProxy(urlPathSegments[2]).toxics().stream()
+        .filter(toxic -> toxic.name().equals(urlPathSegments[4]))
         .findFirst()
         .orElseThrow(() -> new ApiException(404, "toxic not found"));
   }
@@ -185,21 +188,21 @@ public final class ToxiproxyServer implements AutoCloseable {
   /**
    * Stores a toxic with the attributes that the request specifies; the others keep their values.
    */
-  private Toxic put(String proxy, Toxic toxic, JsonNode requested) throws ApiException {
+  private Toxic putToxic(String proxy, Toxic toxic, JsonNode requestBody) throws ApiException {
     List<String> names =
         Toxic.attributes(toxic.type())
             .orElseThrow(() -> new ApiException(400, "invalid toxic type"));
     Map<String, Long> attributes = new LinkedHashMap<>();
     for (String name : names) {
       long old = toxic.attributes().getOrDefault(name, 0L);
-      attributes.put(name, requested.path("attributes").path(name).asLong(old));
+      attributes.put(name, requestBody.path("attributes").path(name).asLong(old));
     }
     boolean hasTimeout = attributes.getOrDefault("timeout", 0L) != 0;
-    if (hasTimeout || requested.path("toxicity").asDouble(1) != 1) {
+    if (hasTimeout || requestBody.path("toxicity").asDouble(1) != 1) {
       throw new ApiException(400, "only a timeout of 0 and a toxicity of 1 are supported");
     }
     Toxic changed = new Toxic(toxic.name(), toxic.type(), toxic.stream(), 1, attributes);
-    proxy(proxy).put(changed);
+    requireProxy(proxy).put(changed);
     return changed;
   }
 
@@ -211,8 +214,8 @@ public final class ToxiproxyServer implements AutoCloseable {
     }
   }
 
-  private static String requiredText(JsonNode requested, String field) throws ApiException {
-    String text = requested.path(field).asString("");
+  private static String requiredText(JsonNode requestBody, String field) throws ApiException {
+    String text = requestBody.path(field).asString("");
     if (text.isEmpty()) {
       throw new ApiException(400, "missing required field: " + field);
     }

@@ -15,24 +15,24 @@ import java.util.function.BooleanSupplier;
 final class HostDisk {
 
   private final SshHost host;
-  private final List<String> command;
+  private final List<String> agentCommand;
   private Process agent;
   private DiskState state = DiskState.HEALTHY;
 
   /**
    * Mounts the disk.
    *
-   * @param command starts the agent on the host
+   * @param agentCommand starts the agent on the host
    * @throws IOException with a message for the user if the disk cannot be mounted
    */
-  HostDisk(SshHost host, List<String> command) throws IOException {
+  HostDisk(SshHost host, List<String> agentCommand) throws IOException {
     this.host = host;
-    this.command = command;
+    this.agentCommand = agentCommand;
     this.agent = startAgent();
   }
 
   private Process startAgent() throws IOException {
-    Process process = host.files().startHelper(command);
+    Process process = host.files().startHelper(agentCommand);
     var unused = readResponse(process);
     return process;
   }

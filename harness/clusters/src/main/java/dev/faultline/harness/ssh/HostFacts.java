@@ -39,7 +39,7 @@ final class HostFacts {
   private final Map<String, String> hostNames;
   private final RandomGenerator random;
   private final Set<Integer> portsInUse = new LinkedHashSet<>();
-  private final Set<Integer> assigned = new LinkedHashSet<>();
+  private final Set<Integer> assignedPorts = new LinkedHashSet<>();
 
   /**
    * Collects the facts of all hosts.
@@ -63,8 +63,9 @@ final class HostFacts {
     }
   }
 
-  private String fact(String node, String name) {
-    return Objects.requireNonNull(Objects.requireNonNull(facts.get(node), node).get(name), name);
+  private String fact(String node, String factName) {
+    return Objects.requireNonNull(
+        Objects.requireNonNull(facts.get(node), node).get(factName), factName);
   }
 
   /**
@@ -209,7 +210,7 @@ final class HostFacts {
   /** Assigns a new port that is free on every host. */
   int assignPort() {
     int port = random.nextInt(FIRST_PORT, LAST_PORT);
-    return !portsInUse.contains(port) && assigned.add(port) ? port : assignPort();
+    return !portsInUse.contains(port) && assignedPorts.add(port) ? port : assignPort();
   }
 
   /** Assigns a new port, and returns it with the address of each node's host. */
@@ -223,6 +224,6 @@ final class HostFacts {
 
   /** Returns all ports assigned so far. */
   Set<Integer> assignedPorts() {
-    return ImmutableSet.copyOf(assigned);
+    return ImmutableSet.copyOf(assignedPorts);
   }
 }

@@ -54,7 +54,7 @@ record HostFiles(SshCommand ssh, String directory, String name) {
     ExternalCommand.Result result;
     try {
       result =
-          ssh.session(script("exec tar -xpf - -C " + SshCommand.quoted(directory)), timeout)
+          ssh.session(withPreamble("exec tar -xpf - -C " + SshCommand.quoted(directory)), timeout)
               .input(archive)
               .separateErrors()
               .run();
@@ -88,7 +88,7 @@ record HostFiles(SshCommand ssh, String directory, String name) {
    * error are both read from the returned process's input stream.
    */
   Process startHelper(List<String> command) throws IOException {
-    Process process = helper(command, "").start();
+    Process process = helperProcessBuilder(command, "").start();
     awaitStart(process);
     return process;
   }
@@ -101,13 +101,13 @@ record HostFiles(SshCommand ssh, String directory, String name) {
     Files.write(copy, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     List<String> command =
         List.of("tail", "-c", "+" + (Files.size(copy) + 1), "-f", directory + "/" + file);
-    Process tail = helper(command, " 2>/dev/null").start();
+    Process tail = helperProcessBuilder(command, " 2>/dev/null").start();
     return new RemoteTail(
-        tail, Thread.ofPlatform().daemon().name("ssh-tail").start(() -> append(tail, copy)));
+        tail, Thread.ofPlatform().daemon().name("ssh-tail").start(() -> appendOutput(tail, copy)));
   }
 
-  private void append(Process tail, Path copy) {
-    try (OutputStream out = Files.newOutputStream(copy, StandardOpenOption.APPEND)) {
+  private void appendOutput(Process tail, Path localCopy) {
+    try (OutputStream out = Files.newOutputStream(localCopy, StandardOpenOption.APPEND)) {
       awaitStart(tail);
       tail.getInputStream().transferTo(out);
     } catch (IOException unused) {
@@ -116,18 +116,22 @@ record HostFiles(SshCommand ssh, String directory, String name) {
     }
   }
 
-  private ProcessBuilder helper(List<String> command, String redirection) throws IOException {
+  private ProcessBuilder helperProcessBuilder(List<String> command, String shellRedirection)
+      throws IOException {
     return ssh.session(
-        script(
+        withPreamble(
             "FAULTLINE_HELPER=%s exec %s%s"
                 .formatted(
                     SshCommand.quoted(directory + "/"),
                     command.stream().map(SshCommand::quoted).collect(Collectors.joining(" ")),
-                    redirection)));
+                    shellRedirection)));
   }
 
-  /** Standard error is merged on the host, so that errors of the login shell stay separate. */
-  private String script(String command) {
+  /**
+   * Precedes {@code command} with the ownership check and the ready line. Standard error is merged
+   * on the host, so that errors of the login shell stay separate.
+   */
+  private String withPreamble(String command) {
     return String.join(
         "; ", "exec 2>&1", ownershipCheckCommand(directory), SshCommand.PRINT_READY, command);
   }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
 
-  private static final String JAVA =
+  private static final String LOCAL_JAVA_PATH =
       Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
   /** An ahead-of-time cache is valid only on the machine that wrote it. */
@@ -109,8 +109,8 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
         layout.system().abilityOfAnyRole(MembershipChanges.class).isPresent()
             ? List.of(node, node.joining(layout.nodes()))
             : List.of(node)) {
-      var unused = launch(start);
-      var unused2 = initialFiles(start);
+      var unused = remoteLaunch(start);
+      var unused2 = initialFileContentsByPath(start);
     }
     if (layout.disksCanFail()) {
       var unused = files.rewrite(DiskAgent.classPath());
@@ -124,7 +124,7 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
     }
     List<String> command =
         List.of(
-            locate(host, JAVA),
+            locate(host, LOCAL_JAVA_PATH),
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
             "-XX:-UsePerfData", // This option and the next keep all files in the run directory.
@@ -146,12 +146,15 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
     }
   }
 
-  private Launch launch(NodeAddresses node) throws EnvironmentException {
+  /** Returns the node's command with the paths on its host, and registers the files to upload. */
+  private Launch remoteLaunch(NodeAddresses node) throws EnvironmentException {
     Launch local = layout.system().process(node, layout.options());
     List<String> argv = new ArrayList<>(local.words());
     argv.removeIf(argument -> argument.startsWith(AOT_OPTION));
     File program = new File(argv.getFirst());
-    if (argv.getFirst().contains("/") && program.isFile() && !argv.getFirst().equals(JAVA)) {
+    if (argv.getFirst().contains("/")
+        && program.isFile()
+        && !argv.getFirst().equals(LOCAL_JAVA_PATH)) {
       argv.set(0, program.getAbsolutePath());
       files.allowCode(argv.getFirst());
     }
@@ -163,15 +166,16 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
             .forEach(entry -> files.allowCode(entry.replaceFirst("/\\*$", "")));
       }
     }
-    argv.replaceAll(argument -> argument.equals(JAVA) ? JAVA : files.rewrite(argument));
-    return new Launch(argv, rewritePaths(local.environment()));
+    argv.replaceAll(
+        argument -> argument.equals(LOCAL_JAVA_PATH) ? LOCAL_JAVA_PATH : files.rewrite(argument));
+    return new Launch(argv, rewriteLocalPathsInValues(local.environment()));
   }
 
-  private Map<String, String> initialFiles(NodeAddresses node) {
-    return rewritePaths(layout.system().files(node, layout.options()));
+  private Map<String, String> initialFileContentsByPath(NodeAddresses node) {
+    return rewriteLocalPathsInValues(layout.system().files(node, layout.options()));
   }
 
-  private Map<String, String> rewritePaths(Map<String, String> texts) {
+  private Map<String, String> rewriteLocalPathsInValues(Map<String, String> texts) {
     Map<String, String> result = new LinkedHashMap<>();
     texts.forEach((name, text) -> result.put(name, files.rewrite(text)));
     return result;
@@ -189,15 +193,16 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
           "Install what %s needs on the host. Files in system directories are not uploaded."
               .formatted(layout.system().name()));
     }
-    List<String> planned = launch(node).words();
+    List<String> planned = remoteLaunch(node).words();
     String program = locate(host, planned.getFirst());
-    String java = planned.contains(JAVA) ? locate(host, JAVA) : JAVA;
+    String java =
+        planned.contains(LOCAL_JAVA_PATH) ? locate(host, LOCAL_JAVA_PATH) : LOCAL_JAVA_PATH;
     return members -> {
       uploadInitialFiles(host, node.joining(members));
       try {
-        Launch launch = launch(node.joining(members));
+        Launch launch = remoteLaunch(node.joining(members));
         List<String> argv = new ArrayList<>(launch.words());
-        argv.replaceAll(argument -> argument.equals(JAVA) ? java : argument);
+        argv.replaceAll(argument -> argument.equals(LOCAL_JAVA_PATH) ? java : argument);
         argv.set(0, program);
         return new Launch(argv, launch.environment());
       } catch (EnvironmentException e) {
@@ -209,7 +214,7 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
   private void uploadInitialFiles(SshHost host, NodeAddresses node) throws IOException {
     Path data = directory.resolve(node.node());
     FileTree.delete(data);
-    NodeProvisioning.writeFiles(initialFiles(node), data);
+    NodeProvisioning.writeFiles(initialFileContentsByPath(node), data);
     UploadArchive archive = new UploadArchive();
     archive.add(node.node(), data, unused -> true);
     if (layout.certificates().isPresent()) {
@@ -222,9 +227,9 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
 
   /** Returns the path of {@code program} on {@code host}. */
   private String locate(SshHost host, String program) throws IOException, EnvironmentException {
-    if (program.equals(JAVA)) {
+    if (program.equals(LOCAL_JAVA_PATH)) {
       String release = Integer.toString(Runtime.version().feature());
-      String java = host.call("find_java", release, JAVA);
+      String java = host.call("find_java", release, LOCAL_JAVA_PATH);
       if (java.isEmpty()) {
         throw new EnvironmentException(
             "Java %s or later is not installed on %s".formatted(release, host.name()),

@@ -80,7 +80,7 @@ final class HostLinks implements ClusterLinks {
     Map<Link, LinkState> desired = new LinkedHashMap<>(states);
     appliedStates = desired;
     return enqueueEdit(
-        () -> observePorts(desired).thenCompose(next -> apply(next, before, desired)));
+        () -> observePorts(desired).thenCompose(next -> sendChangedRules(next, before, desired)));
   }
 
   /** Finds ports that a node has opened in addition to the assigned ones, such as Erlang's. */
@@ -101,15 +101,16 @@ final class HostLinks implements ClusterLinks {
   }
 
   /** Sends requests only to the hosts whose rules change. */
-  private CompletableFuture<Void> apply(
+  private CompletableFuture<Void> sendChangedRules(
       HostRules next, Map<Link, LinkState> before, Map<Link, LinkState> desired) {
     HostRules previous = rules;
     rules = next;
     List<CompletableFuture<?>> replies = new ArrayList<>();
     hosts.forEach((node, host) -> {
       List<String> filter =
-          next.filterRequest(host.table(), node, desired, healedPeers(node, before, desired));
-      if (!filter.equals(previous.filterRequest(host.table(), node, before, Set.of()))) {
+          next.filterRequest(
+              host.nftTableName(), node, desired, healedPeers(node, before, desired));
+      if (!filter.equals(previous.filterRequest(host.nftTableName(), node, before, Set.of()))) {
         replies.add(send(host, filter));
       }
       List<String> shape = next.shapeRequest(node, desired);
@@ -128,11 +129,14 @@ final class HostLinks implements ClusterLinks {
         enqueueEdit(() ->
             allOf(
                 List.of(
-                    send(host, rules.filterRequest(host.table(), node, desired, Set.of())),
+                    send(host, rules.filterRequest(host.nftTableName(), node, desired, Set.of())),
                     send(host, rules.shapeRequest(node, desired)))));
   }
 
-  /** Starts {@code change} when the previous one has finished or failed. */
+  /**
+   * Starts {@code change} when the previous one has finished or failed. The result is always 0,
+   * because the skew between links is not measured.
+   */
   private CompletionStage<Long> enqueueEdit(Supplier<CompletableFuture<Void>> change) {
     CompletableFuture<Void> edit =
         lastEdit.handle((unused, unused2) -> change).thenCompose(Supplier::get);
@@ -211,9 +215,10 @@ final class HostLinks implements ClusterLinks {
     return sum;
   }
 
-  private static long parseRoundTripNanos(String reply, InetSocketAddress peer, long unitNanos) {
+  private static long parseRoundTripNanos(
+      String reply, InetSocketAddress peer, long nanosPerReplyUnit) {
     if (reply.matches("\\d+")) {
-      return Long.parseLong(reply) * unitNanos;
+      return Long.parseLong(reply) * nanosPerReplyUnit;
     }
     throw new CompletionException(
         reply.equals("timeout")

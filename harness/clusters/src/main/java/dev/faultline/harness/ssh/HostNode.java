@@ -37,6 +37,7 @@ final class HostNode implements ClusterNode {
 
   /** Uploads the initial files of a node that starts with an empty disk; returns its command. */
   interface Setup {
+    /** Prepares to join {@code members}, which is empty at the cluster's first start. */
     Launch prepare(List<String> members) throws IOException;
   }
 
@@ -74,6 +75,7 @@ final class HostNode implements ClusterNode {
       this.diskCausedExit = diskCausedExit;
     }
 
+    /** Marks the exit as handled, and returns false if it already was. */
     synchronized boolean markExitHandled() {
       boolean wasHandled = isExitHandled;
       isExitHandled = true;
@@ -131,7 +133,7 @@ final class HostNode implements ClusterNode {
     }
     argv.addAll(launch.words());
     host.awaitConnection();
-    startTails();
+    ensureRemoteFilesTailed();
     rotateAssertions();
     Incarnation last = incarnation;
     Incarnation next = new Incarnation(disk == null ? () -> false : disk.onNodeStart());
@@ -143,11 +145,11 @@ final class HostNode implements ClusterNode {
     }
   }
 
-  private void startTails() throws IOException {
-    for (Path copy : localCopies) {
-      HostFiles.RemoteTail current = tails.get(copy);
+  private void ensureRemoteFilesTailed() throws IOException {
+    for (Path localCopy : localCopies) {
+      HostFiles.RemoteTail current = tails.get(localCopy);
       if (current == null || !current.isActive()) {
-        tails.put(copy, host.files().follow(nameOf(copy), copy));
+        tails.put(localCopy, host.files().follow(remoteFileName(localCopy), localCopy));
       }
     }
   }
@@ -157,29 +159,29 @@ final class HostNode implements ClusterNode {
    * next incarnation cannot truncate what has not been copied yet.
    */
   private void rotateAssertions() throws IOException {
-    for (Path copy : localCopies.subList(1, localCopies.size())) {
-      long size = Long.parseLong(host.call("file_size", nameOf(copy)));
+    for (Path localCopy : localCopies.subList(1, localCopies.size())) {
+      long size = Long.parseLong(host.call("file_size", remoteFileName(localCopy)));
       if (size > 0 && !List.of("running", "paused").contains(host.call("node_state"))) {
-        awaitCopied(copy, size);
-        Objects.requireNonNull(tails.remove(copy)).stop();
-        ProgramOutput.rotate(copy);
-        host.call("renew_file", nameOf(copy));
-        startTails();
+        awaitCopied(localCopy, size);
+        Objects.requireNonNull(tails.remove(localCopy)).stop();
+        ProgramOutput.rotate(localCopy);
+        host.call("renew_file", remoteFileName(localCopy));
+        ensureRemoteFilesTailed();
       }
     }
   }
 
-  private static String nameOf(Path copy) {
-    return String.valueOf(copy.getFileName());
+  private static String remoteFileName(Path localCopy) {
+    return String.valueOf(localCopy.getFileName());
   }
 
   /** Reports an unexpected exit once, unless a disk fault caused it. */
-  private void reportExit(Incarnation exitedIncarnation, String code) {
-    if (!code.isEmpty()
-        && !allowedExit.includes(Integer.parseInt(code))
+  private void reportExit(Incarnation exitedIncarnation, String exitCodeOrEmpty) {
+    if (!exitCodeOrEmpty.isEmpty()
+        && !allowedExit.includes(Integer.parseInt(exitCodeOrEmpty))
         && exitedIncarnation.markExitHandled()
         && !exitedIncarnation.diskCausedExit.getAsBoolean()) {
-      events.exited(new NodeExit(name, Integer.parseInt(code)));
+      events.exited(new NodeExit(name, Integer.parseInt(exitCodeOrEmpty)));
     }
   }
 
@@ -330,14 +332,15 @@ final class HostNode implements ClusterNode {
     incarnation.markExitHandled();
     host.call("stop_node");
     for (Map.Entry<Path, HostFiles.RemoteTail> each : tails.entrySet()) {
-      awaitCopied(each.getKey(), Long.parseLong(host.call("file_size", nameOf(each.getKey()))));
+      awaitCopied(
+          each.getKey(), Long.parseLong(host.call("file_size", remoteFileName(each.getKey()))));
       each.getValue().stop();
     }
   }
 
-  private static void awaitCopied(Path copy, long bytes) throws IOException {
+  private static void awaitCopied(Path localCopy, long remoteSizeBytes) throws IOException {
     long deadlineNanos = System.nanoTime() + COPY_TIMEOUT_NANOS;
-    while (Files.size(copy) < bytes && System.nanoTime() - deadlineNanos < 0) {
+    while (Files.size(localCopy) < remoteSizeBytes && System.nanoTime() - deadlineNanos < 0) {
       LockSupport.parkNanos(POLL_INTERVAL_NANOS);
     }
   }

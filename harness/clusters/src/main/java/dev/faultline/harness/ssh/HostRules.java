@@ -65,7 +65,7 @@ record HostRules(
     return Objects.requireNonNull(addresses.get(node), node);
   }
 
-  private Set<Integer> ports(String node, Protocol protocol) {
+  private Set<Integer> assignedAndObservedPorts(String node, Protocol protocol) {
     return Stream.concat(
             assignedPorts.stream(),
             observedPorts.getOrDefault(node, List.of()).stream()
@@ -113,8 +113,8 @@ record HostRules(
                   + Math.max(1, Math.round(state.stallProbability() * 1000))
                   + " drop";
       for (Protocol protocol : Protocol.values()) {
-        String localPorts = nftSet(ports(node, protocol));
-        String peerPorts = nftSet(ports(link.from(), protocol));
+        String localPorts = nftSet(assignedAndObservedPorts(node, protocol));
+        String peerPorts = nftSet(assignedAndObservedPorts(link.from(), protocol));
         // No packet matches both rules, so a lossy link draws one random number per packet.
         rules.add("%s %s dport %s %s".formatted(from, protocol.keyword, localPorts, drop));
         rules.add(
@@ -132,8 +132,8 @@ record HostRules(
   /** Returns the ports that identify what {@code node} sends to {@code peer}. */
   private Set<String> outgoingPortMatches(String node, String peer, Protocol protocol) {
     Set<String> ports = new LinkedHashSet<>();
-    ports(node, protocol).forEach(port -> ports.add("sport:" + port));
-    ports(peer, protocol).forEach(port -> ports.add("dport:" + port));
+    assignedAndObservedPorts(node, protocol).forEach(port -> ports.add("sport:" + port));
+    assignedAndObservedPorts(peer, protocol).forEach(port -> ports.add("dport:" + port));
     return ports;
   }
 

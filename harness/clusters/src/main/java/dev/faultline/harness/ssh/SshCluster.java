@@ -46,7 +46,7 @@ public final class SshCluster implements Closeable {
   private final ClusterLayout layout;
   private final SshSettings settings;
   private final ClusterEvents events;
-  private final Path directory;
+  private final Path localDirectory;
   private final Set<Capability> requiredCapabilities;
   private final SshHosts hosts;
   private final Map<String, HostNode> nodes = new ConcurrentHashMap<>();
@@ -65,7 +65,7 @@ public final class SshCluster implements Closeable {
     this.hosts = new SshHosts(layout.nodes());
     this.settings = settings;
     this.events = events;
-    this.directory = layout.dataDirectory().resolve("ssh");
+    this.localDirectory = layout.dataDirectory().resolve("ssh");
   }
 
   /**
@@ -99,9 +99,9 @@ public final class SshCluster implements Closeable {
 
   private ManagedCluster setUp(String runId, RandomGenerator random)
       throws IOException, EnvironmentException {
-    Files.createDirectories(directory);
+    Files.createDirectories(localDirectory);
     HostLaunches launches =
-        HostLaunches.of(layout, settings, directory, SshHost.directoryOf(runId));
+        HostLaunches.of(layout, settings, localDirectory, SshHost.directoryOf(runId));
     checkLocally(launches);
     var unused = heartbeats.scheduleAtFixedRate(this::heartbeat, 1, 1, TimeUnit.SECONDS);
     List<String> names = settings.hosts();
@@ -109,8 +109,8 @@ public final class SshCluster implements Closeable {
     hosts.connect(node -> connect(node, names.get(layout.nodes().indexOf(node)), runId));
     HostFacts facts =
         new HostFacts(
-            hosts.runOnAll(node -> hosts.of(node).facts()),
-            Maps.toMap(layout.nodes(), node -> hosts.of(node).name()),
+            hosts.runOnAll(node -> hosts.hostOf(node).facts()),
+            Maps.toMap(layout.nodes(), node -> hosts.hostOf(node).name()),
             random);
     if (layout.links() == LinkBackend.PACKETS) {
       facts.checkLinks(requiredCapabilities);
@@ -119,20 +119,21 @@ public final class SshCluster implements Closeable {
       facts.checkClocks(HostFacts.localKernel());
       claimClocks();
     }
-    Map<String, String> swept = hosts.runOnAll(node -> hosts.of(node).call("sweep"));
+    Map<String, String> swept = hosts.runOnAll(node -> hosts.hostOf(node).call("sweep"));
     swept.forEach((node, leftovers) -> {
       if (!leftovers.isEmpty()) {
-        events.progress("cleaned up after an interrupted run on " + hosts.of(node).name());
+        events.progress("cleaned up after an interrupted run on " + hosts.hostOf(node).name());
       }
     });
     if (requiredCapabilities.contains(Capability.SLOW)
         || requiredCapabilities.contains(Capability.BANDWIDTH)) {
-      facts.checkShaping(hosts.runOnAll(node -> hosts.of(node).call(facts.shapingRequest(node))));
+      facts.checkShaping(
+          hosts.runOnAll(node -> hosts.hostOf(node).call(facts.shapingRequest(node))));
     }
-    return install(addresses(facts), facts, launches);
+    return installNodes(assignAddresses(facts), facts, launches);
   }
 
-  /** Finds the mistakes that can be found without contacting a host. */
+  /** Runs the checks that need no connection to a host. */
   private void checkLocally(HostLaunches launches) throws IOException, EnvironmentException {
     Optional<Path> config = settings.config();
     if (config.isPresent() && !Files.isReadable(config.get())) {
@@ -146,13 +147,14 @@ public final class SshCluster implements Closeable {
     var unused = launches.files().collect();
   }
 
+  /** Reserves each host's clock for this run, and fails if another run is setting one. */
   private void claimClocks() throws EnvironmentException {
     for (Map.Entry<String, String> other :
-        hosts.runOnAll(node -> hosts.of(node).call("claim_clock")).entrySet()) {
+        hosts.runOnAll(node -> hosts.hostOf(node).call("claim_clock")).entrySet()) {
       if (!other.getValue().isEmpty()) {
         throw new EnvironmentException(
             "refusing --set-clocks: another run is setting the clock of %s (%s)"
-                .formatted(hosts.of(other.getKey()).name(), other.getValue()),
+                .formatted(hosts.hostOf(other.getKey()).name(), other.getValue()),
             "Wait until that run has finished.");
       }
     }
@@ -160,15 +162,15 @@ public final class SshCluster implements Closeable {
         "clock faults will affect every process on " + String.join(", ", settings.hosts()));
   }
 
-  private SshHost connect(String node, String name, String runId) throws EnvironmentException {
-    SshCommand ssh = new SshCommand(directory, node, name, settings);
+  private SshHost connect(String node, String hostName, String runId) throws EnvironmentException {
+    SshCommand ssh = new SshCommand(localDirectory, node, hostName, settings);
     try {
       return new SshHost(ssh, runId, new ConnectionListener(node));
     } catch (IOException e) {
       throw new EnvironmentException(
-          "cannot use host %s: %s".formatted(name, e.getMessage()),
+          "cannot use host %s: %s".formatted(hostName, e.getMessage()),
           "Each host must be a separate Linux machine, and 'ssh %s true' must work without a prompt."
-              .formatted(name),
+              .formatted(hostName),
           e);
     }
   }
@@ -212,7 +214,7 @@ public final class SshCluster implements Closeable {
   }
 
   /** Gives all nodes the same ports, which are free on each host. */
-  private Map<String, NodeAddresses> addresses(HostFacts facts) throws IOException {
+  private Map<String, NodeAddresses> assignAddresses(HostFacts facts) throws IOException {
     Map<String, InetSocketAddress> clients = facts.assignAddresses();
     Map<String, InetSocketAddress> peers = facts.assignAddresses();
     Map<String, InetSocketAddress> metrics = facts.assignAddresses();
@@ -227,7 +229,7 @@ public final class SshCluster implements Closeable {
             ? new HostLinks(hosts.all(), peers, facts.assignedPorts())
             : new DirectLinks(layout.system(), peers);
     links = createdLinks;
-    Map<String, NodeAddresses> byNode = new LinkedHashMap<>();
+    Map<String, NodeAddresses> addressesByNode = new LinkedHashMap<>();
     for (String node : layout.nodes()) {
       InetSocketAddress client = Objects.requireNonNull(clients.get(node));
       NodeAddresses withoutTls =
@@ -239,43 +241,43 @@ public final class SshCluster implements Closeable {
                   client,
                   createdLinks.peerAddressesFor(node),
                   Optional.empty(),
-                  hosts.of(node).directory()
+                  hosts.hostOf(node).directory()
                       + "/"
                       + node
                       + (layout.disksCanFail() ? NodeDisk.MOUNT_POINT_SUFFIX : ""),
                   clients)
               .withMorePorts(extraPorts);
       NodeCertificates certificates = layout.certificates().orElse(null);
-      byNode.put(
+      addressesByNode.put(
           node,
           certificates == null
               ? withoutTls
-              : certificates.issueTo(withoutTls, hosts.of(node).directory() + "/tls"));
+              : certificates.issueTo(withoutTls, hosts.hostOf(node).directory() + "/tls"));
     }
-    return byNode;
+    return addressesByNode;
   }
 
-  private ManagedCluster install(
-      Map<String, NodeAddresses> byNode, HostFacts facts, HostLaunches launches)
+  private ManagedCluster installNodes(
+      Map<String, NodeAddresses> addressesByNode, HostFacts facts, HostLaunches launches)
       throws IOException, EnvironmentException {
-    for (NodeAddresses node : byNode.values()) {
+    for (NodeAddresses node : addressesByNode.values()) {
       launches.registerUploads(node);
     }
     UploadedFiles.Upload upload = launches.files().collect();
     facts.checkArchitectures(upload.architectures());
     upload.listing().forEach(events::progress);
-    Path archive = directory.resolve("files.tar");
+    Path archive = localDirectory.resolve("files.tar");
     upload.archive().writeTo(archive);
     hosts.runOnAll(node -> {
-      hosts.of(node).files().unpack(archive);
-      NodeAddresses addresses = Objects.requireNonNull(byNode.get(node));
+      hosts.hostOf(node).files().unpack(archive);
+      NodeAddresses addresses = Objects.requireNonNull(addressesByNode.get(node));
       nodes.put(
           node,
           new HostNode(
               addresses,
-              hosts.of(node),
-              launches.setup(hosts.of(node), addresses),
-              launches.mountDisk(hosts.of(node), node),
+              hosts.hostOf(node),
+              launches.setup(hosts.hostOf(node), addresses),
+              launches.mountDisk(hosts.hostOf(node), node),
               layout.output(node),
               events,
               requiredCapabilities.contains(Capability.CLOCK_SET)));
@@ -288,12 +290,12 @@ public final class SshCluster implements Closeable {
         layout,
         Objects.requireNonNull(links),
         new ClusterInfrastructure(
-            Maps.transformValues(byNode, NodeAddresses::client),
-            Maps.transformValues(byNode, NodeAddresses::metrics),
+            Maps.transformValues(addressesByNode, NodeAddresses::client),
+            Maps.transformValues(addressesByNode, NodeAddresses::metrics),
             NODE_EXIT_TIMEOUT,
             this),
         inOrder,
-        byNode);
+        addressesByNode);
   }
 
   /** Cleans up all hosts. */
@@ -301,7 +303,7 @@ public final class SshCluster implements Closeable {
   public void close() throws IOException {
     heartbeats.shutdownNow(); // A host that misses the request below cleans up on its own.
     try (Closer closer = Closer.create()) {
-      closer.register(() -> FileTree.delete(directory));
+      closer.register(() -> FileTree.delete(localDirectory));
       closer.register(hosts);
     }
   }

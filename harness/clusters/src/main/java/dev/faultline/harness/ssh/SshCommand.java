@@ -37,14 +37,14 @@ record SshCommand(Path directory, String node, String host, SshSettings settings
   static final int CONNECTION_FAILED = 255;
 
   /** Ctrl-C must reach only Faultline, which needs the connection to shut the cluster down. */
-  private static final List<String> IGNORING_SIGINT =
+  private static final List<String> IGNORE_SIGINT_WRAPPER =
       List.of("sh", "-c", "trap '' INT; exec \"$0\" \"$@\"");
 
   private static final List<String> SESSION_OPTIONS = List.of("-o", "ControlMaster=no");
 
   /** Prepares the control master. It disconnects if the host is silent for 15 seconds. */
-  ProcessBuilder master(String command) throws IOException {
-    return ssh(
+  ProcessBuilder master(String remoteCommand) throws IOException {
+    return sshProcessBuilder(
             List.of(
                 "-M",
                 "-o",
@@ -55,26 +55,27 @@ record SshCommand(Path directory, String node, String host, SshSettings settings
                 "ServerAliveInterval=3",
                 "-o",
                 "ServerAliveCountMax=5"),
-            command)
+            remoteCommand)
         .redirectError(errorFile().toFile());
   }
 
   /** Prepares a long-lived command on the master's connection. */
-  ProcessBuilder session(String command) throws IOException {
-    return ssh(SESSION_OPTIONS, command);
+  ProcessBuilder session(String remoteCommand) throws IOException {
+    return sshProcessBuilder(SESSION_OPTIONS, remoteCommand);
   }
 
   /** Prepares a command on the master's connection that must exit within {@code timeout}. */
-  ExternalCommand session(String command, Duration timeout) throws IOException {
-    return new ExternalCommand(argv(SESSION_OPTIONS, command), timeout).directory(directory);
+  ExternalCommand session(String remoteCommand, Duration timeout) throws IOException {
+    return new ExternalCommand(argv(SESSION_OPTIONS, remoteCommand), timeout).directory(directory);
   }
 
-  private ProcessBuilder ssh(List<String> options, String command) throws IOException {
-    return new ProcessBuilder(argv(options, command)).directory(directory.toFile());
+  private ProcessBuilder sshProcessBuilder(List<String> options, String remoteCommand)
+      throws IOException {
+    return new ProcessBuilder(argv(options, remoteCommand)).directory(directory.toFile());
   }
 
-  private List<String> argv(List<String> options, String command) throws IOException {
-    List<String> argv = new ArrayList<>(IGNORING_SIGINT);
+  private List<String> argv(List<String> options, String remoteCommand) throws IOException {
+    List<String> argv = new ArrayList<>(IGNORE_SIGINT_WRAPPER);
     argv.add("ssh");
     if (settings.config().isPresent()) {
       argv.addAll(List.of("-F", linkTo(settings.config().get())));
@@ -83,7 +84,7 @@ record SshCommand(Path directory, String node, String host, SshSettings settings
     argv.addAll(options);
     argv.addAll(
         List.of("-T", "-S", node + ".ssh", "-o", "BatchMode=yes", "-o", "RemoteCommand=none"));
-    argv.addAll(List.of("--", host, command));
+    argv.addAll(List.of("--", host, remoteCommand));
     return argv;
   }
 

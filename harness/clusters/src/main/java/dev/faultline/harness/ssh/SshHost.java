@@ -50,13 +50,13 @@ final class SshHost implements Closeable {
 
   private final SshCommand ssh;
   private final String directory;
-  private final String table;
+  private final String nftTableName;
   private final Listener listener;
   private final AtomicInteger lastRequestId = new AtomicInteger();
   private final Map<String, CompletableFuture<String>> pendingRequests = new ConcurrentHashMap<>();
-  private volatile Process master;
+  private volatile Process controlMaster;
   private volatile boolean closing;
-  private volatile CompletableFuture<?> connected = CompletableFuture.completedFuture(null);
+  private volatile CompletableFuture<?> connectionReady = CompletableFuture.completedFuture(null);
 
   /**
    * Connects, creates the run directory and starts {@code host.sh} in it.
@@ -67,11 +67,11 @@ final class SshHost implements Closeable {
   SshHost(SshCommand ssh, String runId, Listener listener) throws IOException {
     this.ssh = ssh;
     this.directory = directoryOf(runId);
-    this.table = "faultline_" + Integer.toHexString(runId.hashCode());
+    this.nftTableName = "faultline_" + Integer.toHexString(runId.hashCode());
     this.listener = listener;
     // The file "guard" is written first, so that no other run takes the directory for abandoned.
-    this.master =
-        connect(
+    this.controlMaster =
+        startControlMaster(
             """
             exec 2>&1; echo; umask 077
             mkdir %1$s || { [ ! -e %1$s ] || echo %3$s; exit 1; }
@@ -80,13 +80,13 @@ final class SshHost implements Closeable {
             """
                 .formatted(
                     SshCommand.quoted(directory),
-                    SshCommand.quoted(script()),
+                    SshCommand.quoted(readHostScript()),
                     SshCommand.quoted(
                         directory
                             + " already exists, probably because two host names refer to the same"
                             + " machine"),
                     serveCommand()));
-    startResponseReader(master);
+    startResponseReader(controlMaster);
   }
 
   /** Returns the run directory on each host. */
@@ -94,18 +94,19 @@ final class SshHost implements Closeable {
     return "/var/tmp/faultline-" + runId;
   }
 
-  private static String script() throws IOException {
+  private static String readHostScript() throws IOException {
     try (InputStream in = SshHost.class.getResourceAsStream("remote/host.sh")) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 
+  /** Returns the shell command that starts the request loop of {@code host.sh}. */
   private String serveCommand() {
-    return "exec sh " + SshCommand.quoted(directory + "/host.sh") + " serve " + table;
+    return "exec sh " + SshCommand.quoted(directory + "/host.sh") + " serve " + nftTableName;
   }
 
-  private Process connect(String command) throws IOException {
-    Process process = ssh.master(command).start();
+  private Process startControlMaster(String remoteCommand) throws IOException {
+    Process process = ssh.master(remoteCommand).start();
     Optional<String> output = SshCommand.skipToReady(process.getInputStream());
     if (output.isPresent()) {
       boolean sshFailed = SshCommand.exitCode(process) == SshCommand.CONNECTION_FAILED;
@@ -133,8 +134,8 @@ final class SshHost implements Closeable {
   }
 
   /** Returns the name of the run's nftables table. */
-  String table() {
-    return table;
+  String nftTableName() {
+    return nftTableName;
   }
 
   private void startResponseReader(Process process) {
@@ -176,7 +177,7 @@ final class SshHost implements Closeable {
    */
   private void reconnect() {
     CompletableFuture<?> reconnected = new CompletableFuture<>();
-    connected = reconnected;
+    connectionReady = reconnected;
     long deadlineNanos =
         System.nanoTime() + (listener.mayBeRebooting() ? REBOOT_TIMEOUT.toNanos() : 0);
     String reason = ssh.lastError();
@@ -190,7 +191,7 @@ final class SshHost implements Closeable {
                         + serveCommand())
                 .start();
         if (SshCommand.skipToReady(next.getInputStream()).isEmpty()) {
-          master = next;
+          controlMaster = next;
           startResponseReader(next);
           listener.onRebooted();
           reconnected.complete(null);
@@ -216,13 +217,13 @@ final class SshHost implements Closeable {
 
   /** Returns whether the host can take requests now. */
   boolean isConnected() {
-    return connected.isDone() && !connected.isCompletedExceptionally();
+    return connectionReady.isDone() && !connectionReady.isCompletedExceptionally();
   }
 
   /** Waits until a rebooting host is connected again. */
   void awaitConnection() throws IOException {
     try {
-      connected.get(REBOOT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      connectionReady.get(REBOOT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException | InterruptedException e) {
       throw notConnectedError(e);
     }
@@ -238,7 +239,7 @@ final class SshHost implements Closeable {
             .map(argument -> SshCommand.quoted(argument).replace("\n", "'\"$nl\"'"))
             .collect(Collectors.joining(" ", id + " ", "\n"));
     try {
-      var out = master.getOutputStream();
+      var out = controlMaster.getOutputStream();
       synchronized (this) {
         out.write(line.getBytes(StandardCharsets.UTF_8));
         out.flush();
@@ -275,7 +276,7 @@ final class SshHost implements Closeable {
   @Override
   public void close() throws IOException {
     closing = true;
-    Process last = master;
+    Process last = controlMaster;
     @Nullable IOException failure = null;
     if (last.isAlive()) {
       try {

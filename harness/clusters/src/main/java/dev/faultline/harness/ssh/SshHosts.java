@@ -19,7 +19,7 @@ import java.util.function.BiConsumer;
 final class SshHosts implements Closeable {
 
   private final List<String> nodes;
-  private final Map<String, SshHost> connected = new ConcurrentHashMap<>();
+  private final Map<String, SshHost> connectedHostsByNode = new ConcurrentHashMap<>();
   private final ExecutorService workers =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("ssh-", 0).factory());
 
@@ -36,7 +36,7 @@ final class SshHosts implements Closeable {
   void connect(Task<SshHost> connector) throws EnvironmentException {
     runOnAll(node -> {
       SshHost host = connector.run(node);
-      connected.put(node, host);
+      connectedHostsByNode.put(node, host);
       return host;
     });
   }
@@ -73,19 +73,19 @@ final class SshHosts implements Closeable {
             failures.getFirst());
   }
 
-  SshHost of(String node) {
-    return Objects.requireNonNull(connected.get(node), node);
+  SshHost hostOf(String node) {
+    return Objects.requireNonNull(connectedHostsByNode.get(node), node);
   }
 
   /** Calls {@code action} for each host that is connected so far. */
   void forEach(BiConsumer<String, SshHost> action) {
-    connected.forEach(action);
+    connectedHostsByNode.forEach(action);
   }
 
   /** Returns all hosts by node name, in node order. */
   Map<String, SshHost> all() {
     Map<String, SshHost> all = new LinkedHashMap<>();
-    nodes.forEach(node -> all.put(node, of(node)));
+    nodes.forEach(node -> all.put(node, hostOf(node)));
     return all;
   }
 
@@ -93,7 +93,7 @@ final class SshHosts implements Closeable {
   @Override
   public void close() throws IOException {
     try (Closer all = Closer.create()) {
-      connected.values().forEach(all::register);
+      connectedHostsByNode.values().forEach(all::register);
     } finally {
       workers.shutdown();
     }

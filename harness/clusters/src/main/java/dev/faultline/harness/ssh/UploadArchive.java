@@ -30,12 +30,12 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
  */
 final class UploadArchive {
 
-  private static final int MAX_MODE = 0b111_101_101;
+  private static final int PERMISSION_MASK = 0b111_101_101;
 
   /** The local source of each entry, by the entry's name. */
   private final Map<String, Path> files = new LinkedHashMap<>();
 
-  private final Map<String, String> links = new LinkedHashMap<>();
+  private final Map<String, String> symlinkTargetsByName = new LinkedHashMap<>();
   private final List<String> directories = new ArrayList<>();
   private final List<Path> outsideTargets = new ArrayList<>();
   private long sizeBytes;
@@ -74,7 +74,7 @@ final class UploadArchive {
               return FileVisitResult.CONTINUE;
             }
             if (attributes.isSymbolicLink()) {
-              links.put(nameOf(file), targetOf(file, root));
+              symlinkTargetsByName.put(nameOf(file), targetOf(file, root));
             } else if (attributes.isRegularFile()) {
               if (!Files.isReadable(file)) {
                 throw new AccessDeniedException(file.toString());
@@ -133,14 +133,15 @@ final class UploadArchive {
       tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_GNU);
       tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_STAR);
       for (String directory : directories) {
-        tar.putArchiveEntry(entry(directory + "/", TarConstants.LF_DIR, MAX_MODE));
+        tar.putArchiveEntry(rootOwnedEntry(directory + "/", TarConstants.LF_DIR, PERMISSION_MASK));
         tar.closeArchiveEntry();
       }
       for (Map.Entry<String, Path> each : files.entrySet()) {
-        write(tar, each.getKey(), each.getValue());
+        writeEntry(tar, each.getKey(), each.getValue());
       }
-      for (Map.Entry<String, String> link : links.entrySet()) {
-        TarArchiveEntry entry = entry(link.getKey(), TarConstants.LF_SYMLINK, MAX_MODE);
+      for (Map.Entry<String, String> link : symlinkTargetsByName.entrySet()) {
+        TarArchiveEntry entry =
+            rootOwnedEntry(link.getKey(), TarConstants.LF_SYMLINK, PERMISSION_MASK);
         entry.setLinkName(link.getValue());
         tar.putArchiveEntry(entry);
         tar.closeArchiveEntry();
@@ -148,15 +149,16 @@ final class UploadArchive {
     }
   }
 
-  private static void write(TarArchiveOutputStream tar, String name, Path source)
+  private static void writeEntry(TarArchiveOutputStream tar, String entryName, Path source)
       throws IOException {
     String permissions = PosixFilePermissions.toString(Files.getPosixFilePermissions(source));
     int mode = Integer.parseInt(permissions.replaceAll("[rwx]", "1").replace('-', '0'), 2);
     if (Files.isDirectory(source, LinkOption.NOFOLLOW_LINKS)) {
       // The owner needs write permission to delete the directory's contents after the run.
-      tar.putArchiveEntry(entry(name + "/", TarConstants.LF_DIR, mode | 0b111_000_000));
+      tar.putArchiveEntry(
+          rootOwnedEntry(entryName + "/", TarConstants.LF_DIR, mode | 0b111_000_000));
     } else {
-      TarArchiveEntry entry = entry(name, TarConstants.LF_NORMAL, mode);
+      TarArchiveEntry entry = rootOwnedEntry(entryName, TarConstants.LF_NORMAL, mode);
       entry.setSize(Files.size(source));
       entry.setModTime(Files.getLastModifiedTime(source));
       tar.putArchiveEntry(entry);
@@ -165,9 +167,9 @@ final class UploadArchive {
     tar.closeArchiveEntry();
   }
 
-  private static TarArchiveEntry entry(String name, byte type, int mode) {
-    TarArchiveEntry entry = new TarArchiveEntry(name, type);
-    entry.setMode(mode & MAX_MODE);
+  private static TarArchiveEntry rootOwnedEntry(String name, byte typeFlag, int mode) {
+    TarArchiveEntry entry = new TarArchiveEntry(name, typeFlag);
+    entry.setMode(mode & PERMISSION_MASK);
     entry.setIds(0, 0);
     entry.setNames("", "");
     return entry;

@@ -54,7 +54,7 @@ final class UploadedFiles {
   /** A file or directory that may be uploaded, and which of its contents go with it. */
   private record Source(Path path, Predicate<Path> includes) {}
 
-  private final String target;
+  private final String remoteDirectory;
   private final long limitBytes;
 
   /** The allowed sources, by the path as nodes spell it. */
@@ -64,6 +64,8 @@ final class UploadedFiles {
   private final Map<Source, String> used = new LinkedHashMap<>();
 
   private final Set<String> requiredOnHost = new LinkedHashSet<>();
+
+  /** Local paths that nodes refer to, which are neither allowed for upload nor system files. */
   private final Set<String> notUploaded = new LinkedHashSet<>();
 
   /**
@@ -73,7 +75,7 @@ final class UploadedFiles {
    * @param limitBytes the maximum total size
    */
   UploadedFiles(String runDirectory, long limitBytes) {
-    this.target = runDirectory + "/" + DIRECTORY;
+    this.remoteDirectory = runDirectory + "/" + DIRECTORY;
     this.limitBytes = limitBytes;
   }
 
@@ -119,15 +121,16 @@ final class UploadedFiles {
               .filter(path -> startsWithPath(rest, path))
               .max(Comparator.comparingInt(String::length))
               .orElse("");
-      String subpath = rest.startsWith("/", prefix.length()) ? pathText(rest, prefix.length()) : "";
+      String subpath =
+          rest.startsWith("/", prefix.length()) ? pathStartingAt(rest, prefix.length()) : "";
       result.append(prefix.isEmpty() ? keepHostPath(subpath) : registerUpload(prefix, subpath));
       position = start.start() + prefix.length() + subpath.length();
     }
     return result.append(text, position, text.length()).toString();
   }
 
-  private static String pathText(String text, int from) {
-    Matcher path = PATH_TEXT.matcher(text).region(from, text.length());
+  private static String pathStartingAt(String text, int startIndex) {
+    Matcher path = PATH_TEXT.matcher(text).region(startIndex, text.length());
     return path.lookingAt() ? path.group() : "";
   }
 
@@ -144,9 +147,10 @@ final class UploadedFiles {
         return false;
       }
     }
-    return pathText(text, path.length()).isEmpty();
+    return pathStartingAt(text, path.length()).isEmpty();
   }
 
+  /** Marks the allowed source {@code prefix} for upload, and returns the path on the hosts. */
   private String registerUpload(String prefix, String subpath) {
     Source source = Objects.requireNonNull(allowed.get(prefix));
     if (subpath.contains("/..")) {
@@ -158,9 +162,13 @@ final class UploadedFiles {
     // Paths on the hosts need no quoting, wherever a node's script or configuration uses them.
     String safeName = String.valueOf(source.path().getFileName()).replaceAll("[^\\w.-]", "_");
     used.putIfAbsent(source, used.size() + "-" + safeName);
-    return target + "/" + used.get(source) + subpath;
+    return remoteDirectory + "/" + used.get(source) + subpath;
   }
 
+  /**
+   * Returns {@code path} unchanged. If it exists locally, records it as required on the hosts or as
+   * not uploaded.
+   */
   private String keepHostPath(String path) {
     if (path.length() > 1 && new File(path).exists()) {
       (SYSTEM_PATH.matcher(path).matches() ? requiredOnHost : notUploaded).add(path);
@@ -223,14 +231,14 @@ final class UploadedFiles {
               .formatted(
                   NumberText.bytes(archive.sizeBytes()),
                   NumberText.bytes(limitBytes),
-                  describe(largest.getKey(), largest.getValue())),
+                  formatPathAndSize(largest.getKey(), largest.getValue())),
           "Keep only what nodes need in the system file's folder, install large programs on the"
               + " hosts, or raise the limit with "
               + LIMIT_VARIABLE
               + ".");
     }
     List<String> listing = new ArrayList<>();
-    sizes.forEach((path, bytes) -> listing.add("uploading " + describe(path, bytes)));
+    sizes.forEach((path, bytes) -> listing.add("uploading " + formatPathAndSize(path, bytes)));
     Set<String> skipped = new LinkedHashSet<>(notUploaded);
     archive.outsideTargets().forEach(path -> skipped.add(path.toString()));
     skipped.forEach(path -> listing.add("not uploading " + path + "; nodes use the host's own"));
@@ -246,7 +254,7 @@ final class UploadedFiles {
     }
   }
 
-  private static String describe(Path path, long bytes) {
+  private static String formatPathAndSize(Path path, long bytes) {
     return "%s (%s)".formatted(ShellCommand.portablePath(path), NumberText.bytes(bytes));
   }
 

@@ -32,23 +32,23 @@ class CleanExitsTest implements ClusterEvents {
 
   @Test
   void beforeAnyFaultOnlyADeclaredServerMustNotExit() throws IOException {
-    assertThat(exits.accept(service("db"))).isFalse();
-    assertThat(exits.accept(service("topics"))).isTrue();
+    assertThat(exits.handleCleanExit(service("db"))).isFalse();
+    assertThat(exits.handleCleanExit(service("topics"))).isTrue();
     assertThat(exits.isFinishedJob("topics")).isTrue();
     assertThat(losses).isEmpty();
   }
 
   @Test
   void theLastNodeIsNotAJob() throws IOException {
-    assertThat(new CleanExits(List.of("alone"), this).accept(service("alone"))).isFalse();
-    assertThat(new CleanExits(List.of("db"), this).accept(service("alone"))).isTrue();
+    assertThat(new CleanExits(List.of("alone"), this).handleCleanExit(service("alone"))).isFalse();
+    assertThat(new CleanExits(List.of("db"), this).handleCleanExit(service("alone"))).isTrue();
   }
 
   @Test
   void afterAFaultAPossibleJobMakesTheRunInconclusive() throws IOException {
     exits.faultInjected();
-    assertThat(exits.accept(service("alone"))).isFalse();
-    assertThat(exits.accept(service("topics"))).isTrue();
+    assertThat(exits.handleCleanExit(service("alone"))).isFalse();
+    assertThat(exits.handleCleanExit(service("topics"))).isTrue();
     assertThat(losses).singleElement().asString().contains("--services");
   }
 

@@ -60,21 +60,21 @@ public record Branch(Duration at, Seed seed) {
     private final Scheduler scheduler;
     private final Queue<Branch> pendingBranches = new ArrayDeque<>();
     private RandomGenerator current;
-    private long nextNanos;
+    private long nextBranchNanos;
 
     ReseedingRandom(Scheduler scheduler, RandomGenerator initial, List<Branch> branches) {
       this.scheduler = scheduler;
       this.current = initial;
       branches.stream().sorted(Comparator.comparing(Branch::at)).forEach(pendingBranches::add);
-      nextNanos = pendingBranches.element().at().toNanos();
+      nextBranchNanos = pendingBranches.element().at().toNanos();
     }
 
     /** Returns the next random value. All other methods derive their results from this one. */
     @Override
     public long nextLong() {
-      while (scheduler.nowNanos() >= nextNanos) {
+      while (scheduler.nowNanos() >= nextBranchNanos) {
         current = pendingBranches.remove().seed().random();
-        nextNanos =
+        nextBranchNanos =
             pendingBranches.isEmpty() ? Long.MAX_VALUE : pendingBranches.element().at().toNanos();
       }
       return current.nextLong();

@@ -16,9 +16,9 @@ import java.util.random.RandomGenerator;
 /**
  * Injects concurrent reconfiguration: simulates several operators who change a cluster's membership
  * at the same time without coordination. Each one repeatedly either removes a random node and adds
- * it back under the same name, or adds a phantom member (a "stranger") that never starts, tries to
- * promote it, and removes it. Operators send their requests to random nodes, often to two at once,
- * and retry those that time out.
+ * it back under the same name, or adds a phantom member that never starts, tries to promote it, and
+ * removes it. Operators send their requests to random nodes, often to two at once, and retry those
+ * that time out.
  *
  * <p>In half of the cases, a random machine is paused just as a node is being removed. An operator
  * who has removed a node continues until it is a voter again, so a healed cluster regains all its
@@ -37,7 +37,13 @@ final class ConcurrentReconfiguration {
   private final long maxDelayNanos;
   private final Runnable pauseRandomNode;
   private final List<Operator> operators = new ArrayList<>();
+
+  /**
+   * An operator that starts no random changes. It serves other components, and removes leftover
+   * phantom members.
+   */
   private final Operator helper;
+
   private Runnable whenSettled = () -> {};
   private boolean isStopping;
 
@@ -90,7 +96,7 @@ final class ConcurrentReconfiguration {
    * still add one.
    */
   private void removePhantomMembers(BooleanSupplier settled) {
-    if (!areIdle() || !settled.getAsBoolean()) {
+    if (!areOperatorsIdle() || !settled.getAsBoolean()) {
       for (String phantom : SimulatedSystem.PHANTOM_MEMBERS) {
         var unused = helper.remove(phantom);
       }
@@ -103,7 +109,7 @@ final class ConcurrentReconfiguration {
     return operators.stream().anyMatch(operator -> operator.target.equals(node));
   }
 
-  private boolean areIdle() {
+  private boolean areOperatorsIdle() {
     return operators.stream().allMatch(operator -> operator.target.isEmpty());
   }
 
@@ -153,7 +159,7 @@ final class ConcurrentReconfiguration {
     void startNextChange() {
       target = "";
       if (isStopping) {
-        if (areIdle()) {
+        if (areOperatorsIdle()) {
           whenSettled.run();
         }
         return;
@@ -161,7 +167,7 @@ final class ConcurrentReconfiguration {
       boolean isPhantom = random.nextInt(PHANTOM_MEMBER_ONE_IN) == 0;
       target = pickRandom(isPhantom ? SimulatedSystem.PHANTOM_MEMBERS : nodes);
       var unused =
-          (isPhantom ? addAndRemovePhantom(target) : replace(target))
+          (isPhantom ? addAndRemovePhantom(target) : removeAndReAdd(target))
               .thenCompose(unused2 -> randomDelay())
               .thenRun(this::startNextChange);
     }
@@ -175,7 +181,7 @@ final class ConcurrentReconfiguration {
           .thenCompose(unused -> retryUntilSuccess(() -> remove(phantom)));
     }
 
-    private CompletionStage<Void> replace(String node) {
+    private CompletionStage<Void> removeAndReAdd(String node) {
       return retryUntilSuccess(() -> remove(node))
           .thenCompose(unused -> retryUntilSuccess(() -> add(node)))
           .thenCompose(unused -> retryUntilSuccess(() -> promote(node)));
@@ -209,12 +215,14 @@ final class ConcurrentReconfiguration {
      * so that a delayed request cannot affect a member that was added later.
      */
     private CompletionStage<Void> requestChange(
-        String node, Predicate<Boolean> isNeeded, Function<String, CompletionStage<Void>> request) {
+        String node,
+        Predicate<Boolean> isNeededGivenMembership,
+        Function<String, CompletionStage<Void>> request) {
       String first = contact;
       return membership
           .members(first)
           .thenCompose(members ->
-              isNeeded.test(members.containsKey(node))
+              isNeededGivenMembership.test(members.containsKey(node))
                   ? requestViaAny(first, request)
                   : CompletableFuture.completedFuture(null))
           .whenComplete(

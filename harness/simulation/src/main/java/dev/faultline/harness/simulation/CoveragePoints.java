@@ -23,8 +23,8 @@ final class CoveragePoints {
   private static final class Point {
     private final String name;
     private final int index;
-    private long count;
-    private long lastNanos;
+    private long hitCount;
+    private long lastHitNanos;
 
     /** The numbers of the coverage points that this one has closely followed. */
     private final BitSet predecessors = new BitSet();
@@ -36,37 +36,37 @@ final class CoveragePoints {
   }
 
   private final Map<String, Point> byName = new HashMap<>();
-  private final List<Point> inOrder = new ArrayList<>();
+  private final List<Point> pointsByIndex = new ArrayList<>();
   private final SortedMap<String, Long> pairFirstSeenNanos = new TreeMap<>();
-  private @Nullable Point last;
+  private @Nullable Point lastHitPoint;
 
   /** Records that a coverage point has been reached. */
   void recordHit(String name, long nowNanos) {
     Point point = byName.get(name);
     if (point == null) {
-      point = new Point(name, inOrder.size());
+      point = new Point(name, pointsByIndex.size());
       byName.put(name, point);
-      inOrder.add(point);
+      pointsByIndex.add(point);
     }
     // If the same point repeats, its pairs with all other points were recorded last time.
-    List<Point> candidates = point == last ? List.of(point) : inOrder;
+    List<Point> candidates = point == lastHitPoint ? List.of(point) : pointsByIndex;
     for (Point earlier : candidates) {
-      if (nowNanos - earlier.lastNanos <= PAIR_WINDOW_NANOS
-          && earlier.count > 0
+      if (nowNanos - earlier.lastHitNanos <= PAIR_WINDOW_NANOS
+          && earlier.hitCount > 0
           && !point.predecessors.get(earlier.index)) {
         point.predecessors.set(earlier.index);
         pairFirstSeenNanos.put(earlier.name + ", then " + name, nowNanos);
       }
     }
-    point.count++;
-    point.lastNanos = nowNanos;
-    last = point;
+    point.hitCount++;
+    point.lastHitNanos = nowNanos;
+    lastHitPoint = point;
   }
 
   /** Returns how often each coverage point was reached. */
   SortedMap<String, Long> counts() {
     SortedMap<String, Long> counts = new TreeMap<>();
-    inOrder.forEach(point -> counts.put(point.name, point.count));
+    pointsByIndex.forEach(point -> counts.put(point.name, point.hitCount));
     return counts;
   }
 

@@ -17,7 +17,10 @@ final class ElectionEntropy {
   private static final long TIE_WINDOW_NANOS = Duration.ofMillis(50).toNanos();
 
   private long windowEndNanos;
+
+  /** Whether all nodes get the same value during the current window. */
   private boolean isTie;
+
   private long lastValue;
 
   /** Returns 64 random bits, or the previous value again during a tie. */

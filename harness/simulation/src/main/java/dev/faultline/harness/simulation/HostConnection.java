@@ -79,9 +79,9 @@ final class HostConnection implements SimulatedConnection {
                 })));
   }
 
-  private void sendToClient(Runnable arrival) {
+  private void sendToClient(Runnable onArrival) {
     if (!host.isUnplugged()) {
-      delivery.accept(arrival);
+      delivery.accept(onArrival);
     }
   }
 

@@ -13,6 +13,7 @@ final class Invariants {
   /** The recorded facts by invariant and subject. Never iterated. */
   private final Map<SafetyInvariant, Map<Object, Object>> facts = new HashMap<>();
 
+  /** The cluster's single instance of each type that the nodes share. */
   private final Map<Class<?>, Object> shared = new HashMap<>();
 
   /**

@@ -50,42 +50,45 @@ final class LeaderChurn {
   void scheduleNextSeries() {
     cluster.endIsolation();
     int seriesLength = 2 + random.nextInt(MAX_SERIES_LENGTH - 1);
-    after(
+    scheduleNextStep(
         random.nextLong(MAX_GAP_TIMEOUTS * electionTimeoutNanos),
-        () -> awaitLeader(null, seriesLength, 0));
+        () -> pollForLeaderToDepose(null, seriesLength, 0));
   }
 
-  private void awaitLeader(@Nullable SimulatedHost deposed, int remaining, int polls) {
+  private void pollForLeaderToDepose(
+      @Nullable SimulatedHost previousLeader, int leadersLeftToDepose, int leaderlessPolls) {
     Optional<SimulatedHost> leader =
         cluster.hosts().stream()
-            .filter(host -> host != deposed && host.claimsLeadership())
+            .filter(host -> host != previousLeader && host.claimsLeadership())
             .findFirst();
     if (leader.isPresent()) {
       long leadershipNanos = (long) (electionTimeoutNanos * Math.pow(random.nextDouble(), 4));
-      after(
+      scheduleNextStep(
           leadershipNanos,
-          remaining == 0 ? this::scheduleNextSeries : () -> depose(leader.get(), remaining));
-    } else if (polls < MAX_LEADERLESS_TIMEOUTS * POLLS_PER_TIMEOUT) {
-      after(
+          leadersLeftToDepose == 0
+              ? this::scheduleNextSeries
+              : () -> depose(leader.get(), leadersLeftToDepose));
+    } else if (leaderlessPolls < MAX_LEADERLESS_TIMEOUTS * POLLS_PER_TIMEOUT) {
+      scheduleNextStep(
           electionTimeoutNanos / POLLS_PER_TIMEOUT,
-          () -> awaitLeader(deposed, remaining, polls + 1));
+          () -> pollForLeaderToDepose(previousLeader, leadersLeftToDepose, leaderlessPolls + 1));
     } else {
       scheduleNextSeries();
     }
   }
 
-  private void depose(SimulatedHost leader, int remaining) {
+  private void depose(SimulatedHost leader, int leadersLeftToDepose) {
     cluster.isolate(leader, true, false);
     // It must not hear from the next leader, whose entries would overwrite its own.
-    after(
+    scheduleNextStep(
         random.nextBoolean() ? 0 : electionTimeoutNanos,
         () -> {
           cluster.isolate(leader, true, true);
-          awaitLeader(leader, remaining - 1, 0);
+          pollForLeaderToDepose(leader, leadersLeftToDepose - 1, 0);
         });
   }
 
-  private void after(long nanos, Runnable task) {
+  private void scheduleNextStep(long nanos, Runnable task) {
     timer = scheduler.after(nanos, task);
   }
 

@@ -14,11 +14,11 @@ final class MessageRarity {
   static final double MAX_RARITY = 16;
 
   private static final class Count {
-    private long messages;
+    private long messageCount;
   }
 
   private final Map<Class<?>, Count> countsByType = new HashMap<>(); // Never iterated.
-  private long messages;
+  private long messageCount;
 
   /**
    * Counts a message of type {@code kind}, and returns how many times rarer than average that type
@@ -26,9 +26,9 @@ final class MessageRarity {
    */
   double recordAndGetRarity(Class<?> kind) {
     Count count = countsByType.computeIfAbsent(kind, unused -> new Count());
-    count.messages++;
-    messages++;
-    double average = (double) messages / countsByType.size();
-    return Math.clamp(average / count.messages, 1, MAX_RARITY);
+    count.messageCount++;
+    messageCount++;
+    double average = (double) messageCount / countsByType.size();
+    return Math.clamp(average / count.messageCount, 1, MAX_RARITY);
   }
 }

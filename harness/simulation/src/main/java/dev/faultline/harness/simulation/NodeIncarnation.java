@@ -238,7 +238,7 @@ final class NodeIncarnation implements SimulatedMachine {
               cluster.deliveryTask(host, peer, message)));
       powerLossPending |= host.faultRates().occurs(SimulatorFault.POWER_LOSS, random);
       if (host.faultRates().occurs(SimulatorFault.CLOCK_JUMP, random)) {
-        host.clock.jump(random);
+        host.clock.jumpMonotonicForward(random);
       }
     }
   }

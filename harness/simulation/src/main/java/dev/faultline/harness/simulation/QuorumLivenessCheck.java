@@ -31,12 +31,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class QuorumLivenessCheck {
 
-  private static final int ELECTION_TIMEOUTS = 10;
+  private static final int TIME_LIMIT_ELECTION_TIMEOUTS = 10;
   private static final Duration MIN_TIME_LIMIT = Duration.ofSeconds(20);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   /** No workload uses this key, so writes to it need not appear in any history. */
-  private static final String KEY = "faultline-majority";
+  private static final String PROBE_KEY = "faultline-majority";
 
   private final Scheduler scheduler;
   private final SimulatedNetwork network;
@@ -50,7 +50,7 @@ final class QuorumLivenessCheck {
   /** The majority's progress at half of the time limit, or null before then. */
   private @Nullable Progress halfwayProgress;
 
-  private int writes;
+  private int writeAttempts;
   private boolean isFinished;
 
   /** The highest term among some nodes, and the highest commit index in that term. */
@@ -97,17 +97,18 @@ final class QuorumLivenessCheck {
     this.onResult = onResult;
     this.timeLimitNanos =
         Math.max(
-            MIN_TIME_LIMIT.toNanos(), electionTimeout.multipliedBy(ELECTION_TIMEOUTS).toNanos());
+            MIN_TIME_LIMIT.toNanos(),
+            electionTimeout.multipliedBy(TIME_LIMIT_ELECTION_TIMEOUTS).toNanos());
   }
 
   void start() {
     healthySinceNanos = scheduler.nowNanos();
     minority.forEach(host -> host.setSuspended(true));
-    poll();
-    write();
+    pollProgressUntilTimeLimit();
+    writeUntilAccepted();
   }
 
-  private void poll() {
+  private void pollProgressUntilTimeLimit() {
     if (isFinished) {
       return;
     }
@@ -126,7 +127,7 @@ final class QuorumLivenessCheck {
       finish(Progress.of(majority).hasCommittedSince(halfwayProgress) ? null : describeNodes());
       return;
     }
-    scheduler.after(POLL_INTERVAL.toNanos(), this::poll);
+    scheduler.after(POLL_INTERVAL.toNanos(), this::pollProgressUntilTimeLimit);
   }
 
   private boolean isMajorityConnected() {
@@ -136,29 +137,29 @@ final class QuorumLivenessCheck {
                 .allMatch(to -> from == to || network.isHealthy(new Link(from.name, to.name))));
   }
 
-  private void write() {
+  private void writeUntilAccepted() {
     if (isFinished) {
       return;
     }
-    SimulatedHost target = majority.get(writes++ % majority.size());
+    SimulatedHost target = majority.get(writeAttempts++ % majority.size());
     var unused =
         clients
             .open(target.name)
             .thenCompose(client ->
-                client.invoke(operation()).whenComplete((unused2, unused3) -> client.close()))
+                client.invoke(probeOperation()).whenComplete((unused2, unused3) -> client.close()))
             .whenComplete((outcome, unused2) -> {
               if (outcome instanceof Outcome.Ok) {
                 finish(null);
               } else {
-                scheduler.after(POLL_INTERVAL.toNanos(), this::write);
+                scheduler.after(POLL_INTERVAL.toNanos(), this::writeUntilAccepted);
               }
             });
   }
 
-  private Operation operation() {
+  private Operation probeOperation() {
     return clients.supports().contains(Operation.Write.class)
-        ? new Operation.Write(KEY, writes)
-        : new Operation.Read(KEY);
+        ? new Operation.Write(PROBE_KEY, writeAttempts)
+        : new Operation.Read(PROBE_KEY);
   }
 
   /** Resumes the other nodes and reports the result. */

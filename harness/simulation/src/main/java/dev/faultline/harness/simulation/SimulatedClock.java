@@ -26,13 +26,13 @@ public final class SimulatedClock {
   private static final long MAX_INITIAL_NANOS = Duration.ofDays(100).toNanos();
   private static final long MAX_JUMP_NANOS = Duration.ofSeconds(3).toNanos();
 
-  private final double baseRate;
-  private double rate;
+  private final double rateWithoutFault;
+  private double monotonicRate;
   private long monotonicBaseNanos;
 
   /**
-   * The simulation time of the last rate change. {@code aheadNanos} holds the monotonic clock's
-   * value at that time.
+   * The simulation time of the last rate change. {@code monotonicBaseNanos} holds the monotonic
+   * clock's value at that time.
    */
   private long rateChangedNanos;
 
@@ -51,15 +51,16 @@ public final class SimulatedClock {
   /** Creates clocks with a random drift within the limit that {@code faultRates} sets. */
   public SimulatedClock(SimulatorFaultRates faultRates, RandomGenerator random) {
     double drift = faultRates.rate(SimulatorFault.DRIFT);
-    baseRate = drift == 0 ? 1 : 1 + random.nextDouble(-drift, drift);
-    rate = baseRate;
+    rateWithoutFault = drift == 0 ? 1 : 1 + random.nextDouble(-drift, drift);
+    monotonicRate = rateWithoutFault;
     monotonicBaseNanos = drift == 0 ? 0 : random.nextLong(MAX_INITIAL_NANOS);
   }
 
   /** Returns the monotonic clock's value at the given simulation time. */
   public long monotonicAt(long trueTimeNanos) {
     long elapsedNanos = trueTimeNanos - rateChangedNanos;
-    return monotonicBaseNanos + (rate == 1 ? elapsedNanos : (long) (elapsedNanos * rate));
+    return monotonicBaseNanos
+        + (monotonicRate == 1 ? elapsedNanos : (long) (elapsedNanos * monotonicRate));
   }
 
   /**
@@ -70,7 +71,8 @@ public final class SimulatedClock {
     long dueNanos = Math.min(timeNanos, NEVER_NANOS);
     long remainingNanos = dueNanos - monotonicBaseNanos;
     long trueTimeNanos =
-        rateChangedNanos + (rate == 1 ? remainingNanos : (long) (remainingNanos / rate));
+        rateChangedNanos
+            + (monotonicRate == 1 ? remainingNanos : (long) (remainingNanos / monotonicRate));
     while (monotonicAt(trueTimeNanos) < dueNanos) {
       trueTimeNanos++;
     }
@@ -107,6 +109,10 @@ public final class SimulatedClock {
     return Math.min(nextJump, whenWallReaches(wallNanos, Math.min(offsetNanos, 0), trueTimeNanos));
   }
 
+  /**
+   * Like the public overload, but assumes that the wall clock's offset stays at {@code
+   * offsetNanos}.
+   */
   private long whenWallReaches(long wallNanos, long offsetNanos, long trueTimeNanos) {
     long dueNanos = Math.min(wallNanos, NEVER_NANOS) - offsetNanos;
     long candidateNanos = trueTimeNanos;
@@ -138,7 +144,7 @@ public final class SimulatedClock {
     long wallBefore = wallAt(trueTimeNanos);
     monotonicBaseNanos = monotonicAt(trueTimeNanos);
     rateChangedNanos = trueTimeNanos;
-    rate = baseRate * state.rate();
+    monotonicRate = rateWithoutFault * state.rate();
     fault = state;
     faultSinceNanos = trueTimeNanos;
     boolean wasSet = wallAt(trueTimeNanos) != wallBefore;
@@ -154,7 +160,7 @@ public final class SimulatedClock {
         Duration.ofNanos(wallAt(trueTimeNanos) - trueTimeNanos));
   }
 
-  void jump(RandomGenerator random) {
+  void jumpMonotonicForward(RandomGenerator random) {
     monotonicBaseNanos += random.nextLong(MAX_JUMP_NANOS);
   }
 }

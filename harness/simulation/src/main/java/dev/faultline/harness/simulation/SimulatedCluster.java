@@ -70,6 +70,7 @@ public final class SimulatedCluster extends VirtualCluster {
           SimulatorFault.TARGETED_FAULTS,
           SimulatorFault.CRASH_AFTER_WRITE);
 
+  /** The name of the coverage point at which a paused leader resumes while another node leads. */
   private static final String STALE_LEADER_RESUMED =
       "a leader went on after a pause while another one led";
 
@@ -95,7 +96,7 @@ public final class SimulatedCluster extends VirtualCluster {
   private final LeaderChurn leaderChurn;
 
   private @Nullable QuorumLivenessCheck quorumCheck;
-  private @Nullable SimulatedHost isolated;
+  private @Nullable SimulatedHost isolatedHost;
 
   // State shared by the hosts.
   final RandomGenerator random;
@@ -153,7 +154,7 @@ public final class SimulatedCluster extends VirtualCluster {
     exitCauses.put(node, cause);
     About about =
         cause instanceof InvariantViolationException violation ? violation.about() : About.NOTHING;
-    events.exited(new NodeExit(node, CRASH_EXIT_CODE, reason(cause), about));
+    events.exited(new NodeExit(node, CRASH_EXIT_CODE, describeExitCause(cause), about));
   }
 
   /**
@@ -161,10 +162,10 @@ public final class SimulatedCluster extends VirtualCluster {
    * if {@code dropsIncoming}. Any other isolated host is reconnected.
    */
   void isolate(SimulatedHost host, boolean dropsOutgoing, boolean dropsIncoming) {
-    if (isolated != host) {
+    if (isolatedHost != host) {
       endIsolation();
     }
-    isolated = host;
+    isolatedHost = host;
     network.isolate(host.name, dropsOutgoing, dropsIncoming);
     host.traceFault(
         !dropsIncoming
@@ -173,10 +174,10 @@ public final class SimulatedCluster extends VirtualCluster {
   }
 
   void endIsolation() {
-    if (isolated != null) {
-      isolated.traceFault("has its links back");
+    if (isolatedHost != null) {
+      isolatedHost.traceFault("has its links back");
     }
-    isolated = null;
+    isolatedHost = null;
     network.endIsolation();
   }
 
@@ -218,7 +219,7 @@ public final class SimulatedCluster extends VirtualCluster {
     setFaultRates(faultRates);
     targetedFaults.stop();
     leaderChurn.stop();
-    scheduler.after(MIN_LATENCY_AFTER.toNanos(), this::letMembersCatchUp);
+    scheduler.after(MIN_LATENCY_AFTER.toNanos(), this::minimizeLatencyIfReconfiguring);
     boolean checksQuorum = !random.nextBoolean();
     List<SimulatedHost> shuffledHosts = hosts();
     if (checksQuorum) {
@@ -227,7 +228,7 @@ public final class SimulatedCluster extends VirtualCluster {
     members.stopOperators(checksQuorum ? () -> startQuorumCheck(shuffledHosts) : () -> {});
   }
 
-  private void letMembersCatchUp() {
+  private void minimizeLatencyIfReconfiguring() {
     if (faultRates.rate(SimulatorFault.CONCURRENT_RECONFIGURATION) > 0 || !members.areSettled()) {
       faultRates = faultRates.withMinLatency();
       setFaultRates(faultRates);
@@ -286,7 +287,7 @@ public final class SimulatedCluster extends VirtualCluster {
 
     @Override
     public void run() {
-      requireNode(host).receive(from, message);
+      requireRunningNode(host).receive(from, message);
     }
 
     @Override
@@ -315,11 +316,11 @@ public final class SimulatedCluster extends VirtualCluster {
     return host(name);
   }
 
-  private static SimulatedNode requireNode(SimulatedHost host) {
+  private static SimulatedNode requireRunningNode(SimulatedHost host) {
     return Objects.requireNonNull(host.node());
   }
 
-  private static String reason(Throwable cause) {
+  private static String describeExitCause(Throwable cause) {
     return cause instanceof InvariantViolationException
         ? String.valueOf(cause.getMessage())
         : cause.toString();
@@ -332,7 +333,7 @@ public final class SimulatedCluster extends VirtualCluster {
 
   @Override
   public Optional<String> exitReason(String node) {
-    return Optional.ofNullable(exitCauses.get(node)).map(SimulatedCluster::reason);
+    return Optional.ofNullable(exitCauses.get(node)).map(SimulatedCluster::describeExitCause);
   }
 
   /** Returns the names of the coverage points that a cluster of {@code system} can reach. */

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedHost implements VirtualCluster.Node {
 
-  private static final String RESTARTED_POINT = "it began anew";
-  private static final String RESUMED_POINT = "it went on after a pause";
+  private static final String RESTARTED_COVERAGE_POINT = "it began anew";
+  private static final String RESUMED_COVERAGE_POINT = "it went on after a pause";
 
   private static final long MAX_REPAIR_NANOS = Duration.ofSeconds(2).toNanos();
 
@@ -37,7 +37,11 @@ final class SimulatedHost implements VirtualCluster.Node {
   private final List<Runnable> crashListeners = new ArrayList<>();
 
   private NodeCondition condition = NodeCondition.DOWN;
+
+  /** Whether all traffic to and from this machine is dropped, including that of clients. */
   private boolean unplugged;
+
+  /** Whether the simulator has paused the node, independently of the fault plan. */
   private boolean suspended;
 
   /** Whether the node is down until its disk has been repaired. */
@@ -142,14 +146,14 @@ final class SimulatedHost implements VirtualCluster.Node {
       }
     });
     disk.completeSyncs();
-    cluster.targetedFaults.onCoveragePoint(this, RESTARTED_POINT);
+    cluster.targetedFaults.onCoveragePoint(this, RESTARTED_COVERAGE_POINT);
   }
 
   /**
    * Handles a node that has correctly stopped after a disk fault: repairs the disk, and restarts
    * the node after a random delay.
    */
-  private void awaitRepair() {
+  private void repairDiskAndRestartLater() {
     crash(NodeCondition.DOWN);
     disk.repair();
     awaitsRepair = true;
@@ -216,7 +220,7 @@ final class SimulatedHost implements VirtualCluster.Node {
     if (condition == NodeCondition.PAUSED) {
       condition = NodeCondition.RUNNING;
       runPendingTasks();
-      cluster.targetedFaults.onCoveragePoint(this, RESUMED_POINT);
+      cluster.targetedFaults.onCoveragePoint(this, RESUMED_COVERAGE_POINT);
     }
   }
 
@@ -253,7 +257,7 @@ final class SimulatedHost implements VirtualCluster.Node {
   /** Handles an exception that has terminated the node. */
   void onNodeException(Throwable cause) {
     if (disk.explainsFailure(cause)) {
-      awaitRepair();
+      repairDiskAndRestartLater();
     } else {
       fail(cause);
     }

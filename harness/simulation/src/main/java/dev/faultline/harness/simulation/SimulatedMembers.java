@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedMembers implements MemberChanges.Hosts {
 
-  /** The timeout of a membership change and, below, the delay before it is retried. */
+  /** The timeout of a membership change. */
   private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(2);
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
@@ -29,7 +29,7 @@ final class SimulatedMembers implements MemberChanges.Hosts {
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
   private final SimulatedCluster cluster;
-  private final @Nullable MemberChanges changes;
+  private final @Nullable MemberChanges plannedChanges;
   private final @Nullable ConcurrentReconfiguration reconfiguration;
 
   /** Nodes whose disks are about to be wiped, and that must not start in the meantime. */
@@ -59,7 +59,7 @@ final class SimulatedMembers implements MemberChanges.Hosts {
             : null;
     // With operators, the client must allow for their concurrent changes. It also adds voters
     // directly, because a phantom member may occupy the only learner slot.
-    this.changes =
+    this.plannedChanges =
         (hasOperators
                 ? operatorClient.apply(false)
                 : system.simulatedMembership(cluster.connections(), CHANGE_TIMEOUT))
@@ -92,25 +92,25 @@ final class SimulatedMembers implements MemberChanges.Hosts {
 
   /** Returns whether the planned fault has no membership change in progress or pending. */
   boolean areSettled() {
-    return changes == null || changes.isIdle();
+    return plannedChanges == null || plannedChanges.isIdle();
   }
 
   /** Returns whether the planned fault or an operator is removing or re-adding {@code node}. */
   boolean isChanging(String node) {
-    return (changes != null && !changes.isFullMember(node))
+    return (plannedChanges != null && !plannedChanges.isFullMember(node))
         || (reconfiguration != null && reconfiguration.isChanging(node));
   }
 
   /** Returns whether {@code node} is a voter, as far as the planned fault is concerned. */
   CompletionStage<Boolean> isVoter(String node) {
-    return changes == null || changes.isFullMember(node)
+    return plannedChanges == null || plannedChanges.isFullMember(node)
         ? CompletableFuture.completedFuture(true)
-        : changes.isVoter(node);
+        : plannedChanges.isVoter(node);
   }
 
   /** Removes {@code node} from the cluster. Returns empty if the membership is fixed. */
   Optional<CompletionStage<Void>> leave(String node) {
-    return Optional.ofNullable(changes).map(memberChanges -> memberChanges.leave(node));
+    return Optional.ofNullable(plannedChanges).map(memberChanges -> memberChanges.leave(node));
   }
 
   /** Adds {@code node} back as a new member. Returns empty if the membership is fixed. */
@@ -118,7 +118,7 @@ final class SimulatedMembers implements MemberChanges.Hosts {
     if (reconfiguration != null) {
       startAndResume(node); // Operators may have re-added it, so the quorum may need it.
     }
-    return Optional.ofNullable(changes).map(memberChanges -> memberChanges.join(node));
+    return Optional.ofNullable(plannedChanges).map(memberChanges -> memberChanges.join(node));
   }
 
   /** Starts {@code node}, unless it is running or its disk is about to be wiped. */
@@ -178,8 +178,8 @@ final class SimulatedMembers implements MemberChanges.Hosts {
 
   /** Abandons any membership change in progress. */
   void close() {
-    if (changes != null) {
-      changes.close();
+    if (plannedChanges != null) {
+      plannedChanges.close();
     }
   }
 }

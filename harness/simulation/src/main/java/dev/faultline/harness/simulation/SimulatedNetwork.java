@@ -36,15 +36,15 @@ public final class SimulatedNetwork {
    */
   private static final class DelayedDuplicate {
     private final Link link;
-    private final Class<?> kind;
+    private final Class<?> messageType;
     private final Runnable arrival;
     private final long expiryNanos;
     private int messagesToSkip;
 
     DelayedDuplicate(
-        Link link, Class<?> kind, Runnable arrival, long expiryNanos, int messagesToSkip) {
+        Link link, Class<?> messageType, Runnable arrival, long expiryNanos, int messagesToSkip) {
       this.link = link;
-      this.kind = kind;
+      this.messageType = messageType;
       this.arrival = arrival;
       this.expiryNanos = expiryNanos;
       this.messagesToSkip = messagesToSkip;
@@ -56,7 +56,7 @@ public final class SimulatedNetwork {
   private final MessageRarity rarity = new MessageRarity();
   private final CallInjector callInjector = new CallInjector();
   private SimulatorFaultRates faultRates;
-  private Map<Link, LinkState> states = Map.of();
+  private Map<Link, LinkState> plannedLinkStates = Map.of();
 
   /** The node that a background fault has isolated, or null. */
   private @Nullable String isolated;
@@ -70,7 +70,7 @@ public final class SimulatedNetwork {
   private record EffectKey(Link link, LinkEffect effect) {}
 
   /** The number of messages that planned faults have affected. Never iterated. */
-  private final Map<EffectKey, Long> affected = new HashMap<>();
+  private final Map<EffectKey, Long> affectedMessageCounts = new HashMap<>();
 
   /** The pending delayed duplicate, or null. */
   private @Nullable DelayedDuplicate delayedDuplicate;
@@ -96,14 +96,16 @@ public final class SimulatedNetwork {
     tracer = observer;
   }
 
-  private boolean allows(InjectedFault.Kind kind, String from, String to, long nanos) {
+  private boolean tracerAllows(
+      InjectedFault.Kind kind, String from, String to, long faultDurationNanos) {
     return tracer == null
-        || tracer.allows(new InjectedFault(scheduler.nowNanos(), kind, from, to, nanos));
+        || tracer.allows(
+            new InjectedFault(scheduler.nowNanos(), kind, from, to, faultDurationNanos));
   }
 
   /** Returns a random delay of {@code nanos}, or 0 if the tracer suppresses it. */
-  private long randomDelay(String from, String to, long nanos) {
-    return allows(InjectedFault.Kind.DELAY, from, to, nanos) ? nanos : 0;
+  private long delayUnlessSuppressed(String from, String to, long nanos) {
+    return tracerAllows(InjectedFault.Kind.DELAY, from, to, nanos) ? nanos : 0;
   }
 
   /** Returns the injector of faults into the calls on TCP connections. */
@@ -113,7 +115,7 @@ public final class SimulatedNetwork {
 
   /** Sets the state of all links. Links that are not listed become healthy. */
   public void setLinkStates(Map<Link, LinkState> newStates) {
-    states = new HashMap<>(newStates); // Never iterated.
+    plannedLinkStates = new HashMap<>(newStates); // Never iterated.
   }
 
   /**
@@ -142,7 +144,7 @@ public final class SimulatedNetwork {
 
   /** Returns how many messages on {@code link} have suffered {@code effect} from planned faults. */
   public long affectedMessages(Link link, LinkEffect effect) {
-    return affected.getOrDefault(new EffectKey(link, effect), 0L);
+    return affectedMessageCounts.getOrDefault(new EffectKey(link, effect), 0L);
   }
 
   /**
@@ -152,18 +154,18 @@ public final class SimulatedNetwork {
    */
   private boolean countIfAffected(@Nullable Link link, LinkEffect effect, boolean isAffected) {
     if (isAffected && link != null) {
-      affected.merge(new EffectKey(link, effect), 1L, Long::sum);
+      affectedMessageCounts.merge(new EffectKey(link, effect), 1L, Long::sum);
     }
     return isAffected;
   }
 
   /** Returns whether no planned fault affects {@code link}. Background faults may still do so. */
   boolean isHealthy(Link link) {
-    return state(link).equals(LinkState.HEALTHY);
+    return plannedState(link).equals(LinkState.HEALTHY);
   }
 
-  private LinkState state(Link link) {
-    return states.getOrDefault(link, LinkState.HEALTHY);
+  private LinkState plannedState(Link link) {
+    return plannedLinkStates.getOrDefault(link, LinkState.HEALTHY);
   }
 
   /**
@@ -174,22 +176,22 @@ public final class SimulatedNetwork {
    */
   public void send(String from, String to, Class<?> kind, int sizeBytes, Runnable arrival) {
     sentCount++;
-    Link link = states.isEmpty() ? null : new Link(from, to); // Most messages need none.
-    LinkState state = link == null ? LinkState.HEALTHY : state(link);
+    Link link = plannedLinkStates.isEmpty() ? null : new Link(from, to); // Most messages need none.
+    LinkState state = link == null ? LinkState.HEALTHY : plannedState(link);
     if (countIfAffected(link, LinkEffect.DROP, state.cut())
         || isDroppedByIsolation(from, to)
         || (faultOccurs(SimulatorFault.LOSS, kind)
-            && allows(InjectedFault.Kind.DROP, from, to, 0))) {
+            && tracerAllows(InjectedFault.Kind.DROP, from, to, 0))) {
       return;
     }
     long delayNanos = randomLatencyNanos() + plannedDelayNanos(link, state, sizeBytes);
     if (faultOccurs(SimulatorFault.DELAY, kind)) {
-      delayNanos += randomDelay(from, to, random.nextLong(faultRates.maxDelayNanos()));
+      delayNanos += delayUnlessSuppressed(from, to, random.nextLong(faultRates.maxDelayNanos()));
     }
     if (countIfAffected(link, LinkEffect.RESET, resetOccurs(state, delayNanos))) {
       return;
     }
-    if (delayedDuplicate != null && delayedDuplicate.kind == kind) {
+    if (delayedDuplicate != null && delayedDuplicate.messageType == kind) {
       deliverDuplicateIfDue(delayedDuplicate, from, to, delayNanos);
     }
     scheduler.after(delayNanos, arrival);
@@ -203,32 +205,34 @@ public final class SimulatedNetwork {
    * the delayed ones are timed to arrive when the receiver expects another message of the same
    * type.
    */
-  private void scheduleDuplicate(Link link, Class<?> kind, Runnable arrival, long delayNanos) {
+  private void scheduleDuplicate(
+      Link link, Class<?> messageType, Runnable arrival, long delayNanos) {
     if (random.nextBoolean()) {
       scheduler.after(delayNanos + randomLatencyNanos(), arrival);
     } else if (isAbsentOrExpired(delayedDuplicate) && random.nextBoolean()) {
       long expiryNanos = scheduler.nowNanos() + faultRates.maxDelayNanos();
       delayedDuplicate =
           new DelayedDuplicate(
-              link, kind, arrival, expiryNanos, random.nextInt(MAX_OVERTAKING_MESSAGES));
+              link, messageType, arrival, expiryNanos, random.nextInt(MAX_OVERTAKING_MESSAGES));
     } else {
       scheduler.after(delayNanos + random.nextLong(faultRates.maxDelayNanos()) + 1, arrival);
     }
   }
 
-  private boolean isAbsentOrExpired(@Nullable DelayedDuplicate copy) {
-    return copy == null || scheduler.nowNanos() > copy.expiryNanos; // Duplicates may be lost too.
+  private boolean isAbsentOrExpired(@Nullable DelayedDuplicate duplicate) {
+    return duplicate == null
+        || scheduler.nowNanos() > duplicate.expiryNanos; // Duplicates may be lost too.
   }
 
   private void deliverDuplicateIfDue(
-      DelayedDuplicate copy, String from, String to, long delayNanos) {
-    if (isAbsentOrExpired(copy)) {
+      DelayedDuplicate duplicate, String from, String to, long delayNanos) {
+    if (isAbsentOrExpired(duplicate)) {
       delayedDuplicate = null;
-    } else if (copy.link.from().equals(from)
-        && copy.link.to().equals(to)
-        && copy.messagesToSkip-- == 0) {
+    } else if (duplicate.link.from().equals(from)
+        && duplicate.link.to().equals(to)
+        && duplicate.messagesToSkip-- == 0) {
       delayedDuplicate = null;
-      scheduler.after(delayNanos, copy.arrival);
+      scheduler.after(delayNanos, duplicate.arrival);
     }
   }
 
@@ -239,18 +243,18 @@ public final class SimulatedNetwork {
    */
   public OptionalLong segmentLatencyNanos(Link link, int sizeBytes) {
     sentCount++;
-    LinkState state = state(link);
+    LinkState state = plannedState(link);
     if (countIfAffected(link, LinkEffect.DROP, state.cut())
         || isDroppedByIsolation(link.from(), link.to())) {
       return OptionalLong.empty();
     }
     long nanos = randomLatencyNanos() + plannedDelayNanos(link, state, sizeBytes);
     if (faultRates.occurs(SimulatorFault.LOSS, random)) {
-      nanos += randomDelay(link.from(), link.to(), RETRANSMIT_NANOS);
+      nanos += delayUnlessSuppressed(link.from(), link.to(), RETRANSMIT_NANOS);
     }
     if (faultRates.occurs(SimulatorFault.DELAY, random)) {
       long delayNanos = Math.min(random.nextLong(faultRates.maxDelayNanos()), RETRANSMIT_NANOS);
-      nanos += randomDelay(link.from(), link.to(), delayNanos);
+      nanos += delayUnlessSuppressed(link.from(), link.to(), delayNanos);
     }
     return OptionalLong.of(nanos);
   }
@@ -260,7 +264,8 @@ public final class SimulatedNetwork {
    * retransmitted.
    */
   public boolean shouldDrop(Link link) {
-    return countIfAffected(link, LinkEffect.LOSS, withProbability(state(link).stallProbability()));
+    return countIfAffected(
+        link, LinkEffect.LOSS, withProbability(plannedState(link).stallProbability()));
   }
 
   /**
@@ -268,7 +273,7 @@ public final class SimulatedNetwork {
    * nanos}.
    */
   public boolean shouldReset(Link link, long nanos) {
-    return countIfAffected(link, LinkEffect.RESET, resetOccurs(state(link), nanos));
+    return countIfAffected(link, LinkEffect.RESET, resetOccurs(plannedState(link), nanos));
   }
 
   /**
@@ -280,7 +285,7 @@ public final class SimulatedNetwork {
    */
   public CompletionStage<Long> probe(Link link, int payloadBytes, BooleanSupplier isResponsive) {
     CompletableFuture<Long> roundTrip = new CompletableFuture<>();
-    LinkState state = state(link);
+    LinkState state = plannedState(link);
     long nanos = 2 * randomLatencyNanos() + plannedDelayNanos(null, state, payloadBytes);
     if (!state.cut() && !resetOccurs(state, nanos)) {
       scheduler.after(
@@ -303,6 +308,10 @@ public final class SimulatedNetwork {
     return random.nextLong(faultRates.maxLatencyNanos()) + 1;
   }
 
+  /**
+   * Draws the delay that planned faults add to a message, and counts their effects on {@code link}
+   * unless it is null.
+   */
   private long plannedDelayNanos(@Nullable Link link, LinkState state, int sizeBytes) {
     if (state.equals(LinkState.HEALTHY)) {
       return 0; // The common case.
@@ -339,7 +348,7 @@ public final class SimulatedNetwork {
    * Decides at random whether {@code fault} hits a message. If the fault is targeted, rare message
    * types are hit more often.
    */
-  private boolean faultOccurs(SimulatorFault fault, Class<?> kind) {
+  private boolean faultOccurs(SimulatorFault fault, Class<?> messageType) {
     double probability = faultRates.rate(fault);
     if (probability == 0) {
       return false; // Consumes no random number for a disabled fault.
@@ -347,7 +356,7 @@ public final class SimulatedNetwork {
     double sample = random.nextDouble();
     return faultRates.rarityWeighted().contains(fault)
         ? sample < probability * MessageRarity.MAX_RARITY
-            && sample < probability * rarity.recordAndGetRarity(kind)
+            && sample < probability * rarity.recordAndGetRarity(messageType)
         : sample < probability;
   }
 

@@ -26,6 +26,10 @@ public record SimulatorFaultRates(
     Map<SimulatorFault, Double> faults,
     Set<SimulatorFault> rarityWeighted) {
 
+  /**
+   * The faults whose rates are drawn after all other settings, so that existing seeds keep those
+   * settings.
+   */
   private static final List<SimulatorFault> CHOSEN_LAST =
       List.of(SimulatorFault.TARGETED_FAULTS, SimulatorFault.RACE);
 

@@ -22,7 +22,7 @@ import java.util.random.RandomGenerator;
 final class TargetedFaults {
 
   private static final int POWER_LOSS_ONE_IN = 4;
-  private static final int INCOMING_ONLY_ONE_IN = 3;
+  private static final int DROP_INCOMING_ONLY_ONE_IN = 3;
 
   /**
    * The election timeout divided by this is a short delay: long enough for a few messages, but not
@@ -43,6 +43,8 @@ final class TargetedFaults {
 
   private final MessageRarity messageRarity = new MessageRarity();
   private final List<Scheduler.Timer> timers = new ArrayList<>();
+
+  /** The earliest time at which another targeted fault may be triggered. */
   private long cooldownEndNanos;
 
   /** Whether the next isolated leader is also paused. This alternates. */
@@ -92,20 +94,21 @@ final class TargetedFaults {
     }
     List<SimulatedHost> hosts = cluster.hosts();
     SimulatedHost host = hosts.get(random.nextInt(hosts.size()));
-    long beginNanos =
+    long startDelayNanos =
         random.nextLong(2 * host.faultRates().maxLatencyNanos() + host.faultRates().maxSyncNanos());
     timers.clear();
-    after(beginNanos, () -> host.setSuspended(true));
-    after(
-        beginNanos + random.nextLong(2 * MAX_FAULT_TIMEOUTS * electionTimeoutNanos),
+    scheduleAndExtendCooldown(startDelayNanos, () -> host.setSuspended(true));
+    scheduleAndExtendCooldown(
+        startDelayNanos + random.nextLong(2 * MAX_FAULT_TIMEOUTS * electionTimeoutNanos),
         () -> resume(host));
   }
 
-  private SimulatedHost chooseTarget(SimulatedHost host) {
+  private SimulatedHost chooseTarget(SimulatedHost triggeringHost) {
     List<SimulatedHost> hosts = cluster.hosts();
     return switch (random.nextInt(3)) {
-      case 0 -> host;
-      case 1 -> hosts.stream().filter(SimulatedHost::claimsLeadership).findFirst().orElse(host);
+      case 0 -> triggeringHost;
+      case 1 ->
+          hosts.stream().filter(SimulatedHost::claimsLeadership).findFirst().orElse(triggeringHost);
       default -> hosts.get(random.nextInt(hosts.size()));
     };
   }
@@ -117,7 +120,8 @@ final class TargetedFaults {
       if (pauseNextLeader) {
         // On resuming, it receives the replies to its last messages, but nothing newer.
         host.setSuspended(true);
-        after(random.nextLong(electionTimeoutNanos / SHORT_DELAYS_PER_TIMEOUT), partition);
+        scheduleAndExtendCooldown(
+            random.nextLong(electionTimeoutNanos / SHORT_DELAYS_PER_TIMEOUT), partition);
       } else {
         partition.run();
       }
@@ -127,22 +131,23 @@ final class TargetedFaults {
       return;
     }
     boolean partition = random.nextBoolean();
-    long healNanos = 0;
+    long healDelayNanos = 0;
     if (partition) {
-      boolean dropsOutgoing = random.nextInt(INCOMING_ONLY_ONE_IN) > 0;
+      boolean dropsOutgoing = random.nextInt(DROP_INCOMING_ONLY_ONE_IN) > 0;
       boolean dropsIncoming = !dropsOutgoing || random.nextBoolean();
-      healNanos =
+      healDelayNanos =
           scheduleFault(
               chooseStartDelay(0),
               () -> cluster.isolate(host, dropsOutgoing, dropsIncoming),
               cluster::endIsolation);
     }
     if (!partition || random.nextBoolean()) {
-      scheduleFault(chooseStartDelay(healNanos), () -> host.setSuspended(true), () -> resume(host));
+      scheduleFault(
+          chooseStartDelay(healDelayNanos), () -> host.setSuspended(true), () -> resume(host));
     }
     if (random.nextInt(POWER_LOSS_ONE_IN) == 0) {
-      after(
-          chooseStartDelay(healNanos),
+      scheduleAndExtendCooldown(
+          chooseStartDelay(healDelayNanos),
           () -> {
             if (host.condition() == NodeCondition.RUNNING) {
               host.powerCycle();
@@ -155,9 +160,9 @@ final class TargetedFaults {
    * Chooses the delay before a fault begins, which may be zero. After a partition, half of the
    * faults wait until it has healed and the node has sent a few messages.
    */
-  private long chooseStartDelay(long healNanos) {
-    if (healNanos > 0 && random.nextBoolean()) {
-      return healNanos + random.nextLong(electionTimeoutNanos / SHORT_DELAYS_PER_TIMEOUT);
+  private long chooseStartDelay(long healDelayNanos) {
+    if (healDelayNanos > 0 && random.nextBoolean()) {
+      return healDelayNanos + random.nextLong(electionTimeoutNanos / SHORT_DELAYS_PER_TIMEOUT);
     }
     return random.nextBoolean() ? 0 : random.nextLong(electionTimeoutNanos);
   }
@@ -173,17 +178,18 @@ final class TargetedFaults {
             .filter(host -> host != oldLeader && host.claimsLeadership())
             .findFirst();
     if (newLeader.isEmpty() && scheduler.nowNanos() < deadlineNanos) {
-      after(
+      scheduleAndExtendCooldown(
           electionTimeoutNanos / SHORT_DELAYS_PER_TIMEOUT,
           () -> healAfterNewLeader(oldLeader, isPaused, deadlineNanos));
       return;
     }
-    after(
+    scheduleAndExtendCooldown(
         random.nextLong(electionTimeoutNanos),
         () -> {
           if (isPaused) {
             resume(oldLeader);
-            after(random.nextLong(electionTimeoutNanos), () -> healAndPauseLeader(newLeader));
+            scheduleAndExtendCooldown(
+                random.nextLong(electionTimeoutNanos), () -> healAndPauseLeader(newLeader));
           } else {
             healAndPauseLeader(newLeader);
           }
@@ -198,7 +204,7 @@ final class TargetedFaults {
     cluster.endIsolation();
     newLeader.ifPresent(leader -> {
       leader.setSuspended(true);
-      after(
+      scheduleAndExtendCooldown(
           electionTimeoutNanos + random.nextLong(MAX_FAULT_TIMEOUTS * electionTimeoutNanos),
           () -> resume(leader));
     });
@@ -213,18 +219,18 @@ final class TargetedFaults {
    * Schedules a fault with a random duration that is biased towards short ones. Returns the delay
    * until it ends.
    */
-  private long scheduleFault(long beginNanos, Runnable begin, Runnable end) {
+  private long scheduleFault(long startDelayNanos, Runnable begin, Runnable end) {
     long maxNanos = 1 + random.nextLong(MAX_FAULT_TIMEOUTS * electionTimeoutNanos);
-    long endNanos = beginNanos + 1 + random.nextLong(maxNanos);
-    after(beginNanos, begin);
-    after(endNanos, end);
+    long endNanos = startDelayNanos + 1 + random.nextLong(maxNanos);
+    scheduleAndExtendCooldown(startDelayNanos, begin);
+    scheduleAndExtendCooldown(endNanos, end);
     return endNanos;
   }
 
-  private void after(long nanos, Runnable task) {
-    timers.add(scheduler.after(nanos, task));
+  private void scheduleAndExtendCooldown(long delayNanos, Runnable task) {
+    timers.add(scheduler.after(delayNanos, task));
     cooldownEndNanos =
-        Math.max(cooldownEndNanos, scheduler.nowNanos() + nanos + 2 * electionTimeoutNanos);
+        Math.max(cooldownEndNanos, scheduler.nowNanos() + delayNanos + 2 * electionTimeoutNanos);
   }
 
   /** Cancels and heals all targeted faults. */

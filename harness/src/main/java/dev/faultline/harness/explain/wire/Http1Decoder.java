@@ -30,28 +30,30 @@ final class Http1Decoder extends WireDecoder {
   private record Chunk(int from, int to) {}
 
   /** The decoder of the requests if this one decodes responses, and otherwise null. */
-  private final @Nullable Http1Decoder client;
+  private final @Nullable Http1Decoder requestDecoder;
 
   private final List<Request> requests = new ArrayList<>();
+
+  /** The index of the current request, or of the request that the current response answers. */
   private int exchange;
 
   /** The offset of the next line. It becomes the position once a message is complete. */
   private int cursor;
 
-  Http1Decoder(byte[] data, @Nullable Http1Decoder client, MessageDecoders decoders) {
+  Http1Decoder(byte[] data, @Nullable Http1Decoder requestDecoder, MessageDecoders decoders) {
     super(data, decoders);
-    this.client = client;
+    this.requestDecoder = requestDecoder;
   }
 
   @Override
   boolean decodeNext() {
     cursor = position;
-    Matcher first = (client == null ? REQUEST_LINE : STATUS_LINE).matcher(readLine(""));
+    Matcher first = (requestDecoder == null ? REQUEST_LINE : STATUS_LINE).matcher(readLine(""));
     NavigableMap<String, String> headers = first.matches() ? readHeaders() : null;
     if (headers == null) {
       return false;
     }
-    if (client == null) {
+    if (requestDecoder == null) {
       Request request = new Request(first.group(1), first.group(2));
       requests.add(request);
       addMessages(request.method, request.target, request.target, readBody(headers, false));
@@ -60,7 +62,9 @@ final class Http1Decoder extends WireDecoder {
     }
     int status = Integer.parseInt(first.group(1));
     Request request =
-        exchange < client.requests.size() ? client.requests.get(exchange) : new Request("", "");
+        exchange < requestDecoder.requests.size()
+            ? requestDecoder.requests.get(exchange)
+            : new Request("", "");
     boolean hasBody =
         status >= 200 && status != 204 && status != 304 && !request.method.equals("HEAD");
     addMessages(
@@ -142,9 +146,9 @@ final class Http1Decoder extends WireDecoder {
       return;
     }
     Chunk first = body.isEmpty() ? new Chunk(cursor, cursor) : body.getFirst();
-    add(first.to, first.to - start, exchange, type, details + " " + text(first));
+    addMessage(first.to, first.to - start, exchange, type, details + " " + text(first));
     for (Chunk chunk : body.stream().skip(1).toList()) {
-      add(chunk.to, chunk.to - chunk.from, exchange, type, "(continued) " + text(chunk));
+      addMessage(chunk.to, chunk.to - chunk.from, exchange, type, "(continued) " + text(chunk));
     }
   }
 
@@ -162,11 +166,11 @@ final class Http1Decoder extends WireDecoder {
       joined.write(data, chunk.from, chunk.to - chunk.from);
     }
     Optional<List<MessageDecoder.Decoded>> messages =
-        decoders.decodeHttpBody(target, client == null, joined.toByteArray());
+        decoders.decodeHttpBody(target, requestDecoder == null, joined.toByteArray());
     for (MessageDecoder.Decoded message : messages.orElse(List.of())) {
       var last = Objects.requireNonNull(byOffset.floorEntry(message.end() - 1));
       int end = last.getValue().from + message.end() - last.getKey();
-      add(end, message.sizeBytes(), exchange, message.type(), message.details());
+      addMessage(end, message.sizeBytes(), exchange, message.type(), message.details());
     }
     return messages.isPresent();
   }

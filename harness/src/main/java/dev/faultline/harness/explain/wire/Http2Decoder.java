@@ -42,7 +42,7 @@ final class Http2Decoder extends WireDecoder {
   private static final int PRIORITY = 0x20;
 
   /** The decoder of the requests if this one decodes responses, and otherwise null. */
-  private final @Nullable Http2Decoder client;
+  private final @Nullable Http2Decoder requestDecoder;
 
   private final Http2HeadersDecoder hpack = new DefaultHttp2HeadersDecoder(false, 1 << 20);
 
@@ -54,11 +54,11 @@ final class Http2Decoder extends WireDecoder {
 
   private byte[] headerBlock = new byte[0];
 
-  Http2Decoder(byte[] data, @Nullable Http2Decoder client, MessageDecoders decoders) {
+  Http2Decoder(byte[] data, @Nullable Http2Decoder requestDecoder, MessageDecoders decoders) {
     super(data, decoders);
-    this.client = client;
-    this.grpcPaths = client == null ? new LinkedHashMap<>() : client.grpcPaths;
-    this.position = client == null ? PREFACE.length : 0;
+    this.requestDecoder = requestDecoder;
+    this.grpcPaths = requestDecoder == null ? new LinkedHashMap<>() : requestDecoder.grpcPaths;
+    this.position = requestDecoder == null ? PREFACE.length : 0;
   }
 
   static boolean hasPreface(byte[] data) {
@@ -91,7 +91,8 @@ final class Http2Decoder extends WireDecoder {
     byte[] payload = Arrays.copyOfRange(data, from, to);
     switch (type) {
       case DATA -> onData(stream, payload, end);
-      case RST_STREAM -> add(end, payload.length, stream, "RST_STREAM", methodName(stream));
+      case RST_STREAM ->
+          addMessage(end, payload.length, stream, "RST_STREAM", grpcMethodName(stream));
       case HEADERS, CONTINUATION -> {
         headerBlock = Bytes.concat(headerBlock, payload);
         if ((flags & END_HEADERS) != 0 && !onHeaderBlock(stream, end)) {
@@ -104,7 +105,8 @@ final class Http2Decoder extends WireDecoder {
     return true;
   }
 
-  private boolean onHeaderBlock(int stream, int end) {
+  /** Decodes the accumulated header block. Returns false if it is malformed. */
+  private boolean onHeaderBlock(int stream, int frameEndOffset) {
     int size = headerBlock.length;
     Http2Headers headers;
     try {
@@ -113,35 +115,46 @@ final class Http2Decoder extends WireDecoder {
       return false;
     }
     headerBlock = new byte[0];
-    String status = field(headers, "grpc-status");
-    if (client == null && field(headers, "content-type").startsWith("application/grpc")) {
-      grpcPaths.put(stream, field(headers, ":path"));
+    String status = printableHeaderValue(headers, "grpc-status");
+    if (requestDecoder == null
+        && printableHeaderValue(headers, "content-type").startsWith("application/grpc")) {
+      grpcPaths.put(stream, printableHeaderValue(headers, ":path"));
     } else if (!status.isEmpty() && !status.equals("0")) {
-      String details = "status " + status + ": " + field(headers, "grpc-message");
-      add(end, size, stream, methodName(stream) + " error", details);
-    } else if (!grpcPaths.containsKey(stream) && client == null) {
-      add(end, size, stream, field(headers, ":method"), field(headers, ":path"));
+      String details = "status " + status + ": " + printableHeaderValue(headers, "grpc-message");
+      addMessage(frameEndOffset, size, stream, grpcMethodName(stream) + " error", details);
+    } else if (!grpcPaths.containsKey(stream) && requestDecoder == null) {
+      addMessage(
+          frameEndOffset,
+          size,
+          stream,
+          printableHeaderValue(headers, ":method"),
+          printableHeaderValue(headers, ":path"));
     } else if (!grpcPaths.containsKey(stream)) {
-      add(end, size, stream, "HTTP " + field(headers, ":status"), field(headers, "location"));
+      addMessage(
+          frameEndOffset,
+          size,
+          stream,
+          "HTTP " + printableHeaderValue(headers, ":status"),
+          printableHeaderValue(headers, "location"));
     }
     return true;
   }
 
-  private static String field(Http2Headers headers, String name) {
+  private static String printableHeaderValue(Http2Headers headers, String name) {
     return ByteText.of(
         Objects.toString(headers.get(name), "").getBytes(StandardCharsets.ISO_8859_1));
   }
 
-  private String methodName(int stream) {
+  private String grpcMethodName(int stream) {
     String path = grpcPaths.getOrDefault(stream, "");
     return path.substring(path.lastIndexOf('/') + 1);
   }
 
-  private void onData(int stream, byte[] payload, int end) {
+  private void onData(int stream, byte[] payload, int frameEndOffset) {
     String path = grpcPaths.get(stream);
     if (path == null) {
       if (payload.length > 0) {
-        add(end, payload.length, stream, "DATA", ByteText.of(payload));
+        addMessage(frameEndOffset, payload.length, stream, "DATA", ByteText.of(payload));
       }
       return;
     }
@@ -154,12 +167,12 @@ final class Http2Decoder extends WireDecoder {
       }
       byte[] message = new byte[length];
       bytes.position(bytes.position() + GRPC_PREFIX_BYTES).get(message);
-      add(
-          end,
+      addMessage(
+          frameEndOffset,
           length,
           stream,
-          methodName(stream) + (client == null ? "" : " response"),
-          decoders.decodeGrpcMessage(path, client == null, message));
+          grpcMethodName(stream) + (requestDecoder == null ? "" : " response"),
+          decoders.decodeGrpcMessage(path, requestDecoder == null, message));
     }
     unfinished.put(stream, Arrays.copyOfRange(bytes.array(), bytes.position(), bytes.limit()));
   }

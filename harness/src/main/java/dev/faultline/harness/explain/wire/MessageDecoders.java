@@ -55,22 +55,24 @@ public final class MessageDecoders {
   }
 
   Optional<List<Decoded>> decodeStream(boolean isFromClient, byte[] data) {
-    return first(decoder ->
-        decoder.decodeStream(isFromClient, data).map(found -> checkOffsets(found, data)));
+    return decodeWithFirstMatch(decoder ->
+        decoder.decodeStream(isFromClient, data).map(found -> requireValidEndOffsets(found, data)));
   }
 
-  Optional<List<Decoded>> decodeHttpBody(String target, boolean isRequest, byte[] body) {
-    return first(decoder ->
-        decoder.decodeHttpBody(target, isRequest, body).map(found -> checkOffsets(found, body)));
+  Optional<List<Decoded>> decodeHttpBody(String requestTarget, boolean isRequest, byte[] body) {
+    return decodeWithFirstMatch(decoder ->
+        decoder
+            .decodeHttpBody(requestTarget, isRequest, body)
+            .map(found -> requireValidEndOffsets(found, body)));
   }
 
   /** Returns the fields of a gRPC message; by number if no decoder knows their names. */
   String decodeGrpcMessage(String path, boolean isRequest, byte[] message) {
-    return first(decoder -> decoder.decodeGrpcMessage(path, isRequest, message))
-        .orElseGet(() -> numberedFields(message));
+    return decodeWithFirstMatch(decoder -> decoder.decodeGrpcMessage(path, isRequest, message))
+        .orElseGet(() -> formatProtobufByFieldNumber(message));
   }
 
-  private static String numberedFields(byte[] message) {
+  private static String formatProtobufByFieldNumber(byte[] message) {
     try {
       return TextFormat.printer().shortDebugString(UnknownFieldSet.parseFrom(message));
     } catch (InvalidProtocolBufferException unused) {
@@ -78,7 +80,7 @@ public final class MessageDecoders {
     }
   }
 
-  private <T> Optional<T> first(Function<MessageDecoder, Optional<T>> decode) {
+  private <T> Optional<T> decodeWithFirstMatch(Function<MessageDecoder, Optional<T>> decode) {
     for (MessageDecoder decoder : decoders) {
       try {
         Optional<T> result = decode.apply(decoder);
@@ -95,7 +97,7 @@ public final class MessageDecoders {
     return Optional.empty();
   }
 
-  private static List<Decoded> checkOffsets(List<Decoded> messages, byte[] input) {
+  private static List<Decoded> requireValidEndOffsets(List<Decoded> messages, byte[] input) {
     int minEnd = 1;
     for (Decoded message : messages) {
       if (message.end() < minEnd || message.end() > input.length) {

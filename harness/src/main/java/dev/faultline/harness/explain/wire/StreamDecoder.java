@@ -20,7 +20,7 @@ final class StreamDecoder extends WireDecoder {
   boolean decodeNext() {
     for (MessageDecoder.Decoded message :
         decoders.decodeStream(isFromClient, data).orElse(List.of())) {
-      add(
+      addMessage(
           message.end(),
           message.sizeBytes(),
           WireMessage.UNPAIRED,

@@ -61,8 +61,8 @@ public abstract sealed class WireDecoder permits Http1Decoder, Http2Decoder, Str
     return new Direction(messages, position);
   }
 
-  final void add(int end, int sizeBytes, int exchange, String type, String details) {
+  final void addMessage(int endOffset, int sizeBytes, int exchangeId, String type, String details) {
     String text = ByteText.shorten((type + " " + details).strip());
-    messages.add(new WireMessage(end, sizeBytes, exchange, type, text));
+    messages.add(new WireMessage(endOffset, sizeBytes, exchangeId, type, text));
   }
 }

@@ -24,7 +24,7 @@ public final class AssertionPoller {
   /** Each execution of a test command can add a file, so long runs poll less often. */
   private static final int FILES_PER_INTERVAL = 500;
 
-  private final Map<String, Path> files;
+  private final Map<String, Path> assertionFilesByProgram;
   private final Scheduler scheduler;
   private final BlockingTasks blocking;
   private final Recorder recorder;
@@ -37,15 +37,16 @@ public final class AssertionPoller {
   /**
    * Creates a watcher that is not yet polling.
    *
-   * @param files the file to which each program appends its assertions, by program name
+   * @param assertionFilesByProgram the file to which each program appends its assertions, by
+   *     program name
    */
   public AssertionPoller(
-      Map<String, Path> files,
+      Map<String, Path> assertionFilesByProgram,
       Scheduler scheduler,
       BlockingTasks blocking,
       Recorder recorder,
       RunListener listener) {
-    this.files = files;
+    this.assertionFilesByProgram = assertionFilesByProgram;
     this.scheduler = scheduler;
     this.blocking = blocking;
     this.recorder = recorder;
@@ -54,7 +55,7 @@ public final class AssertionPoller {
 
   /** Reads the files now, and then periodically until {@link #end} is called. */
   public void begin() {
-    if (!files.isEmpty() && !isStopped) {
+    if (!assertionFilesByProgram.isEmpty() && !isStopped) {
       lastPoll = poll();
       lastPoll.whenComplete((unused, unused2) -> scheduler.after(intervalNanos(), this::begin));
     }
@@ -66,7 +67,7 @@ public final class AssertionPoller {
    */
   public CompletionStage<Void> end() {
     isStopped = true;
-    return files.isEmpty()
+    return assertionFilesByProgram.isEmpty()
         ? lastPoll
         : lastPoll
             .handle((unused, unused2) -> poll())
@@ -81,11 +82,14 @@ public final class AssertionPoller {
   private CompletionStage<Void> poll() {
     boolean isLast = isStopped;
     return blocking
-        .call(() -> isLast ? reader.readRemaining(files) : reader.readNew(files))
-        .thenAccept(this::record);
+        .call(() ->
+            isLast
+                ? reader.readRemaining(assertionFilesByProgram)
+                : reader.readNew(assertionFilesByProgram))
+        .thenAccept(this::recordAndReportFailures);
   }
 
-  private void record(List<Assertion> reports) {
+  private void recordAndReportFailures(List<Assertion> reports) {
     for (Assertion assertion : reports) {
       if (assertion.outcome() == Assertion.Outcome.SETUP_COMPLETE
           && (isFirstPoll || assertion.node().equals(CommandFiles.NAME))) {

@@ -45,7 +45,7 @@ final class ChaosHistory {
   private @Nullable WallClockAnchor clock;
   private long mainStartNanos;
   private long healStartNanos = Long.MAX_VALUE;
-  private long lastNanos;
+  private long lastEventNanos;
 
   private ChaosHistory(Path file, List<ChaosLog.ExternalFault> faults) {
     this.file = file;
@@ -59,17 +59,17 @@ final class ChaosHistory {
    */
   static void add(Path history, List<ChaosLog.ExternalFault> faults) throws IOException {
     ChaosHistory merger = new ChaosHistory(history, faults);
-    HistoryReader.scan(history, (unused, event, unused2) -> merger.scanEvent(event));
-    merger.write();
+    HistoryReader.scan(history, (unused, event, unused2) -> merger.noteClockAndPhaseTimes(event));
+    merger.rewriteWithExternalFaults();
   }
 
-  private void scanEvent(Event event) {
-    lastNanos = event.timeNanos();
+  private void noteClockAndPhaseTimes(Event event) {
+    lastEventNanos = event.timeNanos();
     if (event.isNemesis()) {
       clock = NemesisEvents.clockIn(event).orElse(clock);
       switch (Members.text(event.value(), "phase")) {
-        case Phase.MAIN -> mainStartNanos = lastNanos;
-        case Phase.HEAL -> healStartNanos = lastNanos;
+        case Phase.MAIN -> mainStartNanos = lastEventNanos;
+        case Phase.HEAL -> healStartNanos = lastEventNanos;
         default -> {
           // Other phases do not delimit the clients' main phase.
         }
@@ -77,7 +77,7 @@ final class ChaosHistory {
     }
   }
 
-  private void write() throws IOException {
+  private void rewriteWithExternalFaults() throws IOException {
     WallClockAnchor wall = clock;
     if (wall == null) {
       throw new IOException(file + " does not record the wall-clock time at which the run started");
@@ -101,7 +101,7 @@ final class ChaosHistory {
             while (!events.isEmpty() && events.element().timeNanos() < event.timeNanos()) {
               HistoryLines.append(line, index[0]++, events.remove());
             }
-            HistoryLines.append(line, index[0]++, withPlanned(event, planned));
+            HistoryLines.append(line, index[0]++, withExternalFaultKinds(event, planned));
             out.append(line);
             line.setLength(0);
           });
@@ -123,15 +123,15 @@ final class ChaosHistory {
     for (ChaosLog.ExternalFault fault : faults) {
       long begin = Math.max(wall.nanosAt(fault.begin()), wall.nanos());
       long end = wall.nanosAt(fault.end());
-      if (begin > lastNanos || end < wall.nanos()) {
+      if (begin > lastEventNanos || end < wall.nanos()) {
         continue;
       }
       if (begin < healStartNanos && end > mainStartNanos) {
         planned.add(fault.fault());
       }
-      Json.Obj value = value("x" + ++number, fault);
+      Json.Obj value = toEventValue("x" + ++number, fault);
       events.add(NemesisEvents.event(begin, "start", value));
-      if (end <= lastNanos) {
+      if (end <= lastEventNanos) {
         events.add(NemesisEvents.event(Math.max(begin, end), "stop", value));
       }
     }
@@ -139,7 +139,7 @@ final class ChaosHistory {
     return new ArrayDeque<>(events);
   }
 
-  private static Json.Obj value(String id, ChaosLog.ExternalFault fault) {
+  private static Json.Obj toEventValue(String id, ChaosLog.ExternalFault fault) {
     Map<String, Json> value = new LinkedHashMap<>();
     value.put("id", Json.of(id));
     value.put("fault", Json.of(fault.fault()));
@@ -150,7 +150,7 @@ final class ChaosHistory {
     return new Json.Obj(value);
   }
 
-  private static Event withPlanned(Event event, Set<String> kinds) {
+  private static Event withExternalFaultKinds(Event event, Set<String> kinds) {
     return event.isNemesis()
             && event.value() instanceof Json.Obj value
             && Members.text(value, "phase").equals(Phase.MAIN)

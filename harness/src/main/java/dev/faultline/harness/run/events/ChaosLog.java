@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
 record ChaosLog(List<ExternalFault> faults, List<String> errors) {
 
   private static final Pattern FAULT_NAME = Pattern.compile("[\\p{L}\\p{N}_][\\p{L}\\p{N}_.:/-]*");
-  private static final Pattern SECONDS = Pattern.compile("\\d+(\\.\\d+)?");
+  private static final Pattern EPOCH_SECONDS_PATTERN = Pattern.compile("\\d+(\\.\\d+)?");
   private static final Splitter WHITESPACE = Splitter.onPattern("\\s+").omitEmptyStrings();
 
   /** Exclusive upper bound for a Unix time in seconds. Larger values are probably milliseconds. */
@@ -53,7 +53,7 @@ record ChaosLog(List<ExternalFault> faults, List<String> errors) {
   }
 
   static ChaosLog parse(String text, String fileName, Map<String, String> nodeAliases) {
-    Map<FaultKey, Instant> startTimes = new LinkedHashMap<>();
+    Map<FaultKey, Instant> openFaultStartTimes = new LinkedHashMap<>();
     List<ExternalFault> faults = new ArrayList<>();
     List<String> errors = new ArrayList<>();
     List<String> lines = text.lines().toList();
@@ -62,7 +62,7 @@ record ChaosLog(List<ExternalFault> faults, List<String> errors) {
       boolean isPartialLine = i == lines.size() - 1 && !text.endsWith("\n");
       try {
         if (!fields.isEmpty()) {
-          parseLine(fields, nodeAliases, startTimes, faults);
+          parseLine(fields, nodeAliases, openFaultStartTimes, faults);
         }
       } catch (IllegalArgumentException e) {
         if (!isPartialLine) { // An unterminated last line is still being written.
@@ -70,7 +70,7 @@ record ChaosLog(List<ExternalFault> faults, List<String> errors) {
         }
       }
     }
-    startTimes.forEach((key, start) ->
+    openFaultStartTimes.forEach((key, start) ->
         faults.add(new ExternalFault(key.fault(), key.nodes(), start, Instant.MAX)));
     return new ChaosLog(List.copyOf(faults), List.copyOf(errors));
   }
@@ -78,8 +78,8 @@ record ChaosLog(List<ExternalFault> faults, List<String> errors) {
   private static void parseLine(
       List<String> fields,
       Map<String, String> nodeAliases,
-      Map<FaultKey, Instant> startTimes,
-      List<ExternalFault> faults) {
+      Map<FaultKey, Instant> openFaultStartTimes,
+      List<ExternalFault> endedFaults) {
     if (fields.size() < 3 || fields.size() > 4) {
       throw new IllegalArgumentException(
           "invalid line '%s'; expected a time, a fault name, the nodes, and 'begin' or 'end'"
@@ -93,10 +93,10 @@ record ChaosLog(List<ExternalFault> faults, List<String> errors) {
         new FaultKey(
             fields.get(1), fields.size() == 3 ? List.of() : nodes(fields.get(2), nodeAliases));
     switch (fields.getLast()) {
-      case "begin" -> startTimes.putIfAbsent(key, time);
+      case "begin" -> openFaultStartTimes.putIfAbsent(key, time);
       case "end" -> {
-        Instant start = startTimes.remove(key);
-        faults.add(
+        Instant start = openFaultStartTimes.remove(key);
+        endedFaults.add(
             new ExternalFault(key.fault(), key.nodes(), start == null ? Instant.MIN : start, time));
       }
       default ->
@@ -106,7 +106,7 @@ record ChaosLog(List<ExternalFault> faults, List<String> errors) {
   }
 
   private static Instant parseTime(String field) {
-    if (SECONDS.matcher(field).matches()) {
+    if (EPOCH_SECONDS_PATTERN.matcher(field).matches()) {
       BigDecimal seconds = new BigDecimal(field);
       if (seconds.longValue() >= MAX_EPOCH_SECOND) {
         throw new IllegalArgumentException("'" + field + "' is not a valid Unix time in seconds");
@@ -124,6 +124,7 @@ record ChaosLog(List<ExternalFault> faults, List<String> errors) {
     }
   }
 
+  /** Parses comma-separated names, and returns the distinct nodes that they denote. */
   private static List<String> nodes(String field, Map<String, String> nodeAliases) {
     Set<String> nodes = new LinkedHashSet<>();
     for (String name : Splitter.on(',').omitEmptyStrings().split(field)) {

@@ -26,7 +26,7 @@ public final class ChaosSource implements AutoCloseable {
   private final Optional<String> command;
   private final Path output;
   private final RunLedger ledger;
-  private @Nullable BackgroundCommand running;
+  private @Nullable BackgroundCommand runningCommand;
 
   public ChaosSource(Scenario scenario, RunDirectory directory, RunLedger ledger) {
     this.command = scenario.chaos().command();
@@ -54,8 +54,10 @@ public final class ChaosSource implements AutoCloseable {
         .ifPresent(file -> check(scenario, file));
   }
 
+  /** Rejects a chaos file that cannot be read or contains malformed lines. */
   public static void check(Scenario scenario, Path file) {
-    List<String> errors = read(file, ChaosSettings.nodeAliases(scenario.cluster())).errors();
+    List<String> errors =
+        readCollectingErrors(file, ChaosSettings.nodeAliases(scenario.cluster())).errors();
     if (!errors.isEmpty()) {
       throw new UserError(ChaosSettings.CHAOS_FILE.word(), errors.getFirst());
     }
@@ -64,14 +66,14 @@ public final class ChaosSource implements AutoCloseable {
   /** Starts the command, if there is one, and captures its output. */
   public void begin() throws IOException {
     if (command.isPresent()) {
-      running = BackgroundCommand.start(command.get(), output, ledger);
+      runningCommand = BackgroundCommand.start(command.get(), output, ledger);
     }
   }
 
   @Override
   public void close() {
-    if (running != null) {
-      running.close();
+    if (runningCommand != null) {
+      runningCommand.close();
     }
   }
 
@@ -95,11 +97,11 @@ public final class ChaosSource implements AutoCloseable {
    */
   public static List<String> add(RunDirectory directory, Scenario scenario, List<Path> files)
       throws IOException {
-    Map<String, String> names = ChaosSettings.nodeAliases(scenario.cluster());
+    Map<String, String> nodeAliases = ChaosSettings.nodeAliases(scenario.cluster());
     List<ChaosLog.ExternalFault> faults = new ArrayList<>();
     List<String> errors = new ArrayList<>();
     for (Path file : files) {
-      ChaosLog log = read(file, names);
+      ChaosLog log = readCollectingErrors(file, nodeAliases);
       faults.addAll(log.faults());
       errors.addAll(log.errors());
     }
@@ -107,9 +109,9 @@ public final class ChaosSource implements AutoCloseable {
     return errors;
   }
 
-  private static ChaosLog read(Path file, Map<String, String> names) {
+  private static ChaosLog readCollectingErrors(Path file, Map<String, String> nodeAliases) {
     try {
-      return ChaosLog.read(file, names);
+      return ChaosLog.read(file, nodeAliases);
     } catch (NoSuchFileException unused) {
       return new ChaosLog(List.of(), List.of(TextFile.notFoundMessage(file)));
     } catch (IOException e) {

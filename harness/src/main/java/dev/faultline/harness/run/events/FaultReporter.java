@@ -57,10 +57,10 @@ public final class FaultReporter implements FaultLog {
   private final Consumer<String> console;
   private final Listener listener;
   private final Roles roles;
-  private final HaltedNodes halted = new HaltedNodes();
-  private final Map<String, String> active = new LinkedHashMap<>();
+  private final HaltedNodes haltedNodeCheck = new HaltedNodes();
+  private final Map<String, String> activeLabelsById = new LinkedHashMap<>();
   private final Map<String, Long> appliedNanosById = new HashMap<>();
-  private final Set<String> maintenance = new HashSet<>();
+  private final Set<String> maintenanceStepIds = new HashSet<>();
   private Optional<String> failedInjection = Optional.empty();
   private Optional<String> failedRemoval = Optional.empty();
 
@@ -79,13 +79,13 @@ public final class FaultReporter implements FaultLog {
     this.listener = listener;
   }
 
-  public String describeActive() {
-    return String.join(", ", active.values());
+  public String describeActiveFaults() {
+    return String.join(", ", activeLabelsById.values());
   }
 
   /** Checks the active kills and pauses against an operation that needed its node to respond. */
   public void observe(FinishedOperation finished) {
-    halted.observe(finished);
+    haltedNodeCheck.countResponseFromHaltedNode(finished);
   }
 
   /** Describes the first fault that could not be removed, if any. */
@@ -116,7 +116,7 @@ public final class FaultReporter implements FaultLog {
 
   @Override
   public void removing(String id) {
-    halted.removing(id);
+    haltedNodeCheck.removing(id);
   }
 
   @Override
@@ -125,42 +125,42 @@ public final class FaultReporter implements FaultLog {
       ledger.accept("fault " + fault);
       listener.injecting();
     }
-    halted.started(fault);
-    active.put(fault.id(), label(fault));
-    record("start", describe(fault));
+    haltedNodeCheck.onFaultStarted(fault);
+    activeLabelsById.put(fault.id(), label(fault));
+    recordNemesisEvent("start", toEventValue(fault));
     console.accept(
-        maintenance.contains(fault.id())
-            ? "maintenance started: " + operation(fault)
+        maintenanceStepIds.contains(fault.id())
+            ? "maintenance started: " + describeMaintenance(fault)
             : "fault injected: " + label(fault));
   }
 
   @Override
   public void markMaintenance(String id) {
-    maintenance.add(id);
+    maintenanceStepIds.add(id);
   }
 
-  private static String operation(FaultRecord fault) {
+  private static String describeMaintenance(FaultRecord fault) {
     return fault.fault().kind().label() + " on " + String.join(",", fault.targets());
   }
 
   @Override
   public void applied(String id) {
     appliedNanosById.put(id, scheduler.nowNanos());
-    halted.applied(id, scheduler.nowNanos());
+    haltedNodeCheck.applied(id, scheduler.nowNanos());
   }
 
   @Override
   public void stopped(FaultRecord probed) {
-    FaultRecord fault = halted.stopped(probed, scheduler.nowNanos());
-    active.remove(fault.id());
-    Json.Obj value = describe(fault);
-    record(
+    FaultRecord fault = haltedNodeCheck.stopped(probed, scheduler.nowNanos());
+    activeLabelsById.remove(fault.id());
+    Json.Obj value = toEventValue(fault);
+    recordNemesisEvent(
         "stop",
         fault.equals(probed) ? value : value.with(FaultWindows.KEPT_ANSWERING, Json.of(true)));
     console.accept(
-        maintenance.remove(fault.id())
-            ? "maintenance ended: " + operation(fault) + reason(fault)
-            : outcome(fault));
+        maintenanceStepIds.remove(fault.id())
+            ? "maintenance ended: " + describeMaintenance(fault) + detailSuffix(fault)
+            : endMessage(fault));
   }
 
   @Override
@@ -189,11 +189,11 @@ public final class FaultReporter implements FaultLog {
     console.accept("fault " + message);
   }
 
-  private void record(String f, Json.Obj value) {
-    recorder.record(NemesisEvents.event(scheduler.nowNanos(), f, value));
+  private void recordNemesisEvent(String function, Json.Obj value) {
+    recorder.record(NemesisEvents.event(scheduler.nowNanos(), function, value));
   }
 
-  private Json.Obj describe(FaultRecord fault) {
+  private Json.Obj toEventValue(FaultRecord fault) {
     Map<String, Json> value = new LinkedHashMap<>();
     value.put("id", Json.of(fault.id()));
     value.put("fault", Json.of(fault.fault().kind().label()));
@@ -218,12 +218,12 @@ public final class FaultReporter implements FaultLog {
         + (description.isEmpty() ? "" : " (" + description + ")");
   }
 
-  private static boolean hitCall(FaultRecord fault) {
+  private static boolean isEffectiveCallFault(FaultRecord fault) {
     return fault.fault().kind().isCallFault() && fault.effect() == Effect.EFFECTIVE;
   }
 
-  private static String outcome(FaultRecord fault) {
-    if (hitCall(fault)) {
+  private static String endMessage(FaultRecord fault) {
+    if (isEffectiveCallFault(fault)) {
       return "fault ended: " + fault.detail();
     }
     if (fault.effect() == Effect.EFFECTIVE && fault.fault().action() instanceof ChangeAndRestart) {
@@ -231,16 +231,16 @@ public final class FaultReporter implements FaultLog {
     }
     return fault.effect() == Effect.EFFECTIVE
         ? "fault healed: " + label(fault)
-        : "fault ended: " + label(fault) + ", " + fault.effect().label() + reason(fault);
+        : "fault ended: " + label(fault) + ", " + fault.effect().label() + detailSuffix(fault);
   }
 
-  private static String reason(FaultRecord fault) {
+  private static String detailSuffix(FaultRecord fault) {
     return fault.detail().isEmpty() ? "" : " (" + fault.detail() + ")";
   }
 
   /** Returns the nodes at the other end of a fault's links; empty if that is any node. */
   private List<String> peers(FaultRecord fault) {
-    if (fault.fault().target().isEmpty() || hitCall(fault)) {
+    if (fault.fault().target().isEmpty() || isEffectiveCallFault(fault)) {
       return List.of();
     }
     FaultScope scope = FaultScope.of(fault.fault().spec(), roles);
@@ -255,11 +255,11 @@ public final class FaultReporter implements FaultLog {
   private FaultAttributes attributes(FaultRecord record) {
     Fault fault = record.fault();
     Failpoint failpoint = fault.failpoint();
-    boolean awaitsCall = fault.kind().isCallFault() && !hitCall(record);
+    boolean awaitsCall = fault.kind().isCallFault() && !isEffectiveCallFault(record);
     return new FaultAttributes(
         fault.variant().label(),
         peers(record),
-        hitCall(record) ? record.detail() : fault.action().description(),
+        isEffectiveCallFault(record) ? record.detail() : fault.action().description(),
         fault.action().restartsTargets(),
         fault.action().killsTargets() && !awaitsCall,
         fault.kind() instanceof CustomFault,

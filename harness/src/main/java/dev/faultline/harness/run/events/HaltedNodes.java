@@ -28,7 +28,7 @@ final class HaltedNodes {
   private static final class Halt {
     final List<String> targets;
     final boolean isKillOrPause;
-    final Map<String, Integer> responseCounts = new TreeMap<>();
+    final Map<String, Integer> responsesWhileHaltedByNode = new TreeMap<>();
 
     /** Whether its targets must be silent. Not while it is being injected or removed. */
     boolean expectsSilence;
@@ -39,7 +39,7 @@ final class HaltedNodes {
     }
   }
 
-  private final Map<String, Halt> active = new LinkedHashMap<>();
+  private final Map<String, Halt> activeHaltsByFaultId = new LinkedHashMap<>();
 
   /**
    * When a fault was last injected or removed on each node. The node may have run just before: a
@@ -47,18 +47,18 @@ final class HaltedNodes {
    */
   private final Map<String, Long> changedNanos = new HashMap<>();
 
-  void started(FaultRecord fault) {
+  void onFaultStarted(FaultRecord fault) {
     FaultAction action = fault.fault().action();
     boolean halts =
         action instanceof FaultAction.Halt && action.condition() != NodeCondition.ABSENT;
     if (fault.effect() == Effect.PENDING && (halts || action.mayRestartTargets())) {
-      active.put(fault.id(), new Halt(fault.targets(), halts));
+      activeHaltsByFaultId.put(fault.id(), new Halt(fault.targets(), halts));
     }
   }
 
   /** Starts counting the operations that are invoked after {@code nowNanos}. */
   void applied(String id, long nowNanos) {
-    Halt halt = active.get(id);
+    Halt halt = activeHaltsByFaultId.get(id);
     if (halt != null) {
       halt.expectsSilence = halt.isKillOrPause;
       halt.targets.forEach(node -> changedNanos.put(node, nowNanos));
@@ -67,22 +67,26 @@ final class HaltedNodes {
 
   /** Stops counting, because the nodes are about to be restarted or resumed. */
   void removing(String id) {
-    Halt halt = active.get(id);
+    Halt halt = activeHaltsByFaultId.get(id);
     if (halt != null) {
       halt.expectsSilence = false;
     }
   }
 
-  void observe(FinishedOperation finished) {
-    if (active.isEmpty() || !finished.wasServed() || !needsServer(finished.operation())) {
+  void countResponseFromHaltedNode(FinishedOperation finished) {
+    if (activeHaltsByFaultId.isEmpty()
+        || !finished.wasServed()
+        || !needsServer(finished.operation())) {
       return;
     }
     for (String node : new TreeSet<>(List.of(finished.node(), finished.finalNode()))) {
       List<Halt> halts =
-          active.values().stream().filter(halt -> halt.targets.contains(node)).toList();
+          activeHaltsByFaultId.values().stream()
+              .filter(halt -> halt.targets.contains(node))
+              .toList();
       if (halts.stream().allMatch(halt -> halt.expectsSilence)
           && finished.invokedNanos() > changedNanos.getOrDefault(node, Long.MAX_VALUE)) {
-        halts.forEach(halt -> halt.responseCounts.merge(node, 1, Integer::sum));
+        halts.forEach(halt -> halt.responsesWhileHaltedByNode.merge(node, 1, Integer::sum));
       }
     }
   }
@@ -96,19 +100,19 @@ final class HaltedNodes {
 
   /** Returns {@code fault}, marked as ineffective if one of its targets kept answering. */
   FaultRecord stopped(FaultRecord fault, long nowNanos) {
-    Halt halt = active.remove(fault.id());
+    Halt halt = activeHaltsByFaultId.remove(fault.id());
     if (halt == null) {
       return fault;
     }
     halt.targets.forEach(node -> changedNanos.put(node, nowNanos));
-    if (halt.responseCounts.isEmpty()) {
+    if (halt.responsesWhileHaltedByNode.isEmpty()) {
       return fault;
     }
     return fault.with(
         Effect.INEFFECTIVE,
         "%s while %s; the server probably runs outside the node's process tree"
             .formatted(
-                halt.responseCounts.entrySet().stream()
+                halt.responsesWhileHaltedByNode.entrySet().stream()
                     .map(node ->
                         node.getKey() + " answered " + Plurals.of(node.getValue(), "operation"))
                     .collect(Collectors.joining(" and ")),

@@ -26,8 +26,8 @@ public final class NemesisEvents {
   /** The phase that marks a run as stopped early. */
   public static final String STOPPED = "stopped";
 
-  private static final String CLOCK = "clock";
-  private static final String WALL = "wall";
+  private static final String CLOCK_FUNCTION = "clock";
+  private static final String WALL_TIME_MEMBER = "wall";
 
   private NemesisEvents() {}
 
@@ -64,7 +64,9 @@ public final class NemesisEvents {
   /** Returns an event that maps a time in the history to wall-clock time. */
   public static Event clock(WallClockAnchor reading) {
     return event(
-        reading.nanos(), CLOCK, new Json.Obj(Map.of(WALL, Json.of(reading.wall().toString()))));
+        reading.nanos(),
+        CLOCK_FUNCTION,
+        new Json.Obj(Map.of(WALL_TIME_MEMBER, Json.of(reading.wall().toString()))));
   }
 
   /**
@@ -88,9 +90,9 @@ public final class NemesisEvents {
    */
   public static Optional<WallClockAnchor> clockIn(Event event) {
     return event.isNemesis()
-            && event.f().equals(CLOCK)
+            && event.f().equals(CLOCK_FUNCTION)
             && event.value() instanceof Json.Obj(Map<String, Json> members)
-            && members.get(WALL) instanceof Json.Text(String wall)
+            && members.get(WALL_TIME_MEMBER) instanceof Json.Text(String wall)
         ? Optional.of(new WallClockAnchor(Instant.parse(wall), event.timeNanos()))
         : Optional.empty();
   }
@@ -141,6 +143,7 @@ public final class NemesisEvents {
     return phase(timeNanos, phaseValue(phase));
   }
 
+  /** Returns the event for a node that was observed to be the leader of {@code term}. */
   public static Event leader(long timeNanos, String node, long term) {
     return phase(
         timeNanos, phaseValue("leader").with("node", Json.of(node)).with("term", Json.of(term)));
@@ -225,7 +228,8 @@ public final class NemesisEvents {
     return event(timeNanos, "phase", value);
   }
 
-  public static Event event(long timeNanos, String f, Json value) {
-    return new Event(timeNanos, Event.NEMESIS, EventType.INFO, f, null, value, null, null, null);
+  public static Event event(long timeNanos, String function, Json value) {
+    return new Event(
+        timeNanos, Event.NEMESIS, EventType.INFO, function, null, value, null, null, null);
   }
 }

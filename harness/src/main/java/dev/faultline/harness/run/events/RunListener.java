@@ -26,6 +26,7 @@ public interface RunListener {
   /** Called a few times per second with the current status of the run. */
   default void progress(Progress progress) {}
 
+  /** Called when the progress display is to be cleared. May be called more than once per run. */
   default void ended() {}
 
   /**

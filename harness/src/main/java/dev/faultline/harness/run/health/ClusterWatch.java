@@ -53,7 +53,7 @@ public final class ClusterWatch {
   private final Scheduler scheduler;
   private final ManagedCluster cluster;
   private final List<String> clientNodes;
-  private final Map<String, NodeStatus> claimedLeaders = new HashMap<>();
+  private final Map<String, NodeStatus> leadershipClaimsByNode = new HashMap<>();
   private Optional<NodeStatus> leader = Optional.empty();
   private boolean watching;
   private boolean lacksTerms;
@@ -112,7 +112,7 @@ public final class ClusterWatch {
   /**
    * Polls with {@code poll} until {@code unmetCondition} returns an empty string for the result,
    * and completes with that result. After {@code timeout} has elapsed, fails with a {@link
-   * TimeoutException} whose message is the last complaint.
+   * TimeoutException} whose message is the last unmet condition.
    */
   public <V> CompletionStage<V> until(
       Supplier<CompletionStage<V>> poll, Duration timeout, Function<V, String> unmetCondition) {
@@ -125,7 +125,7 @@ public final class ClusterWatch {
   private <V> void pollUntil(
       Supplier<CompletionStage<V>> poll,
       long deadlineNanos,
-      int polls,
+      int pollNumber,
       Function<V, String> unmetCondition,
       CompletableFuture<V> satisfied) {
     poll.get()
@@ -135,12 +135,12 @@ public final class ClusterWatch {
             satisfied.complete(view);
           } else if (abandonReason != null) {
             satisfied.completeExceptionally(new CancellationException(abandonReason));
-          } else if (scheduler.nowNanos() >= deadlineNanos && polls >= MIN_POLLS) {
+          } else if (scheduler.nowNanos() >= deadlineNanos && pollNumber >= MIN_POLLS) {
             satisfied.completeExceptionally(new TimeoutException(unmet));
           } else {
             scheduler.after(
                 POLL_INTERVAL.toNanos(),
-                () -> pollUntil(poll, deadlineNanos, polls + 1, unmetCondition, satisfied));
+                () -> pollUntil(poll, deadlineNanos, pollNumber + 1, unmetCondition, satisfied));
           }
         })
         .exceptionally(defect -> {
@@ -212,62 +212,65 @@ public final class ClusterWatch {
   /**
    * Starts polling for leader changes.
    *
-   * @param onChange receives each new leader
-   * @param onEnd receives a leader's first observed status once it no longer claims leadership. A
-   *     partitioned leader may keep claiming it long after another was elected.
+   * @param onNewLeader receives each new leader
+   * @param onStepDown receives a leader's first observed status once it no longer claims
+   *     leadership. A partitioned leader may keep claiming it long after another was elected.
    */
-  public void watchLeader(Consumer<NodeStatus> onChange, Consumer<NodeStatus> onEnd) {
+  public void watchLeader(Consumer<NodeStatus> onNewLeader, Consumer<NodeStatus> onStepDown) {
     watching = true;
-    watchOnce(onChange, onEnd);
+    pollLeaderAndReschedule(onNewLeader, onStepDown);
   }
 
-  private void watchOnce(Consumer<NodeStatus> onChange, Consumer<NodeStatus> onEnd) {
+  private void pollLeaderAndReschedule(
+      Consumer<NodeStatus> onNewLeader, Consumer<NodeStatus> onStepDown) {
     if (!watching) {
       return;
     }
     pollStatus()
         .whenComplete((view, unused) -> {
-          view.statuses().forEach(status -> detectStepDown(status, onEnd));
-          view.leader().ifPresent(found -> detectLeaderChange(found, view, onChange));
-          scheduler.after(POLL_INTERVAL.toNanos(), () -> watchOnce(onChange, onEnd));
+          view.statuses().forEach(status -> detectStepDown(status, onStepDown));
+          view.leader()
+              .ifPresent(observedLeader -> detectLeaderChange(observedLeader, view, onNewLeader));
+          scheduler.after(
+              POLL_INTERVAL.toNanos(), () -> pollLeaderAndReschedule(onNewLeader, onStepDown));
         });
   }
 
-  private void detectStepDown(NodeStatus status, Consumer<NodeStatus> onEnd) {
-    NodeStatus earlierClaim = claimedLeaders.get(status.node());
+  private void detectStepDown(NodeStatus status, Consumer<NodeStatus> onStepDown) {
+    NodeStatus earlierClaim = leadershipClaimsByNode.get(status.node());
     if (watching
         && earlierClaim != null
         && !(status.claimsLeadership() && status.term() == earlierClaim.term())) {
-      claimedLeaders.remove(status.node());
-      onEnd.accept(earlierClaim);
+      leadershipClaimsByNode.remove(status.node());
+      onStepDown.accept(earlierClaim);
     }
   }
 
   private void detectLeaderChange(
-      NodeStatus found, ClusterView view, Consumer<NodeStatus> onChange) {
-    if (leader.isPresent() && !supersedes(found, leader.get(), view)) {
+      NodeStatus observedLeader, ClusterView view, Consumer<NodeStatus> onNewLeader) {
+    if (leader.isPresent() && !supersedes(observedLeader, leader.get(), view)) {
       return; // The same leader, or a stale one that does not yet know that it was replaced.
     }
-    lacksTerms = leader.isPresent() && leader.get().term() == found.term();
-    leader = Optional.of(found);
+    lacksTerms = leader.isPresent() && leader.get().term() == observedLeader.term();
+    leader = Optional.of(observedLeader);
     if (watching) {
-      claimedLeaders.put(found.node(), found);
-      onChange.accept(found);
+      leadershipClaimsByNode.put(observedLeader.node(), observedLeader);
+      onNewLeader.accept(observedLeader);
     }
   }
 
   /**
-   * Returns whether {@code found} replaces {@code last} as leader. In a system without terms, it
-   * does so once {@code last} no longer claims leadership.
+   * Returns whether {@code observedLeader} replaces {@code last} as leader. In a system without
+   * terms, it does so once {@code last} no longer claims leadership.
    *
    * <p>In a system with terms, a second leader of the same term is ignored until it reports a later
    * one. etcd reports the term of the last entry that it applied, so a new leader shows its
    * predecessor's term until its own first entry is committed.
    */
-  private static boolean supersedes(NodeStatus found, NodeStatus last, ClusterView view) {
-    return found.term() > last.term()
-        || (found.term() == last.term()
-            && found.term() <= MAX_PLACEHOLDER_TERM
+  private static boolean supersedes(NodeStatus observedLeader, NodeStatus last, ClusterView view) {
+    return observedLeader.term() > last.term()
+        || (observedLeader.term() == last.term()
+            && observedLeader.term() <= MAX_PLACEHOLDER_TERM
             && view.statuses().stream()
                 .filter(NodeStatus::claimsLeadership)
                 .noneMatch(status -> status.node().equals(last.node())));
@@ -322,7 +325,7 @@ public final class ClusterWatch {
       return statuses.stream().mapToLong(NodeStatus::commitIndex).max().orElse(0);
     }
 
-    private List<NodeStatus> notFollowing() {
+    private List<NodeStatus> statusesNotFollowingLeader() {
       String leaderName = leader().map(NodeStatus::node).orElse("");
       return statuses.stream()
           .filter(status ->
@@ -345,11 +348,12 @@ public final class ClusterWatch {
       }
       if (leader().isEmpty()) {
         missing.add("no node leads");
-      } else if (!notFollowing().isEmpty()) {
+      } else if (!statusesNotFollowingLeader().isEmpty()) {
         missing.add(
             leader().get().node()
                 + " leads, but not for "
-                + String.join(", ", notFollowing().stream().map(NodeStatus::node).toList()));
+                + String.join(
+                    ", ", statusesNotFollowingLeader().stream().map(NodeStatus::node).toList()));
       }
       statuses.stream()
           .filter(status -> status.appliedIndex() < index)

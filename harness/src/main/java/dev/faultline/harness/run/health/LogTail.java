@@ -49,11 +49,11 @@ public record LogTail(String location, Optional<String> cause, List<String> tail
   public static LogTail of(String location, List<String> lines) {
     return new LogTail(
         location,
-        firstCause(lines),
+        causeOfFirstFailure(lines),
         lines.subList(Math.max(0, lines.size() - MAX_LINES), lines.size()));
   }
 
-  private static Optional<String> firstCause(List<String> lines) {
+  private static Optional<String> causeOfFirstFailure(List<String> lines) {
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i);
 
@@ -103,7 +103,7 @@ public record LogTail(String location, Optional<String> cause, List<String> tail
     return containsText("address already in use");
   }
 
-  private boolean containsText(String text) {
-    return tail.stream().anyMatch(line -> line.toLowerCase(Locale.ROOT).contains(text));
+  private boolean containsText(String lowerCaseText) {
+    return tail.stream().anyMatch(line -> line.toLowerCase(Locale.ROOT).contains(lowerCaseText));
   }
 }

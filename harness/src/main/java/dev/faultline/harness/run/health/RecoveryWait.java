@@ -60,7 +60,7 @@ public final class RecoveryWait {
   private final ClientFactory clients;
   private final ClusterWatch watch;
   private final Duration probeTimeout;
-  private final Operation fallback;
+  private final Operation fallbackProbe;
   private final ServiceBaseline baseline;
 
   /** The nodes on which the probe succeeded when the run began. */
@@ -86,16 +86,16 @@ public final class RecoveryWait {
   /**
    * Creates a recovery check.
    *
-   * @param fallback the probe operation for a system that supports neither writes nor messages; a
-   *     read if empty
+   * @param fallbackProbe the probe operation for a system that supports neither writes nor
+   *     messages; a read if empty
    */
   public RecoveryWait(
       Cluster cluster,
       ClientFactory clients,
       ClusterWatch watch,
       Duration probeTimeout,
-      Optional<Operation> fallback) {
-    this.fallback = fallback.orElse(READ);
+      Optional<Operation> fallbackProbe) {
+    this.fallbackProbe = fallbackProbe.orElse(READ);
     this.cluster = cluster;
     this.nodes = cluster.roles().clientNodes();
     this.clients = clients;
@@ -109,16 +109,17 @@ public final class RecoveryWait {
     if (reportsStatus()) {
       return CompletableFuture.completedFuture(null);
     }
-    if (usesHealthChecks()) { // Every node has passed its health check during startup.
+    if (probesByHealthCheckOnly()) { // Every node has passed its health check during startup.
       baseline.observe(nodes, ServiceLevel.READS);
     }
     Operation probe = nextProbe();
     return probe(nodes, probe)
         .thenAccept(results -> {
           ServiceLevel level = ServiceLevel.requiredBy(probe);
-          probeWorksOn.addAll(nodesWith(level, results));
+          probeWorksOn.addAll(nodesServingAtLeast(level, results));
           baseline.observe(probeWorksOn, level);
-          baseline.observe(nodesWith(ServiceLevel.RESPONDS, results), ServiceLevel.RESPONDS);
+          baseline.observe(
+              nodesServingAtLeast(ServiceLevel.RESPONDS, results), ServiceLevel.RESPONDS);
         });
   }
 
@@ -146,7 +147,7 @@ public final class RecoveryWait {
     return cluster.capabilities().contains(Capability.LEADER);
   }
 
-  private boolean usesHealthChecks() {
+  private boolean probesByHealthCheckOnly() {
     return clients.supports().isEmpty();
   }
 
@@ -184,16 +185,16 @@ public final class RecoveryWait {
     return nodes.stream().filter(node -> !damaged.contains(node)).toList();
   }
 
-  private CompletionStage<ClusterView> pollStatus() {
+  private CompletionStage<ClusterView> pollUndamagedStatus() {
     return watch.pollStatus().thenApply(view -> view.without(damaged));
   }
 
   private CompletionStage<?> untilCaughtUp(Duration timeout) {
-    return pollStatus()
+    return pollUndamagedStatus()
         .thenCompose(atHeal -> {
           long target = Math.max(atHeal.highestCommit(), 1);
           return watch.until(
-              this::pollStatus,
+              this::pollUndamagedStatus,
               timeout,
               view -> {
                 inconclusiveReason =
@@ -203,10 +204,12 @@ public final class RecoveryWait {
         })
         .thenCompose(view ->
             view.leader().orElseThrow().reportsAppliedIndex()
-                    || !(usesHealthChecks() || isSupported(probeOperation()))
+                    || !(probesByHealthCheckOnly() || isSupported(probeOperation()))
                 ? CompletableFuture.<Map<String, ProbeResult>>completedFuture(null)
                 : watch.until(
-                    this::probeLeader, timeout, results -> describe(failed(results), results)));
+                    this::probeLeader,
+                    timeout,
+                    results -> describe(nodesWithFailedProbe(results), results)));
   }
 
   /**
@@ -214,7 +217,7 @@ public final class RecoveryWait {
    * leader may reject writes.
    */
   private CompletionStage<Map<String, ProbeResult>> probeLeader() {
-    return pollStatus()
+    return pollUndamagedStatus()
         .thenCompose(view ->
             probe(view.leader().map(NodeStatus::node).map(List::of).orElse(nodes), nextProbe()));
   }
@@ -233,11 +236,11 @@ public final class RecoveryWait {
                   node, (unused, probeResult) -> withLevelAtLeast(probeResult, level));
             }
           });
-          List<String> failed = failed(first);
+          List<String> failed = nodesWithFailedProbe(first);
           if (failed.isEmpty()
               || probe.isReadOnly()
               || !isSupported(READ)
-              || hasTooFewAt(ServiceLevel.WRITES, results)) {
+              || tooFewNodesServeAt(ServiceLevel.WRITES, results)) {
             return CompletableFuture.completedFuture(results);
           }
           return probe(failed, READ)
@@ -260,11 +263,11 @@ public final class RecoveryWait {
 
   /** Describes the highest level of service that too few nodes give; empty if there is none. */
   private String shortfall(Map<String, ProbeResult> results) {
-    notServing = undamaged(nodesWithout(ServiceLevel.READS, results));
+    notServing = undamaged(nodesServingBelow(ServiceLevel.READS, results));
     for (ServiceLevel level :
         List.of(ServiceLevel.WRITES, ServiceLevel.READS, ServiceLevel.RESPONDS)) {
-      if (hasTooFewAt(level, results)) {
-        List<String> lacking = undamaged(nodesWithout(level, results));
+      if (tooFewNodesServeAt(level, results)) {
+        List<String> lacking = undamaged(nodesServingBelow(level, results));
         List<String> regressed =
             lacking.stream().filter(node -> baseline.servedAt(node, level)).toList();
         String description = describe(regressed.isEmpty() ? lacking : regressed, results);
@@ -277,9 +280,9 @@ public final class RecoveryWait {
     return "";
   }
 
-  private boolean hasTooFewAt(ServiceLevel level, Map<String, ProbeResult> results) {
+  private boolean tooFewNodesServeAt(ServiceLevel level, Map<String, ProbeResult> results) {
     int required = baseline.count(level);
-    int exempt = (int) nodesWithout(level, results).stream().filter(damaged::contains).count();
+    int exempt = (int) nodesServingBelow(level, results).stream().filter(damaged::contains).count();
     required = Math.max(Math.min(required, 1), required - exempt);
     if (level == ServiceLevel.WRITES) {
       boolean canProbeWrites = !probeOperation().isReadOnly();
@@ -287,7 +290,7 @@ public final class RecoveryWait {
     } else {
       required = Math.max(required, 1);
     }
-    return nodesWith(level, results).size() < required;
+    return nodesServingAtLeast(level, results).size() < required;
   }
 
   /** Describes the failed probes of {@code nodes}, and notes whether a client bug caused one. */
@@ -307,22 +310,24 @@ public final class RecoveryWait {
                 failures.getFirst().error());
   }
 
-  private static List<String> failed(Map<String, ProbeResult> results) {
-    return select(
+  private static List<String> nodesWithFailedProbe(Map<String, ProbeResult> results) {
+    return nodesWhoseResultMatches(
         results,
         probeResult ->
             !probeResult.level().isAtLeast(ServiceLevel.requiredBy(probeResult.probe())));
   }
 
-  private static List<String> nodesWith(ServiceLevel level, Map<String, ProbeResult> results) {
-    return select(results, probeResult -> probeResult.level().isAtLeast(level));
+  private static List<String> nodesServingAtLeast(
+      ServiceLevel level, Map<String, ProbeResult> results) {
+    return nodesWhoseResultMatches(results, probeResult -> probeResult.level().isAtLeast(level));
   }
 
-  private static List<String> nodesWithout(ServiceLevel level, Map<String, ProbeResult> results) {
-    return select(results, probeResult -> !probeResult.level().isAtLeast(level));
+  private static List<String> nodesServingBelow(
+      ServiceLevel level, Map<String, ProbeResult> results) {
+    return nodesWhoseResultMatches(results, probeResult -> !probeResult.level().isAtLeast(level));
   }
 
-  private static List<String> select(
+  private static List<String> nodesWhoseResultMatches(
       Map<String, ProbeResult> results, Predicate<ProbeResult> test) {
     return List.copyOf(Maps.filterValues(results, test::test).keySet());
   }
@@ -330,7 +335,11 @@ public final class RecoveryWait {
   /** Sends {@code operation} to each of {@code nodes}, and completes with their answers. */
   private CompletionStage<Map<String, ProbeResult>> probe(List<String> nodes, Operation operation) {
     return watch
-        .queryAll(nodes, probeTimeout, "an operation through ", node -> invoke(node, operation))
+        .queryAll(
+            nodes,
+            probeTimeout,
+            "an operation through ",
+            node -> invokeOnNewClient(node, operation))
         .thenApply(outcomes -> {
           Map<String, ProbeResult> results = new LinkedHashMap<>();
           outcomes.forEach((node, outcome) -> results.put(node, toProbeResult(operation, outcome)));
@@ -347,23 +356,23 @@ public final class RecoveryWait {
           ServiceLevel.NONE,
           timedOut ? "no answer in time" : cause.toString(),
           // Only a health check may fail with an exception; see the contract of Client.
-          usesHealthChecks() ? Defects.isProgrammingError(cause) : !timedOut);
+          probesByHealthCheckOnly() ? Defects.isProgrammingError(cause) : !timedOut);
     }
     ServiceLevel level = ServiceLevel.shownBy(probe, result.resultNow());
     return switch (result.resultNow()) {
       case Outcome.Ok unused -> new ProbeResult(probe, level, "", false);
-      case Outcome.Fail(OperationError error) -> failure(probe, level, error);
-      case Outcome.Info(OperationError error) -> failure(probe, level, error);
+      case Outcome.Fail(OperationError error) -> failedProbeResult(probe, level, error);
+      case Outcome.Info(OperationError error) -> failedProbeResult(probe, level, error);
     };
   }
 
-  private ProbeResult failure(Operation probe, ServiceLevel level, OperationError error) {
-    return isSupported(probe) || usesHealthChecks()
+  private ProbeResult failedProbeResult(Operation probe, ServiceLevel level, OperationError error) {
+    return isSupported(probe) || probesByHealthCheckOnly()
         ? new ProbeResult(probe, level, error.message(), Defects.isDefectCode(error.code()))
         : new ProbeResult(probe, ServiceLevel.NONE, "nor did any operation of the workload", false);
   }
 
-  private CompletionStage<Outcome> invoke(String node, Operation operation) {
+  private CompletionStage<Outcome> invokeOnNewClient(String node, Operation operation) {
     return clients
         .open(node)
         .thenCompose(
@@ -386,7 +395,7 @@ public final class RecoveryWait {
             new QueueOperation.Enqueue(PROBE_KEY, probeValue))
         .filter(this::isSupported)
         .findFirst()
-        .orElse(fallback);
+        .orElse(fallbackProbe);
   }
 
   private boolean isSupported(Operation operation) {

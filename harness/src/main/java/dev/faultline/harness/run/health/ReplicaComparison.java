@@ -48,7 +48,12 @@ public final class ReplicaComparison {
   private static final int MAX_VALUE_LENGTH = 160;
   private static final int DIGEST_LENGTH = 16;
 
-  /** The result of one read. */
+  /**
+   * The result of one read.
+   *
+   * @param position the point in the replica's history at which it had these contents
+   * @param isRevision whether {@code position} is a revision number
+   */
   private record ReplicaState(
       String position, boolean isRevision, SortedMap<String, String> contents) {
 
@@ -62,7 +67,7 @@ public final class ReplicaComparison {
           : new ReplicaState(Members.text(meta, ReadReplica.POSITION), false, texts);
     }
 
-    Sample sample(String node) {
+    Sample toDigestSample(String node) {
       Hasher hash = Hashing.sha256().newHasher();
       contents.forEach((key, text) ->
           hash.putInt(key.length())
@@ -83,9 +88,9 @@ public final class ReplicaComparison {
   private final List<String> nodes;
 
   private final List<List<Sample>> rounds = new ArrayList<>();
-  private final Map<String, ReplicaState> latest = new LinkedHashMap<>();
+  private final Map<String, ReplicaState> latestStateByNode = new LinkedHashMap<>();
   private boolean hasRevisions;
-  private Optional<String> failure = Optional.empty();
+  private Optional<String> firstReadFailure = Optional.empty();
 
   /**
    * Prepares a comparison.
@@ -119,22 +124,24 @@ public final class ReplicaComparison {
                   nodes.remove(node);
                 } else {
                   hasRevisions = copy.get().isRevision();
-                  latest.put(node, copy.get());
-                  round.add(copy.get().sample(node));
+                  latestStateByNode.put(node, copy.get());
+                  round.add(copy.get().toDigestSample(node));
                 }
               });
     }
     return reads.thenCompose(unused -> {
       rounds.add(round);
-      return afterRound(new ReplicaReport(hasRevisions, rounds, Optional.empty(), failure));
+      return concludeOrStartNextRound(
+          new ReplicaReport(hasRevisions, rounds, Optional.empty(), firstReadFailure));
     });
   }
 
-  private CompletionStage<ReplicaReport> afterRound(ReplicaReport report) {
+  private CompletionStage<ReplicaReport> concludeOrStartNextRound(ReplicaReport report) {
     Optional<Conflict> conflict = report.conflict();
     if (conflict.isPresent()) {
-      return locate(conflict.get())
-          .thenApply(found -> new ReplicaReport(hasRevisions, rounds, Optional.of(found), failure));
+      return locateDivergence(conflict.get())
+          .thenApply(found ->
+              new ReplicaReport(hasRevisions, rounds, Optional.of(found), firstReadFailure));
     }
     if (report.largestAgreeingGroup() == nodes.size() || rounds.size() == MAX_ROUNDS) {
       return CompletableFuture.completedFuture(report);
@@ -144,15 +151,16 @@ public final class ReplicaComparison {
     return paused.thenCompose(unused -> compare());
   }
 
-  private CompletionStage<Divergence> locate(Conflict conflict) {
-    ReplicaState deviant = Objects.requireNonNull(latest.get(conflict.outlier().node()));
-    ReplicaState reference = Objects.requireNonNull(latest.get(conflict.reference().node()));
-    Divergence newest = divergence(0, deviant, reference);
+  private CompletionStage<Divergence> locateDivergence(Conflict conflict) {
+    ReplicaState outlier = Objects.requireNonNull(latestStateByNode.get(conflict.outlier().node()));
+    ReplicaState reference =
+        Objects.requireNonNull(latestStateByNode.get(conflict.reference().node()));
+    Divergence newest = diffContents(0, outlier, reference);
     if (!hasRevisions) {
       return CompletableFuture.completedFuture(newest);
     }
     long common =
-        Math.min(Long.parseLong(deviant.position()), Long.parseLong(reference.position()));
+        Math.min(Long.parseLong(outlier.position()), Long.parseLong(reference.position()));
     return bisect(conflict, 0, false, common + 1, newest);
   }
 
@@ -171,26 +179,26 @@ public final class ReplicaComparison {
     }
     long middle = (low + high) / 2;
     return read(conflict.outlier().node(), middle)
-        .thenCompose(deviant ->
+        .thenCompose(outlier ->
             read(conflict.reference().node(), middle)
                 .thenCompose(reference -> {
-                  if (deviant.isEmpty() || reference.isEmpty()) {
+                  if (outlier.isEmpty() || reference.isEmpty()) {
                     return bisect(conflict, middle, false, high, found);
                   }
-                  Divergence atMiddle = divergence(middle, deviant.get(), reference.get());
+                  Divergence atMiddle = diffContents(middle, outlier.get(), reference.get());
                   return atMiddle.keys() == 0
                       ? bisect(conflict, middle, true, high, found)
                       : bisect(conflict, low, isEqualAtLow, middle, atMiddle);
                 }));
   }
 
-  private static Divergence divergence(
-      long revision, ReplicaState deviant, ReplicaState reference) {
+  private static Divergence diffContents(
+      long revision, ReplicaState outlier, ReplicaState reference) {
     List<String> keys =
-        new TreeSet<>(Sets.union(deviant.contents().keySet(), reference.contents().keySet()))
+        new TreeSet<>(Sets.union(outlier.contents().keySet(), reference.contents().keySet()))
             .stream()
                 .filter(key ->
-                    !Objects.equals(deviant.contents().get(key), reference.contents().get(key)))
+                    !Objects.equals(outlier.contents().get(key), reference.contents().get(key)))
                 .toList();
     return new Divergence(
         revision,
@@ -199,12 +207,12 @@ public final class ReplicaComparison {
         keys.stream()
             .limit(MAX_EXAMPLES)
             .map(key ->
-                new Difference(key, displayValue(deviant, key), displayValue(reference, key)))
+                new Difference(key, displayValue(outlier, key), displayValue(reference, key)))
             .toList());
   }
 
-  private static String displayValue(ReplicaState copy, String key) {
-    return Ascii.truncate(copy.contents().getOrDefault(key, "absent"), MAX_VALUE_LENGTH, "…");
+  private static String displayValue(ReplicaState replica, String key) {
+    return Ascii.truncate(replica.contents().getOrDefault(key, "absent"), MAX_VALUE_LENGTH, "…");
   }
 
   /** Reads {@code node} through a new client. The result is empty if that fails for any reason. */
@@ -227,9 +235,10 @@ public final class ReplicaComparison {
           if (outcome instanceof Outcome.Ok(Json contents, Json.Obj meta) && meta != null) {
             return Optional.of(ReplicaState.of(contents, meta));
           }
-          if (failure.isEmpty() && revision == ReadReplica.NEWEST) {
-            String reason = error == null ? reason(outcome) : StageFailure.message(error);
-            failure =
+          if (firstReadFailure.isEmpty() && revision == ReadReplica.NEWEST) {
+            String reason =
+                error == null ? readFailureReason(outcome) : StageFailure.message(error);
+            firstReadFailure =
                 Optional.of(
                     node + " could not be read: " + Ascii.truncate(reason, MAX_VALUE_LENGTH, "…"));
           }
@@ -237,7 +246,7 @@ public final class ReplicaComparison {
         });
   }
 
-  private static String reason(Outcome outcome) {
+  private static String readFailureReason(Outcome outcome) {
     return switch (outcome) {
       case Outcome.Fail fail -> fail.error().message();
       case Outcome.Info info -> info.error().message();

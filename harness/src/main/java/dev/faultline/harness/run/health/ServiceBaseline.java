@@ -20,7 +20,7 @@ import java.util.Set;
 final class ServiceBaseline {
 
   /** A leader and its stale predecessor can both serve during a fault, but not three leaders. */
-  private static final int MIN_NODES_WITHOUT_LEADER = 3;
+  private static final int MIN_NODES_TO_INFER_LEADERLESS = 3;
 
   /**
    * Consecutive successes on one node, which show that it served throughout this interval. With a
@@ -35,22 +35,24 @@ final class ServiceBaseline {
 
   /** The evidence for one level of service. */
   private final class Evidence {
-    final Map<String, Streak> streaks = new LinkedHashMap<>();
-    final Set<String> nodes = new LinkedHashSet<>();
-    int count;
+    final Map<String, Streak> successStreaksByNode = new LinkedHashMap<>();
+    final Set<String> nodesServingBeforeFaults = new LinkedHashSet<>();
+
+    /** The most nodes that are known to have given this level at the same time. */
+    int peakConcurrentNodes;
 
     void add(FinishedOperation finished, boolean succeeded) {
       if (!succeeded) {
-        streaks.remove(finished.node());
+        successStreaksByNode.remove(finished.node());
         return;
       }
       if (!faultsBegan) {
-        nodes.add(finished.node());
+        nodesServingBeforeFaults.add(finished.node());
       }
-      if (count == clusterSize) {
+      if (peakConcurrentNodes == clusterSize) {
         return;
       }
-      streaks.merge(
+      successStreaksByNode.merge(
           finished.node(),
           new Streak(finished.completedNanos(), finished.invokedNanos()),
           (old, now) ->
@@ -59,17 +61,18 @@ final class ServiceBaseline {
                   Math.max(old.lastInvokedNanos(), now.lastInvokedNanos())));
       // The first fault may come before the slowest node is ready. Later evidence is therefore
       // accepted too, if it shows that all nodes are alike.
-      int concurrent = maxConcurrentNodes();
+      int concurrent = maxOverlappingStreaks();
       boolean isEvidence =
-          !faultsBegan || (concurrent == clusterSize && clusterSize >= MIN_NODES_WITHOUT_LEADER);
-      count = Math.max(count, isEvidence ? Math.max(1, concurrent) : 1);
+          !faultsBegan
+              || (concurrent == clusterSize && clusterSize >= MIN_NODES_TO_INFER_LEADERLESS);
+      peakConcurrentNodes = Math.max(peakConcurrentNodes, isEvidence ? Math.max(1, concurrent) : 1);
     }
 
-    private int maxConcurrentNodes() {
+    private int maxOverlappingStreaks() {
       int max = 0;
-      for (Streak latest : streaks.values()) {
+      for (Streak latest : successStreaksByNode.values()) {
         int concurrent = 0;
-        for (Streak other : streaks.values()) {
+        for (Streak other : successStreaksByNode.values()) {
           concurrent += other.covers(latest.firstCompletedNanos()) ? 1 : 0;
         }
         max = Math.max(max, concurrent);
@@ -94,8 +97,9 @@ final class ServiceBaseline {
 
   /** Records that {@code nodes} all gave {@code level} in one round of probes. */
   void observe(Collection<String> nodes, ServiceLevel level) {
-    evidenceFor(level).nodes.addAll(nodes);
-    evidenceFor(level).count = Math.max(evidenceFor(level).count, nodes.size());
+    evidenceFor(level).nodesServingBeforeFaults.addAll(nodes);
+    evidenceFor(level).peakConcurrentNodes =
+        Math.max(evidenceFor(level).peakConcurrentNodes, nodes.size());
   }
 
   void observe(FinishedOperation finished) {
@@ -117,7 +121,7 @@ final class ServiceBaseline {
   int count(ServiceLevel level) {
     return evidence.entrySet().stream()
         .filter(entry -> entry.getKey().isAtLeast(level))
-        .mapToInt(entry -> entry.getValue().count)
+        .mapToInt(entry -> entry.getValue().peakConcurrentNodes)
         .max()
         .orElse(0);
   }
@@ -125,8 +129,9 @@ final class ServiceBaseline {
   /** Returns whether {@code node} gave {@code level} or a higher one before the first fault. */
   boolean servedAt(String node, ServiceLevel level) {
     return evidence.entrySet().stream()
-        .anyMatch(
-            entry -> entry.getKey().isAtLeast(level) && entry.getValue().nodes.contains(node));
+        .anyMatch(entry ->
+            entry.getKey().isAtLeast(level)
+                && entry.getValue().nodesServingBeforeFaults.contains(node));
   }
 
   /** Returns whether the clients attempted any write. */

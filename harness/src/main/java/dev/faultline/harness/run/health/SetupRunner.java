@@ -29,8 +29,8 @@ import java.util.stream.Collectors;
  */
 public record SetupRunner(Scheduler scheduler, ManagedCluster cluster, ClusterWatch watch) {
 
-  private static final Duration FIRST_DELAY = Duration.ofMillis(500);
-  private static final Duration MAX_DELAY = Duration.ofSeconds(4);
+  private static final Duration FIRST_RETRY_DELAY = Duration.ofMillis(500);
+  private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(4);
 
   /** The time that killing a command may take. */
   private static final Duration KILL_GRACE_PERIOD = Duration.ofSeconds(6);
@@ -41,7 +41,7 @@ public record SetupRunner(Scheduler scheduler, ManagedCluster cluster, ClusterWa
   static Duration maxDuration(SetupStep step) {
     return step.timeout()
         .plus(KILL_GRACE_PERIOD)
-        .plus(MAX_DELAY)
+        .plus(MAX_RETRY_DELAY)
         .multipliedBy((long) step.attempts() * step.nodes().size());
   }
 
@@ -56,7 +56,7 @@ public record SetupRunner(Scheduler scheduler, ManagedCluster cluster, ClusterWa
     }
     Deque<String> previous = new ArrayDeque<>(List.of("it has not been checked yet"));
     return watch.until(
-        () -> watch.describeUnhealthy(nodes, SetupRunner::isDown),
+        () -> watch.describeUnhealthy(nodes, SetupRunner::indicatesNodeIsDown),
         timeout,
         down -> {
           String before = previous.remove();
@@ -65,7 +65,7 @@ public record SetupRunner(Scheduler scheduler, ManagedCluster cluster, ClusterWa
         });
   }
 
-  private static boolean isDown(Throwable failure) {
+  private static boolean indicatesNodeIsDown(Throwable failure) {
     return StageFailure.isTimeout(failure)
         || Throwables.getCausalChain(failure).stream()
             .anyMatch(
@@ -77,11 +77,15 @@ public record SetupRunner(Scheduler scheduler, ManagedCluster cluster, ClusterWa
    * timed out is not attempted again. Fails with a {@link StagedStart.StageException}.
    */
   public CompletionStage<?> run(SetupStep step, String node, BooleanSupplier isCancelled) {
-    return attempt(step, node, isCancelled, 1, FIRST_DELAY);
+    return runWithRetries(step, node, isCancelled, 1, FIRST_RETRY_DELAY);
   }
 
-  private CompletionStage<Boolean> attempt(
-      SetupStep step, String node, BooleanSupplier isCancelled, int number, Duration delay) {
+  private CompletionStage<Boolean> runWithRetries(
+      SetupStep step,
+      String node,
+      BooleanSupplier isCancelled,
+      int attemptNumber,
+      Duration retryDelay) {
     if (isCancelled.getAsBoolean() || watch.isAbandoned()) {
       return CompletableFuture.failedFuture(
           new CancellationException("the step is no longer needed"));
@@ -89,20 +93,21 @@ public record SetupRunner(Scheduler scheduler, ManagedCluster cluster, ClusterWa
     return runOnce(step, node)
         .exceptionallyCompose(failure -> {
           boolean timedOut = isTimeout(failure);
-          if (timedOut || number == step.attempts()) {
+          if (timedOut || attemptNumber == step.attempts()) {
             String failureText =
                 timedOut
                     ? "did not finish within its timeout of " + HumanDuration.format(step.timeout())
-                    : (number == 1 ? "failed: " : "failed " + number + " times: ")
+                    : (attemptNumber == 1 ? "failed: " : "failed " + attemptNumber + " times: ")
                         + StageFailure.message(failure);
             throw new StagedStart.StageException(
                 "%s: the setup step for %s %s".formatted(step.where(), node, failureText),
                 List.of(node),
                 false);
           }
-          Duration next = Comparators.min(delay.multipliedBy(2), MAX_DELAY);
-          return after(delay)
-              .thenCompose(unused -> attempt(step, node, isCancelled, number + 1, next));
+          Duration next = Comparators.min(retryDelay.multipliedBy(2), MAX_RETRY_DELAY);
+          return completeAfter(retryDelay)
+              .thenCompose(
+                  unused -> runWithRetries(step, node, isCancelled, attemptNumber + 1, next));
         });
   }
 
@@ -111,15 +116,15 @@ public record SetupRunner(Scheduler scheduler, ManagedCluster cluster, ClusterWa
     return cause instanceof TimeoutException || cause instanceof HttpTimeoutException;
   }
 
-  private CompletionStage<Boolean> after(Duration delay) {
+  private CompletionStage<Boolean> completeAfter(Duration delay) {
     CompletableFuture<Boolean> elapsed = new CompletableFuture<>();
     scheduler.after(delay.toNanos(), () -> elapsed.complete(true));
     return elapsed;
   }
 
-  private CompletableFuture<Boolean> runOnce(SetupStep step, String name) {
+  private CompletableFuture<Boolean> runOnce(SetupStep step, String nodeName) {
     return TimedCall.withTimeout(
-            scheduler, step.timeout(), "finding " + name, () -> cluster.faultTarget(name))
+            scheduler, step.timeout(), "finding " + nodeName, () -> cluster.faultTarget(nodeName))
         .thenCompose(node ->
             switch (step.action()) {
               case SetupStep.Command command ->
@@ -149,7 +154,8 @@ public record SetupRunner(Scheduler scheduler, ManagedCluster cluster, ClusterWa
           .thenApply(result -> {
             if (result.exitCode() != 0) {
               throw new CompletionException(
-                  new IOException("exit code " + result.exitCode() + tail(result.output())));
+                  new IOException(
+                      "exit code " + result.exitCode() + indentedLastLines(result.output())));
             }
             return true;
           });
@@ -158,7 +164,7 @@ public record SetupRunner(Scheduler scheduler, ManagedCluster cluster, ClusterWa
     }
   }
 
-  private static String tail(String output) {
+  private static String indentedLastLines(String output) {
     List<String> lines = output.strip().lines().toList();
     return lines.subList(Math.max(0, lines.size() - OUTPUT_LINES_SHOWN), lines.size()).stream()
         .map(line -> "\n    " + line)

@@ -110,7 +110,7 @@ public record StagedStart(
     CompletableFuture<Boolean> result = new CompletableFuture<>();
     for (StartStage stage : stages) {
       CompletableFuture<?> ready =
-          all(stage.after().stream().map(role -> Objects.requireNonNull(byRole.get(role))))
+          allOf(stage.after().stream().map(role -> Objects.requireNonNull(byRole.get(role))))
               .thenCompose(unused -> run(stage));
       var unused =
           ready.exceptionally(failure -> {
@@ -119,11 +119,11 @@ public record StagedStart(
           });
       byRole.put(stage.role(), ready);
     }
-    var unused = all(byRole.values().stream()).thenRun(() -> result.complete(true));
+    var unused = allOf(byRole.values().stream()).thenRun(() -> result.complete(true));
     return result;
   }
 
-  private static CompletableFuture<?> all(Stream<? extends CompletableFuture<?>> futures) {
+  private static CompletableFuture<?> allOf(Stream<? extends CompletableFuture<?>> futures) {
     return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new));
   }
 
@@ -131,7 +131,8 @@ public record StagedStart(
     SetupRunner setup = new SetupRunner(scheduler, cluster, watch);
     CompletionStage<?> done =
         start(stage)
-            .thenCompose(unused -> orFail(stage, setup.untilUp(stage.nodes(), readyTimeout)));
+            .thenCompose(unused ->
+                mapFailureToStageTimeout(stage, setup.untilUp(stage.nodes(), readyTimeout)));
     for (SetupStep step : stage.setup()) {
       for (String node : step.nodes()) {
         done = done.thenCompose(unused -> setup.run(step, node, () -> false));
@@ -139,7 +140,8 @@ public record StagedStart(
     }
     List<Role> roles =
         cluster.roles().named().stream().filter(role -> role.name().equals(stage.role())).toList();
-    return done.thenCompose(unused -> orFail(stage, watch.untilReady(roles, readyTimeout)));
+    return done.thenCompose(
+        unused -> mapFailureToStageTimeout(stage, watch.untilReady(roles, readyTimeout)));
   }
 
   /** Without roles, the cluster starts everything itself, including services that are not nodes. */
@@ -147,7 +149,7 @@ public record StagedStart(
     return stage.role().isEmpty() && !stage.nodes().isEmpty()
         ? TimedCall.withTimeout(
             scheduler, readyTimeout.multipliedBy(2), "starting the nodes", cluster::startAll)
-        : all(stage.nodes().stream().map(this::start));
+        : allOf(stage.nodes().stream().map(this::start));
   }
 
   private CompletableFuture<?> start(String node) {
@@ -157,8 +159,9 @@ public record StagedStart(
             scheduler, readyTimeout, "starting " + node, () -> cluster.start(node));
   }
 
-  private CompletionStage<?> orFail(StartStage stage, CompletionStage<?> wait) {
-    return wait.exceptionally(failure -> {
+  private CompletionStage<?> mapFailureToStageTimeout(
+      StartStage stage, CompletionStage<?> readinessWait) {
+    return readinessWait.exceptionally(failure -> {
       throw new StageException(
           "%s: %s was not ready after %d s: %s"
               .formatted(

@@ -30,7 +30,7 @@ public final class Supervisor {
   private static final String ALLOWED_EXIT_REASON = "dependencies";
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
-  private static final int HEALTHY_CHECKS = 4;
+  private static final int REQUIRED_HEALTHY_CHECKS = 4;
 
   /** A dependency may pass its health check some seconds before it accepts requests. */
   private static final int MAX_UNEXPLAINED_EXITS = 5;
@@ -44,7 +44,7 @@ public final class Supervisor {
   /** The nodes that each supervised node depends on. */
   private final Map<String, List<String>> dependencies = new LinkedHashMap<>();
 
-  private final Map<String, Startup> starting = new LinkedHashMap<>();
+  private final Map<String, Startup> startupsByNode = new LinkedHashMap<>();
 
   /**
    * Creates a supervisor for the roles that {@code stages} start.
@@ -80,9 +80,9 @@ public final class Supervisor {
     List<String> requiredNodes = dependencies.get(node);
     if (requiredNodes != null) {
       Startup startup = new Startup(node, requiredNodes);
-      starting.put(node, startup);
+      startupsByNode.put(node, startup);
       startup.setExitAllowed(true);
-      startup.checkLater();
+      startup.scheduleNextPoll();
     }
   }
 
@@ -91,7 +91,7 @@ public final class Supervisor {
 
     private final String node;
     private final List<String> requiredNodes;
-    private int healthyChecks;
+    private int consecutiveHealthyChecks;
     private int unexplainedExits;
     private boolean isExitAllowed;
 
@@ -105,16 +105,16 @@ public final class Supervisor {
       var unused = cluster.setExitAllowed(node, ALLOWED_EXIT_REASON, allowed);
     }
 
-    private boolean isCurrent() {
-      return equals(starting.get(node)) && !watch.isAbandoned();
+    private boolean isLatestRestartAndStillWatched() {
+      return equals(startupsByNode.get(node)) && !watch.isAbandoned();
     }
 
-    void checkLater() {
-      scheduler.after(CHECK_INTERVAL.toNanos(), this::check);
+    void scheduleNextPoll() {
+      scheduler.after(CHECK_INTERVAL.toNanos(), this::pollNodeCondition);
     }
 
-    private void check() {
-      if (!isCurrent()) {
+    private void pollNodeCondition() {
+      if (!isLatestRestartAndStillWatched()) {
         return;
       }
       var unused =
@@ -123,7 +123,7 @@ public final class Supervisor {
               .thenCompose(this::onCondition)
               .whenComplete((isDone, failure) -> {
                 if (failure != null || !isDone) {
-                  checkLater();
+                  scheduleNextPoll();
                 }
               });
     }
@@ -131,7 +131,7 @@ public final class Supervisor {
     /** Completes with whether the supervision is over. */
     private CompletionStage<Boolean> onCondition(NodeCondition condition) {
       if (condition == NodeCondition.DOWN) {
-        healthyChecks = 0;
+        consecutiveHealthyChecks = 0;
         return watch
             .describeUnhealthy(requiredNodes, failure -> true)
             .thenApply(this::restartIfReady);
@@ -142,8 +142,9 @@ public final class Supervisor {
       return watch
           .describeUnhealthy(List.of(node), failure -> true)
           .thenApply(unhealthy -> {
-            healthyChecks = unhealthy.isEmpty() ? healthyChecks + 1 : 0;
-            if (healthyChecks == HEALTHY_CHECKS && isCurrent()) {
+            consecutiveHealthyChecks = unhealthy.isEmpty() ? consecutiveHealthyChecks + 1 : 0;
+            if (consecutiveHealthyChecks == REQUIRED_HEALTHY_CHECKS
+                && isLatestRestartAndStillWatched()) {
               setExitAllowed(
                   false); // One more check finds a node that has exited just before this.
             }
@@ -151,9 +152,15 @@ public final class Supervisor {
           });
     }
 
+    /**
+     * Starts the node if its dependencies are healthy and no fault holds it. Always returns false,
+     * since the supervision continues.
+     */
     private boolean restartIfReady(String unhealthyDependencies) {
       ActiveFaults active = faults.get();
-      if (isCurrent() && unhealthyDependencies.isEmpty() && active.shouldRespond(node)) {
+      if (isLatestRestartAndStillWatched()
+          && unhealthyDependencies.isEmpty()
+          && active.shouldRespond(node)) {
         unexplainedExits += active.byId().isEmpty() ? 1 : 0;
         setExitAllowed(unexplainedExits < MAX_UNEXPLAINED_EXITS);
         console.accept(node + " exited while it was starting, and is started again");

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a run during which the cluster exists. It starts the cluster, executes the
- * {@linkplain RunLifecycle life} cycle of the run (load, faults, recovery and final reads), and
+ * {@linkplain RunLifecycle life cycle} of the run (load, faults, recovery and final reads), and
  * stops the cluster regardless of the outcome.
  *
  * <p>It never blocks. Time and threads are the {@linkplain RunEnvironment environment's}, and all
@@ -89,7 +89,7 @@ public record ClusterPhase(
       List<Path> hostFiles,
       List<String> ignoredFeatures) {
 
-    private Result with(Events events) {
+    private Result withSimulatorObservations(ClusterEventHandler events) {
       return new Result(
           clientDefects,
           errorTable,
@@ -107,15 +107,17 @@ public record ClusterPhase(
    * any thread.
    */
   public CompletionStage<Result> execute() {
-    Events events = new Events();
+    ClusterEventHandler events = new ClusterEventHandler();
     return CompletableFuture.completedFuture(null)
         .thenComposeAsync(unused -> start(events), environment.scheduler()::post)
-        .thenCompose(
-            cluster -> environment.blocking().using(() -> cluster, this::withCluster, this::close))
-        .thenApply(result -> result.with(events));
+        .thenCompose(cluster ->
+            environment
+                .blocking()
+                .using(() -> cluster, this::openClientsAndRunLifecycle, this::close))
+        .thenApply(result -> result.withSimulatorObservations(events));
   }
 
-  private CompletionStage<ManagedCluster> start(Events events) {
+  private CompletionStage<ManagedCluster> start(ClusterEventHandler events) {
     listener.phase(
         "starting %s of %s"
             .formatted(
@@ -129,7 +131,7 @@ public record ClusterPhase(
         .start();
   }
 
-  private CompletionStage<Result> withCluster(ManagedCluster cluster) {
+  private CompletionStage<Result> openClientsAndRunLifecycle(ManagedCluster cluster) {
     BlockingTasks blocking = environment.blocking();
     Scenario scenario = request.scenario();
     CompletionStage<Optional<String>> ready =
@@ -143,10 +145,10 @@ public record ClusterPhase(
             .orElseGet(() -> versionOf(cluster));
     return ready.thenCompose(version ->
         blocking.using(
-            () -> clientsOf(cluster, scenario.load().timeout()),
+            () -> createClientFactory(cluster, scenario.load().timeout()),
             clients ->
                 blocking.using(
-                    () -> clientsOf(cluster, ClientLoad.longTimeout(scenario)),
+                    () -> createClientFactory(cluster, ClientLoad.longTimeout(scenario)),
                     longTimeoutClients ->
                         blocking.using(
                             this::openHistory,
@@ -172,7 +174,7 @@ public record ClusterPhase(
     }
   }
 
-  private ClientFactory clientsOf(ManagedCluster cluster, Duration timeout)
+  private ClientFactory createClientFactory(ManagedCluster cluster, Duration timeout)
       throws EnvironmentException {
     if (request.workload().needs().isEmpty()) {
       return new HealthClients(cluster); // Health checks need no client of the system.
@@ -280,7 +282,7 @@ public record ClusterPhase(
     }
   }
 
-  private final class Events implements ClusterEvents {
+  private final class ClusterEventHandler implements ClusterEvents {
 
     private final Set<String> nondeterminism = new LinkedHashSet<>();
     private final Set<Path> hostFiles = new LinkedHashSet<>();

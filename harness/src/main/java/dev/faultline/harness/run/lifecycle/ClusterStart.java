@@ -51,10 +51,10 @@ public record ClusterStart(
    * EnvironmentException}.
    */
   public CompletionStage<ManagedCluster> start() {
-    return attempt(1);
+    return createAndStartCluster(1);
   }
 
-  private CompletionStage<ManagedCluster> attempt(int number) {
+  private CompletionStage<ManagedCluster> createAndStartCluster(int attemptNumber) {
     StartEvents startEvents = new StartEvents(events);
     return environment
         .blocking()
@@ -66,12 +66,12 @@ public record ClusterStart(
                     startEvents.startForwarding();
                     return CompletableFuture.completedFuture(cluster);
                   }
-                  return closeAndRetry(cluster, failure.get(), number);
+                  return closeAndRetryIfPortTaken(cluster, failure.get(), attemptNumber);
                 }));
   }
 
-  private CompletionStage<ManagedCluster> closeAndRetry(
-      ManagedCluster cluster, StartFailure failure, int number) {
+  private CompletionStage<ManagedCluster> closeAndRetryIfPortTaken(
+      ManagedCluster cluster, StartFailure failure, int attemptNumber) {
     return environment
         .blocking()
         .call(() -> {
@@ -83,8 +83,8 @@ public record ClusterStart(
           return cluster;
         })
         .thenCompose(unused ->
-            failure.portTaken && number < MAX_ATTEMPTS
-                ? attempt(number + 1)
+            failure.portTaken && attemptNumber < MAX_ATTEMPTS
+                ? createAndStartCluster(attemptNumber + 1)
                 : CompletableFuture.failedFuture(
                     new EnvironmentException(failure.message, failure.remedy)));
   }
@@ -126,9 +126,10 @@ public record ClusterStart(
                 Optional.of(startEvents.firstExit.resultNow())
                     .filter(exit -> !environment.isEvidenceOfBug(exit))
                     .map(this::exited);
-            case FAILED -> Optional.of(notReady(cluster, startEvents.firstExit.exceptionNow()));
+            case FAILED ->
+                Optional.of(notReadyFailure(cluster, startEvents.firstExit.exceptionNow()));
             case RUNNING, CANCELLED ->
-                Optional.ofNullable(failure).map(error -> notReady(cluster, error));
+                Optional.ofNullable(failure).map(error -> notReadyFailure(cluster, error));
           };
         });
   }
@@ -154,7 +155,7 @@ public record ClusterStart(
         .thenCompose(unused -> watch.untilReady(cluster.roles().supporting(), readyTimeout));
   }
 
-  private StartFailure notReady(ManagedCluster cluster, Throwable failure) {
+  private StartFailure notReadyFailure(ManagedCluster cluster, Throwable failure) {
     Throwable cause = Throwables.getRootCause(failure);
     if (cause instanceof StagedStart.StageException stage) {
       return new StartFailure(
@@ -188,6 +189,7 @@ public record ClusterStart(
         .orElse("");
   }
 
+  /** Describes a node's exit during startup, with the end of its log. */
   private StartFailure exited(NodeExit exit) {
     LogTail log = environment.log(exit.node());
     List<String> shown = log.last(LOG_LINES_SHOWN);

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 
 /**
  * Collects external events that affect a run: interruption by the user, infrastructure failures,
- * and unexpected node exits. They are delivered to the run's {@linkplain RunLifecycle life} cycle
+ * and unexpected node exits. They are delivered to the run's {@linkplain RunLifecycle life cycle}
  * as soon as it has started. Thread-safe.
  */
 public final class Interruptions {
@@ -62,6 +62,7 @@ public final class Interruptions {
         });
   }
 
+  /** Delivers the queued events to {@code lifecycle}, and stops it on an interruption or abort. */
   void attach(RunLifecycle lifecycle) {
     startedLifecycle.complete(lifecycle);
     var unused = interrupted.whenComplete((unused2, unused3) -> lifecycle.stop(INTERRUPTED));

@@ -67,29 +67,36 @@ public final class RestartSetup {
       CompletableFuture<Optional<String>> result = new CompletableFuture<>();
       Optional.ofNullable(pending.put(node, result))
           .ifPresent(old -> old.complete(Optional.empty()));
-      runner.scheduler().post(() -> run(node, nodeSteps, result));
+      runner.scheduler().post(() -> runRemainingSteps(node, nodeSteps, result));
     }
   }
 
-  private void run(
-      String node, List<SetupStep> remaining, CompletableFuture<Optional<String>> result) {
-    if (remaining.isEmpty() || result.isDone() || runner.watch().isAbandoned()) {
-      result.complete(Optional.empty());
+  private void runRemainingSteps(
+      String node,
+      List<SetupStep> remainingSteps,
+      CompletableFuture<Optional<String>> stepFailure) {
+    if (remainingSteps.isEmpty() || stepFailure.isDone() || runner.watch().isAbandoned()) {
+      stepFailure.complete(Optional.empty());
       return;
     }
     boolean beganAfterHealing = isHealed;
     var unused =
         runner
             .untilUp(List.of(node), timeout)
-            .thenCompose(up -> runner.run(remaining.getFirst(), node, result::isDone))
+            .thenCompose(up -> runner.run(remainingSteps.getFirst(), node, stepFailure::isDone))
             .whenComplete((done, failure) -> {
               if (failure == null) {
-                run(node, remaining.subList(1, remaining.size()), result);
+                runRemainingSteps(
+                    node, remainingSteps.subList(1, remainingSteps.size()), stepFailure);
               } else if (!beganAfterHealing) {
-                runner.scheduler().after(RETRY_DELAY.toNanos(), () -> run(node, remaining, result));
+                runner
+                    .scheduler()
+                    .after(
+                        RETRY_DELAY.toNanos(),
+                        () -> runRemainingSteps(node, remainingSteps, stepFailure));
               } else {
                 // A node that does not come up at all is left to the recovery check.
-                result.complete(
+                stepFailure.complete(
                     Optional.of(StageFailure.cause(failure))
                         .filter(StagedStart.StageException.class::isInstance)
                         .map(StageFailure::message));

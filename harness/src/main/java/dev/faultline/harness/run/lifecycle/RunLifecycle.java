@@ -634,7 +634,7 @@ final class RunLifecycle {
                 completions.getOrDefault(EventType.OK, 0L),
                 completions.getOrDefault(EventType.FAIL, 0L),
                 completions.getOrDefault(EventType.INFO, 0L)),
-            faults.describeActive(),
+            faults.describeActiveFaults(),
             watch.leader().map(this::describe).orElse("no known leader")));
     scheduler.after(PROGRESS_INTERVAL.toNanos(), this::showProgress);
   }

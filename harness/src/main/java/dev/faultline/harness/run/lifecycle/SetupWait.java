@@ -39,7 +39,7 @@ record SetupWait(
         .call(() -> {
           SetupSignal signal = project.setupSignal(servicesWithCommands(cluster));
           if (signal != SetupSignal.UNLIKELY && !awaitReport(cluster.assertions())) {
-            timedOut(signal);
+            failOrWarnOnTimeout(signal);
           }
           return signal;
         });
@@ -56,13 +56,13 @@ record SetupWait(
   }
 
   /** Blocks until the report arrives or the run is stopped. Returns false after the timeout. */
-  private boolean awaitReport(Map<String, Path> files) throws IOException {
+  private boolean awaitReport(Map<String, Path> assertionFilesByProgram) throws IOException {
     listener.phase("waiting for setup_complete");
     AssertionReader reader = new AssertionReader();
     long deadline = System.nanoTime() + timeout.toNanos();
     while (!interruptions.isInterrupted()
         && interruptions.infrastructureFailure().isEmpty()
-        && reader.readRemaining(files).stream()
+        && reader.readRemaining(assertionFilesByProgram).stream()
             .noneMatch(report -> report.outcome() == Assertion.Outcome.SETUP_COMPLETE)) {
       if (System.nanoTime() - deadline > 0) {
         return false;
@@ -72,7 +72,7 @@ record SetupWait(
     return true;
   }
 
-  private void timedOut(SetupSignal signal) throws EnvironmentException {
+  private void failOrWarnOnTimeout(SetupSignal signal) throws EnvironmentException {
     String message = "no service reported setup_complete within " + timeout.toSeconds() + " s";
     String remedy =
         "If the setup needs more time, raise --start-timeout. If no service reports it, add"

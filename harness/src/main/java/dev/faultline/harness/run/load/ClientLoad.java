@@ -33,8 +33,8 @@ import java.util.function.Consumer;
  * by a final read of every key. Confined to the scheduler's thread.
  *
  * <p>Most clients have a short timeout, so that they soon issue new operations. One in four, spread
- * over nodes and keys, is <em>patient</em>: its timeout is longer than the system's own, so it
- * receives the system's response to an operation that a fault has delayed.
+ * over nodes and keys, has a timeout that is longer than the system's own, so it receives the
+ * system's response to an operation that a fault has delayed.
  */
 public final class ClientLoad {
 
@@ -43,7 +43,7 @@ public final class ClientLoad {
   /** The length of the idle period before the final reads, in election timeouts. */
   private static final int IDLE_ELECTION_TIMEOUTS = 10;
 
-  private static final long NOT_BEGUN = Long.MIN_VALUE;
+  private static final long DELAY_NOT_BEGUN = Long.MIN_VALUE;
 
   /**
    * The margin by which the interpreter's deadline for an operation exceeds the client's timeout.
@@ -60,7 +60,7 @@ public final class ClientLoad {
   private final RunRequest request;
   private final List<String> nodes;
   private final Interpreter interpreter;
-  private final Set<String> keys = new LinkedHashSet<>();
+  private final Set<String> usedKeys = new LinkedHashSet<>();
   private final List<String> clientDefects = new ArrayList<>();
   private CompletionStage<?> mainPhase = CompletableFuture.completedFuture(null);
 
@@ -105,8 +105,8 @@ public final class ClientLoad {
   }
 
   /**
-   * Returns the timeout of patient clients. It exceeds the request timeout of etcd and of systems
-   * modeled on it, which is five seconds plus two election timeouts.
+   * Returns the long timeout that some clients use. It exceeds the request timeout of etcd and of
+   * systems modeled on it, which is five seconds plus two election timeouts.
    */
   public static Duration longTimeout(Scenario scenario) {
     Duration aboveServerTimeout =
@@ -122,8 +122,9 @@ public final class ClientLoad {
    * Returns whether a client thread uses the long timeout. Among four threads of one node exactly
    * one does, staggered so that they do not all use the same key.
    */
-  static boolean usesLongTimeout(int thread, int nodes) {
-    return (thread / nodes + thread % nodes) % LONG_TIMEOUT_ONE_IN == LONG_TIMEOUT_ONE_IN - 1;
+  static boolean usesLongTimeout(int thread, int nodeCount) {
+    return (thread / nodeCount + thread % nodeCount) % LONG_TIMEOUT_ONE_IN
+        == LONG_TIMEOUT_ONE_IN - 1;
   }
 
   /**
@@ -132,22 +133,26 @@ public final class ClientLoad {
    */
   public CompletionStage<?> begin() {
     LoadSettings load = request.scenario().load();
-    Generator operations = permitted(request.workload().mainPhase(nodes, load.concurrency()));
+    Generator operations =
+        withoutClusterWideOperationsIfExisting(
+            request.workload().mainPhase(nodes, load.concurrency()));
     if (!load.skippedOperations().isEmpty()) {
       operations =
           new WithoutOperations(operations, each -> load.skippedOperations().contains(each.f()));
     }
-    mainPhase = interpreter.run(operations.stagger(load.rate())).thenAccept(this::recordResult);
+    mainPhase =
+        interpreter.run(operations.stagger(load.rate())).thenAccept(this::collectKeysAndDefects);
     return mainPhase;
   }
 
   /** On an existing cluster, operations such as compaction would affect other applications. */
-  private Generator permitted(Generator operations) {
+  private Generator withoutClusterWideOperationsIfExisting(Generator operations) {
     return request.scenario().cluster().kind() == ClusterKind.EXISTING
         ? new WithoutOperations(operations, Operation::isClusterWide)
         : operations;
   }
 
+  /** Stops invoking operations. The stage completes when those in progress have finished. */
   public CompletionStage<?> end() {
     interpreter.stop();
     return mainPhase;
@@ -162,15 +167,17 @@ public final class ClientLoad {
   public CompletionStage<?> runFinalReads(Set<String> skippedNodes, boolean recovered) {
     interpreter.renewClients();
     Generator reads =
-        permitted(request.workload().finalPhase(nodes, keys))
+        withoutClusterWideOperationsIfExisting(request.workload().finalPhase(nodes, usedKeys))
             .onThreads(thread -> !skippedNodes.contains(nodes.get(thread % nodes.size())));
     Generator bounded = recovered ? reads : reads.timeLimit(UNRECOVERED_READ_LIMIT);
     return interpreter
-        .run(new DelayedGenerator(bounded, idlePeriod(request.scenario()).toNanos(), NOT_BEGUN))
-        .thenAccept(this::recordResult);
+        .run(
+            new DelayedGenerator(
+                bounded, idlePeriodBeforeFinalReads(request.scenario()).toNanos(), DELAY_NOT_BEGUN))
+        .thenAccept(this::collectKeysAndDefects);
   }
 
-  private static Duration idlePeriod(Scenario scenario) {
+  private static Duration idlePeriodBeforeFinalReads(Scenario scenario) {
     SimulatorFaultOptions simulatorFaults = scenario.simulatorFaults();
     return simulatorFaults.enabled().contains(SimulatorFault.IDLE_CLIENTS)
             && !simulatorFaults.disabled().contains(SimulatorFault.IDLE_CLIENTS)
@@ -187,15 +194,15 @@ public final class ClientLoad {
 
     @Override
     public Step next(Context context) {
-      long end = endNanos == NOT_BEGUN ? context.nowNanos() + delayNanos : endNanos;
+      long end = endNanos == DELAY_NOT_BEGUN ? context.nowNanos() + delayNanos : endNanos;
       return context.nowNanos() < end
           ? new Step.Pending(new DelayedGenerator(inner, delayNanos, end), end)
           : inner.next(context);
     }
   }
 
-  private void recordResult(Interpreter.Result result) {
-    keys.addAll(result.keys());
+  private void collectKeysAndDefects(Interpreter.Result result) {
+    usedKeys.addAll(result.keys());
     if (result.clientDefect() != null) {
       clientDefects.add(result.clientDefect());
     }

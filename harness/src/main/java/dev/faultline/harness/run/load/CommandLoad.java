@@ -37,8 +37,8 @@ public final class CommandLoad implements TestCommandScheduler.Listener {
   private final Recorder recorder;
   private final Consumer<String> messages;
   private final Consumer<String> abort;
-  private final Set<TestCommand> warned = new HashSet<>();
-  private final CompletionStage<TestCommandScheduler> composer;
+  private final Set<TestCommand> commandsWarnedOfMissingProgram = new HashSet<>();
+  private final CompletionStage<TestCommandScheduler> commandScheduler;
   private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
 
   /**
@@ -64,7 +64,7 @@ public final class CommandLoad implements TestCommandScheduler.Listener {
     this.recorder = recorder;
     this.messages = messages;
     this.abort = abort;
-    this.composer = TestCommandScheduler.of(runners, scheduler, random, this);
+    this.commandScheduler = TestCommandScheduler.of(runners, scheduler, random, this);
   }
 
   /**
@@ -78,7 +78,7 @@ public final class CommandLoad implements TestCommandScheduler.Listener {
       Duration setupTimeout, Duration duration, Runnable startFaults) {
     CompletableFuture<@Nullable Void> durationElapsed = new CompletableFuture<>();
     CompletionStage<?> mainPhase =
-        composer
+        commandScheduler
             .thenCompose(loaded ->
                 loaded.prepare(setupTimeout.toNanos()).thenAccept(unused -> loaded.startDrivers()))
             .thenCompose(unused -> {
@@ -97,53 +97,55 @@ public final class CommandLoad implements TestCommandScheduler.Listener {
    * healed.
    */
   public CompletionStage<@Nullable Void> end(Duration timeout) {
-    return composer.thenCompose(loaded -> loaded.endDrivers(timeout.toNanos()));
+    return commandScheduler.thenCompose(loaded -> loaded.endDrivers(timeout.toNanos()));
   }
 
   /** Runs the final commands, which follow all others. */
   public CompletionStage<@Nullable Void> runFinalCommands() {
-    return composer.thenCompose(TestCommandScheduler::runFinalCommands);
+    return commandScheduler.thenCompose(TestCommandScheduler::runFinalCommands);
   }
 
   public void stop() {
     stopped.complete(null);
-    var unused = composer.thenAccept(TestCommandScheduler::cancel);
+    var unused = commandScheduler.thenAccept(TestCommandScheduler::cancel);
   }
 
   @Override
   public void started(int slot, CommandRunner runner, TestCommand command) {
-    record(process(slot), EventType.INVOKE, command, runner.name(), null);
+    record(currentProcessOfSlot(slot), EventType.INVOKE, command, runner.name(), null);
   }
 
   @Override
-  public void ended(int slot, TestCommand command, @Nullable TestCommandResult end, String reason) {
-    int process = process(slot);
+  public void ended(
+      int slot, TestCommand command, @Nullable TestCommandResult result, String reason) {
+    int process = currentProcessOfSlot(slot);
     boolean isFirst = command.kind() == CommandKind.FIRST;
-    if (end == null) {
+    if (result == null) {
       record(process, EventType.INFO, command, null, new OperationError("ended", reason, false));
       processes.put(slot, process + PROCESS_STRIDE);
       if (isFirst) {
         abortSetup(command + ": " + reason);
       }
-    } else if (end.exitCode() == 0) {
+    } else if (result.exitCode() == 0) {
       record(process, EventType.OK, command, null, null);
-      end.missingProgram()
-          .filter(unused -> warned.add(command))
+      result
+          .missingProgram()
+          .filter(unused -> commandsWarnedOfMissingProgram.add(command))
           .ifPresent(line -> messages.accept("warning: " + command + " printed '" + line + "'"));
-    } else if (isFirst || end.couldNotExecute()) {
+    } else if (isFirst || result.couldNotExecute()) {
       String error =
           "%s exited with code %d%s"
-              .formatted(command, end.exitCode(), end.cause().map(": "::concat).orElse(""));
+              .formatted(command, result.exitCode(), result.cause().map(": "::concat).orElse(""));
       record(process, EventType.FAIL, command, null, CommandsChecker.setupFailed(error));
       abortSetup(error);
     } else {
-      messages.accept(command + " exited with code " + end.exitCode());
+      messages.accept(command + " exited with code " + result.exitCode());
       record(
           process,
           EventType.FAIL,
           command,
           null,
-          CommandsChecker.exited(end.exitCode(), end.output()));
+          CommandsChecker.exited(result.exitCode(), result.output()));
     }
   }
 
@@ -155,12 +157,12 @@ public final class CommandLoad implements TestCommandScheduler.Listener {
   @Override
   public void skipped(TestCommand command, String reason) {
     messages.accept(command + " could not be run: " + reason);
-    int process = process(PROCESS_STRIDE - 1);
+    int process = currentProcessOfSlot(PROCESS_STRIDE - 1);
     record(process, EventType.INVOKE, command, null, null);
     record(process, EventType.FAIL, command, null, CommandsChecker.missed(reason));
   }
 
-  private int process(int slot) {
+  private int currentProcessOfSlot(int slot) {
     return processes.getOrDefault(slot, slot);
   }
 
@@ -168,7 +170,7 @@ public final class CommandLoad implements TestCommandScheduler.Listener {
       int process,
       EventType type,
       TestCommand command,
-      @Nullable String location,
+      @Nullable String runnerName,
       @Nullable OperationError error) {
     recorder.record(
         new Event(
@@ -178,7 +180,7 @@ public final class CommandLoad implements TestCommandScheduler.Listener {
             command.file(),
             null,
             Json.NULL,
-            location,
+            runnerName,
             error,
             null));
   }

@@ -31,7 +31,7 @@ public final class FillerWrites {
   static final String KEY = "_filler";
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
-  private static final Duration DEADLINE = Duration.ofSeconds(2);
+  private static final Duration CLIENT_CALL_TIMEOUT = Duration.ofSeconds(2);
   private static final int MAX_IN_FLIGHT = 512;
   private static final int MAX_CLIENTS = 32;
 
@@ -41,7 +41,7 @@ public final class FillerWrites {
   private final List<String> nodes;
   private final Supplier<Optional<String>> leader;
   private final List<Writer> writers = new ArrayList<>();
-  private int inFlight;
+  private int writesInFlight;
   private int openAttempts;
   private long nextValue;
   private boolean isOpening;
@@ -64,7 +64,7 @@ public final class FillerWrites {
   public void start() {
     if (clients.supports().stream()
         .anyMatch(type -> type.isAssignableFrom(Operation.Write.class))) {
-      poll();
+      adjustWritersAndReschedule();
     }
   }
 
@@ -73,22 +73,22 @@ public final class FillerWrites {
     List.copyOf(writers).forEach(Writer::close);
   }
 
-  private void poll() {
+  private void adjustWritersAndReschedule() {
     if (isStopped) {
       return;
     }
     if (nemesis.missingWrites() == 0) {
       List.copyOf(writers).forEach(Writer::close); // The next fault may target their node.
     }
-    List.copyOf(writers).forEach(Writer::fill);
-    if (needsMore() && !isOpening && writers.size() < MAX_CLIENTS) {
+    List.copyOf(writers).forEach(Writer::sendMoreWrites);
+    if (needsMoreWritesInFlight() && !isOpening && writers.size() < MAX_CLIENTS) {
       open();
     }
-    scheduler.after(POLL_INTERVAL.toNanos(), this::poll);
+    scheduler.after(POLL_INTERVAL.toNanos(), this::adjustWritersAndReschedule);
   }
 
-  private boolean needsMore() {
-    return inFlight < Math.min(MAX_IN_FLIGHT, nemesis.missingWrites());
+  private boolean needsMoreWritesInFlight() {
+    return writesInFlight < Math.min(MAX_IN_FLIGHT, nemesis.missingWrites());
   }
 
   /** Connects to the leader if no fault targets it, and otherwise to the other nodes in turn. */
@@ -101,7 +101,7 @@ public final class FillerWrites {
     isOpening = true;
     TimedCall.start(
         scheduler,
-        DEADLINE,
+        CLIENT_CALL_TIMEOUT,
         "no connection within ",
         () -> clients.open(node),
         (client, unused) -> {
@@ -111,7 +111,7 @@ public final class FillerWrites {
           } else if (client != null) {
             Writer writer = new Writer(client);
             writers.add(writer);
-            writer.fill();
+            writer.sendMoreWrites();
           }
         },
         Client::close);
@@ -130,7 +130,7 @@ public final class FillerWrites {
 
     private final Client client;
     private final String key;
-    private int pending;
+    private int pendingWrites;
     private boolean isClosed;
 
     Writer(Client client) {
@@ -138,39 +138,41 @@ public final class FillerWrites {
       this.key = client.pipelinesWrites() ? KEY : unusedKey();
     }
 
-    void fill() {
-      while (!isClosed && needsMore() && (pending == 0 || client.pipelinesWrites())) {
-        pending++;
-        inFlight++;
+    void sendMoreWrites() {
+      while (!isClosed
+          && needsMoreWritesInFlight()
+          && (pendingWrites == 0 || client.pipelinesWrites())) {
+        pendingWrites++;
+        writesInFlight++;
         Operation write = new Operation.Write(key, ++nextValue);
         TimedCall.start(
             scheduler,
-            DEADLINE,
+            CLIENT_CALL_TIMEOUT,
             "no response within ",
             () -> client.invoke(write),
-            (outcome, unused) -> completed(outcome instanceof Outcome.Ok));
+            (outcome, unused) -> onWriteCompleted(outcome instanceof Outcome.Ok));
       }
     }
 
-    private void completed(boolean isAcknowledged) {
+    private void onWriteCompleted(boolean isAcknowledged) {
       if (isClosed) {
         return;
       }
-      pending--;
-      inFlight--;
+      pendingWrites--;
+      writesInFlight--;
       if (!isAcknowledged) {
         close();
         return;
       }
       nemesis.writeAcknowledged();
-      if (pending == 0) { // Whole batches need fewer system calls than single requests.
-        fill();
+      if (pendingWrites == 0) { // Whole batches need fewer system calls than single requests.
+        sendMoreWrites();
       }
     }
 
     void close() {
       isClosed = true;
-      inFlight -= pending;
+      writesInFlight -= pendingWrites;
       writers.remove(this);
       client.close();
     }

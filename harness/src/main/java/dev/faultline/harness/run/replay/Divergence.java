@@ -40,10 +40,11 @@ public record Divergence(int index, @Nullable Event stored, @Nullable Event repl
     return of(stored, replayed::get, replayed.size());
   }
 
-  private static Optional<Divergence> of(History stored, IntFunction<Event> replayed, int size) {
-    for (int i = 0; i < Math.max(stored.size(), size); i++) {
+  private static Optional<Divergence> of(
+      History stored, IntFunction<Event> replayed, int replayedEventCount) {
+    for (int i = 0; i < Math.max(stored.size(), replayedEventCount); i++) {
       Event expected = i < stored.size() ? stored.event(i) : null;
-      Event actual = i < size ? replayed.apply(i) : null;
+      Event actual = i < replayedEventCount ? replayed.apply(i) : null;
       if (expected == null || actual == null || !isSame(expected, actual)) {
         return Optional.of(new Divergence(i, expected, actual));
       }
@@ -58,10 +59,10 @@ public record Divergence(int index, @Nullable Event stored, @Nullable Event repl
         && stored.f().equals(replayed.f())
         && Objects.equals(stored.key(), replayed.key())
         && Objects.equals(stored.node(), replayed.node())
-        && comparedValue(stored).equals(comparedValue(replayed));
+        && valueWithoutNemesisText(stored).equals(valueWithoutNemesisText(replayed));
   }
 
-  private static Json comparedValue(Event event) {
+  private static Json valueWithoutNemesisText(Event event) {
     return event.isNemesis() && event.value() instanceof Json.Obj value
         ? new Json.Obj(Maps.filterKeys(value.members(), NEMESIS_MEMBERS::contains))
         : event.value();
@@ -77,25 +78,26 @@ public record Divergence(int index, @Nullable Event stored, @Nullable Event repl
   /** Returns a sentence that says where the histories part, and how. */
   String describe() {
     return "The replay differs from the stored run at %s s (event %d): %s."
-        .formatted(NumberText.seconds(timeNanos()), index, difference());
+        .formatted(NumberText.seconds(timeNanos()), index, describeDifference());
   }
 
-  private String difference() {
+  private String describeDifference() {
     if (stored != null && replayed != null) {
       if (NemesisEvents.clockIn(stored).isPresent()
           && NemesisEvents.clockIn(replayed).isPresent()) {
         return "the nodes took a different time to start";
       }
       long delayNanos = replayed.timeNanos() - stored.timeNanos();
-      if (delayNanos != 0 && text(stored).equals(text(replayed))) {
+      if (delayNanos != 0 && describeEvent(stored).equals(describeEvent(replayed))) {
         return "%s is %d ns %s"
-            .formatted(text(stored), Math.abs(delayNanos), delayNanos > 0 ? "later" : "earlier");
+            .formatted(
+                describeEvent(stored), Math.abs(delayNanos), delayNanos > 0 ? "later" : "earlier");
       }
     }
-    return "it has %s instead of %s".formatted(text(replayed), text(stored));
+    return "it has %s instead of %s".formatted(describeEvent(replayed), describeEvent(stored));
   }
 
-  private static String text(@Nullable Event event) {
+  private static String describeEvent(@Nullable Event event) {
     if (event == null) {
       return "no further event";
     }
@@ -106,6 +108,7 @@ public record Divergence(int index, @Nullable Event stored, @Nullable Event repl
                 : "client " + event.process() + " " + Ascii.toLowerCase(event.type().name()),
             event.f(),
             event.key() == null ? "" : " " + event.key(),
-            Ascii.truncate(JsonWriter.toString(comparedValue(event)), MAX_VALUE_LENGTH, "..."));
+            Ascii.truncate(
+                JsonWriter.toString(valueWithoutNemesisText(event)), MAX_VALUE_LENGTH, "..."));
   }
 }

@@ -58,7 +58,7 @@ public final class ReplayCheck {
       if (scenarioFile != null) {
         RunDirectory named =
             new RunDirectory(RunDirectory.resolvePointer(scenarioFile.resolveSibling("")));
-        if (isRepeatedBy(named, request, /* needsSameSystem= */ false)) {
+        if (hasSameSeedSettingsAndPlan(named, request, /* needsSameSystem= */ false)) {
           return Optional.of(new ReplayCheck(named, request));
         }
       }
@@ -69,7 +69,7 @@ public final class ReplayCheck {
               .sorted()
               .toList()) {
         RunDirectory run = new RunDirectory(recent);
-        if (isRepeatedBy(run, request, /* needsSameSystem= */ true)) {
+        if (hasSameSeedSettingsAndPlan(run, request, /* needsSameSystem= */ true)) {
           return Optional.of(new ReplayCheck(run, request));
         }
       }
@@ -79,7 +79,7 @@ public final class ReplayCheck {
     return Optional.empty();
   }
 
-  private static boolean isRepeatedBy(
+  private static boolean hasSameSeedSettingsAndPlan(
       RunDirectory run, RunRequest request, boolean needsSameSystem) {
     Scenario scenario = request.scenario();
     try {
@@ -149,7 +149,8 @@ public final class ReplayCheck {
     return explain(divergence, Optional.empty());
   }
 
-  private String explain(Divergence divergence, Optional<HostInputs> replayed) throws IOException {
+  private String explain(Divergence divergence, Optional<HostInputs> replayHostInputs)
+      throws IOException {
     MovedFiles moved = new MovedFiles(original);
     Set<String> files = new LinkedHashSet<>();
     changedPrograms.forEach(
@@ -157,7 +158,7 @@ public final class ReplayCheck {
     Optional<HostInputs> recorded = HostInputs.read(original);
     if (recorded.isPresent()) {
       files.addAll(recorded.get().fileChanges(moved));
-      replayed.ifPresent(inputs -> files.addAll(inputs.filesUnknownTo(recorded.get())));
+      replayHostInputs.ifPresent(inputs -> files.addAll(inputs.filesUnknownTo(recorded.get())));
     }
     List<String> changes = new ArrayList<>(files.stream().limit(MAX_LISTED_FILES).toList());
     if (files.size() > MAX_LISTED_FILES) {

@@ -93,7 +93,7 @@ public record CheckerSuite(
     }
     return FaultWindows.of(history)
         .phase(NemesisEvents.STOPPED)
-        .map(stopped -> Verdict.unknown("the run was cut short: " + reason(stopped)))
+        .map(stopped -> Verdict.unknown("the run was cut short: " + stopReason(stopped)))
         .orElse(verdict);
   }
 
@@ -120,8 +120,8 @@ public record CheckerSuite(
         : Verdict.unknown("a client broke its contract: " + clientDefects.getFirst()).and(verdict);
   }
 
-  private static String reason(Phase stopped) {
-    return stopped.value().members().get("reason") instanceof Json.Text(String reason)
+  private static String stopReason(Phase stoppedPhase) {
+    return stoppedPhase.value().members().get("reason") instanceof Json.Text(String reason)
         ? reason
         : "nobody said why";
   }

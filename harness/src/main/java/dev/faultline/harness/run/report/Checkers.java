@@ -92,7 +92,8 @@ public final class Checkers {
           generalCheckers(List.of()).stream()
               .filter(checker -> checker.name().equals(name))
               .findFirst()
-              .orElseThrow(() -> unknown("checker", name, List.copyOf(descriptions().keySet())));
+              .orElseThrow(
+                  () -> unknownNameError("checker", name, List.copyOf(descriptions().keySet())));
     };
   }
 
@@ -107,7 +108,7 @@ public final class Checkers {
       return known.get();
     }
     if (!name.matches(QUALIFIED_CLASS)) {
-      throw unknown("model", name, modelNames());
+      throw unknownNameError("model", name, modelNames());
     }
     return Plugins.instance(Model.class, name, "--model", Plugins.loader(plugins));
   }
@@ -117,9 +118,15 @@ public final class Checkers {
         .toList();
   }
 
-  private static UserError unknown(String kind, String name, List<String> known) {
+  private static UserError unknownNameError(
+      String optionName, String name, List<String> knownNames) {
     return new UserError(
-        "--" + kind,
-        "no " + kind + " is called '" + name + "'" + NearestName.hintWithChoices(name, known));
+        "--" + optionName,
+        "no "
+            + optionName
+            + " is called '"
+            + name
+            + "'"
+            + NearestName.hintWithChoices(name, knownNames));
   }
 }

@@ -75,7 +75,7 @@ public final class Reanalysis {
     Verdict verdict = CheckerSuite.verdict(results, history);
     return SimulationWarnings.restore(
         new RunReport(
-            facts(directory, scenario),
+            readMetadata(directory, scenario),
             directory,
             history,
             results,
@@ -98,7 +98,7 @@ public final class Reanalysis {
           default -> Verdict.unknown(String.valueOf(run.summary().reason()));
         };
     return new RunReport(
-        facts(directory, scenario),
+        readMetadata(directory, scenario),
         directory,
         run.history(),
         run.results(),
@@ -133,7 +133,8 @@ public final class Reanalysis {
         stored.overlaidWith(GivenOptions.ofOptions(Map.of(ClusterSettings.PLUGIN, jars))));
   }
 
-  private static RunMetadata facts(RunDirectory directory, Scenario scenario) throws IOException {
+  private static RunMetadata readMetadata(RunDirectory directory, Scenario scenario)
+      throws IOException {
     Optional<RunSummary> storedSummary =
         Files.exists(directory.runJson())
             ? Optional.of(RunSummary.read(directory.runJson()))

@@ -57,8 +57,8 @@ public record RunReport(
 
   /** Returns a summary of the run that can be used without reading its history. */
   public RunSummary summary() {
-    FaultWindows nemesis = FaultWindows.of(history);
-    int leaders = LeaderTimeline.of(nemesis).terms().size();
+    FaultWindows faultWindows = FaultWindows.of(history);
+    int leaders = LeaderTimeline.of(faultWindows).terms().size();
     return new RunSummary(
         RunSummary.VERSION,
         metadata.scenario().name(),
@@ -74,30 +74,31 @@ public record RunReport(
             metadata.scenario().cluster().options().deviation().orElse(null),
             metadata.scenario().cluster().nodeNames()),
         metadata.scenario().workload(),
-        Stream.concat(metadata.faults().stream().map(FaultKind::label), externalFaultKinds(nemesis))
+        Stream.concat(
+                metadata.faults().stream().map(FaultKind::label), externalFaultKinds(faultWindows))
             .distinct()
             .toList(),
         verdict.word(),
-        reason(),
+        verdictReason(),
         exitCode.status(),
         new RunSummary.Measurements(
             OutcomeCounts.of(history),
             history.keyCount() - 1,
             leaders == 0 ? null : leaders - 1,
-            recoveryNanos(nemesis)),
+            recoveryNanos(faultWindows)),
         metadata.health(),
         metadata.reproduceCommands().isEmpty()
             ? List.of(reproduceCommand())
             : metadata.reproduceCommands(),
         ShellCommand.of(List.of("analyze", ShellCommand.portablePath(directory.path()))),
-        FaultAvailability.of(Availability.of(history, nemesis)),
+        FaultAvailability.of(Availability.of(history, faultWindows)),
         NemesisEvents.clockIn(history).orElse(null),
         metadata.data().orElse(null));
   }
 
   /** Returns the kinds of the faults that an external chaos tool injected. */
-  private Stream<String> externalFaultKinds(FaultWindows nemesis) {
-    return nemesis.windows().stream()
+  private Stream<String> externalFaultKinds(FaultWindows faultWindows) {
+    return faultWindows.windows().stream()
         .filter(fault ->
             !Members.text(history.value(fault.startEvent()), FaultWindows.REPORTED_BY).isEmpty())
         .map(FaultWindow::fault);
@@ -112,15 +113,15 @@ public record RunReport(
         List.of("run", "-f", ShellCommand.portablePath(directory.scenarioYaml())));
   }
 
-  private static @Nullable Long recoveryNanos(FaultWindows nemesis) {
-    return nemesis
+  private static @Nullable Long recoveryNanos(FaultWindows faultWindows) {
+    return faultWindows
         .phase(Phase.HEAL)
-        .flatMap(
-            heal -> nemesis.phase(Phase.RECOVERED).map(end -> end.timeNanos() - heal.timeNanos()))
+        .flatMap(heal ->
+            faultWindows.phase(Phase.RECOVERED).map(end -> end.timeNanos() - heal.timeNanos()))
         .orElse(null);
   }
 
-  private @Nullable String reason() {
+  private @Nullable String verdictReason() {
     return switch (verdict) {
       case Verdict.Valid() -> null;
       case Verdict.Unknown(String reason) -> reason;
@@ -158,16 +159,16 @@ public record RunReport(
     return new RunReport(metadata, directory, history, all, verdict, exitCode);
   }
 
-  public FinishedRun finished() {
+  public FinishedRun toFinishedRun() {
     return new FinishedRun(summary(), history, results, directory.path());
   }
 
   public String screen(ScreenStyle style) {
-    return finished().screen(style);
+    return toFinishedRun().screen(style);
   }
 
   public void store() throws IOException {
-    FinishedRun run = finished();
+    FinishedRun run = toFinishedRun();
     run.summary().write(directory.runJson());
     RunResults.of(results, metadata.errorTable())
         .with(VersionTimeline.of(FaultWindows.of(history)))

@@ -80,7 +80,7 @@ public record StoredRunChecker(Checker checker, URLClassLoader plugins) implemen
       if (WorkloadCatalog.isBuiltIn(scenario.workload())) {
         throw e;
       }
-      Optional<CheckResult> storedResult = storedResult(directory);
+      Optional<CheckResult> storedResult = readStoredWorkloadResult(directory);
       warnings.accept(
           "the workload '%s' is not available (%s); %s. Add its JAR file with --plugin"
               .formatted(
@@ -91,12 +91,13 @@ public record StoredRunChecker(Checker checker, URLClassLoader plugins) implemen
                       : "its guarantees cannot be checked"));
       return new StoredRunChecker(
           new FixedResultChecker(
-              storedResult.orElseGet(() -> uncheckedResult(scenario.workload()))),
+              storedResult.orElseGet(() -> missingPluginResult(scenario.workload()))),
           Plugins.loader(List.of()));
     }
   }
 
-  private static Optional<CheckResult> storedResult(RunDirectory directory) throws IOException {
+  private static Optional<CheckResult> readStoredWorkloadResult(RunDirectory directory)
+      throws IOException {
     if (!Files.exists(directory.resultsJson())) {
       return Optional.empty();
     }
@@ -108,7 +109,7 @@ public record StoredRunChecker(Checker checker, URLClassLoader plugins) implemen
         .findFirst();
   }
 
-  private static CheckResult uncheckedResult(String workload) {
+  private static CheckResult missingPluginResult(String workload) {
     String reason = "the checker of the workload '" + workload + "' is in a plugin that is missing";
     return new CheckResult(
         workload, Verdict.unknown(reason), reason, List.of(), new Json.Obj(Map.of()), 0, 0);

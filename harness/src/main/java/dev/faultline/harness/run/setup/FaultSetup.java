@@ -68,7 +68,7 @@ record FaultSetup(
   private static final Set<Capability> SLOW_LINK_CAPABILITIES =
       EnumSet.of(Capability.SLOW, Capability.BANDWIDTH);
 
-  private static final Duration FINAL_DOWNTIME = Duration.ofMillis(200);
+  private static final Duration FINAL_RESTART_DOWNTIME = Duration.ofMillis(200);
 
   /**
    * Creates an instance for a scenario. Plugins are searched for custom faults only if one may be
@@ -89,7 +89,7 @@ record FaultSetup(
         scenario.cluster().kind() == ClusterKind.SIMULATED
             ? Optional.of(simulator(scenario, system, loaded))
             : Optional.empty(),
-        alwaysLoadCustomFaults || hasCustomFaults(scenario, loaded)
+        alwaysLoadCustomFaults || requestsCustomFaults(scenario, loaded)
             ? loaded.faults(system, requested)
             : List.of(),
         loaded.plan());
@@ -98,7 +98,7 @@ record FaultSetup(
   /** Chooses the simulator for {@code system}, whichever kind of cluster the scenario names. */
   static Simulator simulator(Scenario scenario, SystemDescription system, LoadedSystem loaded) {
     List<FaultProvider> available =
-        hasCustomFaults(scenario, loaded) ? loaded.faults(system, List.of()) : List.of();
+        requestsCustomFaults(scenario, loaded) ? loaded.faults(system, List.of()) : List.of();
     boolean hasBlockingFaults =
         requestedKinds(scenario, loaded.plan())
             .filter(CustomFault.class::isInstance)
@@ -109,7 +109,7 @@ record FaultSetup(
     return SimulatorChoice.of(system, scenario.cluster().options(), hasBlockingFaults);
   }
 
-  private static boolean hasCustomFaults(Scenario scenario, LoadedSystem loaded) {
+  private static boolean requestsCustomFaults(Scenario scenario, LoadedSystem loaded) {
     return requestedKinds(scenario, loaded.plan())
         .anyMatch(kind -> kind instanceof CustomFault || isShadowedByCustomFault(kind, loaded));
   }
@@ -122,7 +122,7 @@ record FaultSetup(
 
   /** Returns whether the faults or the plan name the built-in fault {@code upgrade}. */
   boolean requestsUpgrade() {
-    SupportedFaults supported = supported(linkBackend());
+    SupportedFaults supported = supported(selectLinkBackend());
     return userPlan
         .map(plan -> plan.kinds().contains(StandardFault.UPGRADE))
         .orElseGet(() ->
@@ -136,14 +136,14 @@ record FaultSetup(
         .orElseGet(() -> Platform.ofReal(scenario.cluster().kind()));
   }
 
-  private CapabilityTable table(LinkBackend links) {
+  private CapabilityTable capabilityTable(LinkBackend links) {
     return new CapabilityTable(
         platform(), links, system, scenario.cluster().hosts().clocksMayBeSet());
   }
 
   /** Returns the faults that the cluster supports with {@code links}. */
   SupportedFaults supported(LinkBackend links) {
-    Set<Capability> capabilities = table(links).capabilities();
+    Set<Capability> capabilities = capabilityTable(links).capabilities();
     // Not every host's kernel can slow down links, so a randomly chosen partition must not need it.
     if (platform() == Platform.SSH && !needsSlowLinks()) {
       capabilities.removeAll(SLOW_LINK_CAPABILITIES);
@@ -163,7 +163,7 @@ record FaultSetup(
         .allMatch(needed -> needed.stream().anyMatch(SLOW_LINK_CAPABILITIES::contains));
   }
 
-  LinkBackend linkBackend() {
+  LinkBackend selectLinkBackend() {
     List<LinkBackend> possible = availableBackends();
     ClusterSettings cluster = scenario.cluster();
     if (cluster.links().isEmpty()) {
@@ -245,7 +245,7 @@ record FaultSetup(
         : scenario.faults().kinds().stream().filter(supported::includes).count();
   }
 
-  FaultPlan plan(LinkBackend links, List<String> warnings) {
+  FaultPlan validatedUserOrGeneratedPlan(LinkBackend links, List<String> warnings) {
     SupportedFaults supported = supported(links);
     try {
       FaultPlan plan = userPlan.orElseGet(() -> generatePlan(supported, warnings));
@@ -263,7 +263,7 @@ record FaultSetup(
    * requested faults.
    */
   private List<String> withReasons(String advice, LinkBackend links) {
-    CapabilityTable table = table(links);
+    CapabilityTable table = capabilityTable(links);
     List<String> sentences = new ArrayList<>(List.of(advice));
     if (links == LinkBackend.DIRECT
         && system.clientRole().network().peerRouting() == PeerRouting.DIRECT
@@ -359,14 +359,14 @@ record FaultSetup(
       steps.add(faultSettings.failpoints().get(i).toStep("p" + (i + 1), supported.roles()));
     }
     if (faultSettings.finalRestart()) {
-      steps.add(finalRestart());
+      steps.add(finalRestartStep());
     }
     return new FaultPlan(steps);
   }
 
-  private FaultStep finalRestart() {
+  private FaultStep finalRestartStep() {
     Duration total = scenario.load().duration();
-    Duration leadTime = Comparators.min(FINAL_DOWNTIME.multipliedBy(2), total);
+    Duration leadTime = Comparators.min(FINAL_RESTART_DOWNTIME.multipliedBy(2), total);
     return new FaultStep(
         "final-restart",
         new Trigger.At(total.minus(leadTime)),

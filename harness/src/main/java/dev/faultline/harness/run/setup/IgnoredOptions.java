@@ -72,7 +72,7 @@ public final class IgnoredOptions {
       Occurrence option = new Occurrence(key, given.filePosition(key));
       boolean isError = !overridesFile || option.filePosition().isEmpty();
       Optional<Problem> problem =
-          refusal(key, given, run)
+          reasonToRejectOption(key, given, run)
               .map(reason -> new Problem(reason, isError))
               .or(() ->
                   OptionRule.of(key)
@@ -95,22 +95,25 @@ public final class IgnoredOptions {
 
   /** Returns the keys that a command line must omit in order to reproduce {@code run}. */
   public static List<ScenarioKey<?>> refusedKeys(GivenOptions given, RunRequest run) {
-    return given.chosenKeys().stream().filter(key -> refusal(key, given, run).isPresent()).toList();
+    return given.chosenKeys().stream()
+        .filter(key -> reasonToRejectOption(key, given, run).isPresent())
+        .toList();
   }
 
   /** Returns the settings that a hunt of {@code scenario} would vary in vain. */
   public static List<ScenarioKey<?>> unusedSettings(Scenario scenario) {
     List<ScenarioKey<?>> keys = new ArrayList<>();
-    if (OptionRule.lacksHeartbeat(scenario).isPresent()) {
+    if (OptionRule.noHeartbeatReason(scenario).isPresent()) {
       keys.add(ClusterSettings.HEARTBEAT);
     }
-    if (OptionRule.lacksClients(scenario).isPresent()) {
+    if (OptionRule.noClientsReason(scenario).isPresent()) {
       keys.addAll(List.of(LoadSettings.CONCURRENCY, LoadSettings.CLIENTS, LoadSettings.RATE));
     }
     return keys;
   }
 
-  private static Optional<String> refusal(ScenarioKey<?> key, GivenOptions given, RunRequest run) {
+  private static Optional<String> reasonToRejectOption(
+      ScenarioKey<?> key, GivenOptions given, RunRequest run) {
     Optional<String> reason = OptionRule.of(key).refusal().evaluate(run);
     if (!key.equals(ClusterSettings.NODES)) {
       return reason;

@@ -77,7 +77,7 @@ record LoadedSystem(
    * @throws UserError if the system does not exist or does not accept the scenario's options
    */
   static LoadedSystem of(Scenario scenario) {
-    Optional<FaultPlan> plan = planOf(scenario);
+    Optional<FaultPlan> plan = readUserPlan(scenario);
     return of(load(scenario, plan), plan);
   }
 
@@ -88,13 +88,14 @@ record LoadedSystem(
   /** Returns the system that all queries about {@code scenario} share. It must not be closed. */
   static LoadedSystem shared(Scenario scenario) {
     ClusterSettings cluster = scenario.cluster();
-    Optional<FaultPlan> plan = planOf(scenario);
+    Optional<FaultPlan> plan = readUserPlan(scenario);
     SystemCache.Settings settings =
-        new SystemCache.Settings(cluster.plugins(), arguments(scenario, plan), cluster.nodeNames());
+        new SystemCache.Settings(
+            cluster.plugins(), argumentsWithMembershipFlag(scenario, plan), cluster.nodeNames());
     return of(scenario.systemCache().instance(settings, () -> load(scenario, plan)), plan);
   }
 
-  private static Optional<FaultPlan> planOf(Scenario scenario) {
+  private static Optional<FaultPlan> readUserPlan(Scenario scenario) {
     try {
       return scenario.faults().plan().map(PlanSource::plan);
     } catch (UserError e) {
@@ -122,7 +123,8 @@ record LoadedSystem(
         system(scenario, plan, Optional.of(version), plugins), workloads, plan, plugins);
   }
 
-  private static List<String> arguments(Scenario scenario, Optional<FaultPlan> plan) {
+  private static List<String> argumentsWithMembershipFlag(
+      Scenario scenario, Optional<FaultPlan> plan) {
     List<String> arguments = new ArrayList<>(scenario.cluster().options().arguments());
     if (RunSetup.isRequested(StandardFault.MEMBER, scenario)
         || plan.stream().anyMatch(given -> given.kinds().contains(StandardFault.MEMBER))) {
@@ -131,11 +133,12 @@ record LoadedSystem(
     return arguments;
   }
 
+  /** Loads the system that the scenario names, in {@code version} if one is given. */
   private static SystemDescription system(
       Scenario scenario, Optional<FaultPlan> plan, Optional<String> version, ClassLoader plugins) {
     ClusterSettings cluster = scenario.cluster();
     String name = cluster.system();
-    List<String> arguments = arguments(scenario, plan);
+    List<String> arguments = argumentsWithMembershipFlag(scenario, plan);
     try {
       return switch (scenario.system()) {
         case SystemChoice.Composed(var compose) -> compose.system(plugins);
@@ -180,7 +183,7 @@ record LoadedSystem(
       for (FaultKind kind : requested) {
         if (kind instanceof CustomFault custom
             && custom.isClassName()
-            && !has(faults, custom.label())) {
+            && !containsFaultNamed(faults, custom.label())) {
           faults.add(Plugins.instance(FaultProvider.class, custom.label(), "faults", plugins));
         }
       }
@@ -201,10 +204,14 @@ record LoadedSystem(
     return faults;
   }
 
-  private static boolean has(List<FaultProvider> faults, String name) {
+  private static boolean containsFaultNamed(List<FaultProvider> faults, String name) {
     return faults.stream().anyMatch(fault -> fault.name().equals(name));
   }
 
+  /**
+   * Throws a {@code UserError} if the system does not accept the scenario's deviation, services or
+   * launch options.
+   */
   void check(Scenario scenario) {
     Optional<String> deviation = scenario.cluster().options().deviation();
     List<String> names =
@@ -320,12 +327,12 @@ record LoadedSystem(
                   + " can declare more operations in supports().")
               .formatted(
                   run.system().name(),
-                  names(missing),
-                  names(supported),
+                  joinOperationNames(missing),
+                  joinOperationNames(supported),
                   missing.equals(List.of(Operation.CompareAndSet.class))
                       ? "; disable compare-and-set with --cas 0"
                       : "",
-                  supportedWorkloads(supported)));
+                  describeSupportedWorkloads(supported)));
     }
   }
 
@@ -336,7 +343,7 @@ record LoadedSystem(
 
   private static Set<Class<? extends Operation>> supportedOperations(
       SystemDescription system, Scenario scenario) {
-    try (ClientFactory clients = clients(system, scenario)) {
+    try (ClientFactory clients = placeholderClientFactory(system, scenario)) {
       return clients.supports(); // No client is opened, since no node is running yet.
     } catch (RuntimeException unused) { // For example, a system that only a test accesses.
       return Set.of(Operation.class); // The error is reported when the clients are opened.
@@ -350,7 +357,7 @@ record LoadedSystem(
         .toList();
   }
 
-  private static String supportedWorkloads(Set<Class<? extends Operation>> supported) {
+  private static String describeSupportedWorkloads(Set<Class<? extends Operation>> supported) {
     WorkloadCatalog catalog = WorkloadCatalog.ofClassPath();
     List<String> possible = new ArrayList<>();
     if (supported.contains(NamedOperation.RuleQuery.class)) {
@@ -373,11 +380,12 @@ record LoadedSystem(
     return possible.isEmpty() ? "none of the built-in ones" : String.join(", ", possible);
   }
 
-  private static String names(Collection<Class<? extends Operation>> operations) {
+  private static String joinOperationNames(Collection<Class<? extends Operation>> operations) {
     return operations.stream().map(Class::getSimpleName).sorted().collect(Collectors.joining(", "));
   }
 
-  private static ClientFactory clients(SystemDescription system, Scenario scenario) {
+  private static ClientFactory placeholderClientFactory(
+      SystemDescription system, Scenario scenario) {
     Duration timeout = scenario.load().timeout();
     Optional<SimulatedSystem> inProcess = SimulatorChoice.inProcess(system);
     if (scenario.cluster().kind() == ClusterKind.SIMULATED && inProcess.isPresent()) {

@@ -94,19 +94,19 @@ record OptionRule(Reason refusal, Reason warning) {
 
   /** Returns the rule for a built-in key, or for an option of a plugin's workload. */
   static OptionRule of(ScenarioKey<?> key) {
-    return BUILT_IN.getOrDefault(key, ofWorkload(key));
+    return BUILT_IN.getOrDefault(key, forWorkloadOption(key));
   }
 
   private static OptionRule create(ScenarioKey<?> key) {
     Reason declared = run -> key.unused().apply(run.scenario());
     return switch (key.word()) {
-      case "deviation" -> refusing(OptionRule::alreadyRunningReason);
+      case "deviation" -> refusalOnlyRule(OptionRule::alreadyRunningReason);
       case "arguments" ->
           warning(run ->
               alreadyRunningReason(run).filter(unused -> run.scenario().system().file().isEmpty()));
       case "heartbeat" ->
-          warning(run -> alreadyRunningReason(run).or(() -> lacksHeartbeat(run.scenario())));
-      case "concurrency", "clients", "rate" -> warning(run -> lacksClients(run.scenario()));
+          warning(run -> alreadyRunningReason(run).or(() -> noHeartbeatReason(run.scenario())));
+      case "concurrency", "clients", "rate" -> warning(run -> noClientsReason(run.scenario()));
       case "faults" ->
           new OptionRule(
               run ->
@@ -114,74 +114,77 @@ record OptionRule(Reason refusal, Reason warning) {
                       .evaluate(run)
                       .filter(unused ->
                           !run.scenario().faults().kinds().stream()
-                              .allMatch(fault -> plansFault(run, fault.kind()))),
+                              .allMatch(fault -> planContainsFault(run, fault.kind()))),
               declared);
       case "upgrade-to" ->
-          refusing(run ->
-              reason(!plansFault(run, StandardFault.UPGRADE), "the plan has no upgrade steps"));
+          refusalOnlyRule(run ->
+              reasonIf(
+                  !planContainsFault(run, StandardFault.UPGRADE), "the plan has no upgrade steps"));
       case "corrupt-files" ->
           warning(run ->
-              reason(!plansFault(run, StandardFault.CORRUPT), "it requires --faults corrupt"));
+              reasonIf(
+                  !planContainsFault(run, StandardFault.CORRUPT), "it requires --faults corrupt"));
       case "wipe-on-restart" ->
           warning(run ->
-              reason(
+              reasonIf(
                   run.plan().steps().stream()
                       .noneMatch(step -> step.fault().action().mayRestartTargets()),
                   "no fault kills a node"));
       // Released hunts gave the faults of Java servers to every simulator.
-      case "with" -> new OptionRule(declared, OptionRule::unsupportedFault);
-      case String name when ALWAYS_USED.contains(name) -> warning(OptionRule::never);
-      case String name when REFUSED_IF_UNUSED.contains(name) -> refusing(declared);
+      case "with" -> new OptionRule(declared, OptionRule::unsupportedFaultReason);
+      case String name when ALWAYS_USED.contains(name) -> warning(OptionRule::noReason);
+      case String name when REFUSED_IF_UNUSED.contains(name) -> refusalOnlyRule(declared);
       case String name when WARNED_IF_UNUSED.contains(name) -> warning(declared);
       default -> {
         Preconditions.checkState(Workloads.options().contains(key), "--%s has no OptionRule", key);
-        yield ofWorkload(key);
+        yield forWorkloadOption(key);
       }
     };
   }
 
-  private static OptionRule ofWorkload(ScenarioKey<?> key) {
+  private static OptionRule forWorkloadOption(ScenarioKey<?> key) {
     return warning(run ->
         key.unused()
             .apply(run.scenario())
             .or(() ->
-                reason(
-                    !WorkloadCatalog.optionsOf(run.scenario()).contains(key.word()),
+                reasonIf(
+                    !WorkloadCatalog.workloadOptionNames(run.scenario()).contains(key.word()),
                     "the workload " + run.workload().name() + " does not have it")));
   }
 
-  private static OptionRule refusing(Reason reason) {
-    return new OptionRule(reason, OptionRule::never);
+  private static OptionRule refusalOnlyRule(Reason reason) {
+    return new OptionRule(reason, OptionRule::noReason);
   }
 
+  /** Returns a rule that warns for {@code reason}, and never refuses the key. */
   private static OptionRule warning(Reason reason) {
-    return new OptionRule(OptionRule::never, reason);
+    return new OptionRule(OptionRule::noReason, reason);
   }
 
-  private static Optional<String> never(RunRequest unused) {
+  private static Optional<String> noReason(RunRequest unused) {
     return Optional.empty();
   }
 
-  private static Optional<String> reason(boolean holds, String text) {
-    return holds ? Optional.of(text) : Optional.empty();
+  private static Optional<String> reasonIf(boolean condition, String text) {
+    return condition ? Optional.of(text) : Optional.empty();
   }
 
-  private static boolean plansFault(RunRequest run, FaultKind fault) {
+  private static boolean planContainsFault(RunRequest run, FaultKind fault) {
     return run.plan().kinds().stream().anyMatch(kind -> kind.label().equals(fault.label()));
   }
 
   private static Optional<String> alreadyRunningReason(RunRequest run) {
-    return reason(
+    return reasonIf(
         run.scenario().cluster().kind() == ClusterKind.EXISTING,
         "an existing cluster is already running");
   }
 
-  static Optional<String> lacksClients(Scenario scenario) {
-    return reason(
+  static Optional<String> noClientsReason(Scenario scenario) {
+    return reasonIf(
         scenario.workload().equals(CommandsWorkload.NAME), "test commands generate the load");
   }
 
-  static Optional<String> lacksHeartbeat(Scenario scenario) {
+  static Optional<String> noHeartbeatReason(Scenario scenario) {
     SystemChoice system = scenario.system();
     List<Path> files = new ArrayList<>(system.file().stream().toList());
     system.roles().ifPresent(roles -> files.addAll(roles.includedFiles()));
@@ -194,10 +197,10 @@ record OptionRule(Reason refusal, Reason warning) {
     } catch (IOException unused) {
       return Optional.empty(); // The file was a pipe, and has been read already.
     }
-    return reason(!files.isEmpty(), "the system file does not use {heartbeat.ms}");
+    return reasonIf(!files.isEmpty(), "the system file does not use {heartbeat.ms}");
   }
 
-  private static Optional<String> unsupportedFault(RunRequest run) {
+  private static Optional<String> unsupportedFaultReason(RunRequest run) {
     boolean isInProcess = !run.simulatesPrograms();
     boolean hasJavaNodes =
         !isInProcess

@@ -43,7 +43,7 @@ import java.util.stream.Stream;
  */
 public record ProgramChecksums(SortedMap<String, String> byFile) {
 
-  private static final Pattern PATH_LIST = Pattern.compile("[=" + File.pathSeparator + "]");
+  private static final Pattern PATH_DELIMITER = Pattern.compile("[=" + File.pathSeparator + "]");
   private static final String IMAGE_PREFIX = "image ";
   private static final int ID_DIGITS = 12;
 
@@ -74,7 +74,7 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
             || request.scenario().system().file().isPresent()
             || request.system().has(InstalledProgram.class);
     if (isLocal && !isOnClassPath && hasKnownCommand) {
-      commandArguments(request.system(), cluster.options(), cluster)
+      commandWordsOfAllNodes(request.system(), cluster.options(), cluster)
           .forEach(argument -> files.addAll(filesIn(argument)));
     } else if (isLocal) {
       // A build can be a directory of jars.
@@ -88,7 +88,7 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
         .upgrade()
         .filter(unused -> isLocal && hasKnownCommand)
         .ifPresent(next ->
-            commandArguments(next.system(), next.options(), cluster)
+            commandWordsOfAllNodes(next.system(), next.options(), cluster)
                 .forEach(argument -> files.addAll(filesIn(argument))));
     SortedMap<String, String> checksums = new TreeMap<>();
     for (Path file : files) {
@@ -110,7 +110,7 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
     return new ProgramChecksums(checksums);
   }
 
-  private static NavigableSet<String> commandArguments(
+  private static NavigableSet<String> commandWordsOfAllNodes(
       SystemDescription system, SystemOptions options, ClusterSettings cluster) {
     NavigableSet<String> arguments = new TreeSet<>();
     List<String> nodes = new ArrayList<>(cluster.nodeNames());
@@ -129,7 +129,7 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
   /** Returns the files that {@code argument} names by absolute paths, also as a Java class path. */
   private static List<Path> filesIn(String argument) {
     List<Path> files = new ArrayList<>();
-    for (String part : PATH_LIST.splitAsStream(argument).toList()) {
+    for (String part : PATH_DELIMITER.splitAsStream(argument).toList()) {
       try {
         Path path = Path.of(part);
         if (!path.isAbsolute() || path.startsWith("/dev") || path.startsWith("/proc")) {
@@ -141,7 +141,7 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
           files.add(path);
         }
       } catch (IOException | InvalidPathException unused) {
-        // The word only looks like a path.
+        // The argument only looks like a path.
       }
     }
     return files;

@@ -170,9 +170,11 @@ public record RunRequest(
         .toList();
   }
 
-  private Stream<ContainerImage> images(SystemDescription version, SystemOptions options) {
+  private Stream<ContainerImage> images(SystemDescription versionedSystem, SystemOptions options) {
     List<String> containers =
-        version.hasNamedRoles() ? version.layout().nodes() : scenario.cluster().nodeNames();
-    return containers.stream().flatMap(node -> version.imageOf(node, options).stream());
+        versionedSystem.hasNamedRoles()
+            ? versionedSystem.layout().nodes()
+            : scenario.cluster().nodeNames();
+    return containers.stream().flatMap(node -> versionedSystem.imageOf(node, options).stream());
   }
 }

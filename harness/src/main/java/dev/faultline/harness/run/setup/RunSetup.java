@@ -110,7 +110,7 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
       Path runsDirectory,
       List<String> reproduceCommands,
       boolean runsWorkload) {
-    Optional<RunCertificates> certificates = certificates(requested, loaded.system());
+    Optional<RunCertificates> certificates = generateCertificatesIfTls(requested, loaded.system());
     SystemDescription system = loaded.withTls(certificates);
     WorkloadCatalog.ResolvedWorkload chosen = loaded.workloads().choose(requested);
     Scenario scenario = chosen.scenario();
@@ -118,7 +118,7 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
       requireQueriedNodes(system, scenario.cluster().nodeNames());
     }
     FaultSetup cluster = FaultSetup.of(scenario, system, loaded, !runsWorkload);
-    LinkBackend links = cluster.linkBackend();
+    LinkBackend links = cluster.selectLinkBackend();
     UnusedBuildError.throwIfUnused(cluster.platform(), scenario.cluster().options());
     List<String> warnings = new ArrayList<>();
     UpgradeSetup upgrades = new UpgradeSetup(cluster);
@@ -129,15 +129,15 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
         loaded
             .plan()
             .filter(unused -> requested.provisionalOptions().isPresent())
-            .orElseGet(() -> cluster.plan(links, warnings));
+            .orElseGet(() -> cluster.validatedUserOrGeneratedPlan(links, warnings));
     if (upgrade.isPresent()) {
       plan = upgrades.plan(plan, upgrade.get(), cluster.supported(links));
     }
     Workload workload = workload(chosen.workload(), system);
 
-    checkSkippedOperations(workload, scenario.load().skippedOperations());
+    requireSkippedOperationsExist(workload, scenario.load().skippedOperations());
     rejectClockRateFaults(workload, plan.requiredCapabilities(scenario.cluster().nodes()));
-    scenario.load().commands().ifPresent(folder -> checkCommands(folder, cluster));
+    scenario.load().commands().ifPresent(folder -> validateTestCommands(folder, cluster));
     ChaosSource.check(scenario);
     checkFaultCommands(cluster, plan, runsDirectory);
     RunRequest request =
@@ -162,17 +162,18 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
   }
 
   /** Rejects a planned fault if values cannot be safely substituted into its commands. */
-  private static void checkFaultCommands(FaultSetup cluster, FaultPlan plan, Path runsDirectory) {
-    ClusterKind kind = cluster.scenario().cluster().kind();
+  private static void checkFaultCommands(
+      FaultSetup faultSetup, FaultPlan plan, Path runsDirectory) {
+    ClusterKind kind = faultSetup.scenario().cluster().kind();
     // Only local processes store their data in the results directory, and validation has none.
     boolean isBelowRuns = kind == ClusterKind.PROCESS && !runsDirectory.toString().isEmpty();
     String data =
         isBelowRuns ? runsDirectory.toAbsolutePath().normalize() + "/RUN/data/n1" : "/data";
-    cluster.faults().stream()
+    faultSetup.faults().stream()
         .filter(fault -> plan.kinds().contains(new CustomFault(fault.name())))
         .forEach(fault -> FaultCommandValidator.validate(fault, data));
     if (plan.kinds().contains(StandardFault.MEMBER)) {
-      cluster
+      faultSetup
           .system()
           .abilityOfAnyRole(MembershipChanges.class)
           .ifPresent(changes -> changes.validate(data, kind == ClusterKind.DOCKER));
@@ -212,7 +213,7 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
     }
   }
 
-  private static Optional<RunCertificates> certificates(
+  private static Optional<RunCertificates> generateCertificatesIfTls(
       Scenario scenario, SystemDescription system) {
     if (!scenario.cluster().tls()) {
       return Optional.empty();
@@ -267,7 +268,7 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
     }
     FaultSetup cluster = FaultSetup.of(scenario, loaded.system(), loaded, false);
     return cluster
-        .plan(cluster.linkBackend(), new ArrayList<>())
+        .validatedUserOrGeneratedPlan(cluster.selectLinkBackend(), new ArrayList<>())
         .requiredCapabilities(scenario.cluster().nodes())
         .contains(Capability.CLOCK_RATE);
   }
@@ -276,7 +277,7 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
   public static SupportedFaults supportedFaults(Scenario scenario) {
     LoadedSystem loaded = LoadedSystem.shared(scenario);
     FaultSetup cluster = FaultSetup.of(scenario, loaded.system(), loaded, false);
-    return cluster.supported(cluster.linkBackend());
+    return cluster.supported(cluster.selectLinkBackend());
   }
 
   /**
@@ -329,8 +330,8 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
     return querySystem(scenario, system -> SimulatorChoice.inProcess(system).isPresent());
   }
 
-  private static void checkCommands(Path folder, FaultSetup cluster) {
-    Scenario scenario = cluster.scenario();
+  private static void validateTestCommands(Path commandsDirectory, FaultSetup faultSetup) {
+    Scenario scenario = faultSetup.scenario();
     if (!scenario.workload().equals(CommandsWorkload.NAME)) {
       throw new UserError(
           "workload",
@@ -338,20 +339,23 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
               + scenario.workload()
               + " or --commands");
     }
-    cluster.simulator().ifPresent(simulator -> checkSimulatedCommands(simulator, cluster.system()));
-    if (!Files.isDirectory(folder)) {
-      throw new UserError("commands", folder + " is not a directory");
+    faultSetup
+        .simulator()
+        .ifPresent(simulator -> requireSimulatorCanRunCommands(simulator, faultSetup.system()));
+    if (!Files.isDirectory(commandsDirectory)) {
+      throw new UserError("commands", commandsDirectory + " is not a directory");
     }
-    if (CommandFiles.listIn(folder).stream()
+    if (CommandFiles.listIn(commandsDirectory).stream()
         .noneMatch(command -> command.kind().isDriver() || command.kind() == CommandKind.ANYTIME)) {
       throw new UserError(
           "commands",
-          folder
+          commandsDirectory
               + " contains no executable named parallel_driver_NAME, serial_driver_NAME, singleton_driver_NAME or anytime_NAME");
     }
   }
 
-  private static void checkSimulatedCommands(Simulator simulator, SystemDescription system) {
+  private static void requireSimulatorCanRunCommands(
+      Simulator simulator, SystemDescription system) {
     if (!simulator.runsPrograms()) {
       throw new UserError(
           "commands",
@@ -377,7 +381,7 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
     }
   }
 
-  private static void checkSkippedOperations(Workload workload, List<String> skipped) {
+  private static void requireSkippedOperationsExist(Workload workload, List<String> skipped) {
     for (String name : skipped) {
       if (!workload.functions().contains(name)) {
         throw new UserError(

@@ -40,10 +40,11 @@ final class SimulatorChoice {
   /**
    * Returns the simulator for {@code system}.
    *
-   * @param hasCustomFaults whether the run asks for custom faults that block
+   * @param hasBlockingCustomFaults whether the run asks for custom faults that block
    * @throws UserError if it cannot be simulated, as far as that is known without running its nodes
    */
-  static Simulator of(SystemDescription system, SystemOptions options, boolean hasCustomFaults) {
+  static Simulator of(
+      SystemDescription system, SystemOptions options, boolean hasBlockingCustomFaults) {
     Optional<SimulatedSystem> inProcess = inProcess(system);
     if (inProcess.isPresent()) {
       return new InProcessSimulator(inProcess.get(), options);
@@ -54,13 +55,13 @@ final class SimulatorChoice {
     PatchedJvm jvm =
         PatchedJvm.find()
             .orElseThrow(
-                () -> cannotSimulate(system, "faultline-unmodified is not on the class path"));
+                () -> cannotSimulateError(system, "faultline-unmodified is not on the class path"));
     try {
-      return ofPrograms(system, options, hasCustomFaults, jvm);
+      return chooseJavaOrLinuxSimulator(system, options, hasBlockingCustomFaults, jvm);
     } catch (Program.NotInstalledException e) {
       throw new UserError(e);
     } catch (EnvironmentException e) {
-      throw cannotSimulate(system, e.what());
+      throw cannotSimulateError(system, e.what());
     }
   }
 
@@ -69,8 +70,11 @@ final class SimulatorChoice {
     return system.ability(InProcessNodes.class).map(InProcessNodes::code);
   }
 
-  private static Simulator ofPrograms(
-      SystemDescription system, SystemOptions options, boolean hasCustomFaults, PatchedJvm jvm)
+  private static Simulator chooseJavaOrLinuxSimulator(
+      SystemDescription system,
+      SystemOptions options,
+      boolean hasBlockingCustomFaults,
+      PatchedJvm jvm)
       throws EnvironmentException {
     Roles roles = system.exampleLayout();
     List<String> javaNodes = new ArrayList<>();
@@ -104,7 +108,7 @@ final class SimulatorChoice {
     boolean needsThreads =
         !javaNodes.isEmpty()
             || !EventLoopClientHost.supports(system)
-            || hasCustomFaults
+            || hasBlockingCustomFaults
             || !system.faults().stream().allMatch(HttpMaintenance.class::isInstance)
             || system.startPlan().stages(roles.nodes()).stream()
                 .flatMap(stage -> stage.setup().stream())
@@ -133,7 +137,7 @@ final class SimulatorChoice {
     }
   }
 
-  private static UserError cannotSimulate(SystemDescription system, String reason) {
+  private static UserError cannotSimulateError(SystemDescription system, String reason) {
     return new UserError("cluster", system.name() + " cannot be simulated: " + reason);
   }
 }

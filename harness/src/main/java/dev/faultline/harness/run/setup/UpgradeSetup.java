@@ -29,25 +29,25 @@ import java.util.stream.Collectors;
 
 /** Resolves and validates {@code --upgrade-to}, and adds the upgrade to a run's fault plan. */
 final class UpgradeSetup {
-  private static final String KEY = UpgradeSettings.UPGRADE_TO.word();
+  private static final String UPGRADE_TO_OPTION = UpgradeSettings.UPGRADE_TO.word();
 
   /** Matches a version number, which may follow the system's name as in {@code --system}. */
   private static final Pattern VERSION = Pattern.compile("(?:([^:/]+):)?(\\d[\\w.+-]*)");
 
   private static final Pattern IMAGE = Pattern.compile("[A-Za-z0-9][\\w./:@-]*");
 
-  private final FaultSetup cluster;
+  private final FaultSetup faultSetup;
   private final Scenario scenario;
   private final SystemDescription system;
   private final SystemOptions options;
-  private final List<String> nodes;
+  private final List<String> upgradableNodes;
 
-  UpgradeSetup(FaultSetup cluster) {
-    this.cluster = cluster;
-    this.scenario = cluster.scenario();
-    this.system = cluster.system();
+  UpgradeSetup(FaultSetup faultSetup) {
+    this.faultSetup = faultSetup;
+    this.scenario = faultSetup.scenario();
+    this.system = faultSetup.system();
     this.options = scenario.cluster().options();
-    this.nodes =
+    this.upgradableNodes =
         scenario.cluster().nodeNames().stream()
             .filter(node -> system.roleOf(node).has(Upgradable.class))
             .toList();
@@ -61,14 +61,14 @@ final class UpgradeSetup {
    */
   Optional<Upgrade> resolve(Function<String, SystemDescription> versions) {
     if (scenario.upgrade().target().isEmpty()) {
-      if (cluster.requestsUpgrade()) {
+      if (faultSetup.requestsUpgrade()) {
         throw new UserError(
-            cluster.userPlan().isPresent() ? "plan" : "faults",
+            faultSetup.userPlan().isPresent() ? "plan" : "faults",
             "the fault upgrade requires --upgrade-to with the new program or image");
       }
       return Optional.empty();
     }
-    checkPlatform();
+    requirePlatformSupportsUpgrades();
     String target = scenario.upgrade().target().get();
     Optional<String> declared = system.info().version();
     Matcher version = VERSION.matcher(target);
@@ -76,35 +76,41 @@ final class UpgradeSetup {
     if (declared.isPresent()
         && version.matches()
         && (version.group(1) == null
-            || (version.group(1).equals(system.name()) && cluster.platform() != Platform.DOCKER))
+            || (version.group(1).equals(system.name()) && faultSetup.platform() != Platform.DOCKER))
         && !Files.exists(Path.of(target))) {
       String number = version.group(2);
-      upgrade = new Upgrade(versions.apply(number), options, declared.get(), number, nodes);
+      upgrade =
+          new Upgrade(versions.apply(number), options, declared.get(), number, upgradableNodes);
       requireDifferentLaunch(upgrade);
-    } else if (cluster.platform() == Platform.DOCKER) {
-      upgrade = toImage(target);
+    } else if (faultSetup.platform() == Platform.DOCKER) {
+      upgrade = upgradeToImage(target);
     } else {
       String from = options.program().or(() -> declared).orElse(system.name());
       upgrade =
           new Upgrade(
-              system, optionsWith(Optional.of(target), options.image()), from, target, nodes);
+              system,
+              optionsWith(Optional.of(target), options.image()),
+              from,
+              target,
+              upgradableNodes);
     }
-    if (cluster.platform() != Platform.DOCKER) {
-      checkProgram(upgrade);
+    if (faultSetup.platform() != Platform.DOCKER) {
+      requireRunnableNewProgram(upgrade);
     }
     return Optional.of(upgrade);
   }
 
-  private void checkPlatform() {
-    Platform platform = cluster.platform();
+  private void requirePlatformSupportsUpgrades() {
+    Platform platform = faultSetup.platform();
     if (platform == Platform.IN_PROCESS_SIMULATOR) {
       throw new UserError(
-          KEY,
+          UPGRADE_TO_OPTION,
           "the simulated nodes of %s have no program to replace; use --cluster process%s"
               .formatted(system.name(), ProgramCounterpart.suggestionFor(system)));
     }
     if (platform == Platform.SSH || platform == Platform.EXISTING) {
-      throw new UserError(KEY, "upgrades require --cluster process, docker or simulated");
+      throw new UserError(
+          UPGRADE_TO_OPTION, "upgrades require --cluster process, docker or simulated");
     }
   }
 
@@ -112,12 +118,13 @@ final class UpgradeSetup {
   private void requireDifferentLaunch(Upgrade upgrade) {
     try {
       boolean isSame =
-          cluster.platform() == Platform.DOCKER
+          faultSetup.platform() == Platform.DOCKER
               ? upgrade.system().image(options).equals(system.image(options))
-              : launch(upgrade.system(), options).equals(launch(system, options));
+              : launchOfFirstUpgradableNode(upgrade.system(), options)
+                  .equals(launchOfFirstUpgradableNode(system, options));
       if (isSame && !upgrade.to().equals(upgrade.from())) {
         throw new UserError(
-            KEY,
+            UPGRADE_TO_OPTION,
             "%s starts its nodes in the same way for every version; give the new program or image instead"
                 .formatted(system.name()));
       }
@@ -126,38 +133,42 @@ final class UpgradeSetup {
     }
   }
 
-  private Launch launch(SystemDescription version, SystemOptions versionOptions)
-      throws EnvironmentException {
-    return version.process(
+  private Launch launchOfFirstUpgradableNode(
+      SystemDescription versionedSystem, SystemOptions versionOptions) throws EnvironmentException {
+    return versionedSystem.process(
         NodeProvisioning.placeholderAddresses(
-            version, scenario.cluster().nodeNames(), nodes.getFirst()),
+            versionedSystem, scenario.cluster().nodeNames(), upgradableNodes.getFirst()),
         versionOptions);
   }
 
-  private Upgrade toImage(String image) {
+  private Upgrade upgradeToImage(String image) {
     if (!IMAGE.matcher(image).matches()) {
       throw new UserError(
-          KEY, "'" + image + "' is not an image name, which --cluster docker requires");
+          UPGRADE_TO_OPTION,
+          "'" + image + "' is not an image name, which --cluster docker requires");
     }
     SystemOptions next = optionsWith(options.program(), Optional.of(image));
 
     List<String> affected =
-        nodes.stream()
+        upgradableNodes.stream()
             .filter(node ->
                 system.roleOf(node).ability(Upgradable.class).orElseThrow().acceptsImage(image))
             .toList();
     if (affected.isEmpty()) {
       throw new UserError(
-          KEY,
+          UPGRADE_TO_OPTION,
           "no node uses another tag of '%s'; the nodes' images are %s"
               .formatted(
                   image,
-                  nodes.stream().map(this::imageOf).distinct().collect(Collectors.joining(", "))));
+                  upgradableNodes.stream()
+                      .map(this::currentImageOf)
+                      .distinct()
+                      .collect(Collectors.joining(", "))));
     }
-    return new Upgrade(system, next, imageOf(affected.getFirst()), image, affected);
+    return new Upgrade(system, next, currentImageOf(affected.getFirst()), image, affected);
   }
 
-  private String imageOf(String node) {
+  private String currentImageOf(String node) {
     return system.imageOf(node, options).orElseThrow().reference();
   }
 
@@ -173,27 +184,31 @@ final class UpgradeSetup {
         options.elsewhere());
   }
 
-  private void checkProgram(Upgrade upgrade) {
+  private void requireRunnableNewProgram(Upgrade upgrade) {
     try {
-      String program = launch(upgrade.system(), upgrade.options()).words().getFirst();
+      String program =
+          launchOfFirstUpgradableNode(upgrade.system(), upgrade.options()).words().getFirst();
       if (Files.isDirectory(Path.of(program))) {
-        throw new UserError(KEY, program + " is a directory; give the path of the executable");
+        throw new UserError(
+            UPGRADE_TO_OPTION, program + " is a directory; give the path of the executable");
       }
     } catch (EnvironmentException e) {
-      throw new UserError(KEY, e.what() + ". " + e.remedy().replace("--program", "--" + KEY));
-    }
-    if (cluster.simulator().isPresent()
-        && SimulatorChoice.of(upgrade.system(), upgrade.options(), false).platform()
-            != cluster.platform()) {
       throw new UserError(
-          KEY,
+          UPGRADE_TO_OPTION,
+          e.what() + ". " + e.remedy().replace("--program", "--" + UPGRADE_TO_OPTION));
+    }
+    if (faultSetup.simulator().isPresent()
+        && SimulatorChoice.of(upgrade.system(), upgrade.options(), false).platform()
+            != faultSetup.platform()) {
+      throw new UserError(
+          UPGRADE_TO_OPTION,
           "only one of the two versions can run in the Java simulator; use --simulated-as linux");
     }
   }
 
   /** Returns {@code plan} with the steps of {@code upgrade}, unless the user gave the plan. */
   FaultPlan plan(FaultPlan plan, Upgrade upgrade, SupportedFaults supported) {
-    if (cluster.userPlan().isPresent()) {
+    if (faultSetup.userPlan().isPresent()) {
       Set<String> named = plan.nodesOf(StandardFault.UPGRADE);
       if (!upgrade.nodes().containsAll(named)) {
         throw new UserError(
@@ -212,7 +227,7 @@ final class UpgradeSetup {
       combined.check(scenario.cluster().nodeNames(), supported);
       return combined;
     } catch (PlanException e) {
-      throw new UserError(KEY, e.messageWithRemedy());
+      throw new UserError(UPGRADE_TO_OPTION, e.messageWithRemedy());
     }
   }
 }

@@ -103,9 +103,9 @@ class FaultReporterTest {
   @Test
   void peopleReadTheNameThatTheyWroteAndAReasonOnlyWhereSomethingWentWrong() {
     reporter.started(isolatedLeader(Effect.PENDING, ""));
-    assertThat(reporter.describeActive()).isEqualTo("partition:isolate-leader n3");
+    assertThat(reporter.describeActiveFaults()).isEqualTo("partition:isolate-leader n3");
     reporter.stopped(isolatedLeader(Effect.EFFECTIVE, "seen by 4 probes"));
-    assertThat(reporter.describeActive()).isEmpty();
+    assertThat(reporter.describeActiveFaults()).isEmpty();
     reporter.stopped(isolatedLeader(Effect.SKIPPED, "no leader was found"));
     reporter.reportProblem("f1: n3: kill failed");
 

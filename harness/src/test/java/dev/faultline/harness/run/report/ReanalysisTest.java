@@ -34,7 +34,7 @@ class ReanalysisTest {
     RunSummary after = RunSummary.read(run.resolve("run.json"));
     assertThat(after)
         .usingRecursiveComparison()
-        .ignoringFields("recheck", "measurements.recoveryNanos")
+        .ignoringFields("recheckCommand", "measurements.recoveryNanos")
         .isEqualTo(before);
     // The first release omitted the time that healing itself took.
     assertThat(after.measurements().recoveryNanos())

@@ -60,7 +60,7 @@ public record ClusterLayout(
    */
   public static Roles rolesOf(
       SystemDescription system, List<String> nodes, ClusterKind kind, LinkBackend links) {
-    Roles roles = new RoleClocks(system, kind).addTo(system.layoutOf(nodes));
+    Roles roles = new RoleClocks(system, kind).withOptionalClockFaults(system.layoutOf(nodes));
     if (links != LinkBackend.PROXIES || kind != ClusterKind.PROCESS || roles.named().isEmpty()) {
       return roles;
     }

@@ -65,7 +65,7 @@ public final class MemberChanges implements AutoCloseable {
   private final Hosts hosts;
   private final Executor retryExecutor;
   private final Map<String, Stage> stages = new LinkedHashMap<>();
-  private final Map<String, CompletableFuture<Void>> joining = new LinkedHashMap<>();
+  private final Map<String, CompletableFuture<Void>> rejoinsByNode = new LinkedHashMap<>();
   private final Set<String> removalRequested = new HashSet<>();
   private CompletableFuture<?> lastChange = CompletableFuture.completedFuture(null);
   private boolean closed;
@@ -92,21 +92,21 @@ public final class MemberChanges implements AutoCloseable {
     return enqueue(() -> removeWithRetries(node, MAX_REMOVAL_ATTEMPTS));
   }
 
-  private CompletionStage<Void> removeWithRetries(String node, int tries) {
+  private CompletionStage<Void> removeWithRetries(String node, int attemptsLeft) {
     if (stage(node).compareTo(Stage.REMOVED) >= 0) {
-      return done();
+      return completedStage();
     }
     if (!isRemovalRequested(node)) {
-      return failed("it is wanted again");
+      return failedStage("it is wanted again");
     }
-    return remove(node)
+    return attemptRemoval(node)
         .exceptionallyCompose(failure ->
-            tries > 1
-                ? retryLater(() -> removeWithRetries(node, tries - 1), failure)
+            attemptsLeft > 1
+                ? retryLater(() -> removeWithRetries(node, attemptsLeft - 1), failure)
                 : CompletableFuture.failedFuture(failure));
   }
 
-  private CompletionStage<Void> remove(String node) {
+  private CompletionStage<Void> attemptRemoval(String node) {
     return requireQuorumWithout(node)
         .thenCompose(unused -> hosts.setExitAllowed(node, true))
         .thenCompose(unused ->
@@ -114,7 +114,7 @@ public final class MemberChanges implements AutoCloseable {
                 ? viaOtherMembers(node, via -> membership.remove(via, node))
                 : hosts
                     .setExitAllowed(node, false)
-                    .thenCompose(unused2 -> failed("it is wanted again")))
+                    .thenCompose(unused2 -> failedStage("it is wanted again")))
         .thenRun(() -> setStage(node, Stage.REMOVED));
   }
 
@@ -127,9 +127,9 @@ public final class MemberChanges implements AutoCloseable {
    * for a member that is gone.
    */
   private CompletionStage<Void> requireQuorumWithout(String node) {
-    List<String> others = others(node);
+    List<String> others = otherFullMembers(node);
     if (others.size() < Math.min(2, nodes().size() - 1)) {
-      return failed("a single member would be left");
+      return failedStage("a single member would be left");
     }
     List<CompletableFuture<Boolean>> responses = new ArrayList<>();
     others.forEach(other ->
@@ -141,31 +141,32 @@ public final class MemberChanges implements AutoCloseable {
     return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
         .thenCompose(unused ->
             responses.stream().filter(CompletableFuture::join).count() > others.size() / 2
-                ? done()
-                : failed("no majority of the others answers"));
+                ? completedStage()
+                : failedStage("no majority of the others answers"));
   }
 
   /** See {@link dev.faultline.nemeses.Cluster#join}. */
   public synchronized CompletionStage<Void> join(String node) {
     removalRequested.remove(node);
     if (stage(node) == Stage.MEMBER) {
-      return done();
+      return completedStage();
     }
     if (stage(node) == Stage.LEAVING) { // A quorum may need this node, even for an earlier change.
       var unused = hosts.startJoining(node, nodes());
     }
-    CompletableFuture<Void> pending = joining.get(node);
+    CompletableFuture<Void> pending = rejoinsByNode.get(node);
     if (pending == null || pending.isDone()) {
       pending = enqueue(() -> rejoin(node)).copy();
-      joining.put(node, pending);
+      rejoinsByNode.put(node, pending);
     }
     return pending;
   }
 
   private CompletionStage<Void> rejoin(String node) {
     return switch (stage(node)) {
-      case MEMBER -> done();
-      case LEAVING -> retryUntilSuccess(() -> remove(node)).thenCompose(unused -> rejoin(node));
+      case MEMBER -> completedStage();
+      case LEAVING ->
+          retryUntilSuccess(() -> attemptRemoval(node)).thenCompose(unused -> rejoin(node));
       case REMOVED ->
           hosts
               .erase(node)
@@ -187,20 +188,21 @@ public final class MemberChanges implements AutoCloseable {
    * each attempt starts it again.
    */
   private CompletionStage<Void> startAndPromote(String node) {
-    return retryUntilSuccess(() -> viaOtherMembers(node, via -> membersWith(node, via)))
+    return retryUntilSuccess(() -> viaOtherMembers(node, via -> queryMembersIncluding(node, via)))
         .thenCompose(members -> hosts.startJoining(node, members))
         .thenCompose(unused ->
             viaOtherMembers(node, via -> membership.promote(via, node))
                 .exceptionallyCompose(failure -> retryLater(() -> startAndPromote(node), failure)));
   }
 
-  private CompletionStage<List<String>> membersWith(String node, String via) {
+  /** Asks one member for the member list, and fails if that does not include {@code node} yet. */
+  private CompletionStage<List<String>> queryMembersIncluding(String node, String queriedMember) {
     return membership
-        .members(via)
+        .members(queriedMember)
         .thenCompose(members ->
             members.containsKey(node)
                 ? CompletableFuture.completedFuture(List.copyOf(members.keySet()))
-                : failed(via + " does not know yet that " + node + " may join"));
+                : failedStage(queriedMember + " does not know yet that " + node + " may join"));
   }
 
   private <T> CompletionStage<T> retryUntilSuccess(Supplier<CompletionStage<T>> attempt) {
@@ -212,8 +214,8 @@ public final class MemberChanges implements AutoCloseable {
   /** Sends the request through each other member in turn until one succeeds. */
   private <T> CompletionStage<T> viaOtherMembers(
       String node, Function<String, CompletionStage<T>> request) {
-    CompletionStage<T> result = failed("there is no other member");
-    for (String other : others(node)) {
+    CompletionStage<T> result = failedStage("there is no other member");
+    for (String other : otherFullMembers(node)) {
       result = result.exceptionallyCompose(unused -> request.apply(other));
     }
     return result;
@@ -223,7 +225,7 @@ public final class MemberChanges implements AutoCloseable {
     return List.copyOf(stages.keySet());
   }
 
-  private synchronized List<String> others(String node) {
+  private synchronized List<String> otherFullMembers(String node) {
     return stages.entrySet().stream()
         .filter(other -> other.getValue() == Stage.MEMBER && !other.getKey().equals(node))
         .map(Map.Entry::getKey)
@@ -289,24 +291,25 @@ public final class MemberChanges implements AutoCloseable {
     CompletableFuture<Void> completion =
         lastChange
             .handle((unused, unused2) -> null)
-            .thenCompose(unused -> isClosed() ? failed("the cluster is closed") : change.get());
+            .thenCompose(
+                unused -> isClosed() ? failedStage("the cluster is closed") : change.get());
     lastChange = completion;
     return completion;
   }
 
   /** Retries {@code attempt} after a short delay, unless the cluster has been closed. */
   private <T> CompletionStage<T> retryLater(
-      Supplier<CompletionStage<T>> attempt, Throwable failure) {
+      Supplier<CompletionStage<T>> attempt, Throwable lastFailure) {
     return isClosed()
-        ? CompletableFuture.failedFuture(failure)
+        ? CompletableFuture.failedFuture(lastFailure)
         : CompletableFuture.supplyAsync(attempt, retryExecutor).thenCompose(stage -> stage);
   }
 
-  private static CompletionStage<Void> done() {
+  private static CompletionStage<Void> completedStage() {
     return CompletableFuture.completedFuture(null);
   }
 
-  private static <T> CompletionStage<T> failed(String reason) {
+  private static <T> CompletionStage<T> failedStage(String reason) {
     return CompletableFuture.failedFuture(new IOException(reason));
   }
 

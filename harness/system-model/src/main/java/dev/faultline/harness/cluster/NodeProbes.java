@@ -50,7 +50,7 @@ public final class NodeProbes implements AutoCloseable {
   private static final int MAX_SET_CLOCK_ATTEMPTS = 20;
 
   private final SystemDescription system;
-  private final Map<String, InetSocketAddress> clients;
+  private final Map<String, InetSocketAddress> clientAddresses;
   private final Map<String, InetSocketAddress> metrics;
   private final SystemUnderTest.@Nullable StatusProbe statusProbe;
 
@@ -60,24 +60,28 @@ public final class NodeProbes implements AutoCloseable {
   /**
    * Creates probes for the nodes of {@code system}.
    *
-   * @param clients each node's client address
+   * @param clientAddresses each node's client address
    * @param metrics each node's metrics address, if it serves metrics
    */
   public NodeProbes(
       SystemDescription system,
-      Map<String, InetSocketAddress> clients,
+      Map<String, InetSocketAddress> clientAddresses,
       Map<String, InetSocketAddress> metrics) {
-    this(system, clients, metrics, RoleStatusProbe.of(system, clients, RoleStatusProbe::open));
+    this(
+        system,
+        clientAddresses,
+        metrics,
+        RoleStatusProbe.of(system, clientAddresses, RoleStatusProbe::open));
   }
 
   /** Creates probes that use {@code statusProbe} instead of the system's own status probe. */
   public NodeProbes(
       SystemDescription system,
-      Map<String, InetSocketAddress> clients,
+      Map<String, InetSocketAddress> clientAddresses,
       Map<String, InetSocketAddress> metrics,
       SystemUnderTest.@Nullable StatusProbe statusProbe) {
     this.system = system;
-    this.clients = new LinkedHashMap<>(clients);
+    this.clientAddresses = new LinkedHashMap<>(clientAddresses);
     this.metrics = new LinkedHashMap<>(metrics);
     this.statusProbe = statusProbe;
   }
@@ -114,7 +118,7 @@ public final class NodeProbes implements AutoCloseable {
 
   /** See {@link ManagedCluster#checkHealth}. */
   public CompletionStage<Void> checkHealth(String node) {
-    InetSocketAddress client = clients.get(node);
+    InetSocketAddress client = clientAddresses.get(node);
     return client == null
         ? CompletableFuture.failedFuture(new IllegalArgumentException("no node " + node))
         : system
@@ -125,13 +129,13 @@ public final class NodeProbes implements AutoCloseable {
 
   /** See {@link ManagedCluster#metrics}. */
   public CompletionStage<String> metrics(String node, Duration timeout) {
-    return get(node, "/metrics", HttpRequest.newBuilder().timeout(timeout));
+    return sendToMetricsPort(node, "/metrics", HttpRequest.newBuilder().timeout(timeout));
   }
 
   /** See {@link dev.faultline.nemeses.Cluster#readClock}. */
   public CompletionStage<ClockReading> readClock(String node) {
     long sentNanos = System.nanoTime();
-    return get(node, CLOCK_PATH, HttpRequest.newBuilder().timeout(TIMEOUT))
+    return sendToMetricsPort(node, CLOCK_PATH, HttpRequest.newBuilder().timeout(TIMEOUT))
         .thenApply(body -> {
           long halfRoundTripNanos = (System.nanoTime() - sentNanos) / 2;
           return new ClockReading(
@@ -151,10 +155,10 @@ public final class NodeProbes implements AutoCloseable {
    * Sets the clock rate, retrying while the node refuses connections because it is starting. A
    * starting node already has the normal rate.
    */
-  private CompletionStage<Void> setClock(String node, double rate, int tries) {
+  private CompletionStage<Void> setClock(String node, double rate, int attemptsLeft) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder().timeout(SET_CLOCK_TIMEOUT).POST(BodyPublishers.noBody());
-    return get(node, CLOCK_PATH + "?rate=" + rate, request)
+    return sendToMetricsPort(node, CLOCK_PATH + "?rate=" + rate, request)
         .<Void>thenApply(unused -> null)
         .exceptionallyCompose(error -> {
           boolean isStarting = error.getCause() instanceof ConnectException;
@@ -163,16 +167,17 @@ public final class NodeProbes implements AutoCloseable {
           }
           // The executor is not a constant, because it would retain the pool of the first simulated
           // run.
-          return isStarting && tries > 1
+          return isStarting && attemptsLeft > 1
               ? CompletableFuture.supplyAsync(
-                      () -> setClock(node, rate, tries - 1),
+                      () -> setClock(node, rate, attemptsLeft - 1),
                       CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS))
                   .thenCompose(retry -> retry)
               : CompletableFuture.failedFuture(error);
         });
   }
 
-  private CompletionStage<String> get(String node, String path, HttpRequest.Builder request) {
+  private CompletionStage<String> sendToMetricsPort(
+      String node, String path, HttpRequest.Builder request) {
     InetSocketAddress address = metrics.get(node);
     if (address == null) {
       return CompletableFuture.failedFuture(new IOException(node + " serves no metrics"));
@@ -199,12 +204,12 @@ public final class NodeProbes implements AutoCloseable {
   /** See {@link ManagedCluster#version}. */
   public CompletionStage<Optional<String>> version() {
     if (statusProbe == null) {
-      return BlockingProbe.ask(() -> system.version(clients));
+      return BlockingProbe.ask(() -> system.version(clientAddresses));
     }
-    return reportedVersions(statusProbe, clients.keySet())
+    return reportedVersions(statusProbe, clientAddresses.keySet())
         .thenCompose(reported ->
             reported.isEmpty()
-                ? BlockingProbe.ask(() -> system.version(clients))
+                ? BlockingProbe.ask(() -> system.version(clientAddresses))
                 : CompletableFuture.completedFuture(reported));
   }
 
@@ -219,7 +224,8 @@ public final class NodeProbes implements AutoCloseable {
     return reported.thenCompose(version ->
         version.isPresent() || isDeclared
             ? CompletableFuture.completedFuture(version)
-            : BlockingProbe.ask(() -> system.version(Maps.filterKeys(clients, node::equals))));
+            : BlockingProbe.ask(
+                () -> system.version(Maps.filterKeys(clientAddresses, node::equals))));
   }
 
   /** Returns the distinct versions that {@code nodes} report, separated by commas, if any do. */

@@ -14,7 +14,7 @@ import java.util.List;
 record RoleClocks(SystemDescription system, ClusterKind kind) {
 
   /** Lists each clock fault that only some roles support among their optional faults. */
-  Roles addTo(Roles roles) {
+  Roles withOptionalClockFaults(Roles roles) {
     if (kind == ClusterKind.SIMULATED
         || roles.named().isEmpty()
         || system.timekeeping() != Timekeeping.UNKNOWN) {

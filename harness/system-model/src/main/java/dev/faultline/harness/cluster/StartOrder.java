@@ -27,14 +27,14 @@ record StartOrder(Nodes nodes) {
   }
 
   /**
-   * Starts {@code all}, whose dependencies must be acyclic. Completes when every node is running,
-   * and fails as soon as one cannot be started.
+   * Starts the nodes, whose dependencies must be acyclic. Completes when every node is running, and
+   * fails as soon as one cannot be started.
    */
-  CompletionStage<Void> startAll(Map<String, ? extends ClusterNode> all) {
+  CompletionStage<Void> startAll(Map<String, ? extends ClusterNode> nodesByName) {
     Map<String, CompletableFuture<String>> starts = new LinkedHashMap<>();
-    all.keySet().forEach(name -> starts.put(name, new CompletableFuture<>()));
+    nodesByName.keySet().forEach(name -> starts.put(name, new CompletableFuture<>()));
     CompletableFuture<String> allStarted = new CompletableFuture<>();
-    all.forEach((name, node) -> {
+    nodesByName.forEach((name, node) -> {
       CompletableFuture<String> start = Objects.requireNonNull(starts.get(name));
       var unused =
           CompletableFuture.allOf(

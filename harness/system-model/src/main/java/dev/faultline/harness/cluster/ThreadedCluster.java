@@ -61,7 +61,7 @@ public final class ThreadedCluster implements ManagedCluster {
   private final NodeProbes probes;
   private final CallInjector calls = new CallInjector();
   private final Map<String, NodeAddresses> addresses;
-  private final @Nullable MemberChanges members;
+  private final @Nullable MemberChanges memberChanges;
 
   /** The faults that currently allow each node to exit on its own, by node name. */
   private final Map<String, Set<String>> faultsAllowingExit = new ConcurrentHashMap<>();
@@ -103,20 +103,20 @@ public final class ThreadedCluster implements ManagedCluster {
           Executors.newSingleThreadExecutor(
               Thread.ofPlatform().daemon().name(kind.label() + "-" + node).factory()));
     }
-    this.members =
+    this.memberChanges =
         layout
             .system()
             .abilityOfAnyRole(MembershipChanges.class)
             .map(changes ->
                 new MemberChanges(
-                    replaceableNodes(),
+                    membershipFaultNodes(),
                     changes.connect(infrastructure.clients(), addresses),
                     new Hosts(),
                     CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS)))
             .orElse(null);
   }
 
-  private List<String> replaceableNodes() {
+  private List<String> membershipFaultNodes() {
     return roles().all().stream()
         .filter(role -> role.optionalFaults().contains(StandardFault.MEMBER.label()))
         .map(Role::nodes)
@@ -261,14 +261,16 @@ public final class ThreadedCluster implements ManagedCluster {
 
   @Override
   public CompletionStage<Void> setClock(String node, ClockState state) {
-    return servesClock(node)
+    return hasClockEndpoint(node)
         ? probes.setClock(node, state)
         : runOnNode(node, target -> target.setClock(state));
   }
 
   @Override
   public CompletionStage<ClockReading> readClock(String node) {
-    return servesClock(node) ? probes.readClock(node) : callOnNode(node, ClusterNode::readClock);
+    return hasClockEndpoint(node)
+        ? probes.readClock(node)
+        : callOnNode(node, ClusterNode::readClock);
   }
 
   @Override
@@ -308,29 +310,30 @@ public final class ThreadedCluster implements ManagedCluster {
   }
 
   /** Runs a task that can take seconds on a separate thread, so that it delays no other fault. */
-  private <T> CompletionStage<T> callInBackground(String name, NodeTask<T> task) {
-    return BlockingProbe.ask(() -> task.call(Objects.requireNonNull(nodes.get(name), name)));
+  private <T> CompletionStage<T> callInBackground(String nodeName, NodeTask<T> task) {
+    return BlockingProbe.ask(
+        () -> task.call(Objects.requireNonNull(nodes.get(nodeName), nodeName)));
   }
 
-  private boolean servesClock(String node) {
+  private boolean hasClockEndpoint(String node) {
     return layout.system().roleOf(node).timekeeping() == Timekeeping.SERVED;
   }
 
   @Override
   public CompletionStage<Void> leave(String node) {
-    return members == null ? ManagedCluster.super.leave(node) : members.leave(node);
+    return memberChanges == null ? ManagedCluster.super.leave(node) : memberChanges.leave(node);
   }
 
   @Override
   public CompletionStage<Void> join(String node) {
-    return members == null ? ManagedCluster.super.join(node) : members.join(node);
+    return memberChanges == null ? ManagedCluster.super.join(node) : memberChanges.join(node);
   }
 
   @Override
   public CompletionStage<NodeCondition> condition(String node) {
-    return members == null || members.isFullMember(node)
+    return memberChanges == null || memberChanges.isFullMember(node)
         ? conditionOfProcess(node)
-        : members
+        : memberChanges
             .isVoter(node)
             .thenCompose(isVoter ->
                 isVoter
@@ -352,7 +355,7 @@ public final class ThreadedCluster implements ManagedCluster {
    */
   @Override
   public CompletionStage<NodeStatus> status(String node) {
-    return members == null || members.isFullMember(node)
+    return memberChanges == null || memberChanges.isFullMember(node)
         ? probes.status(node)
         : CompletableFuture.failedFuture(new IOException(node + " is no member"));
   }
@@ -442,9 +445,9 @@ public final class ThreadedCluster implements ManagedCluster {
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  private CompletableFuture<Void> runOnNode(String name, NodeAction action) {
+  private CompletableFuture<Void> runOnNode(String nodeName, NodeAction action) {
     return callOnNode(
-            name,
+            nodeName,
             node -> {
               action.perform(node);
               return node;
@@ -457,12 +460,12 @@ public final class ThreadedCluster implements ManagedCluster {
    * would die with that thread.
    */
   @SuppressWarnings("CatchThrowable")
-  private <T> CompletableFuture<T> callOnNode(String name, NodeTask<T> task) {
-    ClusterNode node = nodes.get(name);
-    ExecutorService thread = threads.get(name);
+  private <T> CompletableFuture<T> callOnNode(String nodeName, NodeTask<T> task) {
+    ClusterNode node = nodes.get(nodeName);
+    ExecutorService thread = threads.get(nodeName);
     if (node == null || thread == null) {
       return CompletableFuture.failedFuture(
-          new IllegalArgumentException("there is no node '" + name + "'"));
+          new IllegalArgumentException("there is no node '" + nodeName + "'"));
     }
     CompletableFuture<T> result = new CompletableFuture<>();
     try {
@@ -499,8 +502,8 @@ public final class ThreadedCluster implements ManagedCluster {
   }
 
   private void shutDownGracefully() {
-    if (members != null) {
-      members.close();
+    if (memberChanges != null) {
+      memberChanges.close();
     }
     try {
       runOnAllNodes(ClusterNode::shutDown)

@@ -31,7 +31,7 @@ public final class CommandFiles {
   private final Path folder;
   private final Map<String, String> environment;
   private final ProgramOutput output;
-  private int runs;
+  private int executionCount;
 
   /**
    * Creates an instance for the commands in {@code folder}.
@@ -71,10 +71,10 @@ public final class CommandFiles {
   /** Returns the commands in {@code folder}, as {@link #list} does. */
   public static List<TestCommand> listIn(Path folder) {
     try {
-      List<TestCommand> commands = new ArrayList<>(ofTemplate("", folder));
-      for (Path each : sorted(folder)) {
+      List<TestCommand> commands = new ArrayList<>(listTemplateCommands("", folder));
+      for (Path each : listSorted(folder)) {
         if (Files.isDirectory(each)) {
-          commands.addAll(ofTemplate(String.valueOf(each.getFileName()), each));
+          commands.addAll(listTemplateCommands(String.valueOf(each.getFileName()), each));
         }
       }
       return commands;
@@ -83,14 +83,15 @@ public final class CommandFiles {
     }
   }
 
-  private static List<TestCommand> ofTemplate(String template, Path folder) throws IOException {
-    return sorted(folder).stream()
+  private static List<TestCommand> listTemplateCommands(String template, Path folder)
+      throws IOException {
+    return listSorted(folder).stream()
         .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
         .flatMap(file -> TestCommand.of(template, String.valueOf(file.getFileName())).stream())
         .toList();
   }
 
-  private static List<Path> sorted(Path folder) throws IOException {
+  private static List<Path> listSorted(Path folder) throws IOException {
     List<Path> files = new ArrayList<>();
     try (DirectoryStream<Path> all = Files.newDirectoryStream(folder)) {
       all.forEach(files::add);
@@ -112,18 +113,19 @@ public final class CommandFiles {
   /** Prepares one execution of {@code command}, and creates the output directory. */
   public Execution newExecution(TestCommand command) throws IOException {
     output.create(/* withHistories= */ true);
-    runs++;
-    return new Execution(runs, output.directory().resolve(command.file() + "-" + runs + ".log"));
+    executionCount++;
+    return new Execution(
+        executionCount, output.directory().resolve(command.file() + "-" + executionCount + ".log"));
   }
 
   /** The files of one execution of a command. */
   public final class Execution {
 
-    private final int number;
+    private final int executionNumber;
     private final Path log;
 
-    private Execution(int number, Path log) {
-      this.number = number;
+    private Execution(int executionNumber, Path log) {
+      this.executionNumber = executionNumber;
       this.log = log;
     }
 
@@ -141,7 +143,7 @@ public final class CommandFiles {
     public Map<String, String> variables(
         String outputDirectory, Map<String, String> extraVariables) {
       Map<String, String> all = new LinkedHashMap<>(environment);
-      all.putAll(ProgramOutput.commandEnvironment(outputDirectory, number));
+      all.putAll(ProgramOutput.commandEnvironment(outputDirectory, executionNumber));
       all.putAll(extraVariables);
       return all;
     }
@@ -151,7 +153,7 @@ public final class CommandFiles {
       try {
         String tail = tail(log);
         if (exitCode == 0) {
-          output.commandSucceeded(number);
+          output.commandSucceeded(executionNumber);
           Files.delete(log);
         }
         return new TestCommandResult(exitCode, tail);

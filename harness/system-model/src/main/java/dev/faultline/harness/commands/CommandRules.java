@@ -27,7 +27,7 @@ public final class CommandRules {
 
   private final List<TestCommand> commands;
   private final List<TestCommand> running = new ArrayList<>();
-  private final Set<TestCommand> started = new HashSet<>();
+  private final Set<TestCommand> everStarted = new HashSet<>();
   private Stage stage = Stage.SETUP;
 
   /** Creates the rules for the {@code commands} of one template, none of which is running. */
@@ -64,19 +64,20 @@ public final class CommandRules {
               && noneStartedOfKind(CommandKind.SINGLETON_DRIVER)
               && !isDriverRunning();
       case SINGLETON_DRIVER ->
-          stage == Stage.DRIVING && started.stream().noneMatch(other -> other.kind().isDriver());
+          stage == Stage.DRIVING
+              && everStarted.stream().noneMatch(other -> other.kind().isDriver());
       case ANYTIME -> stage == Stage.DRIVING;
       case EVENTUALLY ->
           stage == Stage.AFTER_FAULTS
               && running.isEmpty()
               && noneStartedOfKind(CommandKind.EVENTUALLY);
       case FINALLY ->
-          stage == Stage.AFTER_DRIVERS && running.isEmpty() && !started.contains(command);
+          stage == Stage.AFTER_DRIVERS && running.isEmpty() && !everStarted.contains(command);
     };
   }
 
   private boolean noneStartedOfKind(CommandKind kind) {
-    return started.stream().noneMatch(other -> other.kind() == kind);
+    return everStarted.stream().noneMatch(other -> other.kind() == kind);
   }
 
   /** Returns whether a driver is running. */
@@ -89,7 +90,7 @@ public final class CommandRules {
     if (!mayStart(command)) {
       throw new IllegalArgumentException(command + " must not start now");
     }
-    started.add(command);
+    everStarted.add(command);
     running.add(command);
   }
 

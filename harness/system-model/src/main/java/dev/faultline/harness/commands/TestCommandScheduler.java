@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 public final class TestCommandScheduler {
 
   private static final int MAX_CONCURRENCY = 6;
-  private static final long MAX_PAUSE_NANOS = 200_000_000;
-  private static final String STOPPED = "stopped by Faultline";
+  private static final long MAX_START_INTERVAL_NANOS = 200_000_000;
+  private static final String STOPPED_REASON = "stopped by Faultline";
 
   /** A listener for command executions, called on the scheduler. */
   public interface Listener {
@@ -53,14 +53,14 @@ public final class TestCommandScheduler {
 
   private record Running(int slot, RunningCommand process) {}
 
-  private final Map<TestCommand, List<CommandRunner>> runners;
+  private final Map<TestCommand, List<CommandRunner>> runnersByCommand;
   private final Scheduler scheduler;
   private final RandomGenerator random;
   private final Listener listener;
   private final CommandRules rules;
   private final int concurrency;
-  private final boolean waitsForDrivers;
-  private final BitSet slots = new BitSet();
+  private final boolean letsDriversFinish;
+  private final BitSet occupiedSlots = new BitSet();
   private final List<Running> running = new ArrayList<>();
 
   /** The commands that are being stopped, and why. */
@@ -70,28 +70,29 @@ public final class TestCommandScheduler {
   private boolean isCancelled;
 
   /**
-   * Creates a composer for the commands of one template.
+   * Creates a scheduler for the commands of one template.
    *
-   * @param runners the locations that contain each command
+   * @param runnersByCommand the locations that contain each command
    */
   TestCommandScheduler(
-      Map<TestCommand, List<CommandRunner>> runners,
+      Map<TestCommand, List<CommandRunner>> runnersByCommand,
       Scheduler scheduler,
       RandomGenerator random,
       Listener listener) {
-    this.runners = runners;
+    this.runnersByCommand = runnersByCommand;
     this.scheduler = scheduler;
     this.random = random;
     this.listener = listener;
-    this.rules = new CommandRules(List.copyOf(runners.keySet()));
+    this.rules = new CommandRules(List.copyOf(runnersByCommand.keySet()));
     this.concurrency = 1 + random.nextInt(MAX_CONCURRENCY);
     boolean prefersFinally = random.nextBoolean();
-    this.waitsForDrivers =
-        has(CommandKind.FINALLY) && (prefersFinally || !has(CommandKind.EVENTUALLY));
+    this.letsDriversFinish =
+        hasCommandOfKind(CommandKind.FINALLY)
+            && (prefersFinally || !hasCommandOfKind(CommandKind.EVENTUALLY));
   }
 
-  private boolean has(CommandKind kind) {
-    return runners.keySet().stream().anyMatch(command -> command.kind() == kind);
+  private boolean hasCommandOfKind(CommandKind kind) {
+    return runnersByCommand.keySet().stream().anyMatch(command -> command.kind() == kind);
   }
 
   /**
@@ -164,15 +165,15 @@ public final class TestCommandScheduler {
    */
   public void startDrivers() {
     rules.enter(Stage.DRIVING);
-    scheduleNext();
+    startOneAndReschedule();
   }
 
-  private void scheduleNext() {
+  private void startOneAndReschedule() {
     if (rules.stage() == Stage.DRIVING && !isCancelled) {
       if (running.size() < concurrency) {
         startOne();
       }
-      scheduler.after(random.nextLong(MAX_PAUSE_NANOS), this::scheduleNext);
+      scheduler.after(random.nextLong(MAX_START_INTERVAL_NANOS), this::startOneAndReschedule);
     }
   }
 
@@ -183,8 +184,8 @@ public final class TestCommandScheduler {
    * @param timeoutNanos how long to wait for drivers to finish
    */
   public CompletionStage<@Nullable Void> endDrivers(long timeoutNanos) {
-    if (!waitsForDrivers) {
-      return endAll(Stage.AFTER_FAULTS);
+    if (!letsDriversFinish) {
+      return enterStageAndCancelRunning(Stage.AFTER_FAULTS);
     }
     rules.enter(Stage.DRAINING);
     CompletableFuture<Boolean> inTime = new CompletableFuture<>();
@@ -193,7 +194,7 @@ public final class TestCommandScheduler {
     return inTime.thenCompose(isInTime -> {
       timeout.cancel();
       if (!isInTime && !isCancelled) {
-        runners.keySet().stream()
+        runnersByCommand.keySet().stream()
             .filter(command -> command.kind() == CommandKind.FINALLY)
             .forEach(command ->
                 listener.skipped(
@@ -202,13 +203,13 @@ public final class TestCommandScheduler {
                         + Times.duration(timeoutNanos)
                         + "; increase --recovery to give them more time"));
       }
-      return endAll(isInTime ? Stage.AFTER_DRIVERS : Stage.AFTER_FAULTS);
+      return enterStageAndCancelRunning(isInTime ? Stage.AFTER_DRIVERS : Stage.AFTER_FAULTS);
     });
   }
 
-  private CompletionStage<@Nullable Void> endAll(Stage next) {
+  private CompletionStage<@Nullable Void> enterStageAndCancelRunning(Stage next) {
     rules.enter(next);
-    cancelRunning(STOPPED);
+    cancelRunning(STOPPED_REASON);
     return whenIdle();
   }
 
@@ -220,7 +221,7 @@ public final class TestCommandScheduler {
   /** Stops all running commands, and starts no more. */
   public void cancel() {
     isCancelled = true;
-    cancelRunning(STOPPED);
+    cancelRunning(STOPPED_REASON);
   }
 
   private void cancelRunning(String reason) {
@@ -247,10 +248,10 @@ public final class TestCommandScheduler {
       return false;
     }
     TestCommand command = startable.get(random.nextInt(startable.size()));
-    List<CommandRunner> candidates = Objects.requireNonNull(runners.get(command));
+    List<CommandRunner> candidates = Objects.requireNonNull(runnersByCommand.get(command));
     CommandRunner runner = candidates.get(random.nextInt(candidates.size()));
-    int slot = slots.nextClearBit(0);
-    slots.set(slot);
+    int slot = occupiedSlots.nextClearBit(0);
+    occupiedSlots.set(slot);
     rules.markStarted(command);
     listener.started(slot, runner, command);
     Running execution =
@@ -264,17 +265,18 @@ public final class TestCommandScheduler {
             .process
             .onExit()
             .whenCompleteAsync(
-                (result, failure) -> ended(execution, command, result, failure), scheduler::post);
+                (result, failure) -> handleExit(execution, command, result, failure),
+                scheduler::post);
     return true;
   }
 
-  private void ended(
+  private void handleExit(
       Running execution,
       TestCommand command,
       @Nullable TestCommandResult result,
       @Nullable Throwable failure) {
     running.remove(execution);
-    slots.clear(execution.slot);
+    occupiedSlots.clear(execution.slot);
     rules.markEnded(command);
     String cancelReason = cancelled.remove(execution);
     if (cancelReason != null) {

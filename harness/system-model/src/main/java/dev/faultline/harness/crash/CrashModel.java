@@ -38,7 +38,7 @@ public final class CrashModel implements Closeable {
   /** Each dirty file takes a file descriptor. Beyond this many, the oldest becomes durable. */
   static final int MAX_DIRTY_FILES = 4096;
 
-  private static final String MODE = "unix:mode";
+  private static final String MODE_ATTRIBUTE = "unix:mode";
   private static final int OWNER_READ_WRITE = 0600;
 
   /** A sync in progress. It has no effect until it completes or fails. */
@@ -90,8 +90,13 @@ public final class CrashModel implements Closeable {
     default void beforeRename(Path from, Path to) throws IOException {}
   }
 
+  /**
+   * Something that a sync makes durable. A {@code mark} is the undo log position up to which it
+   * does so.
+   */
   private sealed interface Part {}
 
+  /** The changes to directory entries up to {@code mark}. */
   private record Entries(long mark) implements Part {}
 
   private record WholeFile(long inode, UnsyncedFile file, long mark) implements Part {}
@@ -206,15 +211,15 @@ public final class CrashModel implements Closeable {
     try {
       return opener.open(path);
     } catch (FileNotFoundException e) {
-      int mode = (int) Files.getAttribute(path, MODE);
+      int mode = (int) Files.getAttribute(path, MODE_ATTRIBUTE);
       if ((mode & OWNER_READ_WRITE) == OWNER_READ_WRITE) {
         throw e;
       }
-      Files.setAttribute(path, MODE, mode | OWNER_READ_WRITE);
+      Files.setAttribute(path, MODE_ATTRIBUTE, mode | OWNER_READ_WRITE);
       try {
         return opener.open(path);
       } finally {
-        Files.setAttribute(path, MODE, mode);
+        Files.setAttribute(path, MODE_ATTRIBUTE, mode);
       }
     }
   }
@@ -232,7 +237,7 @@ public final class CrashModel implements Closeable {
   /** Announces the creation of a file, directory or link. */
   public void beforeCreate(Path entry) throws IOException {
     resolvePendingChange();
-    if (isEntry(entry)) {
+    if (isBelowDataDirectory(entry)) {
       listener.beforeChange("create", entry, 0, 0);
       entries.beforeCreate(entry);
     }
@@ -241,7 +246,7 @@ public final class CrashModel implements Closeable {
   /** Announces an unlink(2) or rmdir(2). */
   public void beforeRemove(Path entry) throws IOException {
     resolvePendingChange();
-    if (isEntry(entry)) {
+    if (isBelowDataDirectory(entry)) {
       listener.beforeChange("remove", entry, 0, 0);
       entries.beforeRemove(entry);
     }
@@ -259,15 +264,15 @@ public final class CrashModel implements Closeable {
 
   private void beforeRename(Path from, Path to, boolean isExchange) throws IOException {
     resolvePendingChange();
-    if (isEntry(from) && isEntry(to)) {
+    if (isBelowDataDirectory(from) && isBelowDataDirectory(to)) {
       listener.beforeRename(from, to);
       entries.beforeRename(from, to, isExchange);
-    } else if (isEntry(from) || isEntry(to)) {
+    } else if (isBelowDataDirectory(from) || isBelowDataDirectory(to)) {
       entries.commit(entries.mark()); // It cannot be undone, so neither can anything before it.
     }
   }
 
-  private boolean isEntry(Path path) {
+  private boolean isBelowDataDirectory(Path path) {
     return contains(path) && !path.equals(directory) && path.equals(path.normalize());
   }
 
@@ -305,6 +310,7 @@ public final class CrashModel implements Closeable {
     return contains(name) ? beginEntrySync(name, inode).and(new Sync(List.of(range))) : Sync.NONE;
   }
 
+  /** Like {@code beginSync}, but covers only changes to directory entries, and no file data. */
   private Sync beginEntrySync(Path name, long inode) throws IOException {
     resolvePendingChange();
     return contains(name) ? new Sync(List.of(new Entries(entries.mark(name, inode)))) : Sync.NONE;
@@ -334,7 +340,7 @@ public final class CrashModel implements Closeable {
 
   /** Makes the changes that {@code sync} covers durable. */
   public void complete(Sync sync) throws IOException {
-    finish(sync, /* succeeds= */ true);
+    finishSync(sync, /* succeeds= */ true);
   }
 
   /**
@@ -342,10 +348,10 @@ public final class CrashModel implements Closeable {
    * drops it even after later syncs, unless it is written again.
    */
   public void fail(Sync sync) throws IOException {
-    finish(sync, /* succeeds= */ false);
+    finishSync(sync, /* succeeds= */ false);
   }
 
-  private void finish(Sync sync, boolean succeeds) throws IOException {
+  private void finishSync(Sync sync, boolean succeeds) throws IOException {
     resolvePendingChange();
     for (Part part : sync.parts) {
       switch (part) {

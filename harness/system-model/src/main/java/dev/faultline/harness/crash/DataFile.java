@@ -44,12 +44,12 @@ public class DataFile extends RandomAccessFile {
     return data;
   }
 
-  final byte[] readBlock(long block) throws IOException {
-    return readAt(block * BLOCK_BYTES, BLOCK_BYTES);
+  final byte[] readBlock(long blockNumber) throws IOException {
+    return readAt(blockNumber * BLOCK_BYTES, BLOCK_BYTES);
   }
 
-  final void writeBlock(long block, byte[] data) throws IOException {
-    seek(block * BLOCK_BYTES);
+  final void writeBlock(long blockNumber, byte[] data) throws IOException {
+    seek(blockNumber * BLOCK_BYTES);
     write(data);
   }
 

@@ -43,8 +43,8 @@ final class MappedPages {
     this.file = file;
   }
 
-  boolean contains(long block) {
-    return ranges.contains(block * BLOCK_BYTES);
+  boolean isBlockMapped(long blockNumber) {
+    return ranges.contains(blockNumber * BLOCK_BYTES);
   }
 
   /** Adds a mapped range. Parts that were mapped before keep their older snapshot. */
@@ -100,16 +100,17 @@ final class MappedPages {
       end = Math.min(end, file.length());
       for (long at = range.lowerEndpoint(); at < end; at += READ_BYTES) {
         at = alignDown(Math.min(file.skipHole(at), end));
-        store(at / BLOCK_BYTES, file.readAt(at, Math.clamp(end - at, 0, READ_BYTES)));
+        addNonZeroBlocksToSnapshot(
+            at / BLOCK_BYTES, file.readAt(at, Math.clamp(end - at, 0, READ_BYTES)));
       }
     }
-    if (from % BLOCK_BYTES != 0 && contains(first)) {
+    if (from % BLOCK_BYTES != 0 && isBlockMapped(first)) {
       byte[] merged = snapshot.computeIfAbsent(first, unused -> new byte[BLOCK_BYTES]);
       System.arraycopy(older, 0, merged, 0, (int) (from % BLOCK_BYTES));
     }
   }
 
-  private void store(long firstBlock, byte[] data) {
+  private void addNonZeroBlocksToSnapshot(long firstBlock, byte[] data) {
     for (int from = 0; from < data.length; from += BLOCK_BYTES) {
       int length = Math.min(BLOCK_BYTES, data.length - from);
       if (!Arrays.equals(data, from, from + length, ZEROS, 0, length)) {

@@ -45,11 +45,14 @@ final class UnsyncedEntries {
    *
    * @param backup a hard link to the file, or null for a directory, which must have been empty
    * @param owner the attributes of a directory
-   * @param isReplaced whether this is the first half of a rename, and so atomic with the next
-   *     change
+   * @param isReplacedByRename whether this is the first half of a rename, and so atomic with the
+   *     next change
    */
   private record Removal(
-      List<Path> names, @Nullable Path backup, Map<String, Object> owner, boolean isReplaced)
+      List<Path> names,
+      @Nullable Path backup,
+      Map<String, Object> owner,
+      boolean isReplacedByRename)
       implements Change {}
 
   /** A rename from the first name to the second, or an exchange of the two. */
@@ -66,29 +69,31 @@ final class UnsyncedEntries {
   private final Path backupDirectory;
 
   private final List<Change> log = new ArrayList<>();
-  private @Nullable Attempt attempt;
+  private @Nullable Attempt pendingAttempt;
 
   /** The number of changes that have already left the log. */
-  private long committed;
+  private long committedCount;
 
-  private long backups;
+  private long lastBackupNumber;
 
   UnsyncedEntries(Path backupDirectory) throws IOException {
     this.backupDirectory = backupDirectory;
     FileTree.delete(backupDirectory); // A replaced node may have left one behind.
   }
 
-  // Changes. The previous attempt must have been settled.
+  // Changes. The previous attempt must have been resolved.
 
   void beforeCreate(Path path) {
     if (!exists(path)) {
-      attempt = new Attempt(path, NO_INODE, List.of());
+      pendingAttempt = new Attempt(path, NO_INODE, List.of());
     }
   }
 
   void beforeRemove(Path path) throws IOException {
     if (exists(path)) {
-      attempt = new Attempt(path, inodeAt(path), List.of(removal(path, /* isReplaced= */ false)));
+      pendingAttempt =
+          new Attempt(
+              path, inodeAt(path), List.of(backUpForRemoval(path, /* isReplaced= */ false)));
     }
   }
 
@@ -98,28 +103,30 @@ final class UnsyncedEntries {
       List<Change> changes =
           isExchange || !exists(to)
               ? List.of(rename)
-              : List.of(removal(to, /* isReplaced= */ true), rename);
-      attempt = new Attempt(from, inodeAt(from), changes);
+              : List.of(backUpForRemoval(to, /* isReplaced= */ true), rename);
+      pendingAttempt = new Attempt(from, inodeAt(from), changes);
     }
   }
 
-  private Removal removal(Path path, boolean isReplaced) throws IOException {
+  private Removal backUpForRemoval(Path path, boolean isReplacedByRename) throws IOException {
     return Files.isDirectory(path, NOFOLLOW_LINKS)
-        ? new Removal(List.of(path), null, Files.readAttributes(path, OWNER_ATTRIBUTES), isReplaced)
-        : new Removal(List.of(path), Files.createLink(newBackup(), path), Map.of(), isReplaced);
+        ? new Removal(
+            List.of(path), null, Files.readAttributes(path, OWNER_ATTRIBUTES), isReplacedByRename)
+        : new Removal(
+            List.of(path), Files.createLink(nextBackupPath(), path), Map.of(), isReplacedByRename);
   }
 
-  private Path newBackup() throws IOException {
-    return Files.createDirectories(backupDirectory).resolve(Long.toString(++backups));
+  private Path nextBackupPath() throws IOException {
+    return Files.createDirectories(backupDirectory).resolve(Long.toString(++lastBackupNumber));
   }
 
   /** Logs the announced operation if it has taken place, and otherwise forgets it. */
   void resolveAttempt() throws IOException {
-    Attempt last = attempt;
+    Attempt last = pendingAttempt;
     if (last == null) {
       return;
     }
-    attempt = null;
+    pendingAttempt = null;
     long inode = inodeAt(last.path);
     if (inode == last.inode) {
       deleteBackups(last.changes);
@@ -129,7 +136,7 @@ final class UnsyncedEntries {
       log.addAll(last.changes);
     }
     if (log.size() > MAX_CHANGES) {
-      commit(committed + atomicPrefix(log.size() / 2));
+      commit(committedCount + atomicPrefix(log.size() / 2));
     }
   }
 
@@ -153,18 +160,18 @@ final class UnsyncedEntries {
     Path name = path;
     for (int i = log.size() - 1; i >= 0; i--) {
       Change change = log.get(i);
-      if (isAffected(name, change)
+      if (changesEntryOrChild(name, change)
           || (change instanceof Creation creation && creation.inode == inode)) {
-        return committed + i + 1;
+        return committedCount + i + 1;
       }
       if (change instanceof Rename rename) {
         name = nameBefore(rename, name);
       }
     }
-    return committed;
+    return committedCount;
   }
 
-  private static boolean isAffected(Path path, Change change) {
+  private static boolean changesEntryOrChild(Path path, Change change) {
     return change.names().stream()
         .anyMatch(name -> name.equals(path) || path.equals(name.getParent()));
   }
@@ -181,13 +188,13 @@ final class UnsyncedEntries {
 
   /** Returns the position of the end of the log, for {@link #commit}. */
   long mark() {
-    return committed + log.size();
+    return committedCount + log.size();
   }
 
   /** Makes the changes before position {@code mark} durable. */
   void commit(long mark) throws IOException {
-    List<Change> oldest = log.subList(0, (int) Math.max(0, mark - committed));
-    committed += oldest.size();
+    List<Change> oldest = log.subList(0, (int) Math.max(0, mark - committedCount));
+    committedCount += oldest.size();
     deleteBackups(oldest);
     oldest.clear();
   }
@@ -217,7 +224,9 @@ final class UnsyncedEntries {
 
   /** Shortens a prefix of the log so that it does not end inside a rename; see rename(2). */
   private int atomicPrefix(int length) {
-    return length > 0 && log.get(length - 1) instanceof Removal removal && removal.isReplaced
+    return length > 0
+            && log.get(length - 1) instanceof Removal removal
+            && removal.isReplacedByRename
         ? length - 1
         : length;
   }
@@ -249,7 +258,7 @@ final class UnsyncedEntries {
       }
       case Rename rename -> {
         if (rename.isExchange && exists(first) && exists(last)) {
-          Path temporary = Files.move(first, newBackup(), ATOMIC_MOVE);
+          Path temporary = Files.move(first, nextBackupPath(), ATOMIC_MOVE);
           Files.move(last, first, ATOMIC_MOVE);
           Files.move(temporary, last, ATOMIC_MOVE);
         } else if (!rename.isExchange && exists(last)) {
@@ -273,8 +282,8 @@ final class UnsyncedEntries {
 
   /** Forgets all changes, and deletes the directory of backups. */
   void close() throws IOException {
-    attempt = null;
-    committed = mark();
+    pendingAttempt = null;
+    committedCount = mark();
     log.clear();
     FileTree.delete(backupDirectory);
   }

@@ -58,7 +58,7 @@ final class UnsyncedFile {
   /** The on-disk size after a failed sync, or null if no sync has failed since the last success. */
   private @Nullable Long failedSize;
 
-  private @Nullable MappedPages mapped;
+  private @Nullable MappedPages mappedPages;
 
   UnsyncedFile(DataFile file) {
     this.file = file;
@@ -86,8 +86,8 @@ final class UnsyncedFile {
   void beforeResize(long size, boolean isAtomic) throws IOException {
     if (size >= 0 && size < MAX_OFFSET) {
       save(Math.min(size, file.length()), Math.max(size, file.length()), isAtomic);
-      if (mapped != null) {
-        mapped.extendTo(size);
+      if (mappedPages != null) {
+        mappedPages.extendTo(size);
       }
     }
   }
@@ -96,22 +96,27 @@ final class UnsyncedFile {
     return file.length();
   }
 
+  /**
+   * Adds the current contents of a range to the undo log. Beyond the memory limit, changes become
+   * durable instead.
+   */
   private void save(long from, long to, boolean isResize) throws IOException {
     // The change dirties whole blocks, so the next sync writes those again that failed before.
     Map<Long, byte[]> dirtied = failedBlocks.subMap(from / BLOCK_BYTES, alignUp(to) / BLOCK_BYTES);
     for (Map.Entry<Long, byte[]> block : dirtied.entrySet()) {
       long start = block.getKey() * BLOCK_BYTES;
       List<UnsyncedWrite.Extent> older = List.of(new UnsyncedWrite.Extent(start, block.getValue()));
-      append(new UnsyncedWrite(nextSequence, start, start + BLOCK_BYTES, false, size(), older));
+      appendToUndoLog(
+          new UnsyncedWrite(nextSequence, start, start + BLOCK_BYTES, false, size(), older));
     }
     dirtied.clear();
     UnsyncedWrite write = UnsyncedWrite.save(nextSequence, file, from, to, isResize, MAX_LOG_BYTES);
     if (write != null) {
-      append(write);
+      appendToUndoLog(write);
     } else {
       commitBefore(nextSequence);
-      if (isResize && mapped != null) {
-        mapped.truncate(from);
+      if (isResize && mappedPages != null) {
+        mappedPages.truncate(from);
       }
     }
     while (!log.isEmpty() && logBytes + (long) syncedBlocks.size() * BLOCK_BYTES > MAX_LOG_BYTES) {
@@ -119,7 +124,7 @@ final class UnsyncedFile {
     }
   }
 
-  private void append(UnsyncedWrite write) {
+  private void appendToUndoLog(UnsyncedWrite write) {
     log.add(write);
     logBytes += write.memoryBytes();
     nextSequence++;
@@ -128,8 +133,8 @@ final class UnsyncedFile {
   /** Notes that a range is about to get a shared, writable memory mapping. */
   void beforeMap(long position, long length) throws IOException {
     if (position >= 0 && position < MAX_OFFSET && length > 0) {
-      mapped = mapped == null ? new MappedPages(file) : mapped;
-      mapped.add(position, end(position, length));
+      mappedPages = mappedPages == null ? new MappedPages(file) : mappedPages;
+      mappedPages.add(position, end(position, length));
     }
   }
 
@@ -151,9 +156,11 @@ final class UnsyncedFile {
   void sync(long mark) throws IOException {
     commitBefore(mark);
     failedSize = null;
-    if (mapped != null) {
-      mapped.syncAll();
-      failedBlocks.keySet().removeIf(mapped::contains); // A store may have dirtied them again.
+    if (mappedPages != null) {
+      mappedPages.syncAll();
+      failedBlocks
+          .keySet()
+          .removeIf(mappedPages::isBlockMapped); // A store may have dirtied them again.
     }
   }
 
@@ -170,18 +177,18 @@ final class UnsyncedFile {
         break;
       }
     }
-    if (isLogWithin(start, end)) {
+    if (areAllUnsyncedWritesWithin(start, end)) {
       commitBefore(nextSequence);
     } else {
       saveSyncedBlocks(start, end);
     }
     failedSize = null;
-    if (mapped != null) {
-      mapped.sync(start, end);
+    if (mappedPages != null) {
+      mappedPages.sync(start, end);
       failedBlocks
           .subMap(start / BLOCK_BYTES, end / BLOCK_BYTES)
           .keySet()
-          .removeIf(mapped::contains);
+          .removeIf(mappedPages::isBlockMapped);
     }
   }
 
@@ -203,7 +210,7 @@ final class UnsyncedFile {
     logBytes = log.stream().mapToLong(UnsyncedWrite::memoryBytes).sum();
   }
 
-  private boolean isLogWithin(long start, long end) {
+  private boolean areAllUnsyncedWritesWithin(long start, long end) {
     return log.stream().allMatch(write -> isWithin(write, start, end));
   }
 
@@ -211,13 +218,14 @@ final class UnsyncedFile {
     return write.from() >= start && write.to() <= end;
   }
 
+  /** Makes the changes before log position {@code mark} durable, by dropping their undo records. */
   private void commitBefore(long mark) {
     int count = 0;
     for (; count < log.size() && log.get(count).sequence() < mark; count++) {
       UnsyncedWrite write = log.get(count);
       logBytes -= write.memoryBytes();
-      if (mapped != null && write.isTruncation()) {
-        mapped.truncate(write.from());
+      if (mappedPages != null && write.isTruncation()) {
+        mappedPages.truncate(write.from());
       }
     }
     log.subList(0, count).clear();
@@ -227,7 +235,7 @@ final class UnsyncedFile {
 
   /** Handles a failed sync of a range. If other parts of the file are dirty too, all stay dirty. */
   void failSync(long from, long to) throws IOException {
-    if (isLogWithin(alignDown(from), alignUp(to))) {
+    if (areAllUnsyncedWritesWithin(alignDown(from), alignUp(to))) {
       failSync();
     }
   }
@@ -240,7 +248,7 @@ final class UnsyncedFile {
     long size = size();
     Map<Long, byte[]> cached = new TreeMap<>();
     for (UnsyncedWrite write : log) {
-      long end = write.reachesEnd() ? Math.max(size, write.sizeBefore()) : write.to();
+      long end = write.reachesEnd() ? Math.max(size, write.fileSizeBefore()) : write.to();
       if (end - write.from() > 2 * MAX_LOG_BYTES) {
         return; // Too large to copy. The changes stay dirty.
       }
@@ -263,7 +271,7 @@ final class UnsyncedFile {
     for (long block : cached.keySet()) {
       failedBlocks.putIfAbsent(block, Arrays.copyOf(file.readBlock(block), BLOCK_BYTES));
     }
-    writeBlocks(cached, size);
+    writeBlocksAndResize(cached, size);
     commitBefore(nextSequence);
   }
 
@@ -289,12 +297,12 @@ final class UnsyncedFile {
         lost.getFirst().tear(file, random, lost.getFirst().atomicBytes());
       }
       restoreSyncedBlocks(lost.getFirst().sequence());
-      writeBlocks(outOfOrderBlocks, size());
+      writeBlocksAndResize(outOfOrderBlocks, size());
     }
-    if (mapped != null) {
-      mapped.losePower(random, losesAll);
+    if (mappedPages != null) {
+      mappedPages.losePower(random, losesAll);
     }
-    writeBlocks(failedBlocks, failedSize == null ? size() : failedSize);
+    writeBlocksAndResize(failedBlocks, failedSize == null ? size() : failedSize);
   }
 
   /**
@@ -306,7 +314,7 @@ final class UnsyncedFile {
     Map<Long, byte[]> blocks = new TreeMap<>();
     if (writes.stream().noneMatch(UnsyncedWrite::isTruncation)) {
       for (UnsyncedWrite write : writes) {
-        long end = Math.min(write.to(), write.sizeBefore());
+        long end = Math.min(write.to(), write.fileSizeBefore());
         for (long at = write.from(); at < end; at = alignDown(at) + BLOCK_BYTES) {
           blocks.put(at / BLOCK_BYTES, new byte[0]);
         }
@@ -334,18 +342,19 @@ final class UnsyncedFile {
     }
   }
 
-  private void writeBlocks(Map<Long, byte[]> blocks, long size) throws IOException {
+  private void writeBlocksAndResize(Map<Long, byte[]> blocks, long newSizeBytes)
+      throws IOException {
     for (Map.Entry<Long, byte[]> block : blocks.entrySet()) {
       file.writeBlock(block.getKey(), block.getValue());
     }
-    if (size() != size) {
-      file.setLength(size);
+    if (size() != newSizeBytes) {
+      file.setLength(newSizeBytes);
     }
   }
 
   /** Returns whether a power loss could undo nothing, and no mapping can change that. */
   boolean isClean() {
-    return log.isEmpty() && mapped == null && failedBlocks.isEmpty() && failedSize == null;
+    return log.isEmpty() && mappedPages == null && failedBlocks.isEmpty() && failedSize == null;
   }
 
   void close() throws IOException {

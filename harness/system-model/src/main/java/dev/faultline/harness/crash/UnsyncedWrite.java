@@ -26,11 +26,11 @@ record UnsyncedWrite(
     long from,
     long to,
     boolean isResize,
-    long sizeBefore,
+    long fileSizeBefore,
     List<Extent> oldContents) {
 
-  private static final int EXTENT_BYTES = 1 << 16;
-  private static final byte[] ZEROS = new byte[EXTENT_BYTES];
+  private static final int MAX_EXTENT_BYTES = 1 << 16;
+  private static final byte[] ZEROS = new byte[MAX_EXTENT_BYTES];
 
   /** An estimate of the memory that a record takes, apart from the file's contents. */
   private static final int OVERHEAD_BYTES = 100;
@@ -52,8 +52,8 @@ record UnsyncedWrite(
     List<Extent> oldContents = new ArrayList<>(0);
     long saved = 0;
     for (long at = from; at < end; ) {
-      at = skipsZeros && end - at > EXTENT_BYTES ? file.skipHole(at) : at;
-      byte[] bytes = file.readAt(at, Math.clamp(end - at, 0, EXTENT_BYTES));
+      at = skipsZeros && end - at > MAX_EXTENT_BYTES ? file.skipHole(at) : at;
+      byte[] bytes = file.readAt(at, Math.clamp(end - at, 0, MAX_EXTENT_BYTES));
       if (bytes.length == 0) {
         break;
       }
@@ -71,11 +71,11 @@ record UnsyncedWrite(
 
   /** Returns whether the change covered the end of the file, or lay beyond it. */
   boolean reachesEnd() {
-    return to >= sizeBefore;
+    return to >= fileSizeBefore;
   }
 
   boolean isTruncation() {
-    return isResize && from < sizeBefore;
+    return isResize && from < fileSizeBefore;
   }
 
   long memoryBytes() {
@@ -88,7 +88,7 @@ record UnsyncedWrite(
 
   /** Undoes the change. All later changes to {@code file} must have been undone already. */
   void undo(DataFile file) throws IOException {
-    restore(file, from, sizeBefore);
+    restore(file, from, fileSizeBefore);
   }
 
   /**
@@ -96,7 +96,7 @@ record UnsyncedWrite(
    * file grows only by whole blocks, because its size is recorded after their data.
    */
   int atomicBytes() {
-    return to <= sizeBefore ? SECTOR_BYTES : BLOCK_BYTES;
+    return to <= fileSizeBefore ? SECTOR_BYTES : BLOCK_BYTES;
   }
 
   /**
@@ -111,7 +111,7 @@ record UnsyncedWrite(
       undo(file);
     } else {
       long boundary = (firstUnit + written) * unitBytes;
-      restore(file, boundary, Math.max(sizeBefore, boundary));
+      restore(file, boundary, Math.max(fileSizeBefore, boundary));
     }
   }
 

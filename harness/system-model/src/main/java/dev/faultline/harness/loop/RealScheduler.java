@@ -134,7 +134,10 @@ public final class RealScheduler implements Scheduler, AutoCloseable {
     }
   }
 
-  /** Runs the tasks posted so far. Tasks that they post wait until the timers have been checked. */
+  /**
+   * Runs the tasks posted so far, and returns whether there were any. Tasks that they post wait
+   * until the timers have been checked.
+   */
   private boolean runPosted() {
     List<Runnable> tasks = new ArrayList<>();
     for (Runnable task; (task = posted.poll()) != null; ) {
@@ -148,6 +151,7 @@ public final class RealScheduler implements Scheduler, AutoCloseable {
     return !tasks.isEmpty();
   }
 
+  /** Runs the timers that are due at {@code timeNanos}, and returns whether there were any. */
   private boolean runTimersDue(long timeNanos) {
     boolean any = false;
     for (TimerHeap.Entry due;

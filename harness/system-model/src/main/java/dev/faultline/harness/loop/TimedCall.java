@@ -25,7 +25,7 @@ public final class TimedCall<T> {
 
   private final Callback<T> callback;
   private final Consumer<T> onLateResult;
-  private final Scheduler.Timer deadline;
+  private final Scheduler.Timer timeoutTimer;
   private boolean finished;
 
   private TimedCall(
@@ -36,7 +36,7 @@ public final class TimedCall<T> {
       Consumer<T> onLateResult) {
     this.callback = callback;
     this.onLateResult = onLateResult;
-    this.deadline =
+    this.timeoutTimer =
         scheduler.after(
             timeout.toNanos(),
             () ->
@@ -109,7 +109,7 @@ public final class TimedCall<T> {
   /** Abandons the call. A result that arrives afterwards is treated as late. */
   public void abandon() {
     finished = true;
-    deadline.cancel();
+    timeoutTimer.cancel();
   }
 
   private void complete(@Nullable T value, @Nullable Throwable error) {

@@ -10,7 +10,10 @@ final class TimerHeap {
 
     final long dueNanos;
     final Runnable task;
+
+    /** Whether a thread other than the loop's may run the task. */
     final boolean isForAnyThread;
+
     private final long sequence = nextSequence++;
 
     private Entry(long dueNanos, Runnable task, boolean isForAnyThread) {

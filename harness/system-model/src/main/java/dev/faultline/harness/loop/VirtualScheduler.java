@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class VirtualScheduler implements Scheduler {
 
   private final TimerHeap tasks = new TimerHeap();
-  private final Scheduler anyThread = new AnyThread();
+  private final Scheduler anyThreadView = new AnyThreadView();
 
   /** Tasks posted by other threads. */
   private final ConcurrentLinkedQueue<Runnable> posted = new ConcurrentLinkedQueue<>();
@@ -28,7 +28,7 @@ public final class VirtualScheduler implements Scheduler {
   private volatile List<Thread> abandonedThreads = List.of();
 
   private long nowNanos;
-  private long events;
+  private long executedTaskCount;
 
   /** Creates an empty scheduler at time 0. */
   public VirtualScheduler() {}
@@ -42,7 +42,7 @@ public final class VirtualScheduler implements Scheduler {
   @Override
   public Timer at(long timeNanos, Runnable task) {
     rejectAbandonedThread();
-    drainPosted(); // Posted tasks were scheduled earlier.
+    schedulePostedTasks(); // Posted tasks were scheduled earlier.
     return tasks.add(Math.max(timeNanos, nowNanos), task);
   }
 
@@ -77,10 +77,10 @@ public final class VirtualScheduler implements Scheduler {
    * other than the loop's may run them. See {@link #runNextForAnyThread}.
    */
   public Scheduler forAnyThread() {
-    return anyThread;
+    return anyThreadView;
   }
 
-  private final class AnyThread implements Scheduler {
+  private final class AnyThreadView implements Scheduler {
 
     @Override
     public long nowNanos() {
@@ -90,7 +90,7 @@ public final class VirtualScheduler implements Scheduler {
     @Override
     public Timer at(long timeNanos, Runnable task) {
       rejectAbandonedThread();
-      drainPosted();
+      schedulePostedTasks();
       return tasks.add(Math.max(timeNanos, nowNanos), task, /* isForAnyThread= */ true);
     }
 
@@ -106,7 +106,7 @@ public final class VirtualScheduler implements Scheduler {
    * handoff between two tasks.
    */
   public boolean runNextForAnyThread() {
-    drainPosted();
+    schedulePostedTasks();
     TimerHeap.Entry next = tasks.first();
     return next != null && next.isForAnyThread && runNext();
   }
@@ -116,7 +116,7 @@ public final class VirtualScheduler implements Scheduler {
    * beyond the due time of the next task.
    */
   public void advance(long nanos) {
-    drainPosted();
+    schedulePostedTasks();
     TimerHeap.Entry next = tasks.first();
     long targetNanos = nowNanos + nanos;
     nowNanos =
@@ -125,19 +125,19 @@ public final class VirtualScheduler implements Scheduler {
 
   /** Returns whether another task is due now. */
   public boolean isTaskDue() {
-    drainPosted();
+    schedulePostedTasks();
     TimerHeap.Entry next = tasks.first();
     return next != null && next.dueNanos <= nowNanos;
   }
 
   /** Returns how many tasks have been run. */
-  public long events() {
-    return events;
+  public long executedTaskCount() {
+    return executedTaskCount;
   }
 
   /** Advances time to the next task and runs it; returns false if there is none. */
   public boolean runNext() {
-    return runNextBefore(Long.MAX_VALUE);
+    return runNextDueBy(Long.MAX_VALUE);
   }
 
   /** Runs tasks until none is left. Never returns if a task keeps rescheduling itself. */
@@ -150,29 +150,29 @@ public final class VirtualScheduler implements Scheduler {
   /** Runs everything that is due within {@code duration} from now, and advances time by that. */
   public void runFor(Duration duration) {
     long endNanos = nowNanos + duration.toNanos();
-    while (runNextBefore(endNanos)) {
+    while (runNextDueBy(endNanos)) {
       // Each call runs one task.
     }
     nowNanos = Math.max(nowNanos, endNanos); // The last task may have advanced time.
   }
 
-  private boolean runNextBefore(long lastNanos) {
+  private boolean runNextDueBy(long deadlineNanos) {
     rejectAbandonedThread();
     if (loopThread != Thread.currentThread()) {
       loopThread = Thread.currentThread();
     }
-    drainPosted();
-    TimerHeap.Entry due = tasks.pollDue(lastNanos);
+    schedulePostedTasks();
+    TimerHeap.Entry due = tasks.pollDue(deadlineNanos);
     if (due == null) {
       return false;
     }
     nowNanos = due.dueNanos;
-    events++;
+    executedTaskCount++;
     due.task.run();
     return true;
   }
 
-  private void drainPosted() {
+  private void schedulePostedTasks() {
     for (Runnable task; (task = posted.poll()) != null; ) {
       tasks.add(nowNanos, task);
     }

@@ -28,7 +28,7 @@ public record WatchdogLoop(
     Duration taskTimeout,
     Function<StackTraceElement[], Optional<Runnable>> stuckTaskHandler) {
 
-  /** The number of watchdog polls per {@code patience} interval. */
+  /** The number of watchdog polls per {@code taskTimeout}. */
   private static final int POLLS_PER_TIMEOUT = 10;
 
   /**
@@ -52,7 +52,7 @@ public record WatchdogLoop(
         }
       }
     }
-    runner.rethrow();
+    runner.rethrowTaskFailure();
   }
 
   /** The thread that runs tasks until it finishes or is abandoned. */
@@ -68,7 +68,7 @@ public record WatchdogLoop(
     // Accessed only by the watchdog thread.
     private long lastTaskCount = -1;
     private long cpuNanosAtLastProgress;
-    private int blockedPolls;
+    private int consecutiveBlockedPolls;
 
     Runner(BooleanSupplier isFinished, Runnable firstTask) {
       super("simulation");
@@ -101,14 +101,14 @@ public record WatchdogLoop(
       if (taskCount != lastTaskCount) {
         lastTaskCount = taskCount;
         cpuNanosAtLastProgress = cpuNanos;
-        blockedPolls = 0;
+        consecutiveBlockedPolls = 0;
       }
-      blockedPolls = getState() == State.RUNNABLE ? 0 : blockedPolls + 1;
+      consecutiveBlockedPolls = getState() == State.RUNNABLE ? 0 : consecutiveBlockedPolls + 1;
       return cpuNanos - cpuNanosAtLastProgress >= taskTimeout.toNanos()
-          || blockedPolls > POLLS_PER_TIMEOUT;
+          || consecutiveBlockedPolls > POLLS_PER_TIMEOUT;
     }
 
-    void rethrow() {
+    void rethrowTaskFailure() {
       if (failure != null) {
         Throwables.throwIfUnchecked(failure);
         throw new IllegalStateException(failure);

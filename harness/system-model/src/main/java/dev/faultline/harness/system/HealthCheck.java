@@ -36,7 +36,7 @@ public record HealthCheck(@Nullable String path, @Nullable SSLContext tls) {
   /** The check for nodes that have no client port, such as workers. It always succeeds. */
   public static final HealthCheck NONE = new HealthCheck("", null);
 
-  private static final String SUCCESS = "HTTP/\\S+ 2\\d\\d(\\s.*)?";
+  private static final String SUCCESS_STATUS_LINE_REGEX = "HTTP/\\S+ 2\\d\\d(\\s.*)?";
 
   /** The status line of a response, and the round-trip time. */
   private record Response(String status, long nanos) {}
@@ -68,13 +68,13 @@ public record HealthCheck(@Nullable String path, @Nullable SSLContext tls) {
     return BlockingProbe.ask(
             () -> {
               if (path == null) {
-                connect(client, deadline(timeout)).close();
+                connect(client, deadlineNanosAfter(timeout)).close();
                 return true;
               }
               InetSocketAddress target = metrics.orElse(client);
               String status =
                   sendRequest(target, 0, timeout, metrics.isPresent() ? null : tls).status();
-              if (!status.matches(SUCCESS)) {
+              if (!status.matches(SUCCESS_STATUS_LINE_REGEX)) {
                 throw new IOException(
                     NodeAddresses.text(target) + path + " answers '" + status + "'");
               }
@@ -100,7 +100,7 @@ public record HealthCheck(@Nullable String path, @Nullable SSLContext tls) {
       Duration timeout,
       @Nullable SSLContext tlsContext)
       throws IOException {
-    long deadlineNanos = deadline(timeout);
+    long deadlineNanos = deadlineNanosAfter(timeout);
     try (Socket connection = connect(address, deadlineNanos)) {
       connection.setSoTimeout(remainingMillis(deadlineNanos));
       if (tlsContext == null) {
@@ -158,7 +158,7 @@ public record HealthCheck(@Nullable String path, @Nullable SSLContext tls) {
     }
   }
 
-  private static long deadline(Duration timeout) {
+  private static long deadlineNanosAfter(Duration timeout) {
     return System.nanoTime() + timeout.toNanos();
   }
 

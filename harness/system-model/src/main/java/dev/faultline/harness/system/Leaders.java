@@ -25,7 +25,7 @@ public final class Leaders implements SystemUnderTest.StatusProbe {
 
   private final SystemDriver driver;
   private final Map<String, InetSocketAddress> nodes;
-  private final LeaderQuery leadership;
+  private final LeaderQuery leaderQuery;
   private final Map<String, CompletableFuture<NodeStatus>> pendingQueries =
       new ConcurrentHashMap<>();
 
@@ -37,7 +37,7 @@ public final class Leaders implements SystemUnderTest.StatusProbe {
       SystemDriver driver, Map<String, InetSocketAddress> nodes, LeaderQuery leaderQuery) {
     this.driver = driver;
     this.nodes = nodes;
-    this.leadership = leaderQuery;
+    this.leaderQuery = leaderQuery;
   }
 
   /**
@@ -69,17 +69,17 @@ public final class Leaders implements SystemUnderTest.StatusProbe {
   @Override
   public CompletionStage<NodeStatus> status(String node, Duration timeout) {
     return pendingQueries
-        .compute(node, (unused, last) -> last != null && !last.isDone() ? last : ask(node))
+        .compute(node, (unused, last) -> last != null && !last.isDone() ? last : queryStatus(node))
         .copy()
         .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  private CompletableFuture<NodeStatus> ask(String node) {
+  private CompletableFuture<NodeStatus> queryStatus(String node) {
     InetSocketAddress address = Objects.requireNonNull(nodes.get(node), node);
     return BlockingProbe.ask(
             () -> {
               Plugins.useClassLoaderOf(driver);
-              return NodeStatus.of(node, leadership.leads(address));
+              return NodeStatus.of(node, leaderQuery.leads(address));
             })
         .toCompletableFuture();
   }

@@ -185,7 +185,9 @@ public record NodeAddresses(
   }
 
   private NodeAddresses with(
-      Optional<TlsFiles> files, Map<String, Map<String, Integer>> ports, List<String> members) {
+      Optional<TlsFiles> tlsFiles,
+      Map<String, Map<String, Integer>> extraPorts,
+      List<String> membersToJoin) {
     return new NodeAddresses(
         node,
         client,
@@ -196,9 +198,9 @@ public record NodeAddresses(
         socks,
         dataDirectory,
         clients,
-        files,
-        ports,
-        members);
+        tlsFiles,
+        extraPorts,
+        membersToJoin);
   }
 
   /**

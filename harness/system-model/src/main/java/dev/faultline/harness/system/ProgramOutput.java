@@ -43,10 +43,12 @@ public record ProgramOutput(Path directory) {
     return new ProgramOutput(logs.resolve(program));
   }
 
+  /** Returns the file to which a node writes its assertions. */
   public Path assertions() {
     return directory.resolve(AssertionReader.FILE);
   }
 
+  /** Returns the assertion file of programs that use {@code ANTITHESIS_OUTPUT_DIR}. */
   public Path fallbackAssertions() {
     return directory.resolve(AssertionReader.FALLBACK_FILE);
   }
@@ -83,19 +85,22 @@ public record ProgramOutput(Path directory) {
    * Terminates the last line of a command that has exited normally. Otherwise a malformed last line
    * would be mistaken for one that a kill cut off.
    */
-  public void commandSucceeded(int execution) {
+  public void commandSucceeded(int executionNumber) {
     try {
       Files.write(
-          directory.resolve(commandFile(execution)), new byte[] {'\n'}, StandardOpenOption.APPEND);
+          directory.resolve(commandAssertionFileName(executionNumber)),
+          new byte[] {'\n'},
+          StandardOpenOption.APPEND);
     } catch (IOException unused) {
       // The command made no assertions, or the file belongs to a container's user.
     }
   }
 
-  private static String commandFile(int execution) {
-    return AssertionReader.COMMAND_FILE_PREFIX + execution + ".jsonl";
+  private static String commandAssertionFileName(int executionNumber) {
+    return AssertionReader.COMMAND_FILE_PREFIX + executionNumber + ".jsonl";
   }
 
+  /** Returns the directory in which test commands write histories. */
   public Path histories() {
     return directory.resolve(CommandsChecker.HISTORIES);
   }
@@ -151,11 +156,12 @@ public record ProgramOutput(Path directory) {
    * Returns the environment variables for a test command.
    *
    * @param guestDirectory the directory's path as the command sees it
-   * @param execution distinguishes this execution from all others that use the directory
+   * @param executionNumber distinguishes this execution from all others that use the directory
    */
-  public static Map<String, String> commandEnvironment(String guestDirectory, int execution) {
+  public static Map<String, String> commandEnvironment(String guestDirectory, int executionNumber) {
     Map<String, String> variables = nodeEnvironment(guestDirectory);
-    variables.put(ASSERTIONS_VARIABLE, guestDirectory + "/" + commandFile(execution));
+    variables.put(
+        ASSERTIONS_VARIABLE, guestDirectory + "/" + commandAssertionFileName(executionNumber));
     variables.put(HISTORIES_VARIABLE, guestDirectory + "/" + CommandsChecker.HISTORIES);
     return variables;
   }

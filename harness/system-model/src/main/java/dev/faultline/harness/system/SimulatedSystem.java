@@ -93,7 +93,7 @@ public interface SimulatedSystem extends SystemUnderTest {
 
   @Override
   default Launch process(NodeAddresses node, SystemOptions options) throws EnvironmentException {
-    throw onlySimulated();
+    throw simulationOnlyException();
   }
 
   @Override
@@ -103,26 +103,26 @@ public interface SimulatedSystem extends SystemUnderTest {
 
   @Override
   default Launch container(NodeAddresses node, SystemOptions options) {
-    throw onlySimulated();
+    throw simulationOnlyException();
   }
 
   @Override
   default ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
-    throw onlySimulated();
+    throw simulationOnlyException();
   }
 
   @Override
   default StatusProbe statusProbe(Map<String, InetSocketAddress> endpoints) {
-    throw onlySimulated();
+    throw simulationOnlyException();
   }
 
   @Override
   default CompletionStage<Long> probePeer(
       InetSocketAddress address, int payloadBytes, Duration timeout) {
-    throw onlySimulated();
+    throw simulationOnlyException();
   }
 
-  private UnsupportedOperationException onlySimulated() {
+  private UnsupportedOperationException simulationOnlyException() {
     return new UnsupportedOperationException(name() + " can only be simulated");
   }
 

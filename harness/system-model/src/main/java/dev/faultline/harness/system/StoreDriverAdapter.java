@@ -41,21 +41,21 @@ final class StoreDriverAdapter implements BlockingClients.Adapter<StoreDriverAda
 
   private final StoreDriver driver;
   private final Duration timeout;
-  private final String prefix;
+  private final String keyPrefix;
   private final @Nullable StoreLocks locks;
 
   /**
-   * Creates a library.
+   * Creates an adapter.
    *
-   * @param prefix the prefix added to the keys of all operations; may be empty
+   * @param keyPrefix the prefix added to the keys of all operations; may be empty
    */
-  StoreDriverAdapter(StoreDriver driver, Duration timeout, String prefix) {
+  StoreDriverAdapter(StoreDriver driver, Duration timeout, String keyPrefix) {
     this.driver = driver;
     this.timeout = timeout;
-    this.prefix = prefix;
+    this.keyPrefix = keyPrefix;
     this.locks =
         driver instanceof LockDriver lockDriver
-            ? new StoreLocks(lockDriver, timeout, prefix)
+            ? new StoreLocks(lockDriver, timeout, keyPrefix)
             : null;
   }
 
@@ -90,8 +90,8 @@ final class StoreDriverAdapter implements BlockingClients.Adapter<StoreDriverAda
     StoreDriver.Store store = connection.store;
     if (store == null) {
       store = driver.connect(connection.node, timeout);
-      if (!prefix.isEmpty()) {
-        store = new StoreKeyspace.PrefixedStore(store, prefix);
+      if (!keyPrefix.isEmpty()) {
+        store = new StoreKeyspace.PrefixedStore(store, keyPrefix);
       }
       connection.store = store;
     }
@@ -110,10 +110,10 @@ final class StoreDriverAdapter implements BlockingClients.Adapter<StoreDriverAda
             texts -> {
               Snapshot snapshot = new Snapshot(texts);
               outcome.set(snapshot.perform(operation));
-              if (!snapshot.changed.isEmpty()) {
+              if (!snapshot.bufferedWrites.isEmpty()) {
                 gate.pass();
               }
-              return snapshot.changed;
+              return snapshot.bufferedWrites;
             });
     return done
         ? Objects.requireNonNull(outcome.get(), "the store did not ask what to change")
@@ -141,22 +141,22 @@ final class StoreDriverAdapter implements BlockingClients.Adapter<StoreDriverAda
 
   /** A snapshot of some keys' values, plus a buffer of an operation's writes. */
   private static final class Snapshot extends StringStoreExecutor<RuntimeException> {
-    private final Map<String, String> texts;
-    private final Map<String, String> changed = new LinkedHashMap<>();
+    private final Map<String, String> valuesByKey;
+    private final Map<String, String> bufferedWrites = new LinkedHashMap<>();
 
-    Snapshot(Map<String, String> texts) {
-      this.texts = texts;
+    Snapshot(Map<String, String> valuesByKey) {
+      this.valuesByKey = valuesByKey;
     }
 
     @Override
     protected @Nullable String read(String key) {
-      String written = changed.get(key);
-      return written == null ? texts.get(key) : written;
+      String written = bufferedWrites.get(key);
+      return written == null ? valuesByKey.get(key) : written;
     }
 
     @Override
     protected void write(String key, String text) {
-      changed.put(key, text);
+      bufferedWrites.put(key, text);
     }
   }
 

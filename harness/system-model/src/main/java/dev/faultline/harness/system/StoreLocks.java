@@ -33,16 +33,16 @@ final class StoreLocks {
     Outcome perform(Operation operation) throws Exception;
   }
 
-  private static final Outcome DONE = new Outcome.Ok(Json.NULL, null);
+  private static final Outcome OK_WITHOUT_VALUE = new Outcome.Ok(Json.NULL, null);
 
   private final LockDriver driver;
   private final Duration timeout;
-  private final String prefix;
+  private final String keyPrefix;
   private final Map<Long, GrantedLease> leases = new ConcurrentHashMap<>();
   private final AtomicLong lastLeaseId = new AtomicLong();
 
-  StoreLocks(LockDriver driver, Duration timeout, String prefix) {
-    this.prefix = prefix;
+  StoreLocks(LockDriver driver, Duration timeout, String keyPrefix) {
+    this.keyPrefix = keyPrefix;
     this.driver = driver;
     this.timeout = timeout;
   }
@@ -54,10 +54,13 @@ final class StoreLocks {
    *     lease
    */
   Outcome perform(
-      InetSocketAddress node, LockOperation operation, KeyExecutor keys, BlockingClients.Gate gate)
+      InetSocketAddress node,
+      LockOperation operation,
+      KeyExecutor keyExecutor,
+      BlockingClients.Gate gate)
       throws Exception {
     if (operation instanceof LockOperation.Grant(String unused, long ttlSeconds)) {
-      GrantedLease granted = grant(node, ttlSeconds);
+      GrantedLease granted = grantLease(node, ttlSeconds);
       long leaseId = lastLeaseId.incrementAndGet();
       leases.put(leaseId, granted);
       return new Outcome.Ok(
@@ -69,46 +72,47 @@ final class StoreLocks {
       case LockOperation.Renew(String unused, long lease) ->
           leaseById(lease).lease().renew()
               ? new Outcome.Ok(Json.of(leaseById(lease).ttlSeconds()), null)
-              : failed(LockOperation.LEASE_ENDED, "the lease is over");
+              : definiteFailure(LockOperation.LEASE_ENDED, "the lease is over");
       case LockOperation.Acquire(String key, long lease, boolean unused) ->
           acquire(leaseById(lease), key);
       case LockOperation.FencedAcquire(String key, long lease, boolean unused) ->
           acquire(leaseById(lease), key);
       case LockOperation.Release(String key, Ownership held) -> release(key, held);
-      case LockOperation.Campaign(String key, long lease) -> campaign(leaseById(lease), key, keys);
+      case LockOperation.Campaign(String key, long lease) ->
+          campaign(leaseById(lease), key, keyExecutor);
       case LockOperation.Proclaim(String key, Ownership leadership) ->
-          keys.perform(
+          keyExecutor.perform(
               new WriteProclamation(key, leadership.token(), leadership.writeCount() + 1L));
       case LockOperation.Resign(String key, Ownership leadership) -> release(key, leadership);
       case LockOperation.Observe(String key) ->
-          toObservation(
-              keys.perform(
+          toObserveOutcome(
+              keyExecutor.perform(
                   new Operation.Transaction(List.of(new MicroOperation.ReadList(key)), false)));
       case LockOperation.TakeOver(String key, long ttlSeconds) -> {
-        GrantedLease granted = grant(node, ttlSeconds);
-        Outcome elected = campaign(granted, key, keys);
+        GrantedLease granted = grantLease(node, ttlSeconds);
+        Outcome elected = campaign(granted, key, keyExecutor);
         granted.lease().release(lockName(key));
         yield elected instanceof Outcome.Fail
-            ? failed(LockFunctions.GAVE_UP, "another client still led")
+            ? definiteFailure(LockFunctions.GAVE_UP, "another client still led")
             : elected;
       }
     };
   }
 
-  private GrantedLease grant(InetSocketAddress node, long ttlSeconds) throws Exception {
+  private GrantedLease grantLease(InetSocketAddress node, long ttlSeconds) throws Exception {
     return new GrantedLease(
         driver.lease(node, Duration.ofSeconds(ttlSeconds), timeout), ttlSeconds);
   }
 
-  private GrantedLease leaseById(long lease) {
-    return Objects.requireNonNull(leases.get(lease), "no such lease");
+  private GrantedLease leaseById(long leaseId) {
+    return Objects.requireNonNull(leases.get(leaseId), "no such lease");
   }
 
   private String lockName(String key) {
-    return prefix + key + ".lock";
+    return keyPrefix + key + ".lock";
   }
 
-  private static Outcome failed(String code, String reason) {
+  private static Outcome definiteFailure(String code, String reason) {
     return new Outcome.Fail(new OperationError(code, reason, true));
   }
 
@@ -116,31 +120,33 @@ final class StoreLocks {
     OptionalLong token = granted.lease().acquire(lockName(key));
     return token.isPresent()
         ? new Outcome.Ok(Json.of(token.getAsLong()), null)
-        : failed(LockOperation.LOCK_HELD, "another client had it");
+        : definiteFailure(LockOperation.LOCK_HELD, "another client had it");
   }
 
   private Outcome release(String key, Ownership held) throws Exception {
     leaseById(held.lease()).lease().release(lockName(key));
-    return DONE;
+    return OK_WITHOUT_VALUE;
   }
 
   /** Acquires leadership and proclaims the value 0, which fences off all earlier leaders. */
-  private Outcome campaign(GrantedLease granted, String key, KeyExecutor keys) throws Exception {
+  private Outcome campaign(GrantedLease granted, String key, KeyExecutor keyExecutor)
+      throws Exception {
     Outcome acquired = acquire(granted, key);
     if (!(acquired instanceof Outcome.Ok(Json.Int(long token), var unused))) {
       return acquired;
     }
-    Outcome proclaimed = keys.perform(new WriteProclamation(key, token, 0));
+    Outcome proclaimed = keyExecutor.perform(new WriteProclamation(key, token, 0));
     return proclaimed instanceof Outcome.Ok
         ? acquired
         : proclaimed; // After a failure the client gets a new lease.
   }
 
-  private static Outcome toObservation(Outcome read) {
-    return read instanceof Outcome.Ok(Json.Array(List<Json> steps), var unused)
+  /** Extracts the leader's token and proclaimed value from a read of the election's key. */
+  private static Outcome toObserveOutcome(Outcome listReadOutcome) {
+    return listReadOutcome instanceof Outcome.Ok(Json.Array(List<Json> steps), var unused)
             && steps.getFirst() instanceof Json.Array(List<Json> step)
         ? new Outcome.Ok(step.getLast().equals(Json.array()) ? Json.NULL : step.getLast(), null)
-        : read;
+        : listReadOutcome;
   }
 
   /** Writes a leader's proclaimed value, unless a leader with a greater token has written one. */

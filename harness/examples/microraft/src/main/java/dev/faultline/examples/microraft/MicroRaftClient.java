@@ -40,8 +40,8 @@ record MicroRaftClient(String node, Map<String, SimulatedConnection> connections
    * Sends the operation to one node with half the timeout, so that a request and its redirect
    * together stay within the whole.
    */
-  private CompletionStage<Outcome> ask(String asked, Operation operation) {
-    return Objects.requireNonNull(connections.get(asked), asked)
+  private CompletionStage<Outcome> ask(String target, Operation operation) {
+    return Objects.requireNonNull(connections.get(target), target)
         .call(running -> ((MicroRaftNode) running).perform(operation), timeout.dividedBy(2));
   }
 
@@ -51,7 +51,8 @@ record MicroRaftClient(String node, Map<String, SimulatedConnection> connections
           case NotLeaderException unused -> error("not-leader", failure, true);
           case CannotReplicateException unused -> error("cannot-replicate", failure, true);
           case IndeterminateStateException unused -> error("indeterminate", failure, false);
-          case UnreachableException gone -> error("unavailable", gone, !gone.sent());
+          case UnreachableException unreachable ->
+              error("unavailable", unreachable, !unreachable.sent());
           case TimeoutException unused -> error("timeout", failure, false);
           default -> error("internal", failure, false);
         };

@@ -78,7 +78,7 @@ final class CarrierLoop extends ProgramLoop {
 
   @Override
   protected String describeLocation(StackTraceElement[] trace) {
-    return location(trace);
+    return innermostApplicationFrame(trace);
   }
 
   /**
@@ -97,7 +97,7 @@ final class CarrierLoop extends ProgramLoop {
   /**
    * Returns the innermost frame of a stack trace that belongs to neither the JDK nor the simulator.
    */
-  static String location(StackTraceElement[] trace) {
+  static String innermostApplicationFrame(StackTraceElement[] trace) {
     for (StackTraceElement frame : trace) {
       if (frame.getModuleName() == null
           && !frame.getClassName().startsWith(CarrierLoop.class.getPackageName())

@@ -41,13 +41,13 @@ final class ClassMetadata extends ClassVisitor {
   final Set<String> constants = new LinkedHashSet<>();
 
   final Set<String> staticVariables = new LinkedHashSet<>();
-  private final Set<String> volatiles = new LinkedHashSet<>();
+  private final Set<String> volatileFields = new LinkedHashSet<>();
 
   /** The static fields that are neither final nor volatile. */
   final Set<String> plainStaticFields = new LinkedHashSet<>();
 
   boolean hasInitializer;
-  private boolean onlyReadsAssertionStatus = true;
+  private boolean initializerOnlyReadsAssertionStatus = true;
   private boolean hasStaticSynchronizedMethod;
   private boolean hasDefaultMethods;
   private @Nullable Boolean needsInitialization;
@@ -79,22 +79,23 @@ final class ClassMetadata extends ClassVisitor {
       String descriptor,
       @Nullable String signature,
       @Nullable Object value) {
-    if (SharedClass.hasFlag(access, Opcodes.ACC_STATIC)) {
-      boolean isConstant = SharedClass.hasFlag(access, Opcodes.ACC_FINAL) && value != null;
+    if (SharedClass.hasAnyFlag(access, Opcodes.ACC_STATIC)) {
+      boolean isConstant = SharedClass.hasAnyFlag(access, Opcodes.ACC_FINAL) && value != null;
       (isConstant ? constants : staticVariables).add(name + descriptor);
-      if (!SharedClass.hasFlag(access, Opcodes.ACC_FINAL | Opcodes.ACC_VOLATILE)) {
+      if (!SharedClass.hasAnyFlag(access, Opcodes.ACC_FINAL | Opcodes.ACC_VOLATILE)) {
         plainStaticFields.add(name + descriptor);
       }
     }
-    if (SharedClass.hasFlag(access, Opcodes.ACC_VOLATILE)) {
-      volatiles.add(name + descriptor);
+    if (SharedClass.hasAnyFlag(access, Opcodes.ACC_VOLATILE)) {
+      volatileFields.add(name + descriptor);
     }
     return null;
   }
 
-  boolean isVolatile(String field) {
+  boolean isVolatile(String nameAndDescriptor) {
     ClassMetadata supertype = superName == null ? null : lookup.apply(superName);
-    return volatiles.contains(field) || (supertype != null && supertype.isVolatile(field));
+    return volatileFields.contains(nameAndDescriptor)
+        || (supertype != null && supertype.isVolatile(nameAndDescriptor));
   }
 
   @Override
@@ -110,33 +111,33 @@ final class ClassMetadata extends ClassVisitor {
         @Override
         public void visitMethodInsn(
             int opcode, String owner, String method, String type, boolean isInterface) {
-          onlyReadsAssertionStatus &= method.equals("desiredAssertionStatus");
+          initializerOnlyReadsAssertionStatus &= method.equals("desiredAssertionStatus");
         }
 
         @Override
         public void visitFieldInsn(int opcode, String owner, String field, String type) {
-          onlyReadsAssertionStatus &= field.equals(ASSERTIONS_FIELD);
+          initializerOnlyReadsAssertionStatus &= field.equals(ASSERTIONS_FIELD);
         }
       };
     }
-    if (SharedClass.hasFlag(access, Opcodes.ACC_STATIC)) {
-      hasStaticSynchronizedMethod |= SharedClass.hasFlag(access, Opcodes.ACC_SYNCHRONIZED);
+    if (SharedClass.hasAnyFlag(access, Opcodes.ACC_STATIC)) {
+      hasStaticSynchronizedMethod |= SharedClass.hasAnyFlag(access, Opcodes.ACC_SYNCHRONIZED);
     } else {
-      hasDefaultMethods |= !SharedClass.hasFlag(access, Opcodes.ACC_ABSTRACT);
+      hasDefaultMethods |= !SharedClass.hasAnyFlag(access, Opcodes.ACC_ABSTRACT);
     }
     return null;
   }
 
-  boolean isLoader() {
+  boolean isClassLoader() {
     if (superName == null) {
       return false;
     }
     ClassMetadata supertype = lookup.apply(superName);
-    return supertype == null ? CLASS_LOADER_TYPES.contains(superName) : supertype.isLoader();
+    return supertype == null ? CLASS_LOADER_TYPES.contains(superName) : supertype.isClassLoader();
   }
 
   boolean isInterface() {
-    return SharedClass.hasFlag(access, Opcodes.ACC_INTERFACE);
+    return SharedClass.hasAnyFlag(access, Opcodes.ACC_INTERFACE);
   }
 
   /** Returns whether the class has per-process state, and so needs per-process initialization. */
@@ -144,7 +145,7 @@ final class ClassMetadata extends ClassVisitor {
     if (needsInitialization == null) {
       needsInitialization =
           hasStaticSynchronizedMethod
-              || (hasInitializer && !onlyReadsAssertionStatus)
+              || (hasInitializer && !initializerOnlyReadsAssertionStatus)
               || staticVariables.stream().anyMatch(field -> !field.startsWith(ASSERTIONS_FIELD))
               || !supertypesToInitialize().isEmpty();
     }
@@ -159,15 +160,15 @@ final class ClassMetadata extends ClassVisitor {
       supertypes.add(supertype);
     }
     if (!isInterface()) {
-      interfaces.forEach(interfaceName -> addInterfaces(interfaceName, supertypes));
+      interfaces.forEach(interfaceName -> addInterfacesToInitialize(interfaceName, supertypes));
     }
     return supertypes;
   }
 
-  private void addInterfaces(String name, List<ClassMetadata> supertypes) {
+  private void addInterfacesToInitialize(String name, List<ClassMetadata> supertypes) {
     ClassMetadata metadata = lookup.apply(name);
     if (metadata != null) {
-      metadata.interfaces.forEach(supertype -> addInterfaces(supertype, supertypes));
+      metadata.interfaces.forEach(supertype -> addInterfacesToInitialize(supertype, supertypes));
       if (metadata.hasDefaultMethods && metadata.needsInitialization()) {
         supertypes.add(metadata);
       }
@@ -175,23 +176,23 @@ final class ClassMetadata extends ClassVisitor {
   }
 
   /** Returns the class that declares a static field, following field resolution in JVMS 5.4.3.2. */
-  @Nullable ClassMetadata declaringClass(String field) {
-    if (constants.contains(field) || staticVariables.contains(field)) {
+  @Nullable ClassMetadata declaringClass(String nameAndDescriptor) {
+    if (constants.contains(nameAndDescriptor) || staticVariables.contains(nameAndDescriptor)) {
       return this;
     }
     for (String interfaceName : interfaces) {
       ClassMetadata supertype = lookup.apply(interfaceName);
-      ClassMetadata found = supertype == null ? null : supertype.declaringClass(field);
+      ClassMetadata found = supertype == null ? null : supertype.declaringClass(nameAndDescriptor);
       if (found != null) {
         return found;
       }
     }
     ClassMetadata supertype = superName == null ? null : lookup.apply(superName);
-    return supertype == null ? null : supertype.declaringClass(field);
+    return supertype == null ? null : supertype.declaringClass(nameAndDescriptor);
   }
 
   boolean isVisibleTo(ClassMetadata other) {
-    return SharedClass.hasFlag(access, Opcodes.ACC_PUBLIC)
+    return SharedClass.hasAnyFlag(access, Opcodes.ACC_PUBLIC)
         || packageOf(name).equals(packageOf(other.name));
   }
 

@@ -119,7 +119,7 @@ final class JavaClientHost extends ClientHost {
   @Override
   public void start(Setup setup) throws IOException {
     addresses = setup.clients();
-    JavaRandomness.reset(context.seed().fork("chance").value());
+    JavaRandomness.reseedAndResetCounters(context.seed().fork("chance").value());
     Hooks.world = threadScheduler;
     Statics.countsPlainAccesses = false; // Resets the setting of the previous simulation.
     process =
@@ -131,7 +131,9 @@ final class JavaClientHost extends ClientHost {
             setup.log(),
             new SimulatedClock(SimulatorFaultRates.CALM, context.seed().fork("clock").random()),
             unused -> {});
-    process.onThreadStart(); // Keeps the process alive even when all client threads have exited.
+    process
+        .onNonDaemonThreadStart(); // Keeps the process alive even when all client threads have
+                                   // exited.
     JavaRandomness.resetPoolIds();
     Map<EventLoopDriver, SystemUnderTest.StatusProbe> eventLoopProbes = new LinkedHashMap<>();
     for (RoleDescription role : system.roles().values()) {

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parsed command line of a Java program: {@code java [options] -cp PLACES Main args} or {@code
+ * A parsed command line of a Java program: {@code java [options] -cp CLASSPATH Main args} or {@code
  * java [options] -jar FILE args}. A source file may be given instead of the main class.
  *
  * @param classPath the directories and jars on the class path, in order
@@ -62,7 +62,7 @@ record JavaCommand(
   private static final String REMEDY =
       "Set 'program' to java and put the main class in 'arguments', or use --cluster process.";
 
-  private static final String PREVIEW = "--enable-preview";
+  private static final String PREVIEW_OPTION = "--enable-preview";
 
   /**
    * Matches the options that enable or disable assertions, with an optional scope after a colon.
@@ -79,7 +79,7 @@ record JavaCommand(
           "(--add-modules|--limit-modules|--patch-module|--upgrade-module-path"
               + "|-Xbootclasspath|-esa|-enablesystemassertions).*");
 
-  private static final Pattern RELEASE = Pattern.compile("(?m)^JAVA_VERSION=\"(.+)\"$");
+  private static final Pattern JAVA_VERSION_LINE = Pattern.compile("(?m)^JAVA_VERSION=\"(.+)\"$");
 
   /**
    * The environment variable that tells the bundled server that it need not set up a parent-death
@@ -103,10 +103,10 @@ record JavaCommand(
    * Returns whether {@code launch} runs the java executable directly, rather than through a script.
    */
   static boolean isJava(Launch launch) {
-    return List.of("java", "java.exe").contains(program(launch));
+    return List.of("java", "java.exe").contains(executableFileName(launch));
   }
 
-  private static String program(Launch launch) {
+  private static String executableFileName(Launch launch) {
     return Path.of(launch.words().getFirst()).getFileName().toString();
   }
 
@@ -120,7 +120,7 @@ record JavaCommand(
     List<String> argv = launch.words();
     if (!isJava(launch)) {
       throw unsupportedProgramError(
-          "nodes are started by '" + program(launch) + "', which is not a java command");
+          "nodes are started by '" + executableFileName(launch) + "', which is not a java command");
     }
     Map<String, String> properties = new LinkedHashMap<>();
     @Nullable String entries = launch.environment().get("CLASSPATH");
@@ -172,7 +172,9 @@ record JavaCommand(
     if (main.endsWith(".java")) {
       CompiledSource compiled =
           compile(
-              Path.of(main), String.join(File.pathSeparator, classPath), options.contains(PREVIEW));
+              Path.of(main),
+              String.join(File.pathSeparator, classPath),
+              options.contains(PREVIEW_OPTION));
       classPath.addFirst(compiled.directory().toString());
       main = compiled.mainClass();
     }
@@ -203,8 +205,8 @@ record JavaCommand(
     return options.stream().filter(ASSERTIONS.asMatchPredicate()).toList();
   }
 
-  boolean hasPreview() {
-    return options.contains(PREVIEW);
+  boolean enablesPreviewFeatures() {
+    return options.contains(PREVIEW_OPTION);
   }
 
   /**
@@ -231,7 +233,7 @@ record JavaCommand(
     try {
       Path program = new Program(java, "").onPath().orElse(Path.of(java)).toRealPath();
       Path home = program.resolve("../..").normalize();
-      Matcher matcher = RELEASE.matcher(Files.readString(home.resolve("release")));
+      Matcher matcher = JAVA_VERSION_LINE.matcher(Files.readString(home.resolve("release")));
       return matcher.find()
           ? Optional.of(matcher.group(1))
               .filter(other -> !other.split("\\D", 2)[0].equals("" + Runtime.version().feature()))
@@ -247,7 +249,9 @@ record JavaCommand(
     try {
       Path cache = FileTree.cacheDirectory().resolve("programs");
       List<String> options =
-          hasPreview ? List.of(PREVIEW, "--release", "" + Runtime.version().feature()) : List.of();
+          hasPreview
+              ? List.of(PREVIEW_OPTION, "--release", "" + Runtime.version().feature())
+              : List.of();
       return CompiledSource.of(source, classPath, classPath, cache, options);
     } catch (CompiledSource.DoesNotCompileException e) {
       throw commandError(source + " does not compile:\n" + e.getMessage());

@@ -36,7 +36,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
   /** Where Linux describes this JVM. See proc(5). */
   private static final Path PROC = Path.of("/proc/self");
 
-  private static final String FLAGS = "flags:";
+  private static final String FDINFO_FLAGS_PREFIX = "flags:";
 
   /** This bit is also set in O_SYNC. See open(2). */
   private static final int O_DSYNC = 0x1000;
@@ -76,15 +76,15 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     OpenFile(FileDescriptor descriptor, CrashModel model) throws IOException {
       int fd = Jdk.fd(descriptor);
       this.descriptor = descriptor;
-      this.link = link(fd);
+      this.link = procFdLink(fd);
       this.name = Files.readSymbolicLink(link);
       this.isDataFile = model.contains(name) && Files.isRegularFile(link);
-      this.isSynchronous = isDataFile && (flags(fd) & O_DSYNC) != 0;
+      this.isSynchronous = isDataFile && (openFlags(fd) & O_DSYNC) != 0;
     }
   }
 
   private final RandomGenerator crashAfterWriteRandom;
-  private final Map<Integer, OpenFile> openFiles = new LinkedHashMap<>();
+  private final Map<Integer, OpenFile> openFilesByFd = new LinkedHashMap<>();
 
   /**
    * The number of writes, renames and deletions per kind of file. A kind is a file name with its
@@ -92,7 +92,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
    */
   private final Map<String, Integer> changesByKind = new LinkedHashMap<>();
 
-  private long syncs;
+  private long syncCount;
 
   /** The thread that is running the model's code, whose file operations are not the node's. */
   private @Nullable Thread modelThread;
@@ -114,15 +114,15 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     this.crashAfterWriteRandom = crashAfterWriteRandom;
   }
 
-  static Path link(int descriptor) {
+  static Path procFdLink(int descriptor) {
     return PROC.resolve("fd").resolve(Integer.toString(descriptor));
   }
 
-  private static int flags(int descriptor) throws IOException {
+  private static int openFlags(int descriptor) throws IOException {
     Path info = PROC.resolve("fdinfo").resolve(Integer.toString(descriptor));
     for (String line : Files.readAllLines(info)) {
-      if (line.startsWith(FLAGS)) {
-        return Integer.parseInt(line.substring(FLAGS.length()).strip(), 8);
+      if (line.startsWith(FDINFO_FLAGS_PREFIX)) {
+        return Integer.parseInt(line.substring(FDINFO_FLAGS_PREFIX.length()).strip(), 8);
       }
     }
     return 0;
@@ -136,17 +136,17 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     if (fd < 0) { // The file is closed, which the JDK is about to report.
       return null;
     }
-    OpenFile file = openFiles.get(fd);
+    OpenFile file = openFilesByFd.get(fd);
     if (file == null || file.descriptor != descriptor) { // The kernel reuses descriptor numbers.
       file = new OpenFile(descriptor, model());
-      openFiles.put(fd, file);
+      openFilesByFd.put(fd, file);
     }
     return file.isDataFile ? file : null;
   }
 
   /** Forgets the descriptors of a process that has ended. */
   void forgetDescriptors() {
-    openFiles.clear();
+    openFilesByFd.clear();
   }
 
   /** Returns whether the current thread's file operations are the crash model's, not the node's. */
@@ -162,6 +162,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     void run() throws IOException;
   }
 
+  /** Runs {@code call}, attributing its file operations to the crash model, not to the node. */
   private <T> T callModel(ModelCall<T> call) throws IOException {
     modelThread = Thread.currentThread();
     try {
@@ -209,7 +210,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
 
   @Override
   public void beforeCopy(int descriptor) throws IOException {
-    Path link = link(descriptor);
+    Path link = procFdLink(descriptor);
     if (tracksWrites() && model().contains(Files.readSymbolicLink(link))) {
       if (rejectsWrite()) {
         throw new IOException(FileHooks.NO_SPACE);
@@ -257,17 +258,17 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
 
   @Override
   public void beforeCreate(String path) throws IOException {
-    Path real = resolve(path, /* followsLink= */ false);
-    if (real != null) {
-      beforeCreate(path, real);
+    Path realPath = resolve(path, /* followsLink= */ false);
+    if (realPath != null) {
+      beforeCreate(path, realPath);
     }
   }
 
-  private void beforeCreate(String path, Path real) throws IOException {
-    if (!Files.exists(real, LinkOption.NOFOLLOW_LINKS) && rejectsWrite()) {
+  private void beforeCreate(String path, Path realPath) throws IOException {
+    if (!Files.exists(realPath, LinkOption.NOFOLLOW_LINKS) && rejectsWrite()) {
       throw new FileSystemException(path, null, FileHooks.NO_SPACE);
     }
-    updateModel(() -> model().beforeCreate(real));
+    updateModel(() -> model().beforeCreate(realPath));
   }
 
   @Override
@@ -325,14 +326,14 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
 
   /** Undoes the end of the write that has just completed; see {@link CrashModel#interruptWrite}. */
   void interruptWrite(FileDescriptor descriptor) throws IOException {
-    updateModel(() -> interruptWrite(link(Jdk.fd(descriptor))));
+    updateModel(() -> interruptWrite(procFdLink(Jdk.fd(descriptor))));
   }
 
   // Syncs.
 
   /** Drops the changes that an fsync would have made durable, as Linux does if it fails. */
   void failSync(FileDescriptor descriptor) throws IOException {
-    CrashModel.Sync sync = callModel(() -> syncOfFile(link(Jdk.fd(descriptor))));
+    CrashModel.Sync sync = callModel(() -> syncOfFile(procFdLink(Jdk.fd(descriptor))));
     updateModel(() -> model().fail(sync));
     recordFailure(sync, dataFile(descriptor));
   }
@@ -340,7 +341,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
   /** Leaves an error for the other descriptors of the files that a failed sync covered. */
   private void recordFailure(CrashModel.Sync sync, @Nullable OpenFile caller) throws IOException {
     Set<Long> inodes = sync.inodes();
-    for (OpenFile each : List.copyOf(openFiles.values())) {
+    for (OpenFile each : List.copyOf(openFilesByFd.values())) {
       if (each == caller) {
         each.hasWritebackError = false;
       } else if (each.isDataFile && each.descriptor.valid()) {
@@ -357,20 +358,20 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
   }
 
   /** Returns the number of fsyncs so far. */
-  long syncs() {
-    return syncs;
+  long syncCount() {
+    return syncCount;
   }
 
   @Override
   public void sync(FileDescriptor descriptor) throws IOException {
-    Path link = link(Jdk.fd(descriptor));
+    Path link = procFdLink(Jdk.fd(descriptor));
     OpenFile file = tracksWrites() ? dataFile(descriptor) : null;
     awaitSync(callModel(() -> syncOfFile(link)), file);
   }
 
   /** Waits for a random latency, during which the power may fail, and then finishes the sync. */
   private void awaitSync(CrashModel.Sync sync, @Nullable OpenFile file) throws IOException {
-    syncs++;
+    syncCount++;
     countSync();
     long stallNanos =
         faultRates().occurs(SimulatorFault.STALL, random())
@@ -395,6 +396,9 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     }
   }
 
+  /**
+   * Waits for any injected disk delay, then completes the sync. Throws if a disk fault fails it.
+   */
   private void finish(CrashModel.Sync sync, @Nullable OpenFile file) throws IOException {
     if (!faults().syncDelay().isZero()) {
       awaitSlowDisk();

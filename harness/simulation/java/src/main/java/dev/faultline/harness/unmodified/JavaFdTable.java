@@ -21,6 +21,7 @@ final class JavaFdTable {
    */
   private static final int FIRST_FD = 1 << 24;
 
+  /** The open descriptors, by file descriptor number. */
   private final Map<Integer, Descriptor> open = new LinkedHashMap<>();
 
   /** The default group of asynchronous channels, by process name. */

@@ -84,20 +84,20 @@ final class JavaKernel implements Kernel {
     return JavaThreadScheduler.current().process();
   }
 
-  private Descriptor get(FileDescriptor file) throws SocketException {
+  private Descriptor descriptor(FileDescriptor file) throws SocketException {
     return files.get(Jdk.fd(file));
   }
 
   private NetworkSocket socket(FileDescriptor file) throws SocketException {
-    return (NetworkSocket) get(file);
+    return (NetworkSocket) descriptor(file);
   }
 
-  private StreamSocket stream(FileDescriptor file) throws SocketException {
-    return (StreamSocket) get(file);
+  private StreamSocket streamSocket(FileDescriptor file) throws SocketException {
+    return (StreamSocket) descriptor(file);
   }
 
   private UdpSocket udpSocket(FileDescriptor file) throws SocketException {
-    return (UdpSocket) get(file);
+    return (UdpSocket) descriptor(file);
   }
 
   private static SocketException socketException(int error) {
@@ -150,33 +150,34 @@ final class JavaKernel implements Kernel {
 
   @Override
   public void listen(FileDescriptor file, int backlog) throws IOException {
-    checkBindResult(stream(file).listen(backlog));
+    checkBindResult(streamSocket(file).listen(backlog));
   }
 
   @Override
   public int connect(boolean ipv6, FileDescriptor file, InetAddress host, int port)
       throws IOException {
     InetSocketAddress to = new InetSocketAddress(host, port);
-    if (get(file) instanceof UdpSocket datagrams) {
+    if (descriptor(file) instanceof UdpSocket datagrams) {
       checkHostReachable(datagrams.connect(to), host);
       return 1;
     }
-    checkHostReachable(stream(file).connect(to), host);
+    checkHostReachable(streamSocket(file).connect(to), host);
     return UNAVAILABLE;
   }
 
   @Override
   public boolean pollConnect(FileDescriptor file, long timeoutMillis) throws IOException {
-    StreamSocket socket = stream(file);
-    return JavaWaits.await(socket, POLLOUT, timeoutMillis) != 0 && isConnected(socket);
+    StreamSocket socket = streamSocket(file);
+    return JavaWaits.await(socket, POLLOUT, timeoutMillis) != 0 && finishConnect(socket);
   }
 
   @Override
   public void checkConnect(int file) throws IOException {
-    isConnected((StreamSocket) files.get(file));
+    finishConnect((StreamSocket) files.get(file));
   }
 
-  private static boolean isConnected(StreamSocket socket) throws ConnectException {
+  /** Returns whether the socket is connected. Throws if a refusal has not been reported yet. */
+  private static boolean finishConnect(StreamSocket socket) throws ConnectException {
     int error = socket.isRefused() ? socket.takeError() : 0;
     if (error != 0) {
       throw new ConnectException(Errno.message(error));
@@ -184,9 +185,10 @@ final class JavaKernel implements Kernel {
     return socket.isConnected();
   }
 
+  /** Accepts a pending connection and stores its descriptor in {@code accepted}; null if none. */
   private @Nullable StreamSocket accept(FileDescriptor file, FileDescriptor accepted)
       throws IOException {
-    StreamSocket listener = stream(file);
+    StreamSocket listener = streamSocket(file);
     if (!listener.isListening() && !listener.isClosed()) {
       throw socketException(Errno.EINVAL);
     }
@@ -211,7 +213,7 @@ final class JavaKernel implements Kernel {
 
   @Override
   public void shutdown(FileDescriptor file, int how) throws IOException {
-    int result = stream(file).shutdown(how != 1, how != 0);
+    int result = streamSocket(file).shutdown(how != 1, how != 0);
     if (result != -Errno.ENOTCONN) { // The peer may have just closed the connection.
       check(result);
     }
@@ -227,7 +229,7 @@ final class JavaKernel implements Kernel {
     return socket(file).local().getAddress();
   }
 
-  private InetSocketAddress remote(FileDescriptor file) throws IOException {
+  private InetSocketAddress requireRemoteAddress(FileDescriptor file) throws IOException {
     InetSocketAddress remote = socket(file).remote();
     if (remote == null) {
       throw socketException(Errno.ENOTCONN);
@@ -237,22 +239,23 @@ final class JavaKernel implements Kernel {
 
   @Override
   public int remotePort(FileDescriptor file) throws IOException {
-    return remote(file).getPort();
+    return requireRemoteAddress(file).getPort();
   }
 
   @Override
   public InetAddress remoteHost(FileDescriptor file) throws IOException {
-    return remote(file).getAddress();
+    return requireRemoteAddress(file).getAddress();
   }
 
   @Override
-  public int option(FileDescriptor file, boolean converts, int level, int name) throws IOException {
+  public int option(FileDescriptor file, boolean mayNeedConversion, int level, int name)
+      throws IOException {
     return socket(file).getOption(level, name);
   }
 
   @Override
   public void setOption(
-      FileDescriptor file, boolean converts, int level, int name, int value, boolean ipv6)
+      FileDescriptor file, boolean mayNeedConversion, int level, int name, int value, boolean ipv6)
       throws IOException {
     socket(file).setOption(level, name, value);
     String ignored = value == 0 ? null : IgnoredSocketOptions.describe(level, name);
@@ -273,6 +276,7 @@ final class JavaKernel implements Kernel {
     ((NetworkSocket) files.get(file)).setOption(option[0], option[1], value);
   }
 
+  /** Returns the level and number of the socket option that a native getter or setter accesses. */
   private static int[] linuxOption(String method) {
     return Objects.requireNonNull(
         LINUX_OPTIONS.get(method.substring(ACCESSOR_PREFIX_LENGTH)), method);
@@ -297,12 +301,12 @@ final class JavaKernel implements Kernel {
 
   @Override
   public void bind(FileDescriptor file, byte[] path) throws IOException {
-    checkBindResult(network.unixPaths().bind(stream(file), path));
+    checkBindResult(network.unixPaths().bind(streamSocket(file), path));
   }
 
   @Override
   public int connect(FileDescriptor file, byte[] path) throws IOException {
-    int error = network.unixPaths().connect(stream(file), path);
+    int error = network.unixPaths().connect(streamSocket(file), path);
     if (error == -Errno.ECONNREFUSED) {
       throw new ConnectException(Errno.message(error));
     }
@@ -323,19 +327,19 @@ final class JavaKernel implements Kernel {
 
   @Override
   public byte[] localPath(FileDescriptor file) throws IOException {
-    return network.unixPaths().pathOf(stream(file).local());
+    return network.unixPaths().pathOf(streamSocket(file).local());
   }
 
   // Data transfer.
 
   @Override
   public int read(FileDescriptor file, long address, int length) throws IOException {
-    return read(get(file), address, length);
+    return read(descriptor(file), address, length);
   }
 
   @Override
   public int write(FileDescriptor file, long address, int length) throws IOException {
-    return write(get(file), address, length);
+    return write(descriptor(file), address, length);
   }
 
   private static int read(Descriptor from, long address, int length) throws IOException {
@@ -360,7 +364,8 @@ final class JavaKernel implements Kernel {
       return send(datagrams, address, length, null);
     }
     ByteBuffer data = ByteBuffer.wrap(NativeMemory.read(address, length));
-    JavaSiteMonitor sites = to.owner() instanceof JavaProcess process ? process.sites() : null;
+    JavaSiteMonitor sites =
+        to.owner() instanceof JavaProcess process ? process.siteMonitor() : null;
     int count =
         sites != null && to instanceof StreamSocket socket
             ? sites.send(socket, data)
@@ -371,6 +376,7 @@ final class JavaKernel implements Kernel {
     return count < 0 ? UNAVAILABLE : count;
   }
 
+  /** Reads or writes one native buffer, and returns the byte count or a negative status. */
   private interface Transfer {
     int apply(long address, int length) throws IOException;
   }
@@ -398,24 +404,24 @@ final class JavaKernel implements Kernel {
 
   @Override
   public long readv(FileDescriptor file, long address, int count) throws IOException {
-    Descriptor descriptor = get(file);
+    Descriptor descriptor = descriptor(file);
     return transfer(address, count, (from, length) -> read(descriptor, from, length));
   }
 
   @Override
   public long writev(FileDescriptor file, long address, int count) throws IOException {
-    Descriptor descriptor = get(file);
+    Descriptor descriptor = descriptor(file);
     return transfer(address, count, (from, length) -> write(descriptor, from, length));
   }
 
   @Override
   public int available(FileDescriptor file) throws IOException {
-    return get(file).available();
+    return descriptor(file).available();
   }
 
   @Override
   public int sendUrgent(FileDescriptor file, byte data) throws IOException {
-    return stream(file).sendUrgent(data);
+    return streamSocket(file).sendUrgent(data);
   }
 
   @Override
@@ -484,7 +490,7 @@ final class JavaKernel implements Kernel {
     udpSocket(file).disconnect();
   }
 
-  private static InetAddress host(int address) throws IOException {
+  private static InetAddress ipv4Address(int address) throws IOException {
     return InetAddress.getByAddress(ByteBuffer.allocate(4).putInt(address).array());
   }
 
@@ -492,7 +498,9 @@ final class JavaKernel implements Kernel {
   public int joinOrDrop(
       boolean joins, FileDescriptor file, int group, int networkInterface, int source)
       throws IOException {
-    check(udpSocket(file).setMembership(joins, host(group), source == 0 ? null : host(source)));
+    check(
+        udpSocket(file)
+            .setMembership(joins, ipv4Address(group), source == 0 ? null : ipv4Address(source)));
     return 0;
   }
 
@@ -578,7 +586,7 @@ final class JavaKernel implements Kernel {
 
   @Override
   public int poll(FileDescriptor file, int events, long timeoutMillis) throws IOException {
-    return JavaWaits.await(get(file), events, timeoutMillis);
+    return JavaWaits.await(descriptor(file), events, timeoutMillis);
   }
 
   @Override
@@ -633,7 +641,7 @@ final class JavaKernel implements Kernel {
 
   @Override
   public void preClose(FileDescriptor file) throws IOException {
-    get(file).close();
+    descriptor(file).close();
   }
 
   @Override

@@ -200,7 +200,7 @@ final class JavaMachine implements NodeMachine {
 
   @Override
   public long syncCount() {
-    return disk.syncs();
+    return disk.syncCount();
   }
 
   @Override

@@ -100,7 +100,7 @@ final class JavaPatch {
           SocketHooks.class,
           Threads.class);
 
-  private static final String JDK = Type.getInternalName(Jdk.class);
+  private static final String JDK_ACCESSOR_CLASS = Type.getInternalName(Jdk.class);
 
   /**
    * The name of the hosts file in the patch directory. It is the nodes' only source of host names.
@@ -141,7 +141,7 @@ final class JavaPatch {
     Files.createDirectories(cache);
     Path staging = Files.createTempDirectory(cache, "java-");
     try {
-      new JavaPatch(staging).write();
+      new JavaPatch(staging).writePatch();
       Files.move(staging, folder, StandardCopyOption.ATOMIC_MOVE);
     } catch (FileSystemException e) {
       if (!Files.isDirectory(folder)) { // Otherwise another JVM has created it first.
@@ -196,22 +196,22 @@ final class JavaPatch {
     }
   }
 
-  private void write() throws IOException, UnsupportedJdkException {
+  private void writePatch() throws IOException, UnsupportedJdkException {
     Files.writeString(outputDirectory.resolve(HOSTS), "127.0.0.1 localhost\n");
     Path modules = FileSystems.getFileSystem(URI.create("jrt:/")).getPath("modules");
     SocketPatch sockets = new SocketPatch();
-    rewrite(
+    rewriteModule(
         "java.base",
         modules.resolve("java.base"),
         bytes -> rewriteJavaBase(sockets.rewrite(bytes)));
-    rewrite("jdk.net", modules.resolve("jdk.net"), sockets::rewrite);
+    rewriteModule("jdk.net", modules.resolve("jdk.net"), sockets::rewrite);
     for (String module : OTHER_MODULES) {
       if (Files.exists(modules.resolve(module))) {
-        rewrite(
+        rewriteModule(
             module,
             modules.resolve(module),
             bytes ->
-                isPerProcess(new ClassReader(bytes).getClassName())
+                hasPerProcessStatics(new ClassReader(bytes).getClassName())
                     ? Rewriter.rewriteShared(bytes, this::metadata)
                     : ManagementPatch.rewrite(Rewriter.rewriteOutsideJavaBase(bytes, false)));
       }
@@ -223,16 +223,16 @@ final class JavaPatch {
       throw new UnsupportedJdkException(missing.get());
     }
     for (String name : HOOK_CLASSES) {
-      store(
+      writeClassFile(
           "java.base",
           name,
-          name.equals(JDK)
+          name.equals(JDK_ACCESSOR_CLASS)
               ? accessors.generateAccessors(readHarnessClass(name))
               : readHarnessClass(name));
     }
   }
 
-  private static boolean isPerProcess(String name) {
+  private static boolean hasPerProcessStatics(String name) {
     return PER_PROCESS_CLASSES.contains(name.split("\\$", 2)[0]);
   }
 
@@ -241,7 +241,7 @@ final class JavaPatch {
    * class.
    */
   private @Nullable ClassMetadata metadata(String name) {
-    if (!isPerProcess(name)) {
+    if (!hasPerProcessStatics(name)) {
       return null;
     }
     ClassMetadata cached = metadataCache.get(name);
@@ -256,7 +256,7 @@ final class JavaPatch {
     return cached;
   }
 
-  private void store(String module, String name, byte[] bytes) throws IOException {
+  private void writeClassFile(String module, String name, byte[] bytes) throws IOException {
     Path file = outputDirectory.resolve(module).resolve(name + ".class");
     Files.createDirectories(file.getParent());
     Files.write(file, bytes);
@@ -266,8 +266,9 @@ final class JavaPatch {
     byte[] apply(byte[] bytes);
   }
 
-  private void rewrite(String module, Path from, ClassTransform transform) throws IOException {
-    try (Stream<Path> files = Files.walk(from)) {
+  private void rewriteModule(String module, Path moduleRoot, ClassTransform transform)
+      throws IOException {
+    try (Stream<Path> files = Files.walk(moduleRoot)) {
       files
           .filter(file -> file.toString().endsWith(".class"))
           .filter(file -> !file.endsWith("module-info.class"))
@@ -276,8 +277,9 @@ final class JavaPatch {
               byte[] bytes = Files.readAllBytes(file);
               byte[] changed = transform.apply(bytes);
               if (!Arrays.equals(bytes, changed)) {
-                String path = from.relativize(file).toString();
-                store(module, path.substring(0, path.length() - ".class".length()), changed);
+                String path = moduleRoot.relativize(file).toString();
+                writeClassFile(
+                    module, path.substring(0, path.length() - ".class".length()), changed);
               }
             } catch (IOException e) {
               throw new UncheckedIOException(e);

@@ -56,7 +56,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
   /** The kernel's limit for a chain of symbolic links; see path_resolution(7). */
   private static final int MAX_LINKS = 40;
 
-  private static final int POOL_THREADS = 2;
+  private static final int COMMON_POOL_THREADS = 2;
 
   /** The slots in use by live processes. Slot 0 is reserved for code outside the simulation. */
   private static final BitSet USED_SLOTS = BitSet.valueOf(new long[] {1});
@@ -71,13 +71,13 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
   private final Properties properties;
   private final Map<String, String> environment;
   private final Map<String, Object> settings = new LinkedHashMap<>();
-  private final Path folder;
+  private final Path writableDirectory;
   private final @Nullable JavaDisk disk;
-  private @Nullable JavaSiteMonitor sites;
+  private @Nullable JavaSiteMonitor siteMonitor;
   private final SimulatedClock clock;
   private final PrintStream output;
   private final IntConsumer onExit;
-  private final List<Runnable> deferredTasks = new ArrayList<>();
+  private final List<Runnable> tasksAwaitingResume = new ArrayList<>();
   private final ProcessThreads threads = new ProcessThreads();
   private final ExitHooks exitHooks = new ExitHooks();
   private final Set<String> reportedDifferences = new LinkedHashSet<>();
@@ -88,7 +88,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
 
   private @Nullable ForkJoinPool commonPool;
   private @Nullable MBeanServer beans;
-  private int aliveThreads;
+  private int liveNonDaemonThreads;
   private boolean hasMainReturned;
   private boolean isDead;
   private boolean isCleanedUp;
@@ -100,7 +100,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
    *
    * @param name the name of its node
    * @param command the command line that started it
-   * @param folder the directory to which its writes are confined
+   * @param writableDirectory the directory to which its writes are confined
    * @param disk its simulated disk, or null if it is not subject to disk faults
    * @param log the file that receives its standard output and error
    * @param onExit receives the exit code if the process exits on its own
@@ -108,7 +108,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
   JavaProcess(
       String name,
       JavaCommand command,
-      Path folder,
+      Path writableDirectory,
       @Nullable JavaDisk disk,
       Path log,
       SimulatedClock clock,
@@ -116,7 +116,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
       throws IOException {
     this.name = name;
     this.loader = SharedLoader.of(command.classPath(), command.assertionOptions());
-    this.hasPreview = command.hasPreview();
+    this.hasPreview = command.enablesPreviewFeatures();
     this.slot = USED_SLOTS.nextClearBit(0);
     if (slot >= Statics.MAX_PROCESSES) {
       throw new IOException(
@@ -124,7 +124,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
     }
     USED_SLOTS.set(slot);
     this.environment = command.environment();
-    this.folder = folder.toAbsolutePath().normalize();
+    this.writableDirectory = writableDirectory.toAbsolutePath().normalize();
     this.disk = disk;
     this.clock = clock;
     this.onExit = onExit;
@@ -133,13 +133,13 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
     if (disk != null) {
       properties.keySet().removeIf(key -> key.toString().startsWith("faultline."));
       properties.setProperty("user.name", "faultline");
-      properties.setProperty("user.home", this.folder.toString());
+      properties.setProperty("user.home", this.writableDirectory.toString());
     }
     properties.setProperty("java.class.path", String.join(File.pathSeparator, command.classPath()));
-    properties.setProperty("java.io.tmpdir", this.folder.toString());
+    properties.setProperty("java.io.tmpdir", this.writableDirectory.toString());
     command.properties().forEach(properties::setProperty);
     command.openedPackages().forEach(JavaProcess::openPackage);
-    Files.createDirectories(this.folder);
+    Files.createDirectories(this.writableDirectory);
     Files.createDirectories(log.toAbsolutePath().getParent());
     this.output =
         new PrintStream(
@@ -208,7 +208,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
   public ForkJoinPool commonPool() {
     ForkJoinPool current = commonPool;
     if (current == null) {
-      current = new ForkJoinPool(POOL_THREADS);
+      current = new ForkJoinPool(COMMON_POOL_THREADS);
       commonPool = current;
     }
     return current;
@@ -275,21 +275,21 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
 
   // Termination.
 
-  void onThreadStart() {
-    aliveThreads++;
+  void onNonDaemonThreadStart() {
+    liveNonDaemonThreads++;
   }
 
   /**
    * Records that a non-daemon thread has terminated. {@code failure} is its uncaught exception, if
    * any.
    */
-  void onThreadExit(@Nullable Throwable failure) {
-    aliveThreads--;
+  void onNonDaemonThreadExit(@Nullable Throwable failure) {
+    liveNonDaemonThreads--;
     if (failure instanceof LinkageError) {
       unsupportedFeature = Throwables.getRootCause(failure).toString(); // It is in the log already.
     }
     // As in a real JVM, only the main thread's outcome determines the exit code.
-    if (aliveThreads == 0) {
+    if (liveNonDaemonThreads == 0) {
       exit(hasMainReturned ? 0 : 1);
     }
   }
@@ -309,13 +309,13 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
    * threads.
    */
   void exit(int status) {
-    checkMayExit(status);
+    rejectExitByClient(status);
     if (exitHooks.run()) {
       halt(status);
     }
   }
 
-  private void checkMayExit(int status) {
+  private void rejectExitByClient(int status) {
     if (disk == null) {
       recordUnsupported(
           "System.exit for a client, which runs inside Faultline (requested exit code "
@@ -330,7 +330,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
    * cleans up later, on the event loop.
    */
   void halt(int status) {
-    checkMayExit(status);
+    rejectExitByClient(status);
     if (!isDead) {
       isDead = true;
       output.println("[exit code " + status + "]");
@@ -350,7 +350,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
     isDead = true;
     if (!isCleanedUp) {
       isCleanedUp = true;
-      deferredTasks.clear();
+      tasksAwaitingResume.clear();
       lockedChannels.forEach(JavaProcess::releaseLocks);
       output.close();
       Statics.clearSlot(slot);
@@ -368,29 +368,29 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
 
   void resume() {
     isPaused = false;
-    List<Runnable> waiting = List.copyOf(deferredTasks);
-    deferredTasks.clear();
+    List<Runnable> waiting = List.copyOf(tasksAwaitingResume);
+    tasksAwaitingResume.clear();
     waiting.forEach(Runnable::run);
   }
 
   void whenResumed(Runnable task) {
-    deferredTasks.add(task);
+    tasksAwaitingResume.add(task);
   }
 
   // Files.
 
   @Override
   public FileHooks.@Nullable Disk observingDisk() {
-    return disk == null || disk.isInModel() ? null : sites == null ? disk : sites;
+    return disk == null || disk.isInModel() ? null : siteMonitor == null ? disk : siteMonitor;
   }
 
   /** Makes this process, which must have a disk, report its calls to {@code callSites}. */
   void reportCallsTo(CallSites callSites) {
-    sites = new JavaSiteMonitor(this, Objects.requireNonNull(disk), callSites);
+    siteMonitor = new JavaSiteMonitor(this, Objects.requireNonNull(disk), callSites);
   }
 
-  @Nullable JavaSiteMonitor sites() {
-    return sites;
+  @Nullable JavaSiteMonitor siteMonitor() {
+    return siteMonitor;
   }
 
   @Override
@@ -419,39 +419,39 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
   }
 
   @Override
-  public void checkWritable(String path, boolean followsLink) throws IOException {
+  public void checkWritable(String path, boolean followsFinalLink) throws IOException {
     if (disk != null && disk.isInModel()) {
       return; // The crash model keeps removed files next to the data directory.
     }
     Path full = Path.of(path).toAbsolutePath();
-    if (followsLink && WRITABLE_DEVICES.contains(full.toString())) {
+    if (followsFinalLink && WRITABLE_DEVICES.contains(full.toString())) {
       return;
     }
-    Path real = realPath(full, followsLink);
-    if (!real.startsWith(realPath(folder, true))
+    Path real = realPath(full, followsFinalLink);
+    if (!real.startsWith(realPath(writableDirectory, true))
         && !real.startsWith(realPath(reportDirectory(), true))) {
       recordUnsupported("permission to write to " + path);
       throw new AccessDeniedException(
-          path, null, "a simulated process writes below " + folder + " only");
+          path, null, "a simulated process writes below " + writableDirectory + " only");
     }
   }
 
   /** Resolves symbolic links in {@code path}, whose last components need not exist. */
-  static Path realPath(Path path, boolean followsLink) throws IOException {
-    return resolveLinks(path, followsLink, MAX_LINKS);
+  static Path realPath(Path path, boolean followsFinalLink) throws IOException {
+    return resolveLinks(path, followsFinalLink, MAX_LINKS);
   }
 
-  private static Path resolveLinks(Path path, boolean followsLink, int linksLeft)
+  private static Path resolveLinks(Path path, boolean followsFinalLink, int linksLeft)
       throws IOException {
     Path parent = path.getParent();
-    if (followsLink && Files.exists(path)) {
+    if (followsFinalLink && Files.exists(path)) {
       return path.toRealPath();
     }
     if (parent == null) {
       return path;
     }
     Path entry = resolveLinks(parent, true, linksLeft).resolve(path.getFileName()).normalize();
-    return followsLink && linksLeft > 0 && Files.isSymbolicLink(entry)
+    return followsFinalLink && linksLeft > 0 && Files.isSymbolicLink(entry)
         ? resolveLinks(entry.resolveSibling(Files.readSymbolicLink(entry)), true, linksLeft - 1)
         : entry;
   }
@@ -460,7 +460,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
   private Path reportDirectory() {
     String assertions = environment.get(ProgramOutput.ASSERTIONS_VARIABLE);
     return assertions == null
-        ? folder
+        ? writableDirectory
         : Path.of(assertions).toAbsolutePath().normalize().resolveSibling("");
   }
 

@@ -32,12 +32,13 @@ final class JavaRandomness {
    * not that thread is simulated.
    */
   static void install() {
-    // Initializes Secure now, so that its generator for other threads comes from a real provider.
+    // Initializes the class now, so that its generator for other threads comes from a real
+    // provider.
     SeededSecureRandom.random = new Random(0);
     Security.insertProviderAt(new SimulatedProvider(), 1);
   }
 
-  static void reset(long seed) {
+  static void reseedAndResetCounters(long seed) {
     try {
       // Each has one generator per JVM.
       for (Class<?> math : List.of(Math.class, StrictMath.class)) {

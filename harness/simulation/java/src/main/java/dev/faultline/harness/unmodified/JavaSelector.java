@@ -30,12 +30,12 @@ final class JavaSelector extends Epoll {
         maxEvents,
         (unused, data, ready) -> {
           long event = Jdk.epollEventAddress(address, count[0]++);
-          put(event, ready);
-          put(event + Jdk.epollDataOffset(), (int) data);
+          writeNativeInt(event, ready);
+          writeNativeInt(event + Jdk.epollDataOffset(), (int) data);
         });
   }
 
-  private static void put(long address, int value) {
+  private static void writeNativeInt(long address, int value) {
     byte[] data = ByteBuffer.allocate(4).order(ByteOrder.nativeOrder()).putInt(value).array();
     NativeMemory.write(address, data, 0, data.length);
   }

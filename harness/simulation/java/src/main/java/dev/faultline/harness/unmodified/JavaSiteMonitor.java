@@ -70,13 +70,13 @@ final class JavaSiteMonitor implements FileHooks.Disk {
 
   @Override
   public void afterWrite(FileDescriptor file) throws IOException {
-    Trigger trigger = takePending();
+    Trigger trigger = takeCurrentThreadTrigger();
     boolean isDuring = trigger != null && trigger.failpoint().timing() == Timing.DURING;
     if (trigger != null && isDuring && fire(trigger)) {
       if (trigger.interruptsWrite()) {
         disk.interruptWrite(file);
       }
-      block(trigger);
+      blockUntilReleased(trigger);
     }
     disk.afterWrite(file);
     if (trigger != null && !isDuring) {
@@ -119,17 +119,17 @@ final class JavaSiteMonitor implements FileHooks.Disk {
   @Override
   public void sync(FileDescriptor file) throws IOException {
     beginCall(SiteCall.FSYNC, file);
-    Trigger trigger = takePending();
+    Trigger trigger = takeCurrentThreadTrigger();
     if (trigger != null && trigger.failpoint().timing() == Timing.DURING) {
       if (fireAndBlock(trigger)) {
         disk.failSync(file);
-        throw error(trigger, "");
+        throw recordAndCreateError(trigger, "");
       }
       trigger = null;
     }
     disk.sync(file);
     if (trigger != null && fireAndBlock(trigger)) {
-      throw error(trigger, "");
+      throw recordAndCreateError(trigger, "");
     }
   }
 
@@ -141,10 +141,10 @@ final class JavaSiteMonitor implements FileHooks.Disk {
     if (file != null) {
       beginCall(SiteCall.FSYNC, file, "");
     }
-    Trigger trigger = takePending();
+    Trigger trigger = takeCurrentThreadTrigger();
     disk.syncMemory(address, length);
     if (trigger != null && fireAndBlock(trigger)) {
-      throw error(trigger, "");
+      throw recordAndCreateError(trigger, "");
     }
   }
 
@@ -173,7 +173,7 @@ final class JavaSiteMonitor implements FileHooks.Disk {
   private void beginCall(SiteCall call, FileDescriptor descriptor) throws IOException {
     if (sites.isCounting() && descriptor.valid()) {
       int steps = suspendPreemption();
-      Path file = Files.readSymbolicLink(JavaDisk.link(Jdk.fd(descriptor)));
+      Path file = Files.readSymbolicLink(JavaDisk.procFdLink(Jdk.fd(descriptor)));
       Statics.stepsLeft = steps;
       beginCall(call, file, "");
     }
@@ -217,7 +217,7 @@ final class JavaSiteMonitor implements FileHooks.Disk {
       pending = new Pending(Thread.currentThread(), trigger);
     } else if ((trigger.failpoint().action() != Action.ERROR || canThrow(call, stack))
         && fireAndBlock(trigger)) {
-      throw error(trigger, path);
+      throw recordAndCreateError(trigger, path);
     }
   }
 
@@ -237,14 +237,15 @@ final class JavaSiteMonitor implements FileHooks.Disk {
 
   // Failpoints.
 
+  /** Fires the failpoint, if any, that was waiting for the end of this thread's call. */
   private void endCall() {
-    Trigger trigger = takePending();
+    Trigger trigger = takeCurrentThreadTrigger();
     if (trigger != null) {
       fireAndBlock(trigger);
     }
   }
 
-  private @Nullable Trigger takePending() {
+  private @Nullable Trigger takeCurrentThreadTrigger() {
     Pending taken = pending;
     if (taken == null || !taken.thread.equals(Thread.currentThread())) {
       return null;
@@ -260,10 +261,11 @@ final class JavaSiteMonitor implements FileHooks.Disk {
     if (!fire(trigger)) {
       return false;
     }
-    block(trigger);
+    blockUntilReleased(trigger);
     return trigger.failpoint().action() == Action.ERROR;
   }
 
+  /** Fires a failpoint without blocking the thread. Returns whether it fired. */
   private boolean fire(Trigger trigger) {
     Thread thread = Thread.currentThread();
     int steps = suspendPreemption();
@@ -277,7 +279,7 @@ final class JavaSiteMonitor implements FileHooks.Disk {
     return hasFired;
   }
 
-  private static void block(Trigger trigger) {
+  private static void blockUntilReleased(Trigger trigger) {
     boolean isInterrupted = false;
     while (trigger.holdsThread()) {
       isInterrupted |= Thread.interrupted(); // An interrupt does not end a system call on a file.
@@ -288,7 +290,7 @@ final class JavaSiteMonitor implements FileHooks.Disk {
     }
   }
 
-  private IOException error(Trigger trigger, String path) {
+  private IOException recordAndCreateError(Trigger trigger, String path) {
     disk.noteError();
     String reason = trigger.failsWithFullDisk() ? FileHooks.NO_SPACE : IO_ERROR;
     if (trigger.failpoint().site().call() == SiteCall.FSYNC) {

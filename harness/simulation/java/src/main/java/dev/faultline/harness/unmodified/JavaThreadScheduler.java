@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 final class JavaThreadScheduler implements Hooks.SimulationRuntime {
 
   /**
-   * The virtual time that a slice takes. Each clock read within a slice adds at least LOOK_NANOS.
+   * The virtual time that a slice takes. Each clock read within a slice adds at least {@code
+   * CLOCK_READ_NANOS}.
    */
   private static final long SLICE_NANOS = 2_000;
 
@@ -71,7 +72,7 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
   /** All threads that have not terminated. */
   private final Set<SimulatedThread> alive = new LinkedHashSet<>();
 
-  private final List<SimulatedThread> ready = new ArrayList<>();
+  private final List<SimulatedThread> runQueue = new ArrayList<>();
 
   /** The threads that are blocked or waiting on a monitor. Checked after each slice. */
   private final List<SimulatedThread> monitorWaiters = new ArrayList<>();
@@ -82,7 +83,7 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
    */
   private final List<Thread> pendingUnblocks = new ArrayList<>();
 
-  private final Set<SimulatedThread> pinned = new LinkedHashSet<>();
+  private final Set<SimulatedThread> parkedPinnedThreads = new LinkedHashSet<>();
 
   /**
    * The running thread while it is being resumed within the same slice, so that it is not added to
@@ -96,6 +97,7 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
   /** The virtual time that clock reads have consumed in the current slice. */
   private long clockReadNanos;
 
+  /** The virtual time at which the last slice ended. The next one must not start earlier. */
   private long busyUntilNanos;
 
   /** The probability of preemption at each step. */
@@ -163,7 +165,7 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
 
     @Nullable Thread virtual;
     private long randomState = mix(seed + number);
-    @Nullable Runnable slice;
+    @Nullable Runnable nextSlice;
     boolean isTerminated;
     boolean isMonitorWaiter;
 
@@ -171,15 +173,15 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
     long stallNanos;
 
     /** The saved value of {@link Statics#noPreemptionDepth} while this thread is not running. */
-    int loading;
+    int savedNoPreemptionDepth;
 
     /** The saved value of {@link Statics#classLoaderDepth} while this thread is not running. */
-    int loaders;
+    int savedClassLoaderDepth;
 
     /** The carrier thread to which this thread is pinned while it is parked, or null. */
     Hooks.@Nullable Carrier pinnedTo;
 
-    private volatile boolean isReleased;
+    private volatile boolean mayResumeOnCarrier;
 
     /** The thread's most recent wakeup timer. A thread has at most one pending timeout. */
     Scheduler.@Nullable Timer wakeupTimer;
@@ -195,7 +197,7 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
         scheduler.post(() -> execute(continuation));
         return;
       }
-      slice = continuation;
+      nextSlice = continuation;
       if (stallNanos > 0) {
         wakeupTimer = scheduler.at(now() + stallNanos, () -> makeRunnable(this));
         stallNanos = 0;
@@ -221,7 +223,7 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
           thread.notifyAll();
         }
         if (!thread.isDaemon()) {
-          process.onThreadExit(uncaught);
+          process.onNonDaemonThreadExit(uncaught);
         }
       }
     }
@@ -230,7 +232,7 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
       return platform == null ? Integer.toString(number) : number + " " + platform.getName();
     }
 
-    long seed() {
+    long nextSeed() {
       randomState += 0x9E3779B97F4A7C15L;
       return mix(randomState);
     }
@@ -265,7 +267,7 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
   // Scheduling.
 
   private void makeRunnable(SimulatedThread thread) {
-    ready.add(thread);
+    runQueue.add(thread);
     scheduleNextSlice();
   }
 
@@ -307,7 +309,7 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
     Statics.setStepBudget(stepBudget(process())); // In case a native frame prevents the yield.
     if (Statics.noPreemptionDepth == 0) {
       if (observer.observesThreads()) {
-        String location = CarrierLoop.location(new Throwable().getStackTrace());
+        String location = CarrierLoop.innermostApplicationFrame(new Throwable().getStackTrace());
         observer.onEvent(
             new NodeEvent.Preempted(now(), process().name(), running().displayName(), location));
       }
@@ -318,11 +320,11 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
   }
 
   private void beginSlice(SimulatedThread next) {
-    emitScheduled(next);
+    emitThreadRanEvent(next);
     running = next;
     Statics.process = next.process.slot();
-    Statics.noPreemptionDepth = next.loading;
-    Statics.classLoaderDepth = next.loaders;
+    Statics.noPreemptionDepth = next.savedNoPreemptionDepth;
+    Statics.classLoaderDepth = next.savedClassLoaderDepth;
     Statics.setStepBudget(stepBudget(next.process));
   }
 
@@ -335,8 +337,8 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
     clockReadNanos = 0;
     threadStalls.endSlice(
         Statics.classLoaderDepth == 0 ? Statics.stepsLeft : Statics.stepsAfterLoading);
-    running().loading = Statics.noPreemptionDepth;
-    running().loaders = Statics.classLoaderDepth;
+    running().savedNoPreemptionDepth = Statics.noPreemptionDepth;
+    running().savedClassLoaderDepth = Statics.classLoaderDepth;
     running = null;
     Statics.process = 0;
   }
@@ -344,22 +346,22 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
   /** Picks a runnable thread at random and runs it for one slice. */
   private void runNextSlice() {
     isSliceScheduled = false;
-    if (!pinned.isEmpty()) { // Otherwise this was already done after the last slice.
+    if (!parkedPinnedThreads.isEmpty()) { // Otherwise this was already done after the last slice.
       unblockMonitorWaiters();
       wakePinnedThreads();
     }
-    if (ready.isEmpty()) {
+    if (runQueue.isEmpty()) {
       return;
     }
     if (scheduler.nowNanos() < busyUntilNanos) {
       scheduleNextSlice();
       return;
     }
-    int index = ready.size() == 1 ? 0 : random.nextInt(ready.size());
-    SimulatedThread next = ready.get(index);
-    ready.set(index, ready.getLast());
-    ready.removeLast();
-    if (!ready.isEmpty()) {
+    int index = runQueue.size() == 1 ? 0 : random.nextInt(runQueue.size());
+    SimulatedThread next = runQueue.get(index);
+    runQueue.set(index, runQueue.getLast());
+    runQueue.removeLast();
+    if (!runQueue.isEmpty()) {
       scheduleNextSlice();
     }
     if (next.process.isDead()) {
@@ -373,17 +375,17 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
       resumeOnCarrier(next, next.pinnedTo);
       return;
     }
-    run(next);
+    runSlice(next);
   }
 
-  private void run(SimulatedThread next) {
+  private void runSlice(SimulatedThread next) {
     beginSlice(next);
     if (next.isMonitorWaiter) {
       next.isMonitorWaiter = false;
       monitorWaiters.remove(next);
     }
     do {
-      Objects.requireNonNull(next.slice).run();
+      Objects.requireNonNull(next.nextSlice).run();
     } while (awaitExternallyHeldMonitor(next));
     endSlice();
     int state = Jdk.state(Objects.requireNonNull(next.virtual));
@@ -427,7 +429,7 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
     return true;
   }
 
-  private void emitScheduled(SimulatedThread next) {
+  private void emitThreadRanEvent(SimulatedThread next) {
     if (observer.observesThreads()) {
       observer.onEvent(
           new NodeEvent.ThreadRan(scheduler.nowNanos(), next.process.name(), next.displayName()));
@@ -451,13 +453,14 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
     }
   }
 
+  /** Makes each parked, pinned thread runnable if it has been unparked. */
   private void wakePinnedThreads() {
-    if (!pinned.isEmpty()) {
+    if (!parkedPinnedThreads.isEmpty()) {
       List<SimulatedThread> free =
-          pinned.stream()
+          parkedPinnedThreads.stream()
               .filter(thread -> Jdk.hasParkPermit(Objects.requireNonNull(thread.virtual)))
               .toList();
-      pinned.removeAll(free);
+      parkedPinnedThreads.removeAll(free);
       free.forEach(this::makeRunnable);
     }
   }
@@ -470,7 +473,7 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
     beginSlice(next);
     next.pinnedTo = null;
     CarrierLoop.handOverToCarrier(carrier);
-    next.isReleased = true;
+    next.mayResumeOnCarrier = true;
     Jdk.unpark(carrier);
   }
 
@@ -481,15 +484,15 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
     }
     SimulatedThread thread = running();
     thread.pinnedTo = Objects.requireNonNull(Hooks.carrier());
-    thread.isReleased = false;
-    pinned.add(thread);
+    thread.mayResumeOnCarrier = false;
+    parkedPinnedThreads.add(thread);
     Scheduler.@Nullable Timer timeout =
         timed
             ? scheduleAfter(
                 nanos,
                 thread.process,
                 () -> {
-                  if (pinned.remove(thread)) {
+                  if (parkedPinnedThreads.remove(thread)) {
                     makeRunnable(thread);
                   }
                 })
@@ -497,7 +500,7 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
     thread.wakeupTimer = timeout;
     endSlice();
     CarrierLoop.continueOnNewCarrier(thread.pinnedTo);
-    while (!thread.isReleased) {
+    while (!thread.mayResumeOnCarrier) {
       Jdk.park(/* absolute= */ false, 0);
     }
     if (timeout != null) {
@@ -518,9 +521,9 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
         alive.remove(thread);
       }
     }
-    ready.removeIf(thread -> thread.process == process);
+    runQueue.removeIf(thread -> thread.process == process);
     monitorWaiters.removeIf(thread -> thread.process == process);
-    pinned.removeIf(thread -> thread.process == process);
+    parkedPinnedThreads.removeIf(thread -> thread.process == process);
   }
 
   // Time.
@@ -623,9 +626,9 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
     SimulatedThread started = new SimulatedThread(process, thread);
     Thread virtual =
         Hooks.newVirtualThread(started, thread.getName(), started::runPlatform, thread);
-    Hooks.setSeed(virtual, started.seed());
+    Hooks.setSeed(virtual, started.nextSeed());
     if (!thread.isDaemon()) {
-      process.onThreadStart();
+      process.onNonDaemonThreadStart();
     }
     process.threads().add(thread);
     virtual.start();
@@ -643,7 +646,7 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
       simulated.virtual = virtual;
       alive.add(simulated);
       if (simulated.platform == null) {
-        Hooks.setSeed(virtual, simulated.seed());
+        Hooks.setSeed(virtual, simulated.nextSeed());
       }
     }
   }
@@ -681,7 +684,7 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
   @Override
   public long seed() {
     SimulatedThread current = running;
-    return current == null ? mix(seed) : current.seed();
+    return current == null ? mix(seed) : current.nextSeed();
   }
 
   /** Runs {@code task} on a new thread of {@code process} as soon as possible. */
@@ -754,8 +757,8 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
                     result.completeExceptionally(e);
                   }
                 }));
-    ready.remove(thread);
-    run(thread);
+    runQueue.remove(thread);
+    runSlice(thread);
     if (!result.isDone()) {
       throw new IllegalStateException(
           "the system's client waits while it is made, which a simulation cannot");

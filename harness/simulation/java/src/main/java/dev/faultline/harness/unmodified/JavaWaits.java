@@ -24,7 +24,7 @@ final class JavaWaits {
     long deadline =
         timeoutMillis < 0 ? 0 : System.nanoTime() + Duration.ofMillis(timeoutMillis).toNanos();
     Thread thread = Thread.currentThread();
-    Descriptor.Watcher watcher = waker(thread, events);
+    Descriptor.Watcher watcher = unparkingWatcher(thread, events);
     boolean wasInterrupted = false;
     descriptor.watch(watcher);
     try {
@@ -58,7 +58,7 @@ final class JavaWaits {
     if (descriptor.readyEvents(events) != 0) {
       return;
     }
-    Descriptor.Watcher watcher = waker(Thread.currentThread(), events);
+    Descriptor.Watcher watcher = unparkingWatcher(Thread.currentThread(), events);
     descriptor.watch(watcher);
     try {
       if (nanos == 0) {
@@ -71,7 +71,7 @@ final class JavaWaits {
     }
   }
 
-  private static Descriptor.Watcher waker(Thread thread, int events) {
+  private static Descriptor.Watcher unparkingWatcher(Thread thread, int events) {
     return ready -> {
       if ((ready & (events | Descriptor.ALWAYS_REPORTED)) != 0) {
         LockSupport.unpark(thread);

@@ -87,7 +87,7 @@ final class JdkAccessors {
   /** A JDK member that has been made public. */
   private record Member(int access, String owner, String name, String descriptor) {}
 
-  private final Map<String, Member> found = new HashMap<>();
+  private final Map<String, Member> membersByQualifiedName = new HashMap<>();
 
   /** Returns whether the table has a member whose qualified name starts with {@code prefix}. */
   static boolean hasMemberWithPrefix(String prefix) {
@@ -105,7 +105,7 @@ final class JdkAccessors {
     if (!TABLE.containsValue(qualifiedName)) {
       return access;
     }
-    found.put(qualifiedName, new Member(access, owner, member, descriptor));
+    membersByQualifiedName.put(qualifiedName, new Member(access, owner, member, descriptor));
     int hidden = Opcodes.ACC_PRIVATE | Opcodes.ACC_PROTECTED;
     boolean isField = descriptor.charAt(0) != '(';
     return (access & ~(isField ? hidden | Opcodes.ACC_FINAL : hidden)) | Opcodes.ACC_PUBLIC;
@@ -113,7 +113,7 @@ final class JdkAccessors {
 
   /** Returns the members in the table that were not found in this JDK. */
   Stream<String> missing() {
-    return TABLE.values().stream().filter(member -> !found.containsKey(member));
+    return TABLE.values().stream().filter(member -> !membersByQualifiedName.containsKey(member));
   }
 
   /** Returns the class file of Jdk with a generated body for each native method. */
@@ -133,7 +133,7 @@ final class JdkAccessors {
                 MethodVisitor method =
                     super.visitMethod(newAccess, name, descriptor, signature, exceptions);
                 if (newAccess != access) {
-                  Member member = found.get(TABLE.get(name));
+                  Member member = membersByQualifiedName.get(TABLE.get(name));
                   method.visitCode();
                   emitAccess(Objects.requireNonNull(member, name), descriptor, method);
                   method.visitInsn(Type.getReturnType(descriptor).getOpcode(Opcodes.IRETURN));

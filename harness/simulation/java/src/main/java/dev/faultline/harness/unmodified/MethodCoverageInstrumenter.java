@@ -40,7 +40,7 @@ final class MethodCoverageInstrumenter extends ClassVisitor {
     return all;
   }
 
-  private static int indexOf(String method) {
+  private static int getOrAssignIndex(String method) {
     synchronized (INDEXES) {
       return INDEXES.computeIfAbsent(method, unused -> INDEXES.size());
     }
@@ -56,7 +56,9 @@ final class MethodCoverageInstrumenter extends ClassVisitor {
     MethodVisitor next = super.visitMethod(access, name, descriptor, signature, exceptions);
     int excludedFlags = Opcodes.ACC_ABSTRACT | Opcodes.ACC_NATIVE | Opcodes.ACC_SYNTHETIC;
     int index =
-        (access & excludedFlags) == 0 && name.charAt(0) != '<' ? indexOf(owner + "." + name) : -1;
+        (access & excludedFlags) == 0 && name.charAt(0) != '<'
+            ? getOrAssignIndex(owner + "." + name)
+            : -1;
     return index < 0 || index >= MethodCoverageMap.MAX_METHODS
         ? next
         : new MethodVisitor(Opcodes.ASM9, next) {

@@ -131,7 +131,7 @@ final class MethodEntryHooks {
     SIMULATED
   }
 
-  private final Set<String> found = new HashSet<>();
+  private final Set<String> instrumentedMethods = new HashSet<>();
 
   /** Returns whether the table has a method whose qualified name starts with {@code prefix}. */
   static boolean hasMethodWithPrefix(String prefix) {
@@ -147,25 +147,27 @@ final class MethodEntryHooks {
     if (matching.isEmpty()) {
       return next;
     }
-    found.add(method);
+    instrumentedMethods.add(method);
     return new Prologue(next, matching, Type.getReturnType(descriptor));
   }
 
   /** Returns the methods in the table that were not found in this JDK. */
   Stream<String> missing() {
-    return TABLE.stream().map(Entry::method).filter(method -> !found.contains(method));
+    return TABLE.stream()
+        .map(Entry::method)
+        .filter(method -> !instrumentedMethods.contains(method));
   }
 
   /** Emits the hook calls before a method's original code. */
   private static final class Prologue extends MethodVisitor {
 
     private final List<Entry> entries;
-    private final Type result;
+    private final Type returnType;
 
-    Prologue(MethodVisitor next, List<Entry> entries, Type result) {
+    Prologue(MethodVisitor next, List<Entry> entries, Type returnType) {
       super(Opcodes.ASM9, next);
       this.entries = entries;
-      this.result = result;
+      this.returnType = returnType;
     }
 
     @Override
@@ -174,15 +176,15 @@ final class MethodEntryHooks {
       for (Entry entry : entries) {
         Label resume = new Label();
         switch (entry.mode()) {
-          case NOTIFIES -> call(entry);
+          case NOTIFIES -> emitHookCall(entry);
           case ON_RETURN -> {} // See visitInsn.
           case REPLACES_ARGUMENT -> {
-            call(entry);
+            emitHookCall(entry);
             super.visitVarInsn(Opcodes.ASTORE, entry.localSlots().getFirst());
           }
           case REPLACES_ARRAY_RANGE -> {
             int array = entry.localSlots().get(2);
-            call(entry);
+            emitHookCall(entry);
             super.visitInsn(Opcodes.DUP);
             super.visitVarInsn(Opcodes.ASTORE, array);
             super.visitInsn(Opcodes.ARRAYLENGTH);
@@ -191,29 +193,30 @@ final class MethodEntryHooks {
             super.visitVarInsn(Opcodes.ISTORE, array + 1);
           }
           case REPLACES -> {
-            call(entry);
+            emitHookCall(entry);
             super.visitJumpInsn(Opcodes.IFEQ, resume);
-            if (!result.equals(Type.VOID_TYPE)) {
+            if (!returnType.equals(Type.VOID_TYPE)) {
               super.visitInsn(Opcodes.ICONST_0);
             }
-            super.visitInsn(result.getOpcode(Opcodes.IRETURN));
+            super.visitInsn(returnType.getOpcode(Opcodes.IRETURN));
             emitResumeLabel(resume);
           }
           case RETURNS_IF_NON_NULL -> {
-            call(entry);
+            emitHookCall(entry);
             super.visitInsn(Opcodes.DUP);
             super.visitJumpInsn(Opcodes.IFNULL, resume);
             super.visitInsn(Opcodes.ARETURN);
             super.visitLabel(resume);
-            super.visitFrame(Opcodes.F_SAME1, 0, null, 1, new Object[] {result.getInternalName()});
+            super.visitFrame(
+                Opcodes.F_SAME1, 0, null, 1, new Object[] {returnType.getInternalName()});
             super.visitInsn(Opcodes.POP);
           }
           case IF_BACKED -> {
             super.visitVarInsn(Opcodes.ALOAD, 0);
-            emitReturnIf("isBacked", entry, resume);
+            emitReturnHookResultIf("isBacked", entry, resume);
           }
-          case ON_LOOP -> emitReturnIf("isOnLoop", entry, resume);
-          case SIMULATED -> emitReturnIf("isSimulated", entry, resume);
+          case ON_LOOP -> emitReturnHookResultIf("isOnLoop", entry, resume);
+          case SIMULATED -> emitReturnHookResultIf("isSimulated", entry, resume);
         }
       }
     }
@@ -221,16 +224,18 @@ final class MethodEntryHooks {
     @Override
     public void visitInsn(int opcode) {
       if (opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN) {
-        entries.stream().filter(entry -> entry.mode() == HookMode.ON_RETURN).forEach(this::call);
+        entries.stream()
+            .filter(entry -> entry.mode() == HookMode.ON_RETURN)
+            .forEach(this::emitHookCall);
       }
       super.visitInsn(opcode);
     }
 
-    private void emitReturnIf(String condition, Entry entry, Label resume) {
-      Rewriter.emitHookCall(mv, condition);
+    private void emitReturnHookResultIf(String conditionHook, Entry entry, Label resume) {
+      Rewriter.emitHookCall(mv, conditionHook);
       super.visitJumpInsn(Opcodes.IFEQ, resume);
-      call(entry);
-      super.visitInsn(result.getOpcode(Opcodes.IRETURN));
+      emitHookCall(entry);
+      super.visitInsn(returnType.getOpcode(Opcodes.IRETURN));
       emitResumeLabel(resume);
     }
 
@@ -241,7 +246,7 @@ final class MethodEntryHooks {
       super.visitInsn(Opcodes.NOP);
     }
 
-    private void call(Entry entry) {
+    private void emitHookCall(Entry entry) {
       Type[] types = Type.getArgumentTypes(Rewriter.hookMethod(entry.hook()));
       for (int i = 0; i < types.length; i++) {
         super.visitVarInsn(types[i].getOpcode(Opcodes.ILOAD), entry.localSlots().get(i));

@@ -32,7 +32,7 @@ final class MonitorLocals extends MethodVisitor {
 
   /**
    * For each monitorenter and monitorexit instruction, the index of its variable in {@code
-   * holders}, or NONE.
+   * lockVariables}, or NONE.
    */
   private final List<Integer> lockVariableIndexes = new ArrayList<>();
 
@@ -40,7 +40,7 @@ final class MonitorLocals extends MethodVisitor {
   private final boolean isSynchronized;
 
   private int firstExtraLocal;
-  private int nextInstruction;
+  private int nextMonitorInstruction;
 
   /** The local variable that the previous instruction loaded or stored, or NONE. */
   private int previousLocal = NONE;
@@ -76,7 +76,7 @@ final class MonitorLocals extends MethodVisitor {
     return all;
   }
 
-  private int count() {
+  private int extraLocalCount() {
     return lockVariables.size() + (isSynchronized ? 1 : 0);
   }
 
@@ -90,13 +90,13 @@ final class MonitorLocals extends MethodVisitor {
    * value if the analysis could not identify its monitor.
    */
   int nextMonitorLocal() {
-    int index = lockVariableIndexes.get(nextInstruction++);
+    int index = lockVariableIndexes.get(nextMonitorInstruction++);
     return index == NONE ? NONE : firstExtraLocal + index;
   }
 
   /** Initializes the extra variables to null, so that they are assigned on every path. */
   void emitInitialization(MethodVisitor method) {
-    for (int i = 0; i < count(); i++) {
+    for (int i = 0; i < extraLocalCount(); i++) {
       method.visitInsn(Opcodes.ACONST_NULL);
       method.visitVarInsn(Opcodes.ASTORE, firstExtraLocal + i);
     }
@@ -110,7 +110,7 @@ final class MonitorLocals extends MethodVisitor {
       size += type.equals(Opcodes.LONG) || type.equals(Opcodes.DOUBLE) ? 1 : 0;
     }
     all.addAll(Collections.nCopies(firstExtraLocal - size, Opcodes.TOP));
-    all.addAll(Collections.nCopies(count(), MONITOR_TYPE));
+    all.addAll(Collections.nCopies(extraLocalCount(), MONITOR_TYPE));
     return all.toArray();
   }
 

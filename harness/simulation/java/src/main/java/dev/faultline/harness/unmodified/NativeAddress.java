@@ -17,7 +17,7 @@ final class NativeAddress {
   private static final int PORT_OFFSET = 2;
   private static final int IPV4_ADDRESS_OFFSET = 4;
   private static final int IPV6_ADDRESS_OFFSET = 8;
-  private static final int LENGTH = 28;
+  private static final int SOCKADDR_IN6_BYTES = 28;
 
   private NativeAddress() {}
 
@@ -35,10 +35,10 @@ final class NativeAddress {
   static void write(long address, InetSocketAddress value) {
     byte[] host = value.getAddress().getAddress();
     boolean isIpv4 = host.length == 4;
-    ByteBuffer buffer = ByteBuffer.allocate(LENGTH);
+    ByteBuffer buffer = ByteBuffer.allocate(SOCKADDR_IN6_BYTES);
     buffer.order(ByteOrder.nativeOrder()).putShort(0, (short) (isIpv4 ? AF_INET : AF_INET6));
     buffer.order(ByteOrder.BIG_ENDIAN).putShort(PORT_OFFSET, (short) value.getPort());
     buffer.put(isIpv4 ? IPV4_ADDRESS_OFFSET : IPV6_ADDRESS_OFFSET, host);
-    NativeMemory.write(address, buffer.array(), 0, LENGTH);
+    NativeMemory.write(address, buffer.array(), 0, SOCKADDR_IN6_BYTES);
   }
 }

@@ -15,7 +15,7 @@ final class NativeMemory {
     return data;
   }
 
-  static void write(long address, byte[] data, int from, int length) {
-    Jdk.copy(data, ARRAY_BASE_OFFSET + from, null, address, length);
+  static void write(long address, byte[] data, int offset, int length) {
+    Jdk.copy(data, ARRAY_BASE_OFFSET + offset, null, address, length);
   }
 }

@@ -80,10 +80,10 @@ public final class PatchedJvmLauncher implements PatchedJvm {
               + Runtime.version(),
           NodePrograms.JAVA_REMEDY);
     }
-    Path patch = patch();
+    Path patch = getOrCreatePatchDirectory();
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    List<String> modules = modules(patch);
+    List<String> modules = patchedModules(patch);
     for (String module : modules) {
       command.add("--patch-module=" + module + "=" + patch.resolve(module));
     }
@@ -141,19 +141,19 @@ public final class PatchedJvmLauncher implements PatchedJvm {
     return MethodCoverageInstrumenter.coverage();
   }
 
-  private static List<String> modules(Path patch) throws EnvironmentException {
-    try (Stream<Path> folders = Files.list(patch)) {
+  private static List<String> patchedModules(Path patchDirectory) throws EnvironmentException {
+    try (Stream<Path> folders = Files.list(patchDirectory)) {
       return folders
           .map(folder -> folder.getFileName().toString())
           .filter(name -> !name.equals(JavaPatch.HOSTS))
           .sorted()
           .toList();
     } catch (IOException e) {
-      throw writeFailure(e);
+      throw patchWriteException(e);
     }
   }
 
-  private static Path patch() throws EnvironmentException {
+  private static Path getOrCreatePatchDirectory() throws EnvironmentException {
     try {
       return JavaPatch.getOrCreate(FileTree.cacheDirectory());
     } catch (JavaPatch.UnsupportedJdkException e) {
@@ -165,11 +165,11 @@ public final class PatchedJvmLauncher implements PatchedJvm {
           "Use another release of Java " + JDK_FEATURE_VERSION + ", or --cluster process.",
           e);
     } catch (IOException e) {
-      throw writeFailure(e);
+      throw patchWriteException(e);
     }
   }
 
-  private static EnvironmentException writeFailure(IOException e) {
+  private static EnvironmentException patchWriteException(IOException e) {
     return new EnvironmentException(
         "cannot write the instrumented JDK classes to " + FileTree.cacheDirectory() + ": " + e,
         "Make the directory writable, or set XDG_CACHE_HOME to another one.",
@@ -227,18 +227,18 @@ public final class PatchedJvmLauncher implements PatchedJvm {
       this.realStream = realStream;
     }
 
-    private OutputStream stream() {
+    private OutputStream currentTarget() {
       return Hooks.isSimulated() ? JavaThreadScheduler.current().process().output() : realStream;
     }
 
     @Override
     public void write(int value) throws IOException {
-      stream().write(value);
+      currentTarget().write(value);
     }
 
     @Override
     public void write(byte[] data, int from, int length) throws IOException {
-      stream().write(data, from, length);
+      currentTarget().write(data, from, length);
     }
 
     @Override

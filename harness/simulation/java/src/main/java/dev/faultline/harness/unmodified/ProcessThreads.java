@@ -14,7 +14,11 @@ final class ProcessThreads implements Threads.ThreadTable {
 
   private final ThreadGroup mainGroup = new ThreadGroup(systemGroup(), "main");
   private final List<Thread> live = new ArrayList<>();
+
+  /** The highest number of live threads since the last reset. */
   private int peak;
+
+  /** The total number of threads that the process has started. */
   private long started;
 
   private static ThreadGroup systemGroup() {
@@ -81,17 +85,17 @@ final class ProcessThreads implements Threads.ThreadTable {
   public Thread[] deadlocked(boolean synchronizers) {
     List<ThreadSnapshot> all = snapshots();
     return all.stream()
-        .filter(thread -> isInCycle(thread, all, synchronizers))
+        .filter(thread -> isInDeadlockCycle(thread, all, synchronizers))
         .map(ThreadSnapshot::thread)
         .toArray(Thread[]::new);
   }
 
   @SuppressWarnings("ReferenceEquality") // Each thread has one snapshot.
-  private static boolean isInCycle(
-      ThreadSnapshot first, List<ThreadSnapshot> all, boolean synchronizers) {
+  private static boolean isInDeadlockCycle(
+      ThreadSnapshot first, List<ThreadSnapshot> all, boolean includesSynchronizers) {
     ThreadSnapshot next = first;
     for (int steps = 0; steps < all.size() && next != null; steps++) {
-      boolean isAcquiring = next.isBlocked() || (synchronizers && next.isParkedOnLock());
+      boolean isAcquiring = next.isBlocked() || (includesSynchronizers && next.isParkedOnLock());
       next = isAcquiring ? next.lockOwner(all) : null;
       if (next == first) {
         return true;

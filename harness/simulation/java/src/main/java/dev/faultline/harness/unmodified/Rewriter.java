@@ -180,7 +180,7 @@ final class Rewriter implements Hooks.Definer {
         isHarnessLoader(loader) ? null : SharedLoader.metadataCache(loader);
     if (metadata != null) {
       ClassReader reader = new ClassReader(bytes);
-      checkVersion(reader);
+      checkPreviewEnabled(reader);
       Statics.enterLoader(); // The loader is asked for the classes that this one references.
       try {
         return rewriteShared(
@@ -217,7 +217,10 @@ final class Rewriter implements Hooks.Definer {
     Map<String, MonitorLocals> monitors = MonitorLocals.of(reader);
     reader.accept(
         new SharedClass(
-            hookingVisitor(last, new AtomicBoolean(), chargesClockReads), self, lookup, monitors),
+            callRedirectingVisitor(last, new AtomicBoolean(), chargesClockReads),
+            self,
+            lookup,
+            monitors),
         monitors.isEmpty() ? 0 : ClassReader.EXPAND_FRAMES);
     return writer.toByteArray();
   }
@@ -244,7 +247,7 @@ final class Rewriter implements Hooks.Definer {
    * Rejects a class with preview features unless the process has enabled them. The host JVM always
    * accepts such classes.
    */
-  private static void checkVersion(ClassReader reader) {
+  private static void checkPreviewEnabled(ClassReader reader) {
     if (reader.readUnsignedShort(MINOR_VERSION_OFFSET) == PREVIEW_MINOR_VERSION
         && Hooks.isSimulated()
         && !JavaThreadScheduler.current().process().hasPreview()) {
@@ -320,11 +323,11 @@ final class Rewriter implements Hooks.Definer {
     ClassReader reader = new ClassReader(bytes);
     ClassWriter writer = new ClassWriter(reader, ClassWriter.COMPUTE_MAXS);
     AtomicBoolean changed = new AtomicBoolean();
-    reader.accept(hookingVisitor(writer, changed, chargesClockReads), 0);
+    reader.accept(callRedirectingVisitor(writer, changed, chargesClockReads), 0);
     return changed.get() ? writer.toByteArray() : bytes;
   }
 
-  private static ClassVisitor hookingVisitor(
+  private static ClassVisitor callRedirectingVisitor(
       ClassVisitor next, AtomicBoolean changed, boolean chargesClockReads) {
     return new ClassVisitor(Opcodes.ASM9, next) {
       @Override
@@ -352,12 +355,12 @@ final class Rewriter implements Hooks.Definer {
         Handle replacement =
             replacement(opcode == Opcodes.INVOKESTATIC, owner, name, descriptor, chargesClockReads);
         if (replacement != null && !isSuperHashCode(opcode, name)) {
-          hook(replacement.getName(), replacement.getDesc());
+          emitHook(replacement.getName(), replacement.getDesc());
           return;
         }
         super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
         if (name.equals("getPlatformMBeanServer")) {
-          hook("mbeanServer");
+          emitHook("mbeanServer");
           super.visitTypeInsn(Opcodes.CHECKCAST, "javax/management/MBeanServer");
         }
       }
@@ -399,7 +402,7 @@ final class Rewriter implements Hooks.Definer {
   private static @Nullable Handle replacement(
       boolean isStatic, String owner, String name, String descriptor, boolean chargesClockReads) {
     if (!isStatic && (name + descriptor).equals("hashCode()I")) {
-      return handle("hashOf", Type.getMethodDescriptor(hookMethod("hashOf")));
+      return hookHandle("hashOf", Type.getMethodDescriptor(hookMethod("hashOf")));
     }
     String hook =
         switch (owner + "." + name) {
@@ -417,10 +420,10 @@ final class Rewriter implements Hooks.Definer {
         };
     return hook == null
         ? null
-        : handle(hook, isStatic ? descriptor : "(L" + owner + ";" + descriptor.substring(1));
+        : hookHandle(hook, isStatic ? descriptor : "(L" + owner + ";" + descriptor.substring(1));
   }
 
-  private static Handle handle(String hook, String descriptor) {
+  private static Handle hookHandle(String hook, String descriptor) {
     return new Handle(Opcodes.H_INVOKESTATIC, owner(hook), hook, descriptor, false);
   }
 
@@ -449,9 +452,9 @@ final class Rewriter implements Hooks.Definer {
           super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
         }
         if (opcode == Opcodes.INVOKESTATIC && !isAfter) {
-          hook(hook, descriptor);
+          emitHook(hook, descriptor);
         } else if (hook.length() > 1) {
-          hook(isAfter ? hook.substring(1) : hook);
+          emitHook(isAfter ? hook.substring(1) : hook);
         }
       }
 
@@ -461,7 +464,7 @@ final class Rewriter implements Hooks.Definer {
         if (className.equals("java/lang/ProcessHandleImpl")
             && opcode == Opcodes.GETFIELD
             && name.equals("pid")) {
-          hook("pid");
+          emitHook("pid");
         }
       }
     };
@@ -477,12 +480,12 @@ final class Rewriter implements Hooks.Definer {
       this.changed = changed;
     }
 
-    void hook(String name, String descriptor) {
+    void emitHook(String name, String descriptor) {
       changed.set(true);
       mv.visitMethodInsn(Opcodes.INVOKESTATIC, owner(name), name, descriptor, false);
     }
 
-    void hook(String name) {
+    void emitHook(String name) {
       changed.set(true);
       emitHookCall(mv, name);
     }
@@ -491,7 +494,7 @@ final class Rewriter implements Hooks.Definer {
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
       super.visitFieldInsn(opcode, owner, name, descriptor);
       if (opcode == Opcodes.GETSTATIC && COMMON_POOLS.contains(owner + "." + name)) {
-        hook("pool", "(" + descriptor + ")" + descriptor);
+        emitHook("pool", "(" + descriptor + ")" + descriptor);
       }
     }
   }

@@ -29,12 +29,12 @@ import org.objectweb.asm.Type;
  */
 final class SharedClass extends ClassVisitor {
 
-  static final String STATICS = Type.getInternalName(Statics.class);
-  private static final String PREFIX = "faultline$";
-  private static final String HELPER = PREFIX + "helper";
-  private static final String READY = PREFIX + "ready";
-  private static final String INITIALIZE = PREFIX + "initialize";
-  private static final String INITIALIZER = Statics.INITIALIZER;
+  static final String STATICS_CLASS = Type.getInternalName(Statics.class);
+  private static final String GENERATED_MEMBER_PREFIX = "faultline$";
+  private static final String STATICS_FIELD = GENERATED_MEMBER_PREFIX + "helper";
+  private static final String IS_INITIALIZED_FIELD = GENERATED_MEMBER_PREFIX + "ready";
+  private static final String INITIALIZE_METHOD = GENERATED_MEMBER_PREFIX + "initialize";
+  private static final String RENAMED_CLINIT = Statics.INITIALIZER;
 
   /** The class loader methods that run under the loader's own locks. */
   private static final List<String> CLASS_LOADER_METHODS =
@@ -45,7 +45,7 @@ final class SharedClass extends ClassVisitor {
 
   final ClassMetadata self;
   final ClassMetadata.Lookup lookup;
-  private final Map<String, MonitorLocals> monitors;
+  private final Map<String, MonitorLocals> monitorLocalsByMethod;
 
   /**
    * The generated static initializer, which allocates the per-process arrays. Null if the class has
@@ -60,22 +60,22 @@ final class SharedClass extends ClassVisitor {
       ClassVisitor next,
       ClassMetadata self,
       ClassMetadata.Lookup lookup,
-      Map<String, MonitorLocals> monitors) {
+      Map<String, MonitorLocals> monitorLocalsByMethod) {
     super(Opcodes.ASM9, next);
     this.self = self;
     this.lookup = lookup;
-    this.monitors = monitors;
+    this.monitorLocalsByMethod = monitorLocalsByMethod;
   }
 
-  static boolean hasFlag(int access, int flag) {
-    return (access & flag) != 0;
+  static boolean hasAnyFlag(int access, int flags) {
+    return (access & flags) != 0;
   }
 
   static boolean isReference(String descriptor) {
     return descriptor.charAt(0) == 'L' || descriptor.charAt(0) == '[';
   }
 
-  static String arrayType(String descriptor) {
+  static String perProcessArrayDescriptor(String descriptor) {
     return isReference(descriptor) ? "[Ljava/lang/Object;" : "[" + descriptor;
   }
 
@@ -108,15 +108,16 @@ final class SharedClass extends ClassVisitor {
           false);
       Rewriter.emitHookCall(staticInitializer, "of");
       staticInitializer.visitInsn(Opcodes.DUP);
-      staticInitializer.visitFieldInsn(Opcodes.PUTSTATIC, name, HELPER, "L" + STATICS + ";");
-      staticInitializer.visitFieldInsn(Opcodes.GETFIELD, STATICS, "isInitialized", "[Z");
-      staticInitializer.visitFieldInsn(Opcodes.PUTSTATIC, name, READY, "[Z");
-      declare(HELPER, "L" + STATICS + ";", Opcodes.ACC_PUBLIC);
-      declare(READY, "[Z", Opcodes.ACC_PUBLIC);
+      staticInitializer.visitFieldInsn(
+          Opcodes.PUTSTATIC, name, STATICS_FIELD, "L" + STATICS_CLASS + ";");
+      staticInitializer.visitFieldInsn(Opcodes.GETFIELD, STATICS_CLASS, "isInitialized", "[Z");
+      staticInitializer.visitFieldInsn(Opcodes.PUTSTATIC, name, IS_INITIALIZED_FIELD, "[Z");
+      declareStaticField(STATICS_FIELD, "L" + STATICS_CLASS + ";", Opcodes.ACC_PUBLIC);
+      declareStaticField(IS_INITIALIZED_FIELD, "[Z", Opcodes.ACC_PUBLIC);
     }
   }
 
-  private void declare(String name, String descriptor, int access) {
+  private void declareStaticField(String name, String descriptor, int access) {
     int all = access | Opcodes.ACC_STATIC | Opcodes.ACC_FINAL | Opcodes.ACC_SYNTHETIC;
     super.visitField(all, name, descriptor, null, null).visitEnd();
   }
@@ -133,8 +134,8 @@ final class SharedClass extends ClassVisitor {
     }
     int visibilityMask = Opcodes.ACC_PUBLIC | Opcodes.ACC_PROTECTED | Opcodes.ACC_PRIVATE;
     String array = Statics.perProcessFieldName(name, descriptor);
-    String type = arrayType(descriptor);
-    declare(array, type, access & visibilityMask);
+    String type = perProcessArrayDescriptor(descriptor);
+    declareStaticField(array, type, access & visibilityMask);
     staticInitializer.visitIntInsn(
         Opcodes.BIPUSH, isReference(descriptor) ? 'L' : descriptor.charAt(0));
     Rewriter.emitHookCall(staticInitializer, "newSlots");
@@ -154,17 +155,17 @@ final class SharedClass extends ClassVisitor {
       int hidden = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
       return new SharedMethod(
           this,
-          super.visitMethod(hidden, INITIALIZER, "()V", null, null),
-          monitors.get(name + descriptor),
+          super.visitMethod(hidden, RENAMED_CLINIT, "()V", null, null),
+          monitorLocalsByMethod.get(name + descriptor),
           hidden,
           false,
           true);
     }
-    boolean isStatic = hasFlag(access, Opcodes.ACC_STATIC);
+    boolean isStatic = hasAnyFlag(access, Opcodes.ACC_STATIC);
     if (!isStatic
-        && !hasFlag(access, Opcodes.ACC_ABSTRACT)
+        && !hasAnyFlag(access, Opcodes.ACC_ABSTRACT)
         && CLASS_LOADER_METHODS.contains(name)
-        && self.isLoader()) {
+        && self.isClassLoader()) {
       writeLoaderWrapper(
           super.visitMethod(
               access & ~Opcodes.ACC_SYNCHRONIZED, name, descriptor, signature, exceptions),
@@ -173,25 +174,25 @@ final class SharedClass extends ClassVisitor {
       int hidden = Opcodes.ACC_PRIVATE | Opcodes.ACC_SYNTHETIC;
       return new SharedMethod(
           this,
-          super.visitMethod(hidden, PREFIX + name, descriptor, null, exceptions),
-          monitors.get(name + descriptor),
+          super.visitMethod(hidden, GENERATED_MEMBER_PREFIX + name, descriptor, null, exceptions),
+          monitorLocalsByMethod.get(name + descriptor),
           access,
           false,
           false);
     }
     boolean triggersInitialization =
         staticInitializer != null
-            && !hasFlag(access, Opcodes.ACC_ABSTRACT | Opcodes.ACC_NATIVE)
+            && !hasAnyFlag(access, Opcodes.ACC_ABSTRACT | Opcodes.ACC_NATIVE)
             && (isStatic ? !name.startsWith("lambda$") : name.equals("<init>"));
     return new SharedMethod(
         this,
         super.visitMethod(
-            hasFlag(access, Opcodes.ACC_NATIVE) ? access : access & ~Opcodes.ACC_SYNCHRONIZED,
+            hasAnyFlag(access, Opcodes.ACC_NATIVE) ? access : access & ~Opcodes.ACC_SYNCHRONIZED,
             name,
             descriptor,
             signature,
             exceptions),
-        monitors.get(name + descriptor),
+        monitorLocalsByMethod.get(name + descriptor),
         access,
         triggersInitialization,
         triggersInitialization);
@@ -200,36 +201,37 @@ final class SharedClass extends ClassVisitor {
   @Override
   public void visitEnd() {
     if (staticInitializer != null) {
-      finishMethod(staticInitializer);
+      emitReturnAndEnd(staticInitializer);
       writeInitializationCheck();
       writeInitialize();
     }
     super.visitEnd();
   }
 
-  private void emitFrame(MethodVisitor method, Object... stack) {
+  private void emitStackMapFrame(MethodVisitor method, Object... stack) {
     if (hasFrames) {
       method.visitFrame(Opcodes.F_FULL, 0, new Object[0], stack.length, stack);
     }
   }
 
-  private static void finishMethod(MethodVisitor method) {
+  private static void emitReturnAndEnd(MethodVisitor method) {
     method.visitInsn(Opcodes.RETURN);
     method.visitMaxs(0, 0);
     method.visitEnd();
   }
 
-  static void pushHelper(MethodVisitor method, ClassMetadata type) {
-    method.visitFieldInsn(Opcodes.GETSTATIC, type.name, HELPER, "L" + STATICS + ";");
+  static void emitLoadStaticsObject(MethodVisitor method, ClassMetadata type) {
+    method.visitFieldInsn(Opcodes.GETSTATIC, type.name, STATICS_FIELD, "L" + STATICS_CLASS + ";");
   }
 
   /**
    * Emits code that initializes {@code type} for the current process. Interfaces are initialized
-   * through their helper object, because old class files cannot call static interface methods.
+   * through their {@code Statics} object, because old class files cannot call static interface
+   * methods.
    */
   static void emitInitializationCheck(MethodVisitor method, ClassMetadata type) {
     if (type.isInterface()) {
-      pushHelper(method, type);
+      emitLoadStaticsObject(method, type);
       Rewriter.emitHookCall(method, "ensureInitialized");
     } else {
       method.visitMethodInsn(
@@ -246,14 +248,15 @@ final class SharedClass extends ClassVisitor {
     MethodVisitor method = super.visitMethod(access, Statics.INIT_CHECK_METHOD, "()V", null, null);
     Label done = new Label();
     method.visitCode();
-    method.visitFieldInsn(Opcodes.GETSTATIC, self.name, READY, "[Z");
-    method.visitFieldInsn(Opcodes.GETSTATIC, STATICS, "process", "I");
+    method.visitFieldInsn(Opcodes.GETSTATIC, self.name, IS_INITIALIZED_FIELD, "[Z");
+    method.visitFieldInsn(Opcodes.GETSTATIC, STATICS_CLASS, "process", "I");
     method.visitInsn(Opcodes.BALOAD);
     method.visitJumpInsn(Opcodes.IFNE, done);
-    method.visitMethodInsn(Opcodes.INVOKESTATIC, self.name, INITIALIZE, "()V", self.isInterface());
+    method.visitMethodInsn(
+        Opcodes.INVOKESTATIC, self.name, INITIALIZE_METHOD, "()V", self.isInterface());
     method.visitLabel(done);
-    emitFrame(method);
-    finishMethod(method);
+    emitStackMapFrame(method);
+    emitReturnAndEnd(method);
   }
 
   /**
@@ -275,51 +278,59 @@ final class SharedClass extends ClassVisitor {
       variable += type.getSize();
     }
     method.visitMethodInsn(
-        Opcodes.INVOKESPECIAL, self.name, PREFIX + name, descriptor, self.isInterface());
+        Opcodes.INVOKESPECIAL,
+        self.name,
+        GENERATED_MEMBER_PREFIX + name,
+        descriptor,
+        self.isInterface());
     Rewriter.emitHookCall(method, "leaveLoader");
     method.visitInsn(Type.getReturnType(descriptor).getOpcode(Opcodes.IRETURN));
     method.visitLabel(to);
-    emitFrame(method, "java/lang/Throwable");
+    emitStackMapFrame(method, "java/lang/Throwable");
     Rewriter.emitHookCall(method, "leaveLoader");
     method.visitInsn(Opcodes.ATHROW);
     method.visitMaxs(0, 0);
     method.visitEnd();
   }
 
+  /**
+   * Generates the method that initializes the supertypes and runs the original static initializer,
+   * once per process.
+   */
   private void writeInitialize() {
     int access = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
-    MethodVisitor method = super.visitMethod(access, INITIALIZE, "()V", null, null);
+    MethodVisitor method = super.visitMethod(access, INITIALIZE_METHOD, "()V", null, null);
     Label from = new Label();
     Label to = new Label();
     Label failed = new Label();
     Label done = new Label();
     method.visitTryCatchBlock(from, to, failed, null);
     method.visitCode();
-    pushHelper(method, self);
+    emitLoadStaticsObject(method, self);
     Rewriter.emitHookCall(method, "beginInitialization");
     method.visitJumpInsn(Opcodes.IFEQ, done);
     method.visitLabel(from);
     self.supertypesToInitialize().forEach(supertype -> emitInitializationCheck(method, supertype));
     if (self.hasInitializer) {
       method.visitMethodInsn(
-          Opcodes.INVOKESTATIC, self.name, INITIALIZER, "()V", self.isInterface());
+          Opcodes.INVOKESTATIC, self.name, RENAMED_CLINIT, "()V", self.isInterface());
     }
     method.visitInsn(Opcodes.ACONST_NULL);
     method.visitLabel(to);
     emitInitializationEnd(method);
     method.visitLabel(failed);
-    emitFrame(method, "java/lang/Throwable");
+    emitStackMapFrame(method, "java/lang/Throwable");
     emitInitializationEnd(method);
     method.visitLabel(done);
-    emitFrame(method);
-    finishMethod(method);
+    emitStackMapFrame(method);
+    emitReturnAndEnd(method);
   }
 
   /**
    * Emits the end of initialization. Expects the initializer's exception, or null, on the stack.
    */
   private void emitInitializationEnd(MethodVisitor method) {
-    pushHelper(method, self);
+    emitLoadStaticsObject(method, self);
     method.visitInsn(Opcodes.SWAP);
     Rewriter.emitHookCall(method, "endInitialization");
     method.visitInsn(Opcodes.RETURN);

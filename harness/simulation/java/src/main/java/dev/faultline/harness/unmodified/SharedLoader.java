@@ -169,11 +169,11 @@ final class SharedLoader extends URLClassLoader {
   static final class MetadataCache implements ClassMetadata.Lookup {
 
     private final Map<String, Optional<ClassMetadata>> byName = new ConcurrentHashMap<>();
-    private final WeakReference<ClassLoader> reference;
+    private final WeakReference<ClassLoader> loaderReference;
     private final @Nullable MetadataCache parentCache;
 
     private MetadataCache(ClassLoader loader, @Nullable MetadataCache parentCache) {
-      this.reference = new WeakReference<>(loader);
+      this.loaderReference = new WeakReference<>(loader);
       this.parentCache = parentCache;
     }
 
@@ -198,7 +198,7 @@ final class SharedLoader extends URLClassLoader {
     private Optional<ClassMetadata> read(String name) {
       String file = name + ".class";
       // Still reachable: it is loading a class.
-      ClassLoader loader = Objects.requireNonNull(reference.get());
+      ClassLoader loader = Objects.requireNonNull(loaderReference.get());
       if (parentCache == null && loader.getParent().getResource(file) != null) {
         return Optional.empty(); // The parent loads it, so it is not shared.
       }
@@ -280,14 +280,14 @@ final class SharedLoader extends URLClassLoader {
       }
     }
 
-    private static boolean isShared(String name) {
+    private static boolean isDelegatedToHarnessLoader(String name) {
       return SHARED_PACKAGES.stream().anyMatch(name::startsWith)
           && ISOLATED_PACKAGES.stream().noneMatch(name::startsWith);
     }
 
     @Override
     protected Class<?> findClass(String name) throws ClassNotFoundException {
-      return isShared(name)
+      return isDelegatedToHarnessLoader(name)
           ? Class.forName(name, false, IsolatedClientLoader.class.getClassLoader())
           : super.findClass(name);
     }
@@ -297,7 +297,7 @@ final class SharedLoader extends URLClassLoader {
      */
     @Override
     public @Nullable URL findResource(String name) {
-      return name.endsWith(".class") && isShared(name.replace('/', '.'))
+      return name.endsWith(".class") && isDelegatedToHarnessLoader(name.replace('/', '.'))
           ? null
           : super.findResource(name);
     }

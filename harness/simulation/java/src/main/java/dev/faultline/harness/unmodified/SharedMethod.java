@@ -78,7 +78,7 @@ final class SharedMethod extends MethodVisitor {
    */
   private final boolean isKnownInitialized;
 
-  private final Label locked = new Label();
+  private final Label lockedRegionStart = new Label();
   private final Set<Label> visitedLabels = new HashSet<>();
 
   SharedMethod(
@@ -93,8 +93,8 @@ final class SharedMethod extends MethodVisitor {
     this.self = owner.self;
     this.lookup = owner.lookup;
     this.monitors = monitors;
-    this.isStatic = SharedClass.hasFlag(access, Opcodes.ACC_STATIC);
-    this.isSynchronized = SharedClass.hasFlag(access, Opcodes.ACC_SYNCHRONIZED);
+    this.isStatic = SharedClass.hasAnyFlag(access, Opcodes.ACC_STATIC);
+    this.isSynchronized = SharedClass.hasAnyFlag(access, Opcodes.ACC_SYNCHRONIZED);
     this.triggersInitialization = triggersInitialization;
     this.isKnownInitialized = isKnownInitialized;
   }
@@ -110,7 +110,7 @@ final class SharedMethod extends MethodVisitor {
     }
     if (isSynchronized) {
       if (isStatic) {
-        SharedClass.pushHelper(mv, self);
+        SharedClass.emitLoadStaticsObject(mv, self);
         Rewriter.emitHookCall(mv, "monitorOfClass");
       } else {
         super.visitVarInsn(Opcodes.ALOAD, 0);
@@ -119,7 +119,7 @@ final class SharedMethod extends MethodVisitor {
       super.visitInsn(Opcodes.DUP);
       super.visitVarInsn(Opcodes.ASTORE, Objects.requireNonNull(monitors).methodMonitorLocal());
       super.visitInsn(Opcodes.MONITORENTER);
-      super.visitLabel(locked);
+      super.visitLabel(lockedRegionStart);
     }
   }
 
@@ -187,7 +187,7 @@ final class SharedMethod extends MethodVisitor {
   public void visitMaxs(int stack, int locals) {
     if (isSynchronized) {
       Label failed = new Label();
-      super.visitTryCatchBlock(locked, failed, failed, null);
+      super.visitTryCatchBlock(lockedRegionStart, failed, failed, null);
       super.visitLabel(failed);
       if (owner.hasFrames) {
         visitFrame(Opcodes.F_NEW, 0, new Object[0], 1, new Object[] {"java/lang/Throwable"});
@@ -290,9 +290,13 @@ final class SharedMethod extends MethodVisitor {
 
   /** Emits an invokedynamic instruction that is linked separately for each process. */
   private void link(
-      String kind, String name, String descriptor, Handle bootstrap, Stream<Object> arguments) {
+      String linksMethod,
+      String name,
+      String descriptor,
+      Handle bootstrap,
+      Stream<Object> arguments) {
     Handle perProcessBootstrap =
-        new Handle(Opcodes.H_INVOKESTATIC, LINKS, kind, BOOTSTRAP_DESCRIPTOR, false);
+        new Handle(Opcodes.H_INVOKESTATIC, LINKS, linksMethod, BOOTSTRAP_DESCRIPTOR, false);
     Object[] all = Stream.concat(Stream.of(bootstrap), arguments).toArray();
     super.visitInvokeDynamicInsn(name, descriptor, perProcessBootstrap, all);
   }
@@ -319,8 +323,8 @@ final class SharedMethod extends MethodVisitor {
         && (owner.equals("java/util/Map") || owner.startsWith(CONCURRENT_PACKAGE));
   }
 
-  private static boolean isMonitorMethod(String method) {
-    return switch (method) {
+  private static boolean isMonitorMethod(String nameAndDescriptor) {
+    return switch (nameAndDescriptor) {
       case "wait()V", "wait(J)V", "notify()V", "notifyAll()V", HOLDS_LOCK -> true;
       default -> false;
     };
@@ -352,11 +356,12 @@ final class SharedMethod extends MethodVisitor {
     Type type = Type.getType(descriptor);
     String array = Statics.perProcessFieldName(name, descriptor);
     boolean isGet = opcode == Opcodes.GETSTATIC;
-    super.visitFieldInsn(Opcodes.GETSTATIC, owner, array, SharedClass.arrayType(descriptor));
+    super.visitFieldInsn(
+        Opcodes.GETSTATIC, owner, array, SharedClass.perProcessArrayDescriptor(descriptor));
     if (!isGet) {
       swapBelow(type);
     }
-    super.visitFieldInsn(Opcodes.GETSTATIC, SharedClass.STATICS, "process", "I");
+    super.visitFieldInsn(Opcodes.GETSTATIC, SharedClass.STATICS_CLASS, "process", "I");
     if (!isGet) {
       swapBelow(type);
     }

@@ -126,14 +126,14 @@ final class SocketPatch {
   private static final String DEFAULT_GROUP =
       "sun/nio/ch/LinuxAsynchronousChannelProvider.defaultPort";
 
-  private static final String SOCKETS = Type.getInternalName(SocketHooks.class);
+  private static final String SOCKET_HOOKS_CLASS = Type.getInternalName(SocketHooks.class);
   private static final String KERNEL = Type.getInternalName(Kernel.class);
 
-  private final Set<String> found = new LinkedHashSet<>();
+  private final Set<String> replacedNatives = new LinkedHashSet<>();
 
   /** Returns the listed native methods that were not found in any class rewritten so far. */
   Stream<String> missing() {
-    return NATIVES.keySet().stream().filter(name -> !found.contains(name));
+    return NATIVES.keySet().stream().filter(name -> !replacedNatives.contains(name));
   }
 
   /** Returns the patched class file, or {@code bytes} itself if the class needs no change. */
@@ -160,7 +160,7 @@ final class SocketPatch {
                   super.visitMethod(access, name, descriptor, signature, exceptions), changed);
             }
             changed.set(true);
-            found.add(owner + "." + name);
+            replacedNatives.add(owner + "." + name);
             int newAccess = access & ~Opcodes.ACC_NATIVE;
             emitBody(
                 super.visitMethod(newAccess, name, descriptor, signature, exceptions),
@@ -200,7 +200,11 @@ final class SocketPatch {
     method.visitCode();
     if (!isStatic) {
       method.visitMethodInsn(
-          Opcodes.INVOKESTATIC, SOCKETS, "kernel", "()L" + KERNEL + ";", /* isInterface= */ false);
+          Opcodes.INVOKESTATIC,
+          SOCKET_HOOKS_CLASS,
+          "kernel",
+          "()L" + KERNEL + ";",
+          /* isInterface= */ false);
     }
     int variable = firstParameterSlot;
     Type[] parameterTypes = Type.getArgumentTypes(target);
@@ -214,7 +218,7 @@ final class SocketPatch {
     }
     method.visitMethodInsn(
         isStatic ? Opcodes.INVOKESTATIC : Opcodes.INVOKEINTERFACE,
-        isStatic ? SOCKETS : KERNEL,
+        isStatic ? SOCKET_HOOKS_CLASS : KERNEL,
         replacement,
         Type.getMethodDescriptor(target),
         !isStatic);
@@ -256,9 +260,9 @@ final class SocketPatch {
       this.changed = changed;
     }
 
-    private void call(String name, String descriptor) {
+    private void emitHookCall(String name, String descriptor) {
       changed.set(true);
-      super.visitMethodInsn(Opcodes.INVOKESTATIC, SOCKETS, name, descriptor, false);
+      super.visitMethodInsn(Opcodes.INVOKESTATIC, SOCKET_HOOKS_CLASS, name, descriptor, false);
     }
 
     @Override
@@ -266,9 +270,9 @@ final class SocketPatch {
       if (!DEFAULT_GROUP.equals(owner + "." + name)) {
         super.visitFieldInsn(opcode, owner, name, descriptor);
       } else if (opcode == Opcodes.PUTSTATIC) {
-        call("setDefaultGroup", "(Ljava/lang/Object;)V");
+        emitHookCall("setDefaultGroup", "(Ljava/lang/Object;)V");
       } else {
-        call("defaultGroup", "()Ljava/lang/Object;");
+        emitHookCall("defaultGroup", "()Ljava/lang/Object;");
         super.visitTypeInsn(Opcodes.CHECKCAST, Type.getType(descriptor).getInternalName());
       }
     }
@@ -277,9 +281,9 @@ final class SocketPatch {
     public void visitMethodInsn(
         int opcode, String owner, String name, String descriptor, boolean isInterface) {
       if (owner.equals("java/lang/Thread") && name.equals("isVirtual")) {
-        call(name, "(L" + owner + ";)Z");
+        emitHookCall(name, "(L" + owner + ";)Z");
       } else if (owner.equals(POLLER) && opcode == Opcodes.INVOKESTATIC) {
-        call(name, descriptor);
+        emitHookCall(name, descriptor);
       } else {
         super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
       }

@@ -50,16 +50,16 @@ record ThreadSnapshot(
     Thread.State state = thread.getState();
     try {
       Class<?> type = Class.forName(JDK_SNAPSHOT);
-      Object dump = method(type, "of", Thread.class).invoke(null, virtual);
+      Object dump = accessibleMethod(type, "of", Thread.class).invoke(null, virtual);
       List<StackTraceElement> stack =
-          List.of((StackTraceElement[]) method(type, "stackTrace").invoke(dump));
+          List.of((StackTraceElement[]) accessibleMethod(type, "stackTrace").invoke(dump));
       int first = 0; // The frames of this inspection are not the program's.
       for (int depth = 0; depth < stack.size(); depth++) {
         if (stack.get(depth).getClassName().equals(Threads.class.getName())) {
           first = depth + 1;
         }
       }
-      Method ownedAt = method(type, "ownedMonitorsAt", int.class);
+      Method ownedAt = accessibleMethod(type, "ownedMonitorsAt", int.class);
       List<OwnedMonitor> monitors = new ArrayList<>();
       for (int depth = first; depth < stack.size(); depth++) {
         for (Object monitor : ((Stream<?>) ownedAt.invoke(dump, depth)).toList()) {
@@ -70,9 +70,9 @@ record ThreadSnapshot(
       }
       Object parkedOn = state == Thread.State.RUNNABLE ? null : LockSupport.getBlocker(virtual);
       Object lock =
-          switch ((Thread.State) method(type, "threadState").invoke(dump)) {
-            case BLOCKED -> method(type, "blockedOn").invoke(dump);
-            case WAITING, TIMED_WAITING -> method(type, "waitingOn").invoke(dump);
+          switch ((Thread.State) accessibleMethod(type, "threadState").invoke(dump)) {
+            case BLOCKED -> accessibleMethod(type, "blockedOn").invoke(dump);
+            case WAITING, TIMED_WAITING -> accessibleMethod(type, "waitingOn").invoke(dump);
             case NEW, RUNNABLE, TERMINATED -> null;
           };
       monitors.removeIf(monitor -> monitor.object == lock); // Object.wait has released it.
@@ -88,7 +88,7 @@ record ThreadSnapshot(
     }
   }
 
-  private static Method method(Class<?> type, String name, Class<?>... parameters)
+  private static Method accessibleMethod(Class<?> type, String name, Class<?>... parameters)
       throws NoSuchMethodException {
     Jdk.openPackage(type.getModule(), type.getPackageName());
     Method method = type.getDeclaredMethod(name, parameters);
@@ -106,10 +106,10 @@ record ThreadSnapshot(
 
   /** Returns the thread among {@code all} that owns {@link #lock}, or null if none does. */
   @Nullable ThreadSnapshot lockOwner(List<ThreadSnapshot> all) {
-    return all.stream().filter(other -> other.owns(this)).findFirst().orElse(null);
+    return all.stream().filter(other -> other.ownsLockAwaitedBy(this)).findFirst().orElse(null);
   }
 
-  private boolean owns(ThreadSnapshot waiter) {
+  private boolean ownsLockAwaitedBy(ThreadSnapshot waiter) {
     if (!waiter.isParked) {
       return monitors.stream().anyMatch(monitor -> monitor.object == waiter.lock);
     }
@@ -133,7 +133,7 @@ record ThreadSnapshot(
     List<Object> synchronizers = new ArrayList<>();
     for (ThreadSnapshot waiter : all) {
       boolean isNew = synchronizers.stream().noneMatch(known -> known == waiter.lock);
-      if (withSynchronizers && isNew && waiter.isParked && owns(waiter)) {
+      if (withSynchronizers && isNew && waiter.isParked && ownsLockAwaitedBy(waiter)) {
         synchronizers.add(Objects.requireNonNull(waiter.lock));
       }
     }
@@ -157,7 +157,7 @@ record ThreadSnapshot(
       constructor.setAccessible(true);
       return constructor.newInstance(
           thread,
-          stateFlags(),
+          jvmtiStateFlags(),
           lock,
           owner == null ? null : owner.thread,
           0L,
@@ -173,7 +173,7 @@ record ThreadSnapshot(
     }
   }
 
-  private int stateFlags() {
+  private int jvmtiStateFlags() {
     return switch (state) {
       case BLOCKED -> BLOCKED_ON_MONITOR_ENTER;
       case WAITING -> WAITING_INDEFINITELY;

@@ -40,12 +40,12 @@ final class HostCheck {
           "Use --cluster process or --cluster docker on this machine.");
     }
     if (confinement == null) {
-      confinement = choose();
+      confinement = firstWorkingConfinement();
     }
     return confinement;
   }
 
-  private static Confinement choose() throws EnvironmentException {
+  private static Confinement firstWorkingConfinement() throws EnvironmentException {
     IOException namespaces = tryConfinement(Confinement.NAMESPACES);
     if (namespaces == null) {
       return Confinement.NAMESPACES;
@@ -75,7 +75,7 @@ final class HostCheck {
     try (TracerThread tracer = new TracerThread(() -> 0)) {
       tracer.run(() -> {
         try {
-          runTrue(candidate);
+          runBinTrueConfined(candidate);
         } catch (IOException e) {
           throw new UncheckedIOException(e);
         }
@@ -86,7 +86,7 @@ final class HostCheck {
     }
   }
 
-  private static void runTrue(Confinement candidate) throws IOException {
+  private static void runBinTrueConfined(Confinement candidate) throws IOException {
     Path shmDirectory = Path.of("/dev/shm"); // Runs use it too, so /tmp need not be writable.
     Path scratch =
         Files.isWritable(shmDirectory)

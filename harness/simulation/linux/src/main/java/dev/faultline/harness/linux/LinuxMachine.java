@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LinuxMachine implements NodeMachine {
 
-  /** Supplies the world that all machines share, creating it on first use. */
+  /** Supplies the simulated kernel that all machines share, creating it on first use. */
   interface SimulationSupplier {
     SimulatedKernel simulation() throws IOException;
   }
@@ -46,7 +46,7 @@ final class LinuxMachine implements NodeMachine {
   private final Setup setup;
   private final SimulationContext context;
   private final LoopbackNetwork network;
-  private final int slot;
+  private final int sharedPageSlot;
   private final ViewFactory viewFactory;
   private final SimulationSupplier simulationSupplier;
   private final Set<String> knownProbes;
@@ -54,25 +54,25 @@ final class LinuxMachine implements NodeMachine {
   private final LinuxDisk disk;
   private ProgramInvocation program;
   private FileSystemView view;
-  private int incarnations;
+  private int incarnationCount;
   private @Nullable LinuxNode node;
-  private @Nullable String missed;
+  private @Nullable String unsupportedFeature;
   private @Nullable CallSites sites;
 
   /**
    * Creates a machine whose program has not started.
    *
-   * @param slot its slot in the {@link SharedPage}
-   * @param incarnations how many times a program has already been started under this name
-   * @param knownProbes the start-up refusals that those programs survived, to which this machine
-   *     adds
+   * @param sharedPageSlot its slot in the {@link SharedPage}
+   * @param incarnationCount how many times a program has already been started under this name
+   * @param knownProbes the unsupported features that those programs requested at start-up and ran
+   *     without; this machine adds to the set
    */
   LinuxMachine(
       Setup setup,
       SimulationContext context,
       LoopbackNetwork network,
-      int slot,
-      int incarnations,
+      int sharedPageSlot,
+      int incarnationCount,
       ProgramInvocation program,
       ViewFactory viewFactory,
       Set<String> knownProbes,
@@ -81,8 +81,8 @@ final class LinuxMachine implements NodeMachine {
     this.setup = setup;
     this.context = context;
     this.network = network;
-    this.slot = slot;
-    this.incarnations = incarnations;
+    this.sharedPageSlot = sharedPageSlot;
+    this.incarnationCount = incarnationCount;
     this.program = program;
     this.viewFactory = viewFactory;
     this.view = viewFactory.of(program);
@@ -113,12 +113,12 @@ final class LinuxMachine implements NodeMachine {
   @Override
   public void start() throws IOException {
     SimulatedKernel simulation = simulationSupplier.simulation();
-    incarnations++;
-    int incarnation = incarnations;
+    incarnationCount++;
+    int incarnation = incarnationCount;
     LinuxNode started =
         new LinuxNode(
             setup.node(),
-            slot,
+            sharedPageSlot,
             incarnation,
             clock,
             context.seed().fork("chance of " + setup.node() + ", life " + incarnation).random(),
@@ -130,11 +130,11 @@ final class LinuxMachine implements NodeMachine {
             view,
             context.scheduler()::nowNanos,
             setup.log(),
-            status -> context.scheduler().post(() -> exited(incarnation, status)));
+            status -> context.scheduler().post(() -> reportExit(incarnation, status)));
     started.refusals().addKnownProbes(knownProbes);
     started.reportCallsTo(sites);
     node = started;
-    missed = null;
+    unsupportedFeature = null;
     disk.onProgramStart();
     ProgramInvocation portable = PortableInvocation.of(program, view);
     try {
@@ -155,10 +155,10 @@ final class LinuxMachine implements NodeMachine {
   /**
    * Reports a program's exit code, as a shell would, unless it has been killed or restarted since.
    */
-  private void exited(int incarnation, int status) {
-    if (node != null && incarnation == incarnations) {
-      int signal = status & 0x7f;
-      setup.onExit().accept(signal == 0 ? status >> Byte.SIZE & 0xff : 128 + signal);
+  private void reportExit(int incarnation, int waitStatus) {
+    if (node != null && incarnation == incarnationCount) {
+      int signal = waitStatus & 0x7f;
+      setup.onExit().accept(signal == 0 ? waitStatus >> Byte.SIZE & 0xff : 128 + signal);
     }
   }
 
@@ -169,9 +169,9 @@ final class LinuxMachine implements NodeMachine {
       node = null;
       SimulatedKernel simulation = simulationSupplier.simulation();
       simulation.onTracerThread(() -> simulation.lifecycle().killAll(last));
-      onProgramExit();
-      missed = last.refusals().possibleExitCause();
-      last.nondeterminism()
+      applyPendingPowerLoss();
+      unsupportedFeature = last.refusals().possibleExitCause();
+      last.nondeterminismReasons()
           .forEach(reason -> context.events().mayNotReproduce(setup.node() + ": " + reason));
       last.ignoredFeatures().forEach(context.events()::featureIgnored);
       last.hostFiles().forEach(context.events()::usedHostFile);
@@ -215,7 +215,7 @@ final class LinuxMachine implements NodeMachine {
     view.directories().losePower();
   }
 
-  private void onProgramExit() throws IOException {
+  private void applyPendingPowerLoss() throws IOException {
     if (disk.onProgramExit()) {
       view.directories().losePower();
     }
@@ -270,7 +270,7 @@ final class LinuxMachine implements NodeMachine {
     disk.setFaults(state);
     if (node == null) { // The kill may come before the planned power loss.
       try {
-        onProgramExit();
+        applyPendingPowerLoss();
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -289,6 +289,6 @@ final class LinuxMachine implements NodeMachine {
 
   @Override
   public @Nullable String unsupportedFeature() {
-    return missed;
+    return unsupportedFeature;
   }
 }

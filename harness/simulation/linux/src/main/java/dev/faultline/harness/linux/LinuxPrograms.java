@@ -56,8 +56,14 @@ public final class LinuxPrograms implements NodePrograms {
     private boolean keepsRealPaths;
     private final List<LinuxMachine> machines = new ArrayList<>();
     private final Map<String, PrivateDirectories> directories = new LinkedHashMap<>();
+
+    /**
+     * By node name, the unsupported features that its programs requested at start-up and ran
+     * without.
+     */
     private final Map<String, Set<String>> knownProbes = new LinkedHashMap<>();
-    private final List<String> names = new ArrayList<>();
+
+    private final List<String> nodeNamesBySlot = new ArrayList<>();
 
     LinuxMachines(SimulationContext context, LoopbackNetwork network) {
       this.context = context;
@@ -66,11 +72,12 @@ public final class LinuxPrograms implements NodePrograms {
 
     @Override
     public NodeMachine machine(NodeMachine.Setup setup) throws EnvironmentException, IOException {
-      if (!names.contains(setup.node())) { // A replacement node reuses its predecessor's slot.
-        names.add(setup.node());
+      if (!nodeNamesBySlot.contains(
+          setup.node())) { // A replacement node reuses its predecessor's slot.
+        nodeNamesBySlot.add(setup.node());
       }
       createDirectories(setup);
-      return machine(setup, names.indexOf(setup.node()), 0);
+      return machine(setup, nodeNamesBySlot.indexOf(setup.node()), 0);
     }
 
     @Override
@@ -143,7 +150,8 @@ public final class LinuxPrograms implements NodePrograms {
     }
 
     /**
-     * Returns the world. It is created when the first program starts, because it starts threads.
+     * Returns the simulated kernel. It is created when the first program starts, because it starts
+     * threads.
      */
     private SimulatedKernel simulation(Path folder) throws IOException {
       SimulatedKernel current = simulation;

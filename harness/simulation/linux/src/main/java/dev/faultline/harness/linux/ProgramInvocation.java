@@ -33,7 +33,7 @@ record ProgramInvocation(List<String> command, List<String> environment) {
    * @throws EnvironmentException if the executable is not found
    */
   static ProgramInvocation of(Launch launch) throws EnvironmentException {
-    Path file = find(launch.words().getFirst());
+    Path file = findExecutable(launch.words().getFirst());
     List<String> command = new ArrayList<>(launch.words());
     command.set(0, file.toString());
     Map<String, String> environment = new LinkedHashMap<>();
@@ -104,7 +104,7 @@ record ProgramInvocation(List<String> command, List<String> environment) {
         .toList();
   }
 
-  private static Path find(String name) throws EnvironmentException {
+  private static Path findExecutable(String name) throws EnvironmentException {
     if (name.contains("/")) {
       Path file = Path.of(name).toAbsolutePath().normalize();
       if (Files.isExecutable(file) && !Files.isDirectory(file)) {

@@ -25,7 +25,7 @@
  * needs more of either kind.
  *
  * <p>Programs see <em>virtual</em> process and thread ids, which are the same in every run of a
- * seed. The kernel's ids are called <em>host</em> ids. <em>World time</em> is the scheduler's
+ * seed. The kernel's ids are called <em>host</em> ids. <em>Simulation time</em> is the scheduler's
  * virtual time in nanoseconds, from which each node derives its own clocks.
  *
  * <h2>Confinement</h2>

@@ -67,7 +67,7 @@ final class BundledNarrator implements Narrator {
           sentNanos.put(sent.message(), sent.nanos());
         }
       }
-      case IncarnationEvent.FailedOnMessage received -> onLastMessage(received);
+      case IncarnationEvent.FailedOnMessage received -> onFailedOnMessage(received);
       case NodeEvent.Failed failed -> {
         hasFailure = true;
         events.add(failed);
@@ -80,7 +80,7 @@ final class BundledNarrator implements Narrator {
    * Inserts a received message before the events that it caused, since it is reported only after
    * them.
    */
-  private void onLastMessage(IncarnationEvent.FailedOnMessage received) {
+  private void onFailedOnMessage(IncarnationEvent.FailedOnMessage received) {
     int first = events.size();
     while (first > 0
         && events.get(first - 1).nanos() == received.nanos()
@@ -164,7 +164,7 @@ final class BundledNarrator implements Narrator {
         .map(IncarnationEvent.Applied::entry)
         .filter(subject::includes)
         .max(Comparator.comparingLong(LogEntry::index))
-        .filter(entry -> entry.index() > appliedIndex(node, servedNanos))
+        .filter(entry -> entry.index() > appliedIndexAt(node, servedNanos))
         .ifPresent(entry ->
             reasons.add(
                 "has not applied "
@@ -206,10 +206,10 @@ final class BundledNarrator implements Narrator {
         .map(IncarnationEvent.Applied::entry)
         .forEach(entry -> applied.put(entry.index(), entry));
     String queuePrefix = queueKey.substring(0, queueKey.lastIndexOf('/') + 1);
-    long indexAtInvocation = appliedIndex(node, invokedNanos);
+    long indexAtInvocation = appliedIndexAt(node, invokedNanos);
     Map<String, Long> waiting = new LinkedHashMap<>(); // Entry index by key, oldest first.
     Set<String> ended = new HashSet<>();
-    for (LogEntry entry : applied.headMap(appliedIndex(node, completedNanos) + 1).values()) {
+    for (LogEntry entry : applied.headMap(appliedIndexAt(node, completedNanos) + 1).values()) {
       String key = Objects.requireNonNullElse(entry.key(), "");
       if (entry.value() == null && !key.isEmpty()) {
         ended.add(key);
@@ -250,7 +250,7 @@ final class BundledNarrator implements Narrator {
         .map(kind::cast);
   }
 
-  private long appliedIndex(String node, long nanos) {
+  private long appliedIndexAt(String node, long nanos) {
     long index = 0;
     for (NodeEvent event : events) {
       if (event.nanos() <= nanos && event.node().equals(node)) {

@@ -65,7 +65,9 @@ abstract class BundledServer extends EtcdServer {
   /** Makes a node exit when the harness does. */
   private static final String EXIT_WITH_STDIN = "--exit-with-stdin";
 
-  /** See the server's {@code Main}. */
+  /**
+   * The exit code with which the server reports a failure of its environment. See its {@code Main}.
+   */
   private static final int EXIT_NOT_READY = 4;
 
   private static final List<String> JVM_FLAGS =
@@ -171,7 +173,7 @@ abstract class BundledServer extends EtcdServer {
       command.add(SETTABLE_CLOCK);
       command.add(NO_STRICT_RECONFIG_CHECK);
     }
-    command.addAll(arguments(node, options));
+    command.addAll(serverArguments(node, options));
     command.add(EXIT_WITH_STDIN);
     return Launch.of(command);
   }
@@ -227,7 +229,7 @@ abstract class BundledServer extends EtcdServer {
     if (options.image().isEmpty()) {
       argv.add(SETTABLE_CLOCK);
     }
-    argv.addAll(arguments(node, options));
+    argv.addAll(serverArguments(node, options));
     return Launch.of(argv);
   }
 
@@ -236,14 +238,14 @@ abstract class BundledServer extends EtcdServer {
     return protocol == ServerProtocol.RAFT;
   }
 
-  private List<String> arguments(NodeAddresses node, SystemOptions options) {
+  private List<String> serverArguments(NodeAddresses node, SystemOptions options) {
     List<String> argv = new ArrayList<>();
     addOption(argv, "--name", node.node());
     addOption(argv, "--data-dir", node.dataDirectory());
     addOption(argv, "--listen-client", NodeAddresses.text(node.client()));
     addOption(argv, "--listen-peer", NodeAddresses.text(node.peer()));
     addOption(argv, "--listen-metrics", NodeAddresses.text(node.metrics()));
-    addOption(argv, "--initial-cluster", initialCluster(node.peers()));
+    addOption(argv, "--initial-cluster", formatInitialCluster(node.peers()));
     if (!node.joins().isEmpty()) {
       addOption(argv, "--initial-cluster-state", "existing");
     }
@@ -288,7 +290,7 @@ abstract class BundledServer extends EtcdServer {
     return BlockingProbe.ask(() -> PeerProbe.ping(address, payloadBytes, timeout, tls()));
   }
 
-  private static String initialCluster(Map<String, InetSocketAddress> peers) {
+  private static String formatInitialCluster(Map<String, InetSocketAddress> peers) {
     return peers.entrySet().stream()
         .map(peer -> peer.getKey() + "=" + NodeAddresses.text(peer.getValue()))
         .collect(Collectors.joining(","));

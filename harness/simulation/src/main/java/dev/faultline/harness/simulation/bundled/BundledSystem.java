@@ -171,7 +171,7 @@ class BundledSystem extends BundledServer implements SimulatedSystem {
     return changesMembers()
         ? Optional.of(
             new EtcdMembership(
-                SimulatedServer.caller(connections, timeout),
+                SimulatedServer.membershipCaller(connections, timeout),
                 SimulatedServer.peerUrls(connections.keySet())))
         : Optional.empty();
   }
@@ -184,7 +184,7 @@ class BundledSystem extends BundledServer implements SimulatedSystem {
     return changesMembers()
         ? Optional.of(
             EtcdMembership.forConcurrentOperator(
-                SimulatedServer.caller(connections, timeout),
+                SimulatedServer.membershipCaller(connections, timeout),
                 SimulatedServer.peerUrls(nodes),
                 learners))
         : Optional.empty();

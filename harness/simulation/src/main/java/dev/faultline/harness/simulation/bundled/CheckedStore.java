@@ -57,7 +57,7 @@ final class CheckedStore implements StateMachine<CommandResult> {
   private final IncarnationObserver observer;
   private final StoreComparator comparator;
   private long appliedIndex;
-  private long nextCheckNanos = Long.MIN_VALUE;
+  private long nextLeaseCheckNanos = Long.MIN_VALUE;
 
   /**
    * The number of entries after which a snapshot is due, provided that they are as large as the
@@ -71,7 +71,7 @@ final class CheckedStore implements StateMachine<CommandResult> {
    */
   private boolean wasRestored;
 
-  private long snapshotIndex;
+  private long restoredSnapshotIndex;
 
   /** For each lease, the index of the last applied entry that renewed it. */
   private final Map<Long, Long> renewals = new HashMap<>(); // Never iterated.
@@ -84,7 +84,7 @@ final class CheckedStore implements StateMachine<CommandResult> {
    */
   private final Set<BooleanSupplier> watchChecks = new LinkedHashSet<>();
 
-  private long watchedRevision;
+  private long revisionAtLastWatchCheck;
 
   CheckedStore(
       KvStateMachine store,
@@ -93,7 +93,7 @@ final class CheckedStore implements StateMachine<CommandResult> {
       long snapshotCount) {
     this.snapshotCount = snapshotCount;
     this.store = store;
-    this.watchedRevision = store.snapshot().revision();
+    this.revisionAtLastWatchCheck = store.snapshot().revision();
     this.machine = machine;
     this.observer = observer;
     this.comparator = machine.shared(StoreComparator.class, StoreComparator::new);
@@ -104,7 +104,7 @@ final class CheckedStore implements StateMachine<CommandResult> {
     bytesUntilSnapshot -= command.length;
     machine.hold(
         ServerInvariant.STATE_MACHINE_SAFETY,
-        entry(index),
+        entrySubject(index),
         new AppliedEntry(term, UnsafeByteOperations.unsafeWrap(command)));
     CommandResult result;
     try {
@@ -145,7 +145,7 @@ final class CheckedStore implements StateMachine<CommandResult> {
   public void skip(long index, long term) {
     machine.hold(
         ServerInvariant.STATE_MACHINE_SAFETY,
-        entry(index),
+        entrySubject(index),
         new AppliedEntry(term, ByteString.EMPTY));
     store.skip(index, term);
     compareIfDue(index);
@@ -171,7 +171,7 @@ final class CheckedStore implements StateMachine<CommandResult> {
     store.restore(index, contents);
     appliedIndex = index;
     wasRestored = true;
-    snapshotIndex = index;
+    restoredSnapshotIndex = index;
     renewals.clear();
     bytesUntilSnapshot = 0;
     contents.forEach(block -> bytesUntilSnapshot += block.length);
@@ -186,7 +186,7 @@ final class CheckedStore implements StateMachine<CommandResult> {
     private final Set<Long> indexes = new HashSet<>(); // Never iterated.
   }
 
-  private static IncarnationObserver.NumberedSubject entry(long index) {
+  private static IncarnationObserver.NumberedSubject entrySubject(long index) {
     return new IncarnationObserver.NumberedSubject("entry", index);
   }
 
@@ -213,12 +213,14 @@ final class CheckedStore implements StateMachine<CommandResult> {
    */
   @Override
   public List<byte[]> dueCommands(long nowNanos, Supplier<ConsensusStatus> status) {
-    if (wasRestored && bytesUntilSnapshot < 0 && appliedIndex - snapshotIndex > 2 * snapshotCount) {
+    if (wasRestored
+        && bytesUntilSnapshot < 0
+        && appliedIndex - restoredSnapshotIndex > 2 * snapshotCount) {
       throw new InvariantViolationException(
           ServerInvariant.REGULAR_SNAPSHOTS,
           "%s has a snapshot up to entry %d and has applied entry %d, without taking a new snapshot"
-              .formatted(machine.node(), snapshotIndex, appliedIndex),
-          About.NOTHING.withNodes(machine.node()).withEntries(snapshotIndex, appliedIndex));
+              .formatted(machine.node(), restoredSnapshotIndex, appliedIndex),
+          About.NOTHING.withNodes(machine.node()).withEntries(restoredSnapshotIndex, appliedIndex));
     }
     checkWatchersNotified();
     List<byte[]> due = store.dueCommands(nowNanos, status);
@@ -226,11 +228,11 @@ final class CheckedStore implements StateMachine<CommandResult> {
       if (Command.decode(command) instanceof Command.LeaseExpiry(long lease, long unused)) {
         observer.emit(
             (nanos, self) -> new IncarnationEvent.ProposedLeaseExpiry(nanos, self, lease));
-        nextCheckNanos = nowNanos + LEASE_CHECK_INTERVAL_NANOS;
+        nextLeaseCheckNanos = nowNanos + LEASE_CHECK_INTERVAL_NANOS;
       }
     }
-    if (nowNanos >= nextCheckNanos) {
-      nextCheckNanos = nowNanos + LEASE_CHECK_INTERVAL_NANOS;
+    if (nowNanos >= nextLeaseCheckNanos) {
+      nextLeaseCheckNanos = nowNanos + LEASE_CHECK_INTERVAL_NANOS;
       Map.Entry<Long, Long> shortestLease = store.nextExpiringLease().orElse(null);
       if (shortestLease != null
           && shortestLease.getValue() < 0
@@ -263,16 +265,16 @@ final class CheckedStore implements StateMachine<CommandResult> {
    * miss, because the next change repairs it, and under load that follows immediately.
    */
   private void checkWatchersNotified() {
-    long before = watchedRevision;
-    watchedRevision = store.snapshot().revision();
-    if (watchedRevision != before
+    long before = revisionAtLastWatchCheck;
+    revisionAtLastWatchCheck = store.snapshot().revision();
+    if (revisionAtLastWatchCheck != before
         && !watchChecks.isEmpty()
         && List.copyOf(watchChecks).stream().anyMatch(BooleanSupplier::getAsBoolean)) {
       throw new InvariantViolationException(
           ServerInvariant.WATCHERS_ARE_TOLD,
           ("%s advanced from revision %d to revision %d with entry %d, and did not notify a waiting"
                   + " watcher")
-              .formatted(machine.node(), before, watchedRevision, appliedIndex),
+              .formatted(machine.node(), before, revisionAtLastWatchCheck, appliedIndex),
           About.NOTHING.withNodes(machine.node()));
     }
   }

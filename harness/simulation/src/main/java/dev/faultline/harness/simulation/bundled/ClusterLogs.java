@@ -20,10 +20,10 @@ final class ClusterLogs {
 
   private record LogPosition(long index, long term) {}
 
-  private record Acknowledgement(long index, long hash) {}
+  private record Acknowledgement(long index, long prefixHash) {}
 
   private final Map<String, RaftLogModel> logsByNode = new TreeMap<>();
-  private final Map<LogPosition, Long> hashes = new HashMap<>(); // Never iterated.
+  private final Map<LogPosition, Long> prefixHashesByPosition = new HashMap<>(); // Never iterated.
 
   /**
    * The hash most recently logged at each index, or 0. It is a fast path, since the next node
@@ -49,11 +49,11 @@ final class ClusterLogs {
 
   /**
    * Registers the log of a new incarnation of {@code node}. Returns the previous incarnation's log,
-   * or {@code copy} if there is none.
+   * or {@code newLog} if there is none.
    */
-  RaftLogModel register(String node, RaftLogModel copy) {
-    RaftLogModel before = logsByNode.put(node, copy);
-    return before == null ? copy : before;
+  RaftLogModel register(String node, RaftLogModel newLog) {
+    RaftLogModel before = logsByNode.put(node, newLog);
+    return before == null ? newLog : before;
   }
 
   /**
@@ -74,17 +74,17 @@ final class ClusterLogs {
   }
 
   /** Records an entry that {@code node} has appended, and checks the Log Matching property. */
-  void recordAppend(String node, long index, long term, long hash) {
+  void recordAppend(String node, long index, long term, long prefixHash) {
     int offset = (int) index;
     if (offset >= latestHashes.length) {
       latestHashes = Arrays.copyOf(latestHashes, 2 * offset);
     }
-    if (latestHashes[offset] == hash) {
+    if (latestHashes[offset] == prefixHash) {
       return;
     }
-    latestHashes[offset] = hash;
-    Long known = hashes.putIfAbsent(new LogPosition(index, term), hash);
-    if (known != null && known != hash) {
+    latestHashes[offset] = prefixHash;
+    Long known = prefixHashesByPosition.putIfAbsent(new LogPosition(index, term), prefixHash);
+    if (known != null && known != prefixHash) {
       throw new InvariantViolationException(
           ServerInvariant.LOG_MATCHING,
           "%s has entry %d of term %d, and the entries before it differ from another node's"
@@ -114,7 +114,7 @@ final class ClusterLogs {
         .headMap(term)
         .forEach((earlierTerm, acknowledgement) -> {
           if (log.lastIndex() < acknowledgement.index()
-              || log.hash(acknowledgement.index()) != acknowledgement.hash()) {
+              || log.hash(acknowledgement.index()) != acknowledgement.prefixHash()) {
             throw new InvariantViolationException(
                 ServerInvariant.ANSWERED_WRITES_STAY,
                 "%s leads term %d without entry %d, which was acknowledged to a client in term %d"

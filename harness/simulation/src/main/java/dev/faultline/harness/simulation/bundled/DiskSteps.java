@@ -11,7 +11,7 @@ import java.util.Queue;
 /** Produces the story steps about the log files that a node creates and deletes. */
 final class DiskSteps {
 
-  private static final int MAX_NEW_FILES = 2;
+  private static final int MAX_NEW_FILE_STEPS = 2;
 
   private final LogSubject subject;
   private final StepSink sink;
@@ -22,9 +22,9 @@ final class DiskSteps {
   /** The file that each node was writing to when it cast the vote involved in the finding. */
   private final Map<String, String> voteFiles = new HashMap<>();
 
-  private final Queue<NewFiles> newFiles = EvictingQueue.create(MAX_NEW_FILES);
+  private final Queue<NewFiles> recentNewFiles = EvictingQueue.create(MAX_NEW_FILE_STEPS);
 
-  private record NewFiles(IncarnationEvent.Synced synced, List<String> names) {}
+  private record NewFiles(IncarnationEvent.Synced onSynced, List<String> names) {}
 
   DiskSteps(LogSubject subject, StepSink sink) {
     this.subject = subject;
@@ -43,7 +43,7 @@ final class DiskSteps {
    * Tracks the files that a sync created or deleted. If the finding is about data missing from a
    * node's disk, it matters which file held that data.
    */
-  void synced(IncarnationEvent.Synced synced) {
+  void onSynced(IncarnationEvent.Synced synced) {
     List<String> before = files.put(synced.node(), synced.files());
     if (before == null
         || !subject.about().nodes().contains(synced.node())
@@ -56,7 +56,7 @@ final class DiskSteps {
     }
     List<String> created = synced.files().stream().filter(name -> !before.contains(name)).toList();
     if (!created.isEmpty()) {
-      newFiles.add(new NewFiles(synced, created));
+      recentNewFiles.add(new NewFiles(synced, created));
     }
     String voteFile = voteFiles.get(synced.node());
     if (voteFile != null && !synced.files().contains(voteFile)) {
@@ -72,9 +72,11 @@ final class DiskSteps {
 
   /** Adds steps for the last files that were created before a node failed. */
   void addNewFiles() {
-    for (NewFiles created = newFiles.poll(); created != null; created = newFiles.poll()) {
+    for (NewFiles created = recentNewFiles.poll();
+        created != null;
+        created = recentNewFiles.poll()) {
       sink.addStep(
-          created.synced(),
+          created.onSynced(),
           Importance.TURNING_POINT,
           "continues in a new file, " + String.join(" and ", created.names()));
     }

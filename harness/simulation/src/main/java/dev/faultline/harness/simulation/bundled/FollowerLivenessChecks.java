@@ -25,12 +25,10 @@ final class FollowerLivenessChecks {
   private final String node;
   private final ClusterLogs cluster;
 
-  /**
-   * The sequence number of the write that persists the current term and vote and, below, that of
-   * the last completed write.
-   */
+  /** The sequence number of the write that persists the current term and vote. */
   private long stateSequence;
 
+  /** The sequence number of the last completed write. */
   private long persistedSequence;
 
   /** The term and number of the latest heartbeat round that the node has answered. */
@@ -99,6 +97,7 @@ final class FollowerLivenessChecks {
     }
   }
 
+  /** Returns whether the step sends an append response to {@code leader}. */
   private static boolean checkResponded(Step step, NodeId leader) {
     return step.effects().stream()
         .anyMatch(effect ->

@@ -79,12 +79,14 @@ abstract class IncarnationObserver implements HostedNode.Host {
   final boolean hasNewDisk;
 
   private final ClusterWorkStats.Counters counters;
-  private boolean hasSynced;
+
+  /** Whether the node has synced a file since the last call of {@code whenDurable}. */
+  private boolean hasPendingFileSync;
 
   IncarnationObserver(SimulatedMachine machine) {
     this.machine = machine;
     this.node = machine.node();
-    this.hasNewDisk = machine.joins() && files().isEmpty();
+    this.hasNewDisk = machine.joins() && diskFileNames().isEmpty();
     this.counters = machine.shared(ClusterWorkStats.Counters.class, ClusterWorkStats.Counters::new);
   }
 
@@ -133,7 +135,7 @@ abstract class IncarnationObserver implements HostedNode.Host {
   }
 
   final void onFileSync() {
-    hasSynced = true;
+    hasPendingFileSync = true;
     counters.recordSync();
   }
 
@@ -143,12 +145,12 @@ abstract class IncarnationObserver implements HostedNode.Host {
    */
   @Override
   public final void whenDurable(Runnable task) {
-    if (!hasSynced) {
+    if (!hasPendingFileSync) {
       machine.onceDurable(task);
       return;
     }
-    hasSynced = false;
-    emit((nanos, self) -> new IncarnationEvent.Synced(nanos, self, files()));
+    hasPendingFileSync = false;
+    emit((nanos, self) -> new IncarnationEvent.Synced(nanos, self, diskFileNames()));
     Runnable onSyncEnd = onSyncStart();
     machine.onceDurable(() -> {
       onSyncEnd.run();
@@ -156,7 +158,7 @@ abstract class IncarnationObserver implements HostedNode.Host {
     });
   }
 
-  private List<String> files() {
+  private List<String> diskFileNames() {
     try {
       return machine.disk().fileNames();
     } catch (IOException e) {
@@ -232,8 +234,8 @@ abstract class IncarnationObserver implements HostedNode.Host {
       return effects;
     }
 
-    private void onRoleChange(Role before) {
-      if (before == Role.FOLLOWER) {
+    private void onRoleChange(Role previousRole) {
+      if (previousRole == Role.FOLLOWER) {
         campaignStartNanos = machine.trueTimeNanos();
       }
       if (status.role() == Role.LEADER) {

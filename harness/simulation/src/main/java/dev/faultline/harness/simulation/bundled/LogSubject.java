@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  */
 record LogSubject(Finding finding, List<Integer> invocations, Set<String> writes) {
 
-  private static final String DELETED = "null";
+  private static final String DELETED_VALUE = "null";
 
   static LogSubject of(StorySubject subject) {
     History history = subject.history();
@@ -42,23 +42,29 @@ record LogSubject(Finding finding, List<Integer> invocations, Set<String> writes
       if (history.f(invocation).equals("txn")) {
         writes.addAll(writesOfTransaction(history.value(invocation)));
       } else if (history.value(invocation) instanceof Json.Obj(var members)) {
-        members.forEach((key, value) -> writes.add(write(key, text(value))));
+        members.forEach((key, value) -> writes.add(formatWrite(key, text(value))));
       } else if (!history.f(invocation).equals("read")) {
-        writes.add(write(String.valueOf(history.key(invocation)), written(history, invocation)));
+        writes.add(
+            formatWrite(
+                String.valueOf(history.key(invocation)), writtenValue(history, invocation)));
       }
     }
-    subject.finding().about().values().forEach((key, value) -> writes.add(write(key, text(value))));
+    subject
+        .finding()
+        .about()
+        .values()
+        .forEach((key, value) -> writes.add(formatWrite(key, text(value))));
     return new LogSubject(subject.finding(), subject.invocations(), writes);
   }
 
-  private static List<String> writesOfTransaction(Json operations) {
-    return operations instanceof Json.Array(List<Json> all)
+  private static List<String> writesOfTransaction(Json microOperations) {
+    return microOperations instanceof Json.Array(List<Json> all)
         ? all.stream()
             .flatMap(each ->
                 each instanceof Json.Array(List<Json> fields)
                         && fields.size() == 3
                         && !isRead(fields)
-                    ? Stream.of(write(text(fields.get(1)), text(fields.getLast())))
+                    ? Stream.of(formatWrite(text(fields.get(1)), text(fields.getLast())))
                     : null)
             .toList()
         : List.of();
@@ -106,13 +112,13 @@ record LogSubject(Finding finding, List<Integer> invocations, Set<String> writes
       return true;
     }
     if (value == null) {
-      return writes.contains(write(key, DELETED))
+      return writes.contains(formatWrite(key, DELETED_VALUE))
           || about().values().containsKey(key)
           || key.equals(finding.key());
     }
     // An append is logged as the whole comma-separated list, with the new element last.
-    return writes.contains(write(key, value))
-        || writes.contains(write(key, value.substring(value.lastIndexOf(',') + 1)));
+    return writes.contains(formatWrite(key, value))
+        || writes.contains(formatWrite(key, value.substring(value.lastIndexOf(',') + 1)));
   }
 
   /**
@@ -121,21 +127,21 @@ record LogSubject(Finding finding, List<Integer> invocations, Set<String> writes
    */
   private static Set<String> revocations(History history, int invocation) {
     Set<String> deletions = new LinkedHashSet<>();
-    deletions.add(write(history.key(invocation) + ".lock", DELETED));
+    deletions.add(formatWrite(history.key(invocation) + ".lock", DELETED_VALUE));
     if (completionMeta(history, invocation).get(LockOperation.LEASE)
         instanceof Json.Int(long lease)) {
-      deletions.add(write("lease " + lease, DELETED));
+      deletions.add(formatWrite("lease " + lease, DELETED_VALUE));
     }
     String queueKey = queueKey(history, invocation);
     if (queueKey != null) {
-      deletions.add(write(queueKey, DELETED));
-      deletions.add(write(lease(queueKey), DELETED));
+      deletions.add(formatWrite(queueKey, DELETED_VALUE));
+      deletions.add(formatWrite(lease(queueKey), DELETED_VALUE));
     }
     return deletions;
   }
 
   /** Returns the value that an operation writes; for a compare-and-set, the new value. */
-  private static String written(History history, int invocation) {
+  private static String writtenValue(History history, int invocation) {
     Json value = history.value(invocation);
     return text(
         value instanceof Json.Array(List<Json> pair) && pair.size() == 2 ? pair.getLast() : value);
@@ -154,7 +160,7 @@ record LogSubject(Finding finding, List<Integer> invocations, Set<String> writes
     };
   }
 
-  private static String write(String key, String value) {
+  private static String formatWrite(String key, String value) {
     return key + "=" + value;
   }
 }

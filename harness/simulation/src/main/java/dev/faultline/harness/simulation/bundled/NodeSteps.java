@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 abstract class NodeSteps {
 
   final LogSubject subject;
-  final DiskSteps disk;
-  private final SnapshotSteps snapshots;
-  private final MachineSteps machines = new MachineSteps(this::addStep);
+  final DiskSteps diskSteps;
+  private final SnapshotSteps snapshotSteps;
+  private final MachineSteps machineSteps = new MachineSteps(this::addStep);
   private final List<StoryStep> steps = new ArrayList<>();
 
   /** The events that invariant checkers cited as evidence of a violation. */
@@ -57,8 +57,8 @@ abstract class NodeSteps {
 
   NodeSteps(LogSubject subject) {
     this.subject = subject;
-    this.disk = new DiskSteps(subject, this::addStep);
-    this.snapshots = new SnapshotSteps(subject, this::addStep);
+    this.diskSteps = new DiskSteps(subject, this::addStep);
+    this.snapshotSteps = new SnapshotSteps(subject, this::addStep);
   }
 
   /**
@@ -89,8 +89,8 @@ abstract class NodeSteps {
   /** Processes a protocol-independent event. */
   final void processCommon(NodeEvent event) {
     switch (event) {
-      case NodeEvent.Started began -> onStarted(began);
-      case NodeEvent.Failed unused when markSeen("failure") -> disk.addNewFiles();
+      case NodeEvent.Started started -> addStepIfRestart(started);
+      case NodeEvent.Failed unused when markSeen("failure") -> diskSteps.addNewFiles();
       case IncarnationEvent.ApplyFailed failed -> {
         hasUnappliedEntry = true;
         addEssentialStep(failed, "cannot apply entry " + failed.index() + ": " + failed.command());
@@ -100,18 +100,18 @@ abstract class NodeSteps {
           addStep(end, Importance.TURNING_POINT, "proposes to expire lease " + end.lease());
       case IncarnationEvent.Recovered recovered -> recoveredStates.put(recovered.node(), recovered);
       case IncarnationEvent.Forwarded forwarded -> onForwarded(forwarded);
-      case IncarnationEvent.Synced synced -> disk.synced(synced);
-      default -> snapshots.process(event);
+      case IncarnationEvent.Synced synced -> diskSteps.onSynced(synced);
+      default -> snapshotSteps.process(event);
     }
-    machines.process(event);
+    machineSteps.process(event);
   }
 
-  private void onStarted(NodeEvent.Started began) {
-    IncarnationEvent.Recovered recovered = recoveredStates.get(began.node());
+  private void addStepIfRestart(NodeEvent.Started started) {
+    IncarnationEvent.Recovered recovered = recoveredStates.get(started.node());
     List<LogEntry> lostEntries = recovered == null ? List.of() : recovered.lostEntries();
     Long before =
-        recovered == null ? null : incarnations.put(began.node(), recovered.incarnation());
-    if (began.incarnation() > 1) {
+        recovered == null ? null : incarnations.put(started.node(), recovered.incarnation());
+    if (started.incarnation() > 1) {
       boolean reusesIncarnation =
           before != null && recovered != null && recovered.incarnation() <= before;
       long snapshot = recovered == null ? 0 : recovered.snapshotIndex();
@@ -120,11 +120,11 @@ abstract class NodeSteps {
               ? ", from its log: it has no snapshot"
               : "";
       addStep(
-          began,
+          started,
           reusesIncarnation || lostEntries.stream().anyMatch(subject::includes)
               ? Importance.ESSENTIAL
               : Importance.TURNING_POINT,
-          MachineSteps.describeRestart(began)
+          MachineSteps.describeRestart(started)
               + (snapshot == 0 ? withoutSnapshot : ", from its snapshot up to entry " + snapshot)
               + (reusesIncarnation ? ", and reuses incarnation number " + before : "")
               + (lostEntries.isEmpty()

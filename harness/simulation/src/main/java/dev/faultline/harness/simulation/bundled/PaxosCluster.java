@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PaxosCluster {
 
-  private record SlotBallot(long slot, long number) {}
+  private record SlotBallot(long slot, long proposalNumber) {}
 
   /**
    * Identifies a value by the number under which it was first proposed and by the client's
@@ -47,15 +47,15 @@ final class PaxosCluster {
     }
   }
 
-  private record Chosen(long number, Value value) {}
+  private record ChosenValue(long proposalNumber, Value value) {}
 
-  private final Map<SlotBallot, Set<String>> acceptors = new HashMap<>();
-  private final Map<Long, Chosen> chosen = new HashMap<>();
+  private final Map<SlotBallot, Set<String>> acceptorsBySlotBallot = new HashMap<>();
+  private final Map<Long, ChosenValue> chosenBySlot = new HashMap<>();
 
   /** The highest slot proposed under each proposal number. */
   private final Map<Long, Long> lastProposedSlot = new HashMap<>();
 
-  private final Map<String, Long> promised = new HashMap<>();
+  private final Map<String, Long> highestPromiseByNode = new HashMap<>();
 
   /**
    * For each proposal number, the message in which each node first promised it. A proposer's own
@@ -70,7 +70,7 @@ final class PaxosCluster {
    * Records that a node has sent {@code promise}, and so must accept nothing below {@code number}.
    */
   void recordPromise(long number, NodeEvent promise) {
-    promised.merge(promise.node(), number, Math::max);
+    highestPromiseByNode.merge(promise.node(), number, Math::max);
     promisesByNumber
         .computeIfAbsent(number, unused -> new TreeMap<>())
         .putIfAbsent(promise.node(), promise);
@@ -90,9 +90,9 @@ final class PaxosCluster {
    * Checks that a majority has promised {@code number}, under which {@code node} is sending accept
    * requests.
    */
-  void checkMajorityPromised(String node, long number, int majority) {
+  void checkMajorityPromised(String node, long number, int quorumSize) {
     Set<String> promisedBy = promisesByNumber.getOrDefault(number, new TreeMap<>()).keySet();
-    if (promisedBy.size() < majority) {
+    if (promisedBy.size() < quorumSize) {
       throw new InvariantViolationException(
           ServerInvariant.PROMISES_FIRST,
           "%s proposes under %d, which only %s has promised"
@@ -111,7 +111,7 @@ final class PaxosCluster {
    * is accepting.
    */
   void checkAccept(String node, long number) {
-    long highestPromised = promised.getOrDefault(node, 0L);
+    long highestPromised = highestPromiseByNode.getOrDefault(node, 0L);
     if (number < highestPromised) {
       throw new InvariantViolationException(
           ServerInvariant.PROMISE_KEPT,
@@ -126,9 +126,9 @@ final class PaxosCluster {
    * value nor skips a slot.
    */
   void recordProposal(String node, long number, Entry entry) {
-    Chosen existing = chosen.get(entry.index());
+    ChosenValue existing = chosenBySlot.get(entry.index());
     if (existing != null
-        && number > existing.number()
+        && number > existing.proposalNumber()
         && !existing.value().equals(Value.of(entry))) {
       throw new InvariantViolationException(
           ServerInvariant.CHOSEN_VALUE_STAYS,
@@ -139,12 +139,12 @@ final class PaxosCluster {
                   entry.index(),
                   number,
                   existing.value(),
-                  existing.number()),
+                  existing.proposalNumber()),
           About.NOTHING
               .withNodes(node)
-              .withTerms(number, existing.number())
+              .withTerms(number, existing.proposalNumber())
               .withEntries(entry.index()),
-          promises(number, existing.number()));
+          promises(number, existing.proposalNumber()));
     }
     long previousSlot = entry.index() - 1;
     if (previousSlot > lastProposedSlot.getOrDefault(number, 0L) && !isChosen(previousSlot)) {
@@ -162,37 +162,45 @@ final class PaxosCluster {
    * Records that {@code node} has durably accepted {@code proposal}, which is chosen once a
    * majority has.
    */
-  void recordAcceptance(String node, Proposal<Entry> proposal, int majority) {
+  void recordAcceptance(String node, Proposal<Entry> proposal, int quorumSize) {
     long slot = proposal.value().index();
     Set<String> acceptedBy =
-        acceptors.computeIfAbsent(
+        acceptorsBySlotBallot.computeIfAbsent(
             new SlotBallot(slot, proposal.number()), unused -> new HashSet<>());
     acceptedBy.add(node);
-    if (acceptedBy.size() >= majority) {
-      choose(slot, new Chosen(proposal.number(), Value.of(proposal.value())));
+    if (acceptedBy.size() >= quorumSize) {
+      recordChosenAndCheckAgreement(
+          slot, new ChosenValue(proposal.number(), Value.of(proposal.value())));
     }
   }
 
-  private void choose(long slot, Chosen choice) {
-    Chosen before = chosen.putIfAbsent(slot, choice);
+  private void recordChosenAndCheckAgreement(long slot, ChosenValue choice) {
+    ChosenValue before = chosenBySlot.putIfAbsent(slot, choice);
     if (before != null && !before.value().equals(choice.value())) {
       throw new InvariantViolationException(
           ServerInvariant.ONE_VALUE,
           "%s is chosen for slot %d under %d, and %s was under %d"
-              .formatted(choice.value(), slot, choice.number(), before.value(), before.number()),
-          About.NOTHING.withTerms(choice.number(), before.number()).withEntries(slot),
-          promises(choice.number(), before.number()));
+              .formatted(
+                  choice.value(),
+                  slot,
+                  choice.proposalNumber(),
+                  before.value(),
+                  before.proposalNumber()),
+          About.NOTHING
+              .withTerms(choice.proposalNumber(), before.proposalNumber())
+              .withEntries(slot),
+          promises(choice.proposalNumber(), before.proposalNumber()));
     }
   }
 
   /** Returns whether a value has been chosen for {@code slot}. */
   boolean isChosen(long slot) {
-    return chosen.containsKey(slot);
+    return chosenBySlot.containsKey(slot);
   }
 
   /** Checks that {@code entry}, which {@code node} has learned, really is chosen. */
   void checkLearned(String node, Entry entry) {
-    Chosen known = chosen.get(entry.index());
+    ChosenValue known = chosenBySlot.get(entry.index());
     if (known == null || !known.value().equals(Value.of(entry))) {
       throw new InvariantViolationException(
           ServerInvariant.ONLY_CHOSEN_LEARNT,
@@ -202,12 +210,12 @@ final class PaxosCluster {
                   Value.of(entry),
                   entry.term(),
                   entry.index(),
-                  known == null ? "none" : known.value() + " under " + known.number()),
+                  known == null ? "none" : known.value() + " under " + known.proposalNumber()),
           About.NOTHING
               .withNodes(node)
-              .withTerms(entry.term(), known == null ? entry.term() : known.number())
+              .withTerms(entry.term(), known == null ? entry.term() : known.proposalNumber())
               .withEntries(entry.index()),
-          promises(entry.term(), known == null ? entry.term() : known.number()));
+          promises(entry.term(), known == null ? entry.term() : known.proposalNumber()));
     }
   }
 }

@@ -54,7 +54,7 @@ final class PaxosCoveragePoints {
   /** The highest proposal number that an earlier incarnation knew. */
   private final long recoveredTerm;
 
-  private MultiPaxosMessage.@Nullable Prepare latestPrepare;
+  private MultiPaxosMessage.@Nullable Prepare lastReceivedPrepare;
   private @Nullable NodeId latestProposer;
 
   /**
@@ -63,7 +63,7 @@ final class PaxosCoveragePoints {
    */
   private final Map<Long, Proposal<Entry>> reportedProposals = new HashMap<>();
 
-  private long preparedNumber;
+  private long lastSentPrepareNumber;
 
   PaxosCoveragePoints(long recoveredTerm, Consumer<Point> listener) {
     this.recoveredTerm = recoveredTerm;
@@ -96,11 +96,11 @@ final class PaxosCoveragePoints {
       case MultiPaxosMessage.Prepare prepare -> {
         reportIf(
             Point.COMPETING_PREPARES,
-            latestPrepare != null
+            lastReceivedPrepare != null
                 && !from.equals(latestProposer)
-                && prepare.number() > latestPrepare.number());
+                && prepare.number() > lastReceivedPrepare.number());
         reportIf(Point.STALE_PREPARE_AFTER_RESTART, prepare.number() < recoveredTerm);
-        latestPrepare = prepare;
+        lastReceivedPrepare = prepare;
         latestProposer = from;
       }
       case MultiPaxosMessage.Promise promise ->
@@ -141,13 +141,13 @@ final class PaxosCoveragePoints {
 
   private void onSend(MultiPaxosMessage message, long commitIndex) {
     switch (message) {
-      case MultiPaxosMessage.Prepare prepare when prepare.number() != preparedNumber -> {
-        preparedNumber = prepare.number();
+      case MultiPaxosMessage.Prepare prepare when prepare.number() != lastSentPrepareNumber -> {
+        lastSentPrepareNumber = prepare.number();
         reportedProposals.clear();
       }
       case MultiPaxosMessage.Refused refused ->
           reportIf(
-              latestPrepare != null && latestPrepare.number() == refused.number()
+              lastReceivedPrepare != null && lastReceivedPrepare.number() == refused.number()
                   ? Point.PREPARE_REFUSED
                   : Point.ACCEPT_REFUSED,
               true);

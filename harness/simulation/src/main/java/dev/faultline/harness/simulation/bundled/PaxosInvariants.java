@@ -25,46 +25,48 @@ final class PaxosInvariants extends IncarnationObserver {
   /** A node's persistent state: its acceptor state and the last slot of its log. */
   record PersistentState(PaxosState state, long lastSlot) {}
 
-  private final int majority;
+  private final int quorumSize;
   private final PaxosCluster cluster;
-  private PersistentState latest = new PersistentState(PaxosState.INITIAL, 0);
-  private PersistentState durable = latest;
+  private PersistentState lastWrittenState = new PersistentState(PaxosState.INITIAL, 0);
+  private PersistentState durableState = lastWrittenState;
   private PaxosCoveragePoints coveragePoints = new PaxosCoveragePoints(0, unused -> {});
-  private long lastTerm;
+  private long lastLearnedTerm;
 
   PaxosInvariants(SimulatedMachine machine) {
     super(machine);
-    this.majority = machine.nodes().size() / 2 + 1;
+    this.quorumSize = machine.nodes().size() / 2 + 1;
     this.cluster = machine.shared(PaxosCluster.class, PaxosCluster::new);
   }
 
   @Override
   void onRecover(BootState boot) {
     long snapshotSlot = boot.snapshot() == null ? 0 : boot.snapshot().index();
-    latest = new PersistentState((PaxosState) boot.state(), lastSlot(boot.log(), snapshotSlot));
+    lastWrittenState =
+        new PersistentState((PaxosState) boot.state(), lastSlot(boot.log(), snapshotSlot));
     emit((nanos, self) ->
         new IncarnationEvent.Recovered(nanos, self, snapshotSlot, List.of(), boot.incarnation()));
-    PersistentState before = cluster.durableStates.getOrDefault(node, latest);
-    durable = latest;
-    if (latest.state().promised() < before.state().promised()
-        || latest.lastSlot() < before.lastSlot()
+    PersistentState before = cluster.durableStates.getOrDefault(node, lastWrittenState);
+    durableState = lastWrittenState;
+    if (lastWrittenState.state().promised() < before.state().promised()
+        || lastWrittenState.lastSlot() < before.lastSlot()
         || !before.state().accepted().stream().allMatch(this::isDurable)) {
       throw new InvariantViolationException(
           ServerInvariant.STABLE_STORAGE,
           "%s starts with %s, although it had %s on its disk"
-              .formatted(node, describe(latest), describe(before)),
+              .formatted(node, describe(lastWrittenState), describe(before)),
           About.NOTHING
               .withNodes(node)
-              .withTerms(latest.state().promised(), before.state().promised()),
-          cluster.promises(latest.state().promised(), before.state().promised()));
+              .withTerms(lastWrittenState.state().promised(), before.state().promised()),
+          cluster.promises(lastWrittenState.state().promised(), before.state().promised()));
     }
     boot.log().forEach(this::onLearned);
     coveragePoints =
-        new PaxosCoveragePoints(latest.state().term(), point -> machine.reached(point.text));
+        new PaxosCoveragePoints(
+            lastWrittenState.state().term(), point -> machine.reached(point.text));
   }
 
-  private static long lastSlot(List<Entry> entries, long before) {
-    return entries.isEmpty() ? before : entries.getLast().index();
+  private static long lastSlot(List<Entry> entries, long slotIfEmpty) {
+    return entries.isEmpty() ? slotIfEmpty : entries.getLast().index();
   }
 
   private static String describe(PersistentState written) {
@@ -79,15 +81,15 @@ final class PaxosInvariants extends IncarnationObserver {
 
   /**
    * Returns whether the durable state has {@code slot} as learned, or as accepted under {@code
-   * number} or a higher one.
+   * proposalNumber} or a higher one.
    */
-  private boolean isDurable(long slot, long number) {
-    if (slot <= durable.lastSlot()) {
+  private boolean isDurable(long slot, long proposalNumber) {
+    if (slot <= durableState.lastSlot()) {
       return true;
     }
-    for (Proposal<Entry> accepted : durable.state().accepted()) {
+    for (Proposal<Entry> accepted : durableState.state().accepted()) {
       if (accepted.value().index() == slot) {
-        return accepted.number() >= number;
+        return accepted.number() >= proposalNumber;
       }
     }
     return false;
@@ -111,24 +113,26 @@ final class PaxosInvariants extends IncarnationObserver {
   }
 
   private void onPersist(Effect.Persist persist) {
-    PaxosState state = persist.state() == null ? latest.state() : (PaxosState) persist.state();
-    long before = persist.snapshot() == null ? latest.lastSlot() : persist.snapshot().index();
-    latest = new PersistentState(state, lastSlot(persist.entries(), before));
+    PaxosState state =
+        persist.state() == null ? lastWrittenState.state() : (PaxosState) persist.state();
+    long before =
+        persist.snapshot() == null ? lastWrittenState.lastSlot() : persist.snapshot().index();
+    lastWrittenState = new PersistentState(state, lastSlot(persist.entries(), before));
   }
 
   private void onLearned(Entry entry) {
-    lastTerm = entry.term();
+    lastLearnedTerm = entry.term();
     cluster.checkLearned(node, entry);
   }
 
   @Override
   Runnable onSyncStart() {
-    PersistentState syncing = latest;
+    PersistentState syncing = lastWrittenState;
     return () -> {
-      durable = syncing;
+      durableState = syncing;
       cluster.durableStates.put(node, syncing);
       for (Proposal<Entry> accepted : syncing.state().accepted()) {
-        cluster.recordAcceptance(node, accepted, majority);
+        cluster.recordAcceptance(node, accepted, quorumSize);
       }
     };
   }
@@ -142,7 +146,7 @@ final class PaxosInvariants extends IncarnationObserver {
                 machine.trueTimeNanos(), node, prepare.number(), prepare.firstSlot());
         machine.report(() -> prepareEvent);
         checkUniqueProposer(prepare.number());
-        checkPromise(
+        checkDurableAndRecordPromise(
             prepare.number(), prepareEvent); // A prepare request is also a promise by its sender.
       }
       case MultiPaxosMessage.Promise promise -> {
@@ -154,20 +158,20 @@ final class PaxosInvariants extends IncarnationObserver {
                 to.name(),
                 promise.accepted().stream().map(PaxosInvariants::toEventProposal).toList());
         machine.report(() -> promiseEvent);
-        checkPromise(promise.number(), promiseEvent);
+        checkDurableAndRecordPromise(promise.number(), promiseEvent);
       }
       case MultiPaxosMessage.Accept request -> {
         checkUniqueProposer(request.number());
-        cluster.checkMajorityPromised(node, request.number(), majority);
+        cluster.checkMajorityPromised(node, request.number(), quorumSize);
         for (Entry entry : request.entries()) {
           emit((nanos, self) ->
               new PaxosEvent.Proposed(nanos, self, request.number(), LogEntry.of(entry)));
           cluster.recordProposal(node, request.number(), entry);
         }
       }
-      case MultiPaxosMessage.Accepted response -> checkAccepted(response);
-      case MultiPaxosMessage.ForwardProposal(long number, var command) ->
-          emitForwarded(to, number, command);
+      case MultiPaxosMessage.Accepted response -> emitAndCheckAcceptance(response);
+      case MultiPaxosMessage.ForwardProposal(long proposalNumber, var command) ->
+          emitForwarded(to, proposalNumber, command);
       case MultiPaxosMessage.ReadResponse response ->
           emit(
               (nanos, self) -> new PaxosEvent.AllowedRead(nanos, self, to.name(), response.slot()));
@@ -179,22 +183,23 @@ final class PaxosInvariants extends IncarnationObserver {
     return new PaxosEvent.Proposal(accepted.number(), LogEntry.of(accepted.value()));
   }
 
-  private void checkUniqueProposer(long number) {
-    machine.hold(ServerInvariant.ONE_PROPOSER, new NumberedSubject("number", number), node);
+  private void checkUniqueProposer(long proposalNumber) {
+    machine.hold(ServerInvariant.ONE_PROPOSER, new NumberedSubject("number", proposalNumber), node);
   }
 
-  private void checkPromise(long number, NodeEvent promise) {
-    if (durable.state().promised() < number) {
+  private void checkDurableAndRecordPromise(long proposalNumber, NodeEvent promise) {
+    if (durableState.state().promised() < proposalNumber) {
       throw new InvariantViolationException(
           ServerInvariant.STABLE_STORAGE,
-          "%s promises %d, and has %s on its disk".formatted(node, number, describe(durable)),
-          About.NOTHING.withNodes(node).withTerms(number, durable.state().promised()),
+          "%s promises %d, and has %s on its disk"
+              .formatted(node, proposalNumber, describe(durableState)),
+          About.NOTHING.withNodes(node).withTerms(proposalNumber, durableState.state().promised()),
           List.of(promise));
     }
-    cluster.recordPromise(number, promise);
+    cluster.recordPromise(proposalNumber, promise);
   }
 
-  private void checkAccepted(MultiPaxosMessage.Accepted response) {
+  private void emitAndCheckAcceptance(MultiPaxosMessage.Accepted response) {
     for (long slot : response.slots()) {
       emit((nanos, self) -> new PaxosEvent.Accepted(nanos, self, response.number(), slot));
     }
@@ -205,19 +210,19 @@ final class PaxosInvariants extends IncarnationObserver {
         throw new InvariantViolationException(
             ServerInvariant.STABLE_STORAGE,
             "%s accepts in slot %d under %d, and has %s on its disk"
-                .formatted(node, slot, response.number(), describe(durable)),
+                .formatted(node, slot, response.number(), describe(durableState)),
             About.NOTHING
                 .withNodes(node)
-                .withTerms(response.number(), durable.state().promised())
+                .withTerms(response.number(), durableState.state().promised())
                 .withEntries(slot),
-            cluster.promises(response.number(), durable.state().promised()));
+            cluster.promises(response.number(), durableState.state().promised()));
       }
     }
   }
 
   @Override
   long lastLogTerm() {
-    return lastTerm;
+    return lastLearnedTerm;
   }
 
   /** Returns false, because each node has its own set of proposal numbers. */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Produces the story steps of Paxos nodes: ballot numbers, promises and accepted values. */
 final class PaxosSteps extends NodeSteps {
 
-  private final SortedSetMultimap<Long, String> promisers = TreeMultimap.create();
+  private final SortedSetMultimap<Long, String> promisersByBallot = TreeMultimap.create();
 
   /** The first entry proposed for each pair of slot and ballot number. */
   private final Map<List<Long>, LogEntry> entryBySlotAndBallot = new HashMap<>();
@@ -28,7 +28,7 @@ final class PaxosSteps extends NodeSteps {
   /** The latest proposal for each relevant slot. */
   private final Map<Long, PaxosEvent.Proposed> latestProposals = new HashMap<>();
 
-  private final SetMultimap<LogEntry, String> acceptors =
+  private final SetMultimap<LogEntry, String> acceptorsByEntry =
       MultimapBuilder.linkedHashKeys().treeSetValues().build();
 
   /** The last relevant entry that any node has applied. */
@@ -41,7 +41,7 @@ final class PaxosSteps extends NodeSteps {
   @Override
   void process(NodeEvent event) {
     switch (event) {
-      case IncarnationEvent.Applied appliedEvent -> onChosenApplied(appliedEvent);
+      case IncarnationEvent.Applied appliedEvent -> onChosenEntryApplied(appliedEvent);
       case PaxosEvent.SentPrepare prepare -> onPrepare(prepare);
       case PaxosEvent.Promised promised -> onPromised(promised);
       case PaxosEvent.Proposed proposal -> onProposed(proposal);
@@ -67,16 +67,16 @@ final class PaxosSteps extends NodeSteps {
   }
 
   private void onPromised(PaxosEvent.Promised promised) {
-    if (!promisers.put(promised.number(), promised.node())) {
+    if (!promisersByBallot.put(promised.number(), promised.node())) {
       return;
     }
     String text =
         "promises %s to accept nothing below %d".formatted(promised.proposer(), promised.number());
-    List<String> omitted = omitted(promised);
+    List<String> omitted = valuesOmittedFromPromise(promised);
     List<String> reportedValues =
         promised.accepted().stream()
             .filter(accepted -> subject.includes(accepted.entry()))
-            .map(accepted -> describeSlot(accepted.entry()) + " under " + accepted.number())
+            .map(accepted -> describeValueAndSlot(accepted.entry()) + " under " + accepted.number())
             .toList();
     if (!omitted.isEmpty()) {
       addEssentialStep(
@@ -96,16 +96,16 @@ final class PaxosSteps extends NodeSteps {
    * Returns the values that a node had accepted in the requested slots but omitted from its
    * promise.
    */
-  private List<String> omitted(PaxosEvent.Promised promised) {
+  private List<String> valuesOmittedFromPromise(PaxosEvent.Promised promised) {
     long firstSlot = firstSlots.getOrDefault(promised.number(), Long.MAX_VALUE);
-    return acceptors.entries().stream()
+    return acceptorsByEntry.entries().stream()
         .filter(accepted -> accepted.getValue().equals(promised.node()))
         .map(Map.Entry::getKey)
         .filter(entry -> entry.index() >= firstSlot)
         .filter(entry ->
             promised.accepted().stream()
                 .noneMatch(reported -> reported.entry().index() == entry.index()))
-        .map(PaxosSteps::describeSlot)
+        .map(PaxosSteps::describeValueAndSlot)
         .toList();
   }
 
@@ -116,7 +116,7 @@ final class PaxosSteps extends NodeSteps {
       return;
     }
     if (markSeen("used " + proposal.number())) {
-      Set<String> nodes = promisers.get(proposal.number());
+      Set<String> nodes = promisersByBallot.get(proposal.number());
       addStep(
           proposal,
           nodes.isEmpty() ? Importance.ESSENTIAL : Importance.TURNING_POINT,
@@ -131,13 +131,13 @@ final class PaxosSteps extends NodeSteps {
     }
     PaxosEvent.Proposed before = latestProposals.put(entry.index(), proposal);
     if (before == null || isSameValue(before.entry(), entry)) {
-      addStep(proposal, Importance.BACKGROUND, "proposes " + describeSlot(entry));
+      addStep(proposal, Importance.BACKGROUND, "proposes " + describeValueAndSlot(entry));
     } else {
       addEssentialStep(
           proposal,
           "proposes %s under %d, where %s had proposed %s under %d"
               .formatted(
-                  describeSlot(entry),
+                  describeValueAndSlot(entry),
                   proposal.number(),
                   before.node(),
                   describeValue(before.entry()),
@@ -152,7 +152,7 @@ final class PaxosSteps extends NodeSteps {
   private void onAccepted(PaxosEvent.Accepted accepted) {
     LogEntry entry = entryBySlotAndBallot.get(List.of(accepted.slot(), accepted.number()));
     if (entry != null && subject.includes(entry)) {
-      acceptors.put(entry, accepted.node());
+      acceptorsByEntry.put(entry, accepted.node());
     }
   }
 
@@ -165,11 +165,11 @@ final class PaxosSteps extends NodeSteps {
       addEssentialStep(
           allowed,
           "lets %s answer a read as of slot %d, but %s is chosen"
-              .formatted(allowed.reader(), allowed.slot(), describeSlot(chosen)));
+              .formatted(allowed.reader(), allowed.slot(), describeValueAndSlot(chosen)));
     }
   }
 
-  private void onChosenApplied(IncarnationEvent.Applied appliedEvent) {
+  private void onChosenEntryApplied(IncarnationEvent.Applied appliedEvent) {
     onApplied(appliedEvent);
     LogEntry entry = appliedEvent.entry();
     if (entry.proposal() == null || !subject.includes(entry) || !markSeen("applied " + entry)) {
@@ -178,18 +178,18 @@ final class PaxosSteps extends NodeSteps {
     if (chosen == null || chosen.index() < entry.index()) {
       chosen = entry;
     }
-    Set<String> nodes = acceptors.get(entry);
+    Set<String> nodes = acceptorsByEntry.get(entry);
     addStep(
         appliedEvent,
         Importance.BACKGROUND,
         "applies "
-            + describeSlot(entry)
+            + describeValueAndSlot(entry)
             + (nodes.isEmpty()
                 ? ""
                 : ", which " + Conjunctions.and(List.copyOf(nodes)) + " also accepted"));
   }
 
-  private static String describeSlot(LogEntry entry) {
+  private static String describeValueAndSlot(LogEntry entry) {
     return describeValue(entry) + " for slot " + entry.index();
   }
 

@@ -70,7 +70,7 @@ final class RaftCoveragePoints {
   private final long recoveredTerm;
 
   /** The latest vote request from each candidate. */
-  private final Map<NodeId, RaftMessage.VoteRequest> candidates = new HashMap<>();
+  private final Map<NodeId, RaftMessage.VoteRequest> latestVoteRequests = new HashMap<>();
 
   /** The leader to which each of this node's proposals was last forwarded, by sequence number. */
   private final TreeMap<Long, NodeId> proposalLeaders = new TreeMap<>();
@@ -147,14 +147,14 @@ final class RaftCoveragePoints {
   private void onVoteRequest(NodeId from, RaftMessage.VoteRequest request, ConsensusStatus status) {
     boolean hasRivalCandidate =
         (status.role() == Role.CANDIDATE && status.term() == request.term())
-            || candidates.entrySet().stream()
+            || latestVoteRequests.entrySet().stream()
                 .anyMatch(other ->
                     other.getValue().term() == request.term() && !other.getKey().equals(from));
     reportIf(Point.COMPETING_VOTE_REQUESTS, hasRivalCandidate);
     reportIf(
         Point.VOTE_REQUEST_AFTER_RESTART,
         hasRestarted && request.term() == recoveredTerm && status.term() == recoveredTerm);
-    candidates.put(from, request);
+    latestVoteRequests.put(from, request);
   }
 
   private void onReadRequest(ConsensusStatus status) {
@@ -224,15 +224,15 @@ final class RaftCoveragePoints {
     reportIf(Point.OVERWRITTEN_AFTER_SNAPSHOT, overwritten && hasSnapshot);
   }
 
-  private void onSend(NodeId to, RaftMessage message, long lastIndex) {
+  private void onSend(NodeId to, RaftMessage message, long lastLogIndex) {
     switch (message) {
       case RaftMessage.VoteResponse response when !response.granted() && !response.preVote() -> {
-        RaftMessage.VoteRequest request = candidates.get(to);
+        RaftMessage.VoteRequest request = latestVoteRequests.get(to);
         reportIf(
             Point.VOTE_DENIED_FOR_STALE_LOG,
             request != null
                 && request.term() == response.term()
-                && LogEnd.of(request).compareTo(new LogEnd(log.lastTerm(), lastIndex)) < 0);
+                && LogEnd.of(request).compareTo(new LogEnd(log.lastTerm(), lastLogIndex)) < 0);
       }
       case RaftMessage.AppendResponse response ->
           reportIf(Point.LOG_MISMATCH, !response.accepted() && response.conflictIndex() > 0);

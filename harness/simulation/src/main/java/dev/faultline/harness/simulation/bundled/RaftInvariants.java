@@ -58,7 +58,7 @@ final class RaftInvariants extends IncarnationObserver {
   /** The end of the log when the node decided on its last vote. */
   private LogEnd logEndAtVote = new LogEnd(0, 0);
 
-  private boolean sendsSnapshot;
+  private boolean lastStepSendsSnapshot;
 
   /** The index of the configuration that was last reported as a trace event. */
   private long reportedMembersIndex = -1;
@@ -80,7 +80,7 @@ final class RaftInvariants extends IncarnationObserver {
     this.coveragePoints = new RaftCoveragePoints(emptyState, log, log, unused -> {});
   }
 
-  private record Ballot(String voter, long term) implements SafetyInvariant.Subject {
+  private record VoterAndTerm(String voter, long term) implements SafetyInvariant.Subject {
     @Override
     public About about() {
       return About.NOTHING.withNodes(voter).withTerms(term);
@@ -101,7 +101,7 @@ final class RaftInvariants extends IncarnationObserver {
   @Override
   void onRecover(BootState boot) {
     bootMembers = boot.joinedExistingCluster() ? Configuration.UNKNOWN : initialMembers;
-    RaftLogModel.Entries committed = committedEntries(boot.snapshot());
+    RaftLogModel.Entries committed = checkSnapshotAndGetCommitted(boot.snapshot());
     log = new RaftLogModel(boot, committed);
     if (boot.snapshot() != null && !log.entries.matchesUpTo(committed, boot.snapshot().index())) {
       throw new InvariantViolationException(
@@ -148,7 +148,7 @@ final class RaftInvariants extends IncarnationObserver {
         new RaftCoveragePoints(boot, log, before, point -> machine.reached(point.text));
   }
 
-  private RaftLogModel.Entries committedEntries(@Nullable Snapshot snapshot) {
+  private RaftLogModel.Entries checkSnapshotAndGetCommitted(@Nullable Snapshot snapshot) {
     return cluster.checkSnapshotCommitted(node, snapshot == null ? 0 : snapshot.index());
   }
 
@@ -168,7 +168,7 @@ final class RaftInvariants extends IncarnationObserver {
     coveragePoints.beforeStep(inputs, status);
   }
 
-  private Configuration members() {
+  private Configuration latestMembers() {
     return log.entries.members(initialMembers);
   }
 
@@ -179,13 +179,13 @@ final class RaftInvariants extends IncarnationObserver {
    */
   @Override
   void afterStep(Step step) {
-    Configuration members = members();
+    Configuration members = latestMembers();
     coveragePoints.afterStep(step);
     followerChecks.checkStep(step, log, log.entries.members(bootMembers));
     ConsensusStatus status = step.after();
     boolean keepsLeading = step.before().role() == Role.LEADER && status.role() == Role.LEADER;
     step.inputs().forEach(input -> onInput(input, keepsLeading));
-    sendsSnapshot = false;
+    lastStepSendsSnapshot = false;
     for (Effect effect : step.effects()) {
       switch (effect) {
         case Effect.Persist persist -> onPersist(persist, status);
@@ -209,11 +209,11 @@ final class RaftInvariants extends IncarnationObserver {
                   reads.isConfirmed(to, response.token(), members)));
           reads.markAnswered(to, response.token());
         }
-        case Effect.SendSnapshot unused -> sendsSnapshot = true;
+        case Effect.SendSnapshot unused -> lastStepSendsSnapshot = true;
         default -> {}
       }
     }
-    emitMembers();
+    emitIfMembershipChanged();
     checkMembership(status, status.members() != step.before().members());
     if (status.commitIndex() < step.before().commitIndex()) {
       throw new InvariantViolationException(
@@ -231,11 +231,11 @@ final class RaftInvariants extends IncarnationObserver {
       ConsensusStatus before = step.before();
       boolean steppedDown = before.role() == Role.LEADER && before.term() == status.term();
       boolean wasLeader = steppedDown || status.role() == Role.LEADER;
-      checkCommit(status, wasLeader, wasLeader ? members : members());
+      checkCommit(status, wasLeader, wasLeader ? members : latestMembers());
     }
   }
 
-  private void emitMembers() {
+  private void emitIfMembershipChanged() {
     Configuration current = log.entries.members(bootMembers);
     if (current.index() != reportedMembersIndex) {
       reportedMembersIndex = current.index();
@@ -264,10 +264,10 @@ final class RaftInvariants extends IncarnationObserver {
    * Checks that the membership that a node reports matches the last configuration that it has
    * applied.
    */
-  private void checkMembership(ConsensusStatus status, boolean hasChanged) {
+  private void checkMembership(ConsensusStatus status, boolean reportedMembersChanged) {
     Configuration members = log.entries.membersAt(status.appliedIndex(), bootMembers);
     if (status.members().index() != members.index()
-        || (hasChanged
+        || (reportedMembersChanged
             && !List.copyOf(status.members().members()).equals(List.copyOf(members.members())))) {
       throw new InvariantViolationException(
           ServerInvariant.MEMBERS_OF_LOG,
@@ -276,13 +276,13 @@ final class RaftInvariants extends IncarnationObserver {
                   node,
                   members.index(),
                   describe(members),
-                  describeOrigin(status.members()),
+                  describeIntroducingEntry(status.members()),
                   describe(status.members())),
           About.NOTHING.withNodes(node).withEntries(members.index()));
     }
   }
 
-  private static String describeOrigin(Configuration members) {
+  private static String describeIntroducingEntry(Configuration members) {
     return members.index() == 0 ? "the initial members" : "those of entry " + members.index();
   }
 
@@ -301,14 +301,14 @@ final class RaftInvariants extends IncarnationObserver {
       log.writingSnapshot(false);
       log.recordCompaction(index);
     } else if (isLeader && input instanceof Input.Propose propose) {
-      emitIfRemoval(propose.command());
+      emitIfSelfRemoval(propose.command());
     } else if (isLeader
         && input instanceof Input.Receive(var unused, RaftMessage.ForwardProposal forwarded)) {
-      emitIfRemoval(forwarded.command().command());
+      emitIfSelfRemoval(forwarded.command().command());
     }
   }
 
-  private void emitIfRemoval(byte[] command) {
+  private void emitIfSelfRemoval(byte[] command) {
     if (MemberChange.isMemberChange(command)) {
       MemberChange requested = MemberChange.read(command);
       if (requested.action() == MemberChange.Action.REMOVE
@@ -324,7 +324,7 @@ final class RaftInvariants extends IncarnationObserver {
    */
   @Override
   void onSnapshot(Snapshot snapshot) {
-    if (!sendsSnapshot) {
+    if (!lastStepSendsSnapshot) {
       log.writingSnapshot(true);
     }
     long term = log.entries.termAt(snapshot.index());
@@ -383,7 +383,7 @@ final class RaftInvariants extends IncarnationObserver {
 
   private void onPersist(Effect.Persist persist, ConsensusStatus status) {
     NodeId leader = status.leader();
-    long lastChange = members().index();
+    long lastChange = latestMembers().index();
     Snapshot snapshot = persist.snapshot();
     if (snapshot != null && snapshot.index() <= log.committedIndex()) {
       throw new InvariantViolationException(
@@ -404,20 +404,21 @@ final class RaftInvariants extends IncarnationObserver {
               LogEntry.of(log.entriesFrom(lastWrittenEntries.getFirst().index())),
               leader == null ? null : leader.name()));
     }
-    log.write(persist, committedEntries(snapshot));
+    log.write(persist, checkSnapshotAndGetCommitted(snapshot));
     long termStartIndex = log.termStartIndex(status.term());
-    boolean changesMembers = members().index() > lastChange && members().index() >= termStartIndex;
+    boolean changesMembers =
+        latestMembers().index() > lastChange && latestMembers().index() >= termStartIndex;
     if (status.role() == Role.LEADER
         && changesMembers
         && status.commitIndex() < Math.max(lastChange, termStartIndex)) {
       throw new InvariantViolationException(
           ServerInvariant.ONE_MEMBER_CHANGE,
           "%s changes members with entry %d of term %d, and has committed entry %d"
-              .formatted(node, members().index(), status.term(), status.commitIndex()),
+              .formatted(node, latestMembers().index(), status.term(), status.commitIndex()),
           About.NOTHING
               .withNodes(node)
               .withTerms(status.term())
-              .withEntries(members().index(), status.commitIndex()));
+              .withEntries(latestMembers().index(), status.commitIndex()));
     }
     for (Entry entry : lastWrittenEntries) {
       emit((nanos, self) -> new RaftEvent.Appended(nanos, self, LogEntry.of(entry)));
@@ -446,8 +447,8 @@ final class RaftInvariants extends IncarnationObserver {
   void onSend(NodeId to, Message message) {
     switch (message) {
       case RaftMessage.VoteRequest request when !request.preVote() -> {
-        voteLedger.recordCandidacy(node, request.term(), LogEnd.of(request), members());
-        checkVote(request, new NodeId(node));
+        voteLedger.recordCandidacy(node, request.term(), LogEnd.of(request), latestMembers());
+        recordAndCheckVote(request, new NodeId(node));
       }
       case RaftMessage.VoteResponse response when response.granted() && response.preVote() -> {
         RaftEvent.PreVoted preVote =
@@ -455,7 +456,8 @@ final class RaftInvariants extends IncarnationObserver {
         machine.report(() -> preVote);
         voteLedger.recordPreVote(preVote);
       }
-      case RaftMessage.VoteResponse response when response.granted() -> checkVote(response, to);
+      case RaftMessage.VoteResponse response when response.granted() ->
+          recordAndCheckVote(response, to);
       case RaftMessage.AppendRequest request -> {
         reads.onAppendSent(request, log.lastIndex());
         livenessChecks.onAppendSent(to);
@@ -467,7 +469,7 @@ final class RaftInvariants extends IncarnationObserver {
         }
       }
       case RaftMessage.AppendResponse response when response.accepted() ->
-          checkAcknowledgement(response);
+          checkAcknowledgedIsDurable(response);
       case RaftMessage.ForwardProposal(long term, var command) -> emitForwarded(to, term, command);
       case RaftMessage.ReadIndexRequest request ->
           emit((nanos, self) ->
@@ -477,7 +479,7 @@ final class RaftInvariants extends IncarnationObserver {
     }
   }
 
-  private void checkVote(RaftMessage message, NodeId candidate) {
+  private void recordAndCheckVote(RaftMessage message, NodeId candidate) {
     RaftEvent.Voted vote =
         new RaftEvent.Voted(
             machine.trueTimeNanos(),
@@ -494,10 +496,11 @@ final class RaftInvariants extends IncarnationObserver {
           ServerInvariant.ONE_VOTE,
           "%s votes for %s in term %d, although it already voted for another candidate"
               .formatted(node, candidate, message.term()),
-          new Ballot(node, message.term()).about(),
+          new VoterAndTerm(node, message.term()).about(),
           votes);
     }
-    machine.hold(ServerInvariant.ONE_VOTE, new Ballot(node, message.term()), candidate.name());
+    machine.hold(
+        ServerInvariant.ONE_VOTE, new VoterAndTerm(node, message.term()), candidate.name());
     if (!preservesVote(new HardState(message.term(), candidate), log.durableState())) {
       throw new InvariantViolationException(
           ServerInvariant.PERSISTENT_STATE,
@@ -507,7 +510,7 @@ final class RaftInvariants extends IncarnationObserver {
     }
   }
 
-  private void checkAcknowledgement(RaftMessage.AppendResponse response) {
+  private void checkAcknowledgedIsDurable(RaftMessage.AppendResponse response) {
     if (response.matchIndex() > log.durableIndex() || response.term() > log.durableState().term()) {
       throw new InvariantViolationException(
           ServerInvariant.PERSISTENT_STATE,

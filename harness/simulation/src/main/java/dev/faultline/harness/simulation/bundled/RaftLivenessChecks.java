@@ -69,13 +69,10 @@ final class RaftLivenessChecks {
      */
     boolean contacted = true;
 
-    /**
-     * The length of its common log prefix with the leader at the last check and, below, the
-     * leader's commit index at that time.
-     */
+    /** The length of its common log prefix with the leader at the last check. */
     long matchedEntries = -1;
 
-    long committedIndex;
+    long leaderCommitAtLastCheck;
     int checksWithoutProgress;
 
     Follower(long addedAtIndex) {
@@ -84,7 +81,7 @@ final class RaftLivenessChecks {
   }
 
   private final String node;
-  private final long timeoutNanos;
+  private final long electionTimeoutNanos;
   private final ClusterLogs cluster;
   private final ReadIndexTracker reads;
   private final Map<NodeId, Follower> followers = new HashMap<>(); // Never iterated.
@@ -97,27 +94,21 @@ final class RaftLivenessChecks {
   private long lastStepNanos;
   private long nextCheckNanos;
 
-  /**
-   * The number of consecutive checks at which the leader was idle despite a pending proposal and,
-   * below, its last log index at the last check.
-   */
+  /** The number of consecutive checks at which the leader was idle despite a pending proposal. */
   private int idleChecks;
 
-  private long lastIndex;
+  private long lastLogIndexAtLastCheck;
 
-  /**
-   * The index that the leader could commit at the last check and, below, the index of the
-   * configuration at that time.
-   */
+  /** The index that the leader could commit at the last check. */
   private long committableIndex;
 
-  private long membersIndex;
+  private long configurationIndexAtLastCheck;
 
   RaftLivenessChecks(
       String node, Duration electionTimeout, ClusterLogs cluster, ReadIndexTracker reads) {
     this.reads = reads;
     this.node = node;
-    this.timeoutNanos = electionTimeout.toNanos();
+    this.electionTimeoutNanos = electionTimeout.toNanos();
     this.cluster = cluster;
   }
 
@@ -157,20 +148,20 @@ final class RaftLivenessChecks {
       term = step.after().term();
       followers.clear();
       // Being elected counts as hearing from a majority.
-      quorumDeadlineNanos = nowNanos + MAX_TIMEOUTS_WITHOUT_QUORUM * timeoutNanos;
+      quorumDeadlineNanos = nowNanos + MAX_TIMEOUTS_WITHOUT_QUORUM * electionTimeoutNanos;
       committableIndex = 0;
       idleChecks = 0;
-      nextCheckNanos = nowNanos + timeoutNanos;
-    } else if (nowNanos - lastStepNanos > timeoutNanos / PAUSE_GAP_DIVISOR) {
+      nextCheckNanos = nowNanos + electionTimeoutNanos;
+    } else if (nowNanos - lastStepNanos > electionTimeoutNanos / PAUSE_GAP_DIVISOR) {
       followers.values().forEach(follower -> follower.contacted = true);
-      nextCheckNanos = nowNanos + timeoutNanos;
+      nextCheckNanos = nowNanos + electionTimeoutNanos;
     }
     lastStepNanos = nowNanos;
     for (Input input : step.inputs()) {
       if (input instanceof Input.Receive(NodeId from, RaftMessage.AppendResponse response)
           && response.term() == term
           && !response.isToEarlierTerm()) {
-        Follower follower = follower(from, members);
+        Follower follower = getOrCreateFollower(from, members);
         follower.lastResponseNanos = nowNanos;
         follower.matchIndex = Math.max(follower.matchIndex, response.matchIndex());
       }
@@ -179,19 +170,19 @@ final class RaftLivenessChecks {
       checkStepsDown(nowNanos, members);
     }
     if (nowNanos >= nextCheckNanos) {
-      nextCheckNanos = nowNanos + timeoutNanos;
+      nextCheckNanos = nowNanos + electionTimeoutNanos;
       checkCommitProgress(step.after(), log, members);
       checkProposalsAppended(step.after());
       checkReadsAnswered(step.after(), log, members);
       for (Member member : members.members()) {
         if (!member.node().name().equals(node)) {
-          checkReplication(member.node(), follower(member.node(), members), step, log);
+          checkReplication(member.node(), getOrCreateFollower(member.node(), members), step, log);
         }
       }
     }
   }
 
-  private Follower follower(NodeId name, Configuration members) {
+  private Follower getOrCreateFollower(NodeId name, Configuration members) {
     Member member = members.member(name);
     Follower known = followers.get(name);
     if (known == null || (member != null && member.since() != known.addedAtIndex)) {
@@ -209,15 +200,16 @@ final class RaftLivenessChecks {
     long lastResponseNanos = quorumValue(members, nowNanos, follower -> follower.lastResponseNanos);
     quorumDeadlineNanos =
         Math.max(
-            quorumDeadlineNanos, lastResponseNanos + MAX_TIMEOUTS_WITHOUT_QUORUM * timeoutNanos);
+            quorumDeadlineNanos,
+            lastResponseNanos + MAX_TIMEOUTS_WITHOUT_QUORUM * electionTimeoutNanos);
     if (nowNanos > quorumDeadlineNanos) {
       long silenceNanos =
-          nowNanos - quorumDeadlineNanos + MAX_TIMEOUTS_WITHOUT_QUORUM * timeoutNanos;
+          nowNanos - quorumDeadlineNanos + MAX_TIMEOUTS_WITHOUT_QUORUM * electionTimeoutNanos;
       throw new InvariantViolationException(
           ServerInvariant.CHECK_QUORUM,
           "%s still leads term %d, %d ms after it last heard from a majority"
               .formatted(node, term, Duration.ofNanos(silenceNanos).toMillis()),
-          about());
+          aboutLeaderAndTerm());
     }
   }
 
@@ -227,7 +219,8 @@ final class RaftLivenessChecks {
    */
   private void checkCommitProgress(
       ConsensusStatus status, RaftLogModel log, Configuration members) {
-    if (status.commitIndex() < committableIndex && membersIndex == members.index()) {
+    if (status.commitIndex() < committableIndex
+        && configurationIndexAtLastCheck == members.index()) {
       throw new InvariantViolationException(
           ServerInvariant.COMMITS_WHAT_IT_CAN,
           ("%s leads term %d and has committed entry %d, though a majority has had entry %d for long;"
@@ -240,14 +233,14 @@ final class RaftLivenessChecks {
                   status.commitIndex() + 1 < log.termStartIndex(term)
                       ? "an earlier term"
                       : "its own term"),
-          about().withEntries(committableIndex));
+          aboutLeaderAndTerm().withEntries(committableIndex));
     }
     long index = quorumValue(members, log.durableIndex(), follower -> follower.matchIndex);
     boolean isCommittable =
         index >= log.termStartIndex(term)
             && cluster.durableReplicas(log, index, members) >= members.quorum();
     committableIndex = isCommittable ? index : 0;
-    membersIndex = members.index();
+    configurationIndexAtLastCheck = members.index();
   }
 
   /**
@@ -258,16 +251,16 @@ final class RaftLivenessChecks {
     boolean isIdle =
         status.pendingProposals() > 0
             && status.appliedIndex() == status.lastLogIndex()
-            && status.lastLogIndex() == lastIndex;
+            && status.lastLogIndex() == lastLogIndexAtLastCheck;
     idleChecks = isIdle ? idleChecks + 1 : 0;
-    lastIndex = status.lastLogIndex();
+    lastLogIndexAtLastCheck = status.lastLogIndex();
     if (idleChecks > MAX_IDLE_CHECKS) {
       throw new InvariantViolationException(
           ServerInvariant.TAKES_PROPOSALS,
           ("%s leads term %d and has applied its whole log, and still has not appended %d client"
                   + " proposals")
               .formatted(node, term, status.pendingProposals()),
-          about());
+          aboutLeaderAndTerm());
     }
   }
 
@@ -279,7 +272,7 @@ final class RaftLivenessChecks {
       throw new InvariantViolationException(
           ServerInvariant.READS_ARE_ANSWERED,
           "%s leads term %d, a majority follows it, and %s".formatted(node, term, unanswered.get()),
-          about());
+          aboutLeaderAndTerm());
     }
   }
 
@@ -294,7 +287,7 @@ final class RaftLivenessChecks {
             .mapToLong(voter ->
                 voter.name().equals(node)
                     ? leaderValue
-                    : value.applyAsLong(follower(voter, members)))
+                    : value.applyAsLong(getOrCreateFollower(voter, members)))
             .sorted()
             .toArray();
     return values[values.length - members.quorum()];
@@ -310,7 +303,7 @@ final class RaftLivenessChecks {
           ServerInvariant.MEMBERS_GET_ENTRIES,
           "%s leads term %d, and has sent its member %s nothing for an election timeout"
               .formatted(node, term, name),
-          about().withNodes(name.name()));
+          aboutLeaderAndTerm().withNodes(name.name()));
     }
     follower.contacted = false;
     RaftLogModel followerLog = cluster.logOf(name);
@@ -321,12 +314,12 @@ final class RaftLivenessChecks {
     boolean lacksEntries =
         matchedEntries == follower.matchedEntries && matchedEntries < step.after().commitIndex();
     boolean lacksCommit =
-        followerLog.committedIndex() < Math.min(follower.committedIndex, matchedEntries);
-    boolean isResponsive = step.nowNanos() - follower.lastResponseNanos <= timeoutNanos;
+        followerLog.committedIndex() < Math.min(follower.leaderCommitAtLastCheck, matchedEntries);
+    boolean isResponsive = step.nowNanos() - follower.lastResponseNanos <= electionTimeoutNanos;
     follower.checksWithoutProgress =
         isResponsive && (lacksEntries || lacksCommit) ? follower.checksWithoutProgress + 1 : 0;
     follower.matchedEntries = matchedEntries;
-    follower.committedIndex = step.after().commitIndex();
+    follower.leaderCommitAtLastCheck = step.after().commitIndex();
     if (follower.checksWithoutProgress >= MAX_CHECKS_WITHOUT_PROGRESS) {
       String missing =
           lacksEntries
@@ -336,11 +329,11 @@ final class RaftLivenessChecks {
           ServerInvariant.MEMBERS_GET_ENTRIES,
           "%s leads term %d, and its member %s answers, but for %d election timeouts %s%d"
               .formatted(node, term, name, MAX_CHECKS_WITHOUT_PROGRESS, missing, matchedEntries),
-          about().withNodes(name.name()).withEntries(matchedEntries));
+          aboutLeaderAndTerm().withNodes(name.name()).withEntries(matchedEntries));
     }
   }
 
-  private About about() {
+  private About aboutLeaderAndTerm() {
     return About.NOTHING.withNodes(node).withTerms(term);
   }
 }

@@ -25,7 +25,7 @@ final class RaftLogModel {
    */
   static final class Entries {
 
-    private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
+    private static final long HASH_MULTIPLIER = 0x9E3779B97F4A7C15L;
 
     private long[] hashes = new long[64];
     private Entry[] entries = new Entry[64];
@@ -118,12 +118,12 @@ final class RaftLogModel {
       }
     }
 
-    private void add(long hash, Entry entry) {
+    private void add(long cumulativeHash, Entry entry) {
       if (++lastIndex == hashes.length) {
         hashes = Arrays.copyOf(hashes, 2 * lastIndex);
         entries = Arrays.copyOf(entries, 2 * lastIndex);
       }
-      hashes[lastIndex] = hash;
+      hashes[lastIndex] = cumulativeHash;
       entries[lastIndex] = entry;
       Configuration introduced = MemberChange.configurationOf(entry);
       if (introduced != null) {
@@ -131,13 +131,13 @@ final class RaftLogModel {
       }
     }
 
-    private static long hash(long before, Entry entry) {
-      long hash = (before ^ entry.term()) * MULTIPLIER;
+    private static long hash(long previousHash, Entry entry) {
+      long hash = (previousHash ^ entry.term()) * HASH_MULTIPLIER;
       if (entry.payload() instanceof Payload.Command(ProposalId id, byte[] command)) {
-        hash = (hash ^ id.origin().hashCode()) * MULTIPLIER;
-        hash = (hash ^ id.incarnation()) * MULTIPLIER;
-        hash = (hash ^ id.sequence()) * MULTIPLIER;
-        hash = (hash ^ Arrays.hashCode(command)) * MULTIPLIER;
+        hash = (hash ^ id.origin().hashCode()) * HASH_MULTIPLIER;
+        hash = (hash ^ id.incarnation()) * HASH_MULTIPLIER;
+        hash = (hash ^ id.sequence()) * HASH_MULTIPLIER;
+        hash = (hash ^ Arrays.hashCode(command)) * HASH_MULTIPLIER;
       }
       return hash ^ (hash >>> Integer.SIZE);
     }
@@ -174,8 +174,8 @@ final class RaftLogModel {
   private final List<HardState> recoverableStates = new ArrayList<>();
 
   /**
-   * How many elements of {@code ends} and {@code states} become obsolete when the sync in progress
-   * completes.
+   * How many elements of {@code recoverableHashes} and {@code recoverableStates} become obsolete
+   * when the sync in progress completes.
    */
   private int hashesBeforeSync;
 
@@ -191,7 +191,7 @@ final class RaftLogModel {
 
   /**
    * The indexes of the last three compactions that rotated the segment, most recent first. Entries
-   * up to {@code forgotten} are no longer on disk.
+   * up to {@code durablyDeletedIndex} are no longer on disk.
    */
   private long compactedIndex;
 
@@ -304,8 +304,8 @@ final class RaftLogModel {
     return writingSnapshot;
   }
 
-  void writingSnapshot(boolean writes) {
-    writingSnapshot = writes;
+  void writingSnapshot(boolean isWriting) {
+    writingSnapshot = isWriting;
   }
 
   /**
@@ -361,6 +361,10 @@ final class RaftLogModel {
     syncingIndex = Math.min(syncingIndex, index - 1);
   }
 
+  /**
+   * Stores each entry at its index, truncating later ones, and records each resulting log as one
+   * that a crash may leave.
+   */
   private void put(List<Entry> added) {
     for (Entry entry : added) {
       entries.put(entry);

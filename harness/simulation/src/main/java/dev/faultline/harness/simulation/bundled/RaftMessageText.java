@@ -17,13 +17,15 @@ final class RaftMessageText {
           case RaftMessage.VoteRequest request ->
               "a request for a %s in term %d, with a log that ends with %s"
                   .formatted(
-                      vote(request.preVote()),
+                      voteKindLabel(request.preVote()),
                       request.term(),
                       new LogEnd(request.lastLogTerm(), request.lastLogIndex()));
           case RaftMessage.VoteResponse response ->
               "%s as its %s for term %d"
                   .formatted(
-                      response.granted() ? "yes" : "no", vote(response.preVote()), response.term());
+                      response.granted() ? "yes" : "no",
+                      voteKindLabel(response.preVote()),
+                      response.term());
           case RaftMessage.AppendRequest request ->
               "%s to follow %s, with commit index %d"
                   .formatted(
@@ -47,7 +49,7 @@ final class RaftMessageText {
         });
   }
 
-  private static String vote(boolean isPreVote) {
+  private static String voteKindLabel(boolean isPreVote) {
     return isPreVote ? "pre-vote" : "vote";
   }
 }

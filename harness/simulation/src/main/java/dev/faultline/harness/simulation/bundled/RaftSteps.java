@@ -25,7 +25,7 @@ final class RaftSteps extends NodeSteps {
     ServerInvariant.READS_ARE_CURRENT
   };
 
-  private static final int MAX_READS = 3;
+  private static final int MAX_SHOWN_READ_INDEXES = 3;
 
   /** The last write shown for each key, until the key is deleted. */
   private final Map<String, String> lastWriteByKey = new HashMap<>();
@@ -37,7 +37,8 @@ final class RaftSteps extends NodeSteps {
   private final Map<String, RaftEvent.RequestedReadIndex> readRequests = new HashMap<>();
 
   /** The most recent responses to read index requests. */
-  private final Queue<RaftEvent.AllowedRead> readIndexResponses = EvictingQueue.create(MAX_READS);
+  private final Queue<RaftEvent.AllowedRead> readIndexResponses =
+      EvictingQueue.create(MAX_SHOWN_READ_INDEXES);
 
   /** The last relevant entry that any leader has committed. */
   private @Nullable LogEntry committed;
@@ -91,12 +92,12 @@ final class RaftSteps extends NodeSteps {
                   + " to its client before it is committed");
         }
       }
-      case NodeEvent.Sent late when violatesPerMessageInvariant() ->
+      case NodeEvent.Sent late when mayBeCausedBySingleMessage() ->
           RaftMessageText.of(late.message())
               .ifPresent(text ->
                   addEssentialStep(
                       late, "sends %s %s, which is delayed".formatted(late.peer(), text)));
-      case IncarnationEvent.FailedOnMessage received -> onLastMessage(received);
+      case IncarnationEvent.FailedOnMessage received -> onFailedOnMessage(received);
       case RaftEvent.SelfRemovalRequested request -> {
         if (subject.isLivenessFailure() && markSeen(request.node() + " is to leave")) {
           addStep(
@@ -108,7 +109,7 @@ final class RaftSteps extends NodeSteps {
       case RaftEvent.RequestedReadIndex request -> onReadRequest(request);
       case NodeEvent.Failed failed -> {
         if (subject.violates(ServerInvariant.READS_ARE_CURRENT) && markSeen("reads")) {
-          readIndexResponses.forEach(this::addReadIndex);
+          readIndexResponses.forEach(this::addReadIndexSteps);
         }
         processCommon(failed);
       }
@@ -124,7 +125,7 @@ final class RaftSteps extends NodeSteps {
    * Adds a step for the last message that a node received before it failed, if handling that
    * message may be the cause.
    */
-  private void onLastMessage(IncarnationEvent.FailedOnMessage received) {
+  private void onFailedOnMessage(IncarnationEvent.FailedOnMessage received) {
     List<String> replies =
         received.responses().stream()
             .filter(reply ->
@@ -133,7 +134,7 @@ final class RaftSteps extends NodeSteps {
             .flatMap(reply -> RaftMessageText.of(reply).stream())
             .toList();
     RaftMessageText.of(received.message())
-        .filter(unused -> violatesPerMessageInvariant())
+        .filter(unused -> mayBeCausedBySingleMessage())
         .ifPresent(text ->
             addEssentialStep(
                 received,
@@ -144,7 +145,7 @@ final class RaftSteps extends NodeSteps {
                         replies.isEmpty() ? "" : "; it replies with " + replies.getFirst())));
   }
 
-  private boolean violatesPerMessageInvariant() {
+  private boolean mayBeCausedBySingleMessage() {
     return hasThrown() || subject.violates(PER_MESSAGE_INVARIANTS);
   }
 
@@ -178,7 +179,7 @@ final class RaftSteps extends NodeSteps {
               .formatted(vote, voted.candidateLogEnd(), voted.voterLogEnd()));
     } else if (isEvidence(voted)) {
       addEssentialStep(voted, vote);
-      disk.onVoted(voted.node());
+      diskSteps.onVoted(voted.node());
     }
   }
 
@@ -250,7 +251,7 @@ final class RaftSteps extends NodeSteps {
    * Adds the request and response for a read index. Together with the commits, they show when the
    * leader chose that index.
    */
-  private void addReadIndex(RaftEvent.AllowedRead allowed) {
+  private void addReadIndexSteps(RaftEvent.AllowedRead allowed) {
     RaftEvent.RequestedReadIndex request =
         readRequests.get(allowed.reader() + " " + allowed.token());
     if (request != null) {

@@ -24,11 +24,12 @@ final class ReadIndexTracker {
    * The node's state when a client requested a read.
    *
    * @param term the last term in which it had been leader
-   * @param round the last heartbeat round that it had started in that term
-   * @param readIndexResponses the number of read index responses that it had received
+   * @param heartbeatRound the last heartbeat round that it had started in that term
+   * @param readIndexResponseCount the number of read index responses that it had received
    * @param committedIndex the highest index that any node had committed
    */
-  private record PendingRead(long term, long round, long readIndexResponses, long committedIndex) {}
+  private record PendingRead(
+      long term, long heartbeatRound, long readIndexResponseCount, long committedIndex) {}
 
   /**
    * A served read: whether leadership was confirmed for it, and the commit index that it must
@@ -40,14 +41,14 @@ final class ReadIndexTracker {
   private record ReadRequest(NodeId from, long token) {}
 
   private final NodeId self;
-  private final Map<Long, PendingRead> reads = new HashMap<>(); // Never iterated.
+  private final Map<Long, PendingRead> pendingReadsByToken = new HashMap<>(); // Never iterated.
 
   /** The last heartbeat round that each follower has acknowledged in this term. */
   private final Map<NodeId, Long> ackedRounds = new HashMap<>();
 
   private long term;
-  private long round;
-  private long readIndexResponses;
+  private long heartbeatRound;
+  private long readIndexResponseCount;
 
   /**
    * The requests that this leader has not answered, each with the last round started before it
@@ -61,7 +62,10 @@ final class ReadIndexTracker {
   /** The last request that was left waiting when a later one for the same round was answered. */
   private @Nullable ReadRequest skippedRequest;
 
+  /** The first heartbeat round that begins after the last liveness check. */
   private long dueRound;
+
+  /** The log index of the membership configuration at the last liveness check. */
   private long dueConfigurationIndex;
 
   /** The last log index when {@code dueRound} began, or 0 until then. */
@@ -79,14 +83,14 @@ final class ReadIndexTracker {
   void onAppendSent(RaftMessage.AppendRequest request, long lastIndex) {
     if (request.term() != term) {
       term = request.term();
-      round = 0;
+      heartbeatRound = 0;
       ackedRounds.clear();
       pendingRequests.clear();
       dueRequests.clear();
     }
-    if (request.round() > round) {
-      round = request.round();
-      dueIndex = dueIndex == 0 && round >= dueRound ? lastIndex : dueIndex;
+    if (request.round() > heartbeatRound) {
+      heartbeatRound = request.round();
+      dueIndex = dueIndex == 0 && heartbeatRound >= dueRound ? lastIndex : dueIndex;
     }
   }
 
@@ -99,9 +103,10 @@ final class ReadIndexTracker {
   void onInput(Input input, boolean isLeader, long committedIndex) {
     switch (input) {
       case Input.Read(long token) -> {
-        reads.put(token, new PendingRead(term, round, readIndexResponses, committedIndex));
+        pendingReadsByToken.put(
+            token, new PendingRead(term, heartbeatRound, readIndexResponseCount, committedIndex));
         if (isLeader) {
-          pendingRequests.putIfAbsent(new ReadRequest(self, token), round);
+          pendingRequests.putIfAbsent(new ReadRequest(self, token), heartbeatRound);
         }
       }
       case Input.Receive(NodeId from, RaftMessage.AppendResponse response)
@@ -109,8 +114,9 @@ final class ReadIndexTracker {
           ackedRounds.merge(from, response.round(), Math::max);
       case Input.Receive(NodeId from, RaftMessage.ReadIndexRequest(long requestTerm, long token))
           when isLeader && requestTerm == term ->
-          pendingRequests.putIfAbsent(new ReadRequest(from, token), round);
-      case Input.Receive(var unused, RaftMessage.ReadIndexResponse unused2) -> readIndexResponses++;
+          pendingRequests.putIfAbsent(new ReadRequest(from, token), heartbeatRound);
+      case Input.Receive(var unused, RaftMessage.ReadIndexResponse unused2) ->
+          readIndexResponseCount++;
       default -> {}
     }
   }
@@ -118,14 +124,15 @@ final class ReadIndexTracker {
   /** Records that the read {@code token} is being served, and returns whether it was confirmed. */
   ServedRead serve(long token, Configuration members) {
     markAnswered(self, token);
-    PendingRead requested = reads.remove(token);
+    PendingRead requested = pendingReadsByToken.remove(token);
     if (requested == null) {
       return new ServedRead(true, 0);
     }
     boolean confirmed =
-        readIndexResponses > requested.readIndexResponses()
+        readIndexResponseCount > requested.readIndexResponseCount()
             // Every round of a later term began after the request.
-            || isAckedByMajority(requested.term() == term ? requested.round() + 1 : 0, members);
+            || isAckedByMajority(
+                requested.term() == term ? requested.heartbeatRound() + 1 : 0, members);
     return new ServedRead(confirmed, requested.committedIndex());
   }
 
@@ -194,7 +201,7 @@ final class ReadIndexTracker {
     if (hasCommittedInTerm) {
       dueRequests.addAll(pendingRequests.keySet());
     }
-    dueRound = round + 1;
+    dueRound = heartbeatRound + 1;
     dueIndex = 0;
     dueConfigurationIndex = members.index();
     return unanswered;

@@ -57,15 +57,16 @@ final class SimulatedEtcdTransport implements EtcdTransport {
     this.client = new MessageClient(this::dispatch, new ChannelWatches(this::openWatchWithTimeout));
   }
 
-  private WatchChannel openWatchWithTimeout(WatchRequest first, WatchChannel.Listener listener) {
-    var channel = new SimulatedWatchChannel(connection, timeout, first, listener);
+  private WatchChannel openWatchWithTimeout(
+      WatchRequest firstRequest, WatchChannel.Listener listener) {
+    var channel = new SimulatedWatchChannel(connection, timeout, firstRequest, listener);
     connection.schedule(timeout, () -> channel.fail(new TimeoutException()));
     return channel;
   }
 
   @Override
-  public WatchChannel openWatchChannel(WatchRequest first, WatchChannel.Listener listener) {
-    return new SimulatedWatchChannel(connection, MAX_WATCH_SILENCE, first, listener);
+  public WatchChannel openWatchChannel(WatchRequest firstRequest, WatchChannel.Listener listener) {
+    return new SimulatedWatchChannel(connection, MAX_WATCH_SILENCE, firstRequest, listener);
   }
 
   @Override
@@ -118,7 +119,7 @@ final class SimulatedEtcdTransport implements EtcdTransport {
   static CompletionStage<Message> send(
       SimulatedConnection connection, Message request, Duration timeout) {
     return connection.call(
-        node -> dispatch(etcd(node), request).thenApply(Message.class::cast), timeout);
+        node -> dispatch(etcdServiceOf(node), request).thenApply(Message.class::cast), timeout);
   }
 
   /**
@@ -136,7 +137,7 @@ final class SimulatedEtcdTransport implements EtcdTransport {
         });
   }
 
-  static EtcdService etcd(SimulatedNode node) {
+  static EtcdService etcdServiceOf(SimulatedNode node) {
     return ((SimulatedServer.Node) node).etcd();
   }
 
@@ -166,7 +167,7 @@ final class SimulatedEtcdTransport implements EtcdTransport {
     }
 
     CompletionStage<A> start(SimulatedNode node) {
-      CompletableFuture<A> started = request.apply(etcd(node));
+      CompletableFuture<A> started = request.apply(etcdServiceOf(node));
       servingNode = node;
       response = started;
       return started;

@@ -134,7 +134,7 @@ final class SimulatedServer {
     return urls;
   }
 
-  static EtcdMembership.Caller caller(
+  static EtcdMembership.Caller membershipCaller(
       Map<String, SimulatedConnection> connections, Duration timeout) {
     return new EtcdMembership.Caller() {
       @Override

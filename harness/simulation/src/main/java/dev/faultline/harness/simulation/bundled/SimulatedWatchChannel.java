@@ -46,17 +46,20 @@ final class SimulatedWatchChannel implements WatchChannel {
   private final List<Event> fragments = new ArrayList<>();
 
   /** Requests are sent one at a time, because the simulated network may reorder messages. */
-  private final Deque<WatchRequest> unsent = new ArrayDeque<>();
+  private final Deque<WatchRequest> unsentRequests = new ArrayDeque<>();
 
-  private boolean isOpen;
+  private boolean isEstablished;
   private boolean isSending;
   private boolean isFetching;
+
+  /** Whether the client accepts further responses. While it is false, none are fetched. */
   private boolean isReading = true;
+
   private boolean isClosed;
-  private boolean hasEnded;
+  private boolean hasFailed;
 
   /**
-   * Opens a stream with its {@code firstRequest} request.
+   * Opens a stream with {@code firstRequest}.
    *
    * @param timeout how long the node may be silent before the stream is considered broken
    */
@@ -68,10 +71,10 @@ final class SimulatedWatchChannel implements WatchChannel {
     this.connection = connection;
     this.timeout = timeout;
     this.listener = listener;
-    fetch(node -> nodeSide.open(node, firstRequest));
+    fetchResponse(node -> nodeSide.open(node, firstRequest));
   }
 
-  private void fetch(Function<SimulatedNode, CompletionStage<WatchResponse>> request) {
+  private void fetchResponse(Function<SimulatedNode, CompletionStage<WatchResponse>> request) {
     isFetching = true;
     var unused =
         connection
@@ -80,8 +83,8 @@ final class SimulatedWatchChannel implements WatchChannel {
               if (failure != null) {
                 fail(failure);
               } else if (!isClosed) {
-                isOpen = true;
-                receive(response);
+                isEstablished = true;
+                reassembleAndDeliver(response);
                 isFetching = false;
                 proceed();
               }
@@ -90,18 +93,18 @@ final class SimulatedWatchChannel implements WatchChannel {
 
   /** Fetches the next response and sends the next request, as far as that is possible now. */
   private void proceed() {
-    if (!isOpen || isClosed || hasEnded) {
+    if (!isEstablished || isClosed || hasFailed) {
       return;
     }
     if (isReading && !isFetching) {
-      fetch(nodeSide::next);
+      fetchResponse(nodeSide::nextResponse);
     }
-    if (!isSending && !unsent.isEmpty()) {
-      WatchRequest request = unsent.remove();
+    if (!isSending && !unsentRequests.isEmpty()) {
+      WatchRequest request = unsentRequests.remove();
       isSending = true;
       var unused =
           connection
-              .call(node -> nodeSide.request(node, request), timeout)
+              .call(node -> nodeSide.handleRequest(node, request), timeout)
               .whenComplete((unused2, failure) -> {
                 // A later request must not take the place of one that may have been lost.
                 isSending = failure != null;
@@ -115,13 +118,13 @@ final class SimulatedWatchChannel implements WatchChannel {
 
   /** Ends the stream with {@code failure}, unless it has already ended. */
   void fail(Throwable failure) {
-    if (!isClosed && !hasEnded) {
-      hasEnded = true;
+    if (!isClosed && !hasFailed) {
+      hasFailed = true;
       listener.ended(SimulatedEtcdTransport.toCallFailure(failure));
     }
   }
 
-  private void receive(WatchResponse response) {
+  private void reassembleAndDeliver(WatchResponse response) {
     fragments.addAll(response.getEventsList());
     if (!response.getUnknownFields().hasField(RESPONSE_FRAGMENT_FIELD)) {
       WatchResponse reassembled =
@@ -133,7 +136,7 @@ final class SimulatedWatchChannel implements WatchChannel {
 
   @Override
   public void send(WatchRequest request) {
-    unsent.add(request);
+    unsentRequests.add(request);
     proceed();
   }
 
@@ -158,19 +161,19 @@ final class SimulatedWatchChannel implements WatchChannel {
     private @Nullable CompletableFuture<WatchResponse> pendingResponse;
     private @Nullable SimulatedNode node;
     private @Nullable WatchStream stream;
-    private Runnable stopChecking = () -> {};
-    private long sentCount;
+    private Runnable unregisterWatchCheck = () -> {};
+    private long sentResponseCount;
 
     CompletionStage<WatchResponse> open(SimulatedNode servingNode, WatchRequest firstRequest) {
-      WatchStream opened = SimulatedEtcdTransport.etcd(servingNode).watch(this);
+      WatchStream opened = SimulatedEtcdTransport.etcdServiceOf(servingNode).watch(this);
       node = servingNode;
       stream = opened;
-      stopChecking =
+      unregisterWatchCheck =
           ((SimulatedServer.Node) servingNode)
               .store()
               .registerWatch(() -> hadUnsentResponses(opened));
       opened.request(allowingFragments(firstRequest));
-      return next(servingNode);
+      return nextResponse(servingNode);
     }
 
     /**
@@ -178,9 +181,9 @@ final class SimulatedWatchChannel implements WatchChannel {
      * kept the watch up to date.
      */
     private boolean hadUnsentResponses(WatchStream opened) {
-      long before = sentCount;
+      long before = sentResponseCount;
       opened.advance();
-      return sentCount != before;
+      return sentResponseCount != before;
     }
 
     private static WatchRequest allowingFragments(WatchRequest request) {
@@ -196,7 +199,7 @@ final class SimulatedWatchChannel implements WatchChannel {
       return changed.build();
     }
 
-    CompletionStage<WatchResponse> next(SimulatedNode servingNode) {
+    CompletionStage<WatchResponse> nextResponse(SimulatedNode servingNode) {
       if (stream == null || !servingNode.equals(node)) {
         return CompletableFuture.failedStage(
             new SimulatedConnection.UnreachableException("connection reset", true));
@@ -211,7 +214,7 @@ final class SimulatedWatchChannel implements WatchChannel {
       return next;
     }
 
-    CompletionStage<Boolean> request(SimulatedNode servingNode, WatchRequest request) {
+    CompletionStage<Boolean> handleRequest(SimulatedNode servingNode, WatchRequest request) {
       if (stream != null && servingNode.equals(node)) {
         stream.request(allowingFragments(request));
       }
@@ -221,7 +224,7 @@ final class SimulatedWatchChannel implements WatchChannel {
     CompletionStage<Boolean> close(SimulatedNode servingNode) {
       if (stream != null && servingNode.equals(node)) {
         stream.close();
-        stopChecking.run();
+        unregisterWatchCheck.run();
       }
       return CompletableFuture.completedStage(true);
     }
@@ -233,7 +236,7 @@ final class SimulatedWatchChannel implements WatchChannel {
 
     @Override
     public void send(WatchResponse response) {
-      sentCount++;
+      sentResponseCount++;
       CompletableFuture<WatchResponse> next = pendingResponse;
       if (next == null) {
         queuedResponses.add(response);

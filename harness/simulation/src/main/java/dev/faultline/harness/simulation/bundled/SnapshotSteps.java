@@ -14,7 +14,7 @@ final class SnapshotSteps {
 
   private final LogSubject subject;
   private final StepSink sink;
-  private final Importance importance;
+  private final Importance defaultImportance;
 
   /** For each node, the senders already shown as sending it a snapshot. Reset when one arrives. */
   private final Map<String, Set<String>> senders = new HashMap<>();
@@ -31,7 +31,7 @@ final class SnapshotSteps {
   SnapshotSteps(LogSubject subject, StepSink sink) {
     this.subject = subject;
     this.sink = sink;
-    this.importance =
+    this.defaultImportance =
         subject.violates(
                 ServerInvariant.COMMITTED_SNAPSHOT,
                 ServerInvariant.SAME_SNAPSHOT,
@@ -44,14 +44,15 @@ final class SnapshotSteps {
   /** Processes the next event, and adds a step if it is relevant. */
   void process(NodeEvent event) {
     switch (event) {
-      case IncarnationEvent.SentSnapshotChunk sent -> onPartSent(sent);
-      case IncarnationEvent.RequestedSnapshotChunk request -> onPartRequested(request);
+      case IncarnationEvent.SentSnapshotChunk sent -> addStepIfResentChunkDiffers(sent);
+      case IncarnationEvent.RequestedSnapshotChunk request ->
+          addStepIfEarlierChunkRequested(request);
       case IncarnationEvent.SavedSnapshot stored -> onStored(stored);
       case IncarnationEvent.SentSnapshot sent -> {
         if (senders.computeIfAbsent(sent.peer(), unused -> new HashSet<>()).add(sent.node())) {
           sink.addStep(
               sent,
-              importance,
+              defaultImportance,
               ("sends %s a snapshot up to entry %d, because it has compacted the entries that the"
                       + " follower needs")
                   .formatted(sent.peer(), sent.index()));
@@ -62,7 +63,7 @@ final class SnapshotSteps {
         senders.remove(refused.node());
         sink.addStep(
             refused,
-            importance,
+            defaultImportance,
             "ignores a snapshot up to entry %d, because it has committed entry %d"
                 .formatted(refused.index(), refused.commitIndex()));
       }
@@ -70,7 +71,7 @@ final class SnapshotSteps {
     }
   }
 
-  private void onPartSent(IncarnationEvent.SentSnapshotChunk sent) {
+  private void addStepIfResentChunkDiffers(IncarnationEvent.SentSnapshotChunk sent) {
     String part = sent.node() + " " + sent.transferId() + " " + sent.chunk();
     Integer first = partHashes.putIfAbsent(part, sent.hash());
     if (first != null && first != sent.hash()) {
@@ -82,13 +83,13 @@ final class SnapshotSteps {
     }
   }
 
-  private void onPartRequested(IncarnationEvent.RequestedSnapshotChunk request) {
+  private void addStepIfEarlierChunkRequested(IncarnationEvent.RequestedSnapshotChunk request) {
     Integer before =
         lastRequestedParts.put(request.peer() + " " + request.transferId(), request.chunk());
     if (before != null && request.chunk() < before) {
       sink.addStep(
           request,
-          importance,
+          defaultImportance,
           "requests the snapshot of %s from part %d on, after it had requested part %d"
               .formatted(request.peer(), request.chunk(), before));
     }
@@ -108,7 +109,7 @@ final class SnapshotSteps {
           Importance.ESSENTIAL,
           "finishes writing its own snapshot, which it started before it installed the one up to entry "
               + about.entries().getFirst());
-    } else if (importance == Importance.ESSENTIAL && storedIndexes.add(stored.index())) {
+    } else if (defaultImportance == Importance.ESSENTIAL && storedIndexes.add(stored.index())) {
       sink.addStep( // Only the first node to store it is shown.
           stored,
           Importance.BACKGROUND,

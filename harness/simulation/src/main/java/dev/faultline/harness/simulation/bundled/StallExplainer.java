@@ -138,7 +138,9 @@ record StallExplainer(LogSubject subject, List<NodeEvent> events, long endNanos)
     }
     Map<String, List<String>> views = new LinkedHashMap<>();
     last.forEach((node, membership) ->
-        views.computeIfAbsent(view(membership), unused -> new ArrayList<>()).add(node));
+        views
+            .computeIfAbsent(describeMembership(membership), unused -> new ArrayList<>())
+            .add(node));
     return views.entrySet().stream()
         .map(view ->
             new StoryStep(
@@ -148,7 +150,7 @@ record StallExplainer(LogSubject subject, List<NodeEvent> events, long endNanos)
         .toList();
   }
 
-  private static String view(RaftEvent.MembershipChanged membership) {
+  private static String describeMembership(RaftEvent.MembershipChanged membership) {
     return membership.members().isEmpty()
         ? "there are no members yet"
         : "the members are "

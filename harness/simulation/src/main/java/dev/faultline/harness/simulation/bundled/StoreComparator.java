@@ -42,6 +42,7 @@ final class StoreComparator {
       this(subject, description, values(keyValue));
     }
 
+    /** Maps the key to its value (JSON null if empty), and its lease, if any, to JSON null. */
     private static Map<String, Json> values(KeyValue keyValue) {
       String value = keyValue.getValue().toStringUtf8();
       Map<String, Json> values = new LinkedHashMap<>();
@@ -100,8 +101,8 @@ final class StoreComparator {
    * Describes the first item that only {@code one} contains, and what {@code other} has instead.
    */
   private static Optional<Difference> difference(Store one, Store other, long oldestRevision) {
-    Set<Item> items = facts(one, oldestRevision);
-    Set<Item> otherItems = facts(other, oldestRevision);
+    Set<Item> items = itemsOf(one, oldestRevision);
+    Set<Item> otherItems = itemsOf(other, oldestRevision);
     return items.stream()
         .filter(item -> !otherItems.contains(item))
         .findFirst()
@@ -130,7 +131,7 @@ final class StoreComparator {
    * Returns a store's keys at revision {@code oldestRevision}, its changes from that revision on,
    * and its leases.
    */
-  private static Set<Item> facts(Store store, long oldestRevision) {
+  private static Set<Item> itemsOf(Store store, long oldestRevision) {
     Set<Item> facts = new LinkedHashSet<>();
     KvSnapshot contents = store.contents();
     contents
@@ -141,7 +142,8 @@ final class StoreComparator {
                 new Item(
                     "key " + key.getKey().toStringUtf8(),
                     "is%s of revision %d and version %d"
-                        .formatted(value(key), key.getModRevision(), key.getVersion()),
+                        .formatted(
+                            describeValueAndLease(key), key.getModRevision(), key.getVersion()),
                     key)));
     List<Change> changes = contents.changesFrom(oldestRevision + 1);
     while (!changes.isEmpty()) {
@@ -176,13 +178,13 @@ final class StoreComparator {
     String key = change.now().getKey().toStringUtf8();
     KeyValue before = change.before();
     return !change.isDeletion()
-        ? "writes " + key + value(change.now())
+        ? "writes " + key + describeValueAndLease(change.now())
         : before == null || before.getLease() == 0
             ? "deletes " + key
             : "deletes " + key + ", which lease " + before.getLease() + " held,";
   }
 
-  private static String value(KeyValue keyValue) {
+  private static String describeValueAndLease(KeyValue keyValue) {
     return (keyValue.getValue().isEmpty() ? "" : " = " + keyValue.getValue().toStringUtf8())
         + (keyValue.getLease() == 0 ? "" : " with lease " + keyValue.getLease());
   }

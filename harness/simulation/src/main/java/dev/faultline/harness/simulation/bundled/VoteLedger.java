@@ -35,19 +35,21 @@ final class VoteLedger {
 
   /** Records a vote, which may be for the voter itself. */
   void recordVote(RaftEvent.Voted vote) {
-    add(votes, vote, new Candidacy(vote.term(), vote.candidate()));
+    addFirstVote(votes, vote, new Candidacy(vote.term(), vote.candidate()));
   }
 
   /** Records a granted pre-vote. */
   void recordPreVote(RaftEvent.PreVoted preVote) {
-    add(preVotes, preVote, new Candidacy(preVote.term(), preVote.candidate()));
+    addFirstVote(preVotes, preVote, new Candidacy(preVote.term(), preVote.candidate()));
   }
 
-  private static void add(
-      Map<Candidacy, SortedMap<String, NodeEvent>> supporters,
+  private static void addFirstVote(
+      Map<Candidacy, SortedMap<String, NodeEvent>> votesByCandidacy,
       NodeEvent vote,
       Candidacy candidacy) {
-    supporters.computeIfAbsent(candidacy, unused -> new TreeMap<>()).putIfAbsent(vote.node(), vote);
+    votesByCandidacy
+        .computeIfAbsent(candidacy, unused -> new TreeMap<>())
+        .putIfAbsent(vote.node(), vote);
   }
 
   /**
@@ -92,23 +94,24 @@ final class VoteLedger {
 
   private void requireMajority(
       SafetyInvariant invariant,
-      Map<Candidacy, SortedMap<String, NodeEvent>> supporters,
+      Map<Candidacy, SortedMap<String, NodeEvent>> votesByCandidacy,
       Candidacy candidacy,
       Configuration members,
-      String verb) {
+      String violationMessageVerb) {
     Set<String> supportingVoters =
-        new TreeSet<>(supporters.getOrDefault(candidacy, new TreeMap<>()).keySet());
+        new TreeSet<>(votesByCandidacy.getOrDefault(candidacy, new TreeMap<>()).keySet());
     supportingVoters.add(candidacy.candidate()); // A node's support for itself is implicit.
     supportingVoters.removeIf(node -> !members.voters().contains(new NodeId(node)));
     if (supportingVoters.size() < members.quorum()) {
       throw new InvariantViolationException(
           invariant,
           "%s %s term %d with the support of %s"
-              .formatted(candidacy.candidate(), verb, candidacy.term(), supportingVoters),
+              .formatted(
+                  candidacy.candidate(), violationMessageVerb, candidacy.term(), supportingVoters),
           About.NOTHING.withNodes(candidacy.candidate()).withTerms(candidacy.term()),
           // Evidence: it may have counted votes from another term, or a pre-vote from this one.
           Stream.concat(
-                  supporters.entrySet().stream(),
+                  votesByCandidacy.entrySet().stream(),
                   preVotes.entrySet().stream().filter(each -> each.getKey().equals(candidacy)))
               .filter(each -> each.getKey().candidate().equals(candidacy.candidate()))
               .flatMap(each -> each.getValue().values().stream())

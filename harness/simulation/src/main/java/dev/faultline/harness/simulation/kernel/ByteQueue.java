@@ -53,11 +53,14 @@ final class ByteQueue {
     return take(maxBytes, (chunk, from, count) -> {});
   }
 
-  private interface Reader {
+  private interface ChunkConsumer {
     void read(byte[] chunk, int from, int count);
   }
 
-  private int take(int maxBytes, Reader reader) {
+  /**
+   * Removes up to {@code maxBytes} bytes, passes them to {@code reader}, and returns their number.
+   */
+  private int take(int maxBytes, ChunkConsumer reader) {
     int consumed = 0;
     for (byte[] first; consumed < maxBytes && (first = chunks.peek()) != null; ) {
       int count = Math.min(maxBytes - consumed, first.length - offset);

@@ -58,8 +58,8 @@ public class Epoll extends Descriptor {
   private final class Interest implements Watcher {
 
     private final InterestKey key;
-    private int events;
-    private long data;
+    private int requestedEvents;
+    private long userData;
 
     /** Whether this EPOLLONESHOT entry has fired and is now disabled. */
     private boolean isDisarmed;
@@ -72,25 +72,25 @@ public class Epoll extends Descriptor {
       key.file.watch(this);
     }
 
-    int ready() {
-      boolean isSuppressed = isDisarmed || ((events & EPOLLET) != 0 && !hasPendingEdge);
-      return isSuppressed || key.file.isClosed() ? 0 : key.file.readyEvents(events);
+    int reportableEvents() {
+      boolean isSuppressed = isDisarmed || ((requestedEvents & EPOLLET) != 0 && !hasPendingEdge);
+      return isSuppressed || key.file.isClosed() ? 0 : key.file.readyEvents(requestedEvents);
     }
 
     @Override
     public void changed(int ready) {
       isKnownIdle = false;
-      hasPendingEdge |= (ready & (events | ALWAYS_REPORTED)) != 0;
+      hasPendingEdge |= (ready & (requestedEvents | ALWAYS_REPORTED)) != 0;
       if (key.file.isClosed()) {
         interests.remove(key);
-      } else if (ready() != 0) {
+      } else if (reportableEvents() != 0) {
         notifyWatchers(POLLIN);
       }
     }
 
     void markReported() {
       hasPendingEdge = false;
-      isDisarmed = (events & EPOLLONESHOT) != 0;
+      isDisarmed = (requestedEvents & EPOLLONESHOT) != 0;
     }
   }
 
@@ -129,7 +129,7 @@ public class Epoll extends Descriptor {
         return 0;
       }
       case EPOLL_CTL_MOD -> {
-        if (((events | (entry == null ? 0 : entry.events)) & EPOLLEXCLUSIVE) != 0) {
+        if (((events | (entry == null ? 0 : entry.requestedEvents)) & EPOLLEXCLUSIVE) != 0) {
           return -Errno.EINVAL;
         }
         if (entry == null) {
@@ -140,8 +140,8 @@ public class Epoll extends Descriptor {
         return -Errno.EINVAL;
       }
     }
-    entry.events = events;
-    entry.data = data;
+    entry.requestedEvents = events;
+    entry.userData = data;
     entry.isDisarmed = false;
     entry.changed(file.readyEvents(events));
     return 0;
@@ -160,7 +160,7 @@ public class Epoll extends Descriptor {
       return 0;
     }
     for (Interest interest : interests.values()) {
-      if (interest.ready() != 0) {
+      if (interest.reportableEvents() != 0) {
         return POLLIN;
       }
     }
@@ -178,9 +178,9 @@ public class Epoll extends Descriptor {
     }
     List<Interest> reported = new ArrayList<>();
     for (Interest interest : interests.values()) {
-      int ready = interest.ready();
+      int ready = interest.reportableEvents();
       if (ready != 0 && reported.size() < maxEvents) {
-        sink.add(interest.key.fd, interest.data, ready);
+        sink.add(interest.key.fd, interest.userData, ready);
         interest.markReported();
         reported.add(interest);
       }

@@ -16,10 +16,10 @@ public record Host(String name, InetAddress address, boolean isForwarded) {
   /** The length of the prefix that the addresses of all hosts share. */
   public static final int PREFIX_BITS = 16;
 
-  private static final int NETWORK = 10 << 24;
+  private static final int NETWORK_BASE_ADDRESS = 10 << 24;
 
   /** Returns the address of the host with this number, counted from 1: 10.0.0.1 and so on. */
   public static InetAddress address(int number) {
-    return InetAddresses.fromInteger(NETWORK + number);
+    return InetAddresses.fromInteger(NETWORK_BASE_ADDRESS + number);
   }
 }

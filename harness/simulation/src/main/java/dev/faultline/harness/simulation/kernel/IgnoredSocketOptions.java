@@ -60,7 +60,7 @@ import org.jspecify.annotations.Nullable;
 public final class IgnoredSocketOptions {
 
   // The options of each level that are implemented or harmless.
-  private static final List<Integer> SOCKET_OPTIONS =
+  private static final List<Integer> SUPPORTED_SOCKET_OPTIONS =
       List.of(
           SO_REUSEADDR,
           SO_REUSEPORT,
@@ -72,7 +72,7 @@ public final class IgnoredSocketOptions {
           SO_OOBINLINE,
           SO_BROADCAST,
           SO_PRIORITY);
-  private static final List<Integer> IP_OPTIONS =
+  private static final List<Integer> SUPPORTED_IP_OPTIONS =
       List.of(
           IP_TOS,
           IP_TTL,
@@ -85,7 +85,7 @@ public final class IgnoredSocketOptions {
           IP_MULTICAST_LOOP,
           IP_ADD_MEMBERSHIP,
           IP_DROP_MEMBERSHIP);
-  private static final List<Integer> IPV6_OPTIONS =
+  private static final List<Integer> SUPPORTED_IPV6_OPTIONS =
       List.of(
           IPV6_V6ONLY,
           IPV6_TCLASS,
@@ -98,7 +98,7 @@ public final class IgnoredSocketOptions {
           IPV6_MULTICAST_LOOP,
           IPV6_ADD_MEMBERSHIP,
           IPV6_DROP_MEMBERSHIP);
-  private static final List<Integer> TCP_OPTIONS =
+  private static final List<Integer> SUPPORTED_TCP_OPTIONS =
       List.of(
           TCP_NODELAY,
           TCP_CORK,
@@ -131,10 +131,10 @@ public final class IgnoredSocketOptions {
 
   private static boolean isImplementedOrHarmless(int level, int name) {
     return switch (level) {
-      case SOL_SOCKET -> SOCKET_OPTIONS.contains(name);
-      case IPPROTO_IP -> IP_OPTIONS.contains(name);
-      case IPPROTO_IPV6 -> IPV6_OPTIONS.contains(name);
-      case IPPROTO_TCP -> TCP_OPTIONS.contains(name);
+      case SOL_SOCKET -> SUPPORTED_SOCKET_OPTIONS.contains(name);
+      case IPPROTO_IP -> SUPPORTED_IP_OPTIONS.contains(name);
+      case IPPROTO_IPV6 -> SUPPORTED_IPV6_OPTIONS.contains(name);
+      case IPPROTO_TCP -> SUPPORTED_TCP_OPTIONS.contains(name);
       default -> false;
     };
   }

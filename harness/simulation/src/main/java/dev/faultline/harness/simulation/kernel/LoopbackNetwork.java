@@ -24,28 +24,28 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LoopbackNetwork {
 
-  private static final long LOOPBACK_NANOS = Duration.ofNanos(20_000).toNanos();
+  private static final long LOOPBACK_LATENCY_NANOS = Duration.ofNanos(20_000).toNanos();
 
   private final Scheduler scheduler;
   private final SimulatedNetwork links;
-  private final LongSupplier now;
+  private final LongSupplier nowNanos;
   private final Ports<StreamSocket> tcpPorts = new Ports<>();
   private final Ports<UdpSocket> udpPorts = new Ports<>();
   private final SocketPaths unixPaths = new SocketPaths();
-  private final Set<String> unplugged = new LinkedHashSet<>();
+  private final Set<String> unpluggedNodes = new LinkedHashSet<>();
   private @Nullable SocketTracer tracer;
   private final Map<String, Host> hosts = new LinkedHashMap<>();
 
   /**
    * Creates a network with no sockets.
    *
-   * @param now returns the scheduler's time plus the elapsed part of the current time slice, in
-   *     nanoseconds
+   * @param nowNanos returns the scheduler's time plus the elapsed part of the current time slice,
+   *     in nanoseconds
    */
-  public LoopbackNetwork(Scheduler scheduler, SimulatedNetwork links, LongSupplier now) {
+  public LoopbackNetwork(Scheduler scheduler, SimulatedNetwork links, LongSupplier nowNanos) {
     this.scheduler = scheduler;
     this.links = links;
-    this.now = now;
+    this.nowNanos = nowNanos;
   }
 
   public static InetSocketAddress loopback(int port) {
@@ -58,7 +58,7 @@ public final class LoopbackNetwork {
 
   /** Reports all traffic between nodes to {@code observer}. Call it before creating sockets. */
   public void setTracer(Tracer observer) {
-    tracer = new SocketTracer(observer, now);
+    tracer = new SocketTracer(observer, nowNanos);
     links.setTracer(observer);
   }
 
@@ -66,8 +66,8 @@ public final class LoopbackNetwork {
     return tracer;
   }
 
-  long now() {
-    return now.getAsLong();
+  long nowNanos() {
+    return nowNanos.getAsLong();
   }
 
   Ports<StreamSocket> tcpPorts() {
@@ -133,16 +133,16 @@ public final class LoopbackNetwork {
 
   // Links.
 
-  public void unplug(String node, boolean isUnplugged) {
+  public void setUnplugged(String node, boolean isUnplugged) {
     if (isUnplugged) {
-      unplugged.add(node);
+      unpluggedNodes.add(node);
     } else {
-      unplugged.remove(node);
+      unpluggedNodes.remove(node);
     }
   }
 
   public boolean isUnplugged(String node) {
-    return unplugged.contains(node);
+    return unpluggedNodes.contains(node);
   }
 
   /** Returns the link from one process to another, or null if both are on the same node. */
@@ -157,7 +157,7 @@ public final class LoopbackNetwork {
   /** Returns the latency of a TCP segment, or empty while the link is partitioned. */
   OptionalLong latencyNanos(@Nullable Link link, int sizeBytes) {
     if (link == null) {
-      return OptionalLong.of(LOOPBACK_NANOS);
+      return OptionalLong.of(LOOPBACK_LATENCY_NANOS);
     }
     return hasUnpluggedEnd(link)
         ? OptionalLong.empty()
@@ -172,7 +172,7 @@ public final class LoopbackNetwork {
   /** Delivers a datagram, which may be lost, duplicated or reordered. */
   void deliverDatagram(@Nullable Link link, int sizeBytes, Runnable arrival) {
     if (link == null) {
-      scheduler.at(now() + LOOPBACK_NANOS, arrival);
+      scheduler.at(nowNanos() + LOOPBACK_LATENCY_NANOS, arrival);
     } else if (!hasUnpluggedEnd(link) && !links.shouldDrop(link)) {
       links.send(link.from(), link.to(), UdpSocket.class, sizeBytes, arrival);
     }

@@ -46,8 +46,8 @@ public abstract class NetworkSocket extends Descriptor {
     DEFAULTS.put(optionKey(IPPROTO_TCP, TCP_QUICKACK), 1);
   }
 
-  private static final byte[] LOCAL_IPV4 = {127, 0, 0, 1};
-  private static final byte[] LOCAL_IPV6 = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1};
+  private static final byte[] LOOPBACK_IPV4 = {127, 0, 0, 1};
+  private static final byte[] LOOPBACK_IPV6 = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1};
 
   final LoopbackNetwork network;
   private final @Nullable Host host;
@@ -66,10 +66,10 @@ public abstract class NetworkSocket extends Descriptor {
 
   /** Returns {@code host} without its host name, since the kernel knows only addresses. */
   static InetAddress withoutName(InetAddress host) {
-    return address(host.getAddress());
+    return toInetAddress(host.getAddress());
   }
 
-  private static InetAddress address(byte[] address) {
+  private static InetAddress toInetAddress(byte[] address) {
     try {
       return InetAddress.getByAddress(address);
     } catch (UnknownHostException e) {
@@ -116,7 +116,7 @@ public abstract class NetworkSocket extends Descriptor {
 
   /** Returns the wildcard address of this socket's address family. */
   final InetAddress wildcardAddress() {
-    return address(new byte[isIpv6 ? 16 : 4]);
+    return toInetAddress(new byte[isIpv6 ? 16 : 4]);
   }
 
   public final InetSocketAddress local() {
@@ -131,8 +131,8 @@ public abstract class NetworkSocket extends Descriptor {
     return remote;
   }
 
-  void setRemote(@Nullable InetSocketAddress other) {
-    remote = other;
+  void setRemote(@Nullable InetSocketAddress remoteAddress) {
+    remote = remoteAddress;
   }
 
   boolean isBound() {
@@ -176,8 +176,9 @@ public abstract class NetworkSocket extends Descriptor {
     return false;
   }
 
-  private boolean bothHaveOption(NetworkSocket other, int name) {
-    return getOption(SOL_SOCKET, name) != 0 && other.getOption(SOL_SOCKET, name) != 0;
+  private boolean bothHaveOption(NetworkSocket other, int socketOption) {
+    return getOption(SOL_SOCKET, socketOption) != 0
+        && other.getOption(SOL_SOCKET, socketOption) != 0;
   }
 
   /**
@@ -243,6 +244,6 @@ public abstract class NetworkSocket extends Descriptor {
 
   /** Returns the loopback address of the same family as {@code host}. */
   static InetAddress loopbackOfSameFamily(InetAddress host) {
-    return address(host.getAddress().length == 4 ? LOCAL_IPV4 : LOCAL_IPV6);
+    return toInetAddress(host.getAddress().length == 4 ? LOOPBACK_IPV4 : LOOPBACK_IPV6);
   }
 }

@@ -65,7 +65,7 @@ public final class PipeEnd extends Descriptor {
           (content.size() > 0 ? POLLIN : 0) | (hasPeerOpened && !pipe.hasWriter() ? POLLHUP : 0);
     }
     if (isWriteEnd) {
-      events |= (hasRoom() ? POLLOUT : 0) | (pipe.hasReader() ? 0 : POLLERR);
+      events |= (hasRoomForAtomicWrite() ? POLLOUT : 0) | (pipe.hasReader() ? 0 : POLLERR);
     }
     return events;
   }
@@ -90,7 +90,7 @@ public final class PipeEnd extends Descriptor {
     return isWriteEnd;
   }
 
-  private boolean hasRoom() {
+  private boolean hasRoomForAtomicWrite() {
     return content.size() <= pipe.capacity() - PIPE_BUF;
   }
 
@@ -111,7 +111,7 @@ public final class PipeEnd extends Descriptor {
     if (content.size() == 0) {
       return isClosed() || !pipe.hasWriter() ? 0 : -Errno.EAGAIN;
     }
-    boolean hadRoom = hasRoom();
+    boolean hadRoom = hasRoomForAtomicWrite();
     int count = content.read(to);
     if (!hadRoom) {
       pipe.forEachPeer(this, each -> each.changed(POLLOUT));

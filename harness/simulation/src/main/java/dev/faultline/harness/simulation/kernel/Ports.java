@@ -19,7 +19,7 @@ public final class Ports<S extends NetworkSocket> {
   private static final int MIN_EPHEMERAL_PORT = 40_000;
   private static final int MAX_EPHEMERAL_PORT = 65_535;
 
-  private final Map<Integer, List<S>> bound = new LinkedHashMap<>();
+  private final Map<Integer, List<S>> socketsByPort = new LinkedHashMap<>();
 
   /** The addresses that each host has ever bound with a fixed port, by the host's name. */
   private final SetMultimap<String, InetSocketAddress> everBound = LinkedHashMultimap.create();
@@ -31,7 +31,7 @@ public final class Ports<S extends NetworkSocket> {
     for (int tried = 0; tried <= MAX_EPHEMERAL_PORT - MIN_EPHEMERAL_PORT; tried++) {
       lastEphemeralPort =
           lastEphemeralPort == MAX_EPHEMERAL_PORT ? MIN_EPHEMERAL_PORT : lastEphemeralPort + 1;
-      if (!bound.containsKey(lastEphemeralPort)) {
+      if (!socketsByPort.containsKey(lastEphemeralPort)) {
         return lastEphemeralPort;
       }
     }
@@ -59,7 +59,7 @@ public final class Ports<S extends NetworkSocket> {
   }
 
   private void add(S socket, int port) {
-    bound.computeIfAbsent(port, unused -> new ArrayList<>()).add(socket);
+    socketsByPort.computeIfAbsent(port, unused -> new ArrayList<>()).add(socket);
   }
 
   /** Registers an accepted socket, which shares the port of its listening socket. */
@@ -69,7 +69,7 @@ public final class Ports<S extends NetworkSocket> {
 
   /** Returns the sockets bound to {@code host} and {@code port}, oldest first. */
   List<S> boundTo(InetAddress host, int port) {
-    return bound.getOrDefault(port, List.of()).stream()
+    return socketsByPort.getOrDefault(port, List.of()).stream()
         .filter(socket -> socket.isBoundTo(host))
         .toList();
   }
@@ -92,11 +92,11 @@ public final class Ports<S extends NetworkSocket> {
    * node whose server is down does not talk to another node's. Otherwise it also leads to forwarded
    * hosts and to the shared port space.
    */
-  List<S> reachable(S sender, InetSocketAddress to) {
-    return reachable(sender, to, boundTo(to.getPort()));
+  List<S> reachableSockets(S sender, InetSocketAddress to) {
+    return reachableSockets(sender, to, boundTo(to.getPort()));
   }
 
-  private List<S> reachable(S sender, InetSocketAddress to, List<S> candidates) {
+  private List<S> reachableSockets(S sender, InetSocketAddress to, List<S> candidates) {
     InetAddress address = to.getAddress();
 
     Host source = sender.host();
@@ -121,10 +121,10 @@ public final class Ports<S extends NetworkSocket> {
    * Returns the reachable sockets that listen. A port can have thousands of others in TIME_WAIT.
    */
   List<S> listeners(S sender, InetSocketAddress to) {
-    return reachable(
+    return reachableSockets(
         sender,
         to,
-        bound.getOrDefault(to.getPort(), List.of()).stream()
+        socketsByPort.getOrDefault(to.getPort(), List.of()).stream()
             .filter(NetworkSocket::isListening)
             .toList());
   }
@@ -138,21 +138,21 @@ public final class Ports<S extends NetworkSocket> {
 
   /** Returns the sockets bound to {@code port} on any address. */
   List<S> boundTo(int port) {
-    return List.copyOf(bound.getOrDefault(port, List.of()));
+    return List.copyOf(socketsByPort.getOrDefault(port, List.of()));
   }
 
   /** Returns the bound sockets that belong to {@code owner}. */
   List<S> ownedBy(DescriptorOwner owner) {
-    return bound.values().stream()
+    return socketsByPort.values().stream()
         .flatMap(List::stream)
         .filter(socket -> socket.owner().equals(owner))
         .toList();
   }
 
   void unbind(S socket) {
-    List<S> others = bound.get(socket.local().getPort());
+    List<S> others = socketsByPort.get(socket.local().getPort());
     if (others != null && others.remove(socket) && others.isEmpty()) {
-      bound.remove(socket.local().getPort());
+      socketsByPort.remove(socket.local().getPort());
     }
   }
 }

@@ -27,14 +27,14 @@ public final class SocketPaths {
     return ports;
   }
 
-  private static Path path(byte[] name) {
+  private static Path toAbsolutePath(byte[] name) {
     return Path.of(new String(name, StandardCharsets.UTF_8)).toAbsolutePath().normalize();
   }
 
   /** Binds {@code socket} to the path {@code name}. Returns 0 or a negative errno. */
   public int bind(StreamSocket socket, byte[] name) {
     try {
-      Files.createFile(path(name));
+      Files.createFile(toAbsolutePath(name));
     } catch (FileAlreadyExistsException unused) {
       return -Errno.EADDRINUSE;
     } catch (NoSuchFileException unused) {
@@ -46,17 +46,17 @@ public final class SocketPaths {
     }
     int error = socket.bind(InetAddress.getLoopbackAddress(), 0);
     if (error == 0) {
-      portsByPath.put(path(name), socket.local().getPort());
+      portsByPath.put(toAbsolutePath(name), socket.local().getPort());
     }
     return error;
   }
 
   /** Starts connecting {@code socket} to the path {@code name}. Returns 0 or a negative errno. */
   public int connect(StreamSocket socket, byte[] name) {
-    if (!Files.exists(path(name))) {
+    if (!Files.exists(toAbsolutePath(name))) {
       return -Errno.ENOENT;
     }
-    Integer port = portsByPath.get(path(name));
+    Integer port = portsByPath.get(toAbsolutePath(name));
     return port == null ? -Errno.ECONNREFUSED : socket.connect(LoopbackNetwork.loopback(port));
   }
 

@@ -8,18 +8,18 @@ import java.util.function.LongSupplier;
 final class SocketTracer {
 
   private final Tracer tracer;
-  private final LongSupplier now;
-  private int connections;
-  private int segments;
+  private final LongSupplier nowNanos;
+  private int lastConnectionId;
+  private int nextSegmentId;
 
-  SocketTracer(Tracer tracer, LongSupplier now) {
+  SocketTracer(Tracer tracer, LongSupplier nowNanos) {
     this.tracer = tracer;
-    this.now = now;
+    this.nowNanos = nowNanos;
   }
 
   /** Returns the number of a new connection. */
   int nextConnection() {
-    return ++connections;
+    return ++lastConnectionId;
   }
 
   /** Reports that a segment is sent, and returns an action that runs and reports its arrival. */
@@ -35,7 +35,7 @@ final class SocketTracer {
     if (sender.equals(receiver)) {
       return arrival;
     }
-    int id = segments++;
+    int id = nextSegmentId++;
     TraceEvent.Flow flow =
         new TraceEvent.Flow(
             connection,
@@ -45,18 +45,18 @@ final class SocketTracer {
             from.local().getPort(),
             receiver,
             to.local().getPort());
-    tracer.onEvent(new TraceEvent.SegmentSent(now.getAsLong(), sender, id, flow, data));
-    return new Arrival(id, to, arrival);
+    tracer.onEvent(new TraceEvent.SegmentSent(nowNanos.getAsLong(), sender, id, flow, data));
+    return new TracedArrival(id, to, arrival);
   }
 
-  private final class Arrival implements Runnable {
+  private final class TracedArrival implements Runnable {
 
-    private final int id;
+    private final int segmentId;
     private final NetworkSocket receiver;
     private final Runnable delivery;
 
-    Arrival(int id, NetworkSocket receiver, Runnable delivery) {
-      this.id = id;
+    TracedArrival(int segmentId, NetworkSocket receiver, Runnable delivery) {
+      this.segmentId = segmentId;
       this.receiver = receiver;
       this.delivery = delivery;
     }
@@ -64,7 +64,9 @@ final class SocketTracer {
     @Override
     public void run() {
       if (!receiver.isClosed()) {
-        tracer.onEvent(new TraceEvent.SegmentArrived(now.getAsLong(), receiver.owner().name(), id));
+        tracer.onEvent(
+            new TraceEvent.SegmentArrived(
+                nowNanos.getAsLong(), receiver.owner().name(), segmentId));
       }
       delivery.run();
     }
@@ -74,6 +76,6 @@ final class SocketTracer {
   void read(int connection, boolean isFromClient, NetworkSocket reader, int count) {
     tracer.onEvent(
         new TraceEvent.BytesRead(
-            now.getAsLong(), reader.owner().name(), connection, isFromClient, count));
+            nowNanos.getAsLong(), reader.owner().name(), connection, isFromClient, count));
   }
 }

@@ -93,7 +93,7 @@ public final class StreamSocket extends NetworkSocket {
   private boolean isConnectReported;
 
   private boolean finReceived;
-  private boolean isAccepted;
+  private boolean isServerSide;
   private boolean sentFinFirst;
   private boolean isReset;
   private boolean isOutputShut;
@@ -204,7 +204,7 @@ public final class StreamSocket extends NetworkSocket {
     return acceptQueue.poll();
   }
 
-  private void enqueueConnection(StreamSocket client) {
+  private void establishAndQueueForAccept(StreamSocket client) {
     StreamSocket accepted = new StreamSocket(network, ports, owner(), isIpv6());
     accepted.setLocal(Objects.requireNonNull(client.remote()));
     accepted.setRemote(client.local());
@@ -212,7 +212,7 @@ public final class StreamSocket extends NetworkSocket {
     accepted.peer = client;
     accepted.state = State.CONNECTED;
     accepted.isConnectReported = true;
-    accepted.isAccepted = true;
+    accepted.isServerSide = true;
     ports.addAccepted(accepted);
     client.peer = accepted;
     Link link = client.link();
@@ -278,7 +278,7 @@ public final class StreamSocket extends NetworkSocket {
     return errno == 0 ? -Errno.ECONNABORTED : -errno;
   }
 
-  private void sendSyn(long retryNanos) {
+  private void sendSyn(long retryDelayNanos) {
     outgoing.send(
         0,
         () -> {
@@ -289,9 +289,9 @@ public final class StreamSocket extends NetworkSocket {
           if (server == null) {
             failConnect(Errno.ECONNREFUSED);
           } else if (server.acceptQueue.size() > server.backlog) {
-            network.scheduler().after(retryNanos, () -> sendSyn(2 * retryNanos));
+            network.scheduler().after(retryDelayNanos, () -> sendSyn(2 * retryDelayNanos));
           } else {
-            server.enqueueConnection(this);
+            server.establishAndQueueForAccept(this);
           }
         });
   }
@@ -382,13 +382,13 @@ public final class StreamSocket extends NetworkSocket {
     Runnable arrival = () -> to.onSegment(segment);
     SocketTracer tracer = network.tracer();
     if (tracer != null) {
-      arrival = tracer.send(connectionId, !isAccepted, this, to, segment, arrival);
+      arrival = tracer.send(connectionId, !isServerSide, this, to, segment, arrival);
     }
     if (callFaults != null) {
       CallInjector.Action action =
-          isAccepted
+          isServerSide
               ? callFaults.reply()
-              : callFaults.request(ByteBuffer.wrap(segment), network.now());
+              : callFaults.request(ByteBuffer.wrap(segment), network.nowNanos());
       if (!action.forwards()) {
         return count;
       }
@@ -431,7 +431,7 @@ public final class StreamSocket extends NetworkSocket {
     unread -= count;
     SocketTracer tracer = network.tracer();
     if (tracer != null) {
-      tracer.read(connectionId, /* isFromClient= */ isAccepted, this, count);
+      tracer.read(connectionId, /* isFromClient= */ isServerSide, this, count);
     }
     if (wasFull && peer != null) {
       peer.changed(POLLOUT);
@@ -545,7 +545,7 @@ public final class StreamSocket extends NetworkSocket {
 
   @Override
   protected void onClose() {
-    if (callFaults != null && !isAccepted) {
+    if (callFaults != null && !isServerSide) {
       callFaults.closed();
     }
     cancelConnectTimer();
@@ -556,7 +556,7 @@ public final class StreamSocket extends NetworkSocket {
     } else {
       shutOutput();
     }
-    if (isAccepted && sentFinFirst && !isReset) {
+    if (isServerSide && sentFinFirst && !isReset) {
       network.scheduler().after(TIME_WAIT_NANOS, () -> ports.unbind(this));
     } else {
       ports.unbind(this);

@@ -59,16 +59,16 @@ final class TcpFlow {
       onReset.run();
       return;
     }
-    arriveAfter(nanos.getAsLong(), arrival);
+    scheduleArrivalInOrder(nanos.getAsLong(), arrival);
   }
 
   /** Holds all segments that are sent from now on back for at least {@code nanos}. */
   void delayFor(long nanos) {
-    lastArrivalNanos = Math.max(lastArrivalNanos, network.now() + nanos);
+    lastArrivalNanos = Math.max(lastArrivalNanos, network.nowNanos() + nanos);
   }
 
-  private void arriveAfter(long nanos, Runnable arrival) {
-    lastArrivalNanos = Math.max(lastArrivalNanos, network.now() + nanos);
+  private void scheduleArrivalInOrder(long latencyNanos, Runnable arrival) {
+    lastArrivalNanos = Math.max(lastArrivalNanos, network.nowNanos() + latencyNanos);
     network.scheduler().at(lastArrivalNanos, arrival);
   }
 
@@ -84,7 +84,7 @@ final class TcpFlow {
                 return;
               }
               for (Runnable arrival; (arrival = retransmitQueue.poll()) != null; ) {
-                arriveAfter(nanos.getAsLong(), arrival);
+                scheduleArrivalInOrder(nanos.getAsLong(), arrival);
               }
             });
   }

@@ -51,14 +51,14 @@ public final class UdpSocket extends NetworkSocket {
    */
   private record Membership(InetAddress group, @Nullable InetAddress source) {}
 
-  private final Queue<Datagram> received = new ArrayDeque<>();
+  private final Queue<Datagram> receiveQueue = new ArrayDeque<>();
   private final Set<Membership> memberships = new LinkedHashSet<>();
-  private int receivedBytes;
+  private int queuedBytes;
 
   /** The local address before connect, which disconnect restores. */
   private @Nullable InetSocketAddress localBeforeConnect;
 
-  private boolean isUnreachable;
+  private boolean hasPortUnreachableError;
 
   public UdpSocket(LoopbackNetwork network, DescriptorOwner owner, boolean isIpv6) {
     super(network, owner, isIpv6);
@@ -78,12 +78,14 @@ public final class UdpSocket extends NetworkSocket {
 
   @Override
   protected int events() {
-    return (received.isEmpty() ? 0 : POLLIN) | POLLOUT | (isUnreachable ? POLLERR : 0);
+    return (receiveQueue.isEmpty() ? 0 : POLLIN)
+        | POLLOUT
+        | (hasPortUnreachableError ? POLLERR : 0);
   }
 
   @Override
   public int available() {
-    Datagram first = received.peek();
+    Datagram first = receiveQueue.peek();
     return first == null ? 0 : first.data().length;
   }
 
@@ -108,7 +110,7 @@ public final class UdpSocket extends NetworkSocket {
 
   public void disconnect() {
     setRemote(null);
-    isUnreachable = false;
+    hasPortUnreachableError = false;
     if (localBeforeConnect != null) {
       setLocal(localBeforeConnect);
       localBeforeConnect = null;
@@ -117,8 +119,8 @@ public final class UdpSocket extends NetworkSocket {
 
   @Override
   public int takeError() {
-    int errno = isUnreachable ? Errno.ECONNREFUSED : 0;
-    isUnreachable = false;
+    int errno = hasPortUnreachableError ? Errno.ECONNREFUSED : 0;
+    hasPortUnreachableError = false;
     return errno;
   }
 
@@ -164,7 +166,7 @@ public final class UdpSocket extends NetworkSocket {
 
   /** Like the other method, with header fields that override the socket's options. */
   public int send(ByteBuffer data, @Nullable InetSocketAddress to, IpFields fields) {
-    if (isUnreachable) {
+    if (hasPortUnreachableError) {
       return -takeError();
     }
     InetSocketAddress target = to == null ? remote() : to;
@@ -215,7 +217,7 @@ public final class UdpSocket extends NetworkSocket {
    */
   private @Nullable UdpSocket receiver(InetSocketAddress destination, InetSocketAddress from) {
     UdpSocket found = null;
-    for (UdpSocket each : network.udpPorts().reachable(this, destination)) {
+    for (UdpSocket each : network.udpPorts().reachableSockets(this, destination)) {
       if (from.equals(each.remote())) {
         return each;
       }
@@ -232,7 +234,7 @@ public final class UdpSocket extends NetworkSocket {
     boolean repliesToClient = // The client expects the reply from the address that it used.
         to.getAddress().isLoopbackAddress()
             && hasPrivateLoopback()
-            && network.udpPorts().reachable(this, to).stream()
+            && network.udpPorts().reachableSockets(this, to).stream()
                 .anyMatch(each -> each.host() == null);
     if (host != null && repliesToClient) {
       return host.address();
@@ -242,21 +244,21 @@ public final class UdpSocket extends NetworkSocket {
         : bound;
   }
 
-  private void sendTo(UdpSocket to, Datagram sent) {
-    Runnable arrival = () -> to.onDatagram(sent);
+  private void sendTo(UdpSocket to, Datagram datagram) {
+    Runnable arrival = () -> to.onDatagram(datagram);
     SocketTracer tracer = network.tracer();
     network.deliverDatagram(
         LoopbackNetwork.link(owner(), to.owner()),
-        sent.data().length,
+        datagram.data().length,
         tracer == null
             ? arrival
-            : tracer.send(tracer.nextConnection(), true, this, to, sent.data(), arrival));
+            : tracer.send(tracer.nextConnection(), true, this, to, datagram.data(), arrival));
   }
 
   /** Handles an ICMP "port unreachable" error, which is reported only to a connected socket. */
   private void onPortUnreachable() {
     if (remote() != null && !isClosed()) {
-      isUnreachable = true;
+      hasPortUnreachableError = true;
       changed();
     }
   }
@@ -265,9 +267,9 @@ public final class UdpSocket extends NetworkSocket {
     InetSocketAddress connectedPeer = remote();
     if (!isClosed()
         && (connectedPeer == null || connectedPeer.equals(datagram.from()))
-        && receivedBytes + datagram.data().length <= 2L * getOption(SOL_SOCKET, SO_RCVBUF)) {
-      received.add(datagram);
-      receivedBytes += datagram.data().length;
+        && queuedBytes + datagram.data().length <= 2L * getOption(SOL_SOCKET, SO_RCVBUF)) {
+      receiveQueue.add(datagram);
+      queuedBytes += datagram.data().length;
       changed(POLLIN);
     }
   }
@@ -280,16 +282,16 @@ public final class UdpSocket extends NetworkSocket {
    * @param peek whether to leave the datagram in the queue, like MSG_PEEK
    */
   public @Nullable Datagram next(boolean peek) {
-    Datagram first = peek ? received.peek() : received.poll();
+    Datagram first = peek ? receiveQueue.peek() : receiveQueue.poll();
     if (first != null && !peek) {
-      receivedBytes -= first.data().length;
+      queuedBytes -= first.data().length;
     }
     return first;
   }
 
   /** Like {@link #read}, and passes the source address to {@code sender}. See recvfrom(2). */
   public int receive(ByteBuffer to, Consumer<InetSocketAddress> sender) {
-    if (isUnreachable) {
+    if (hasPortUnreachableError) {
       return -takeError();
     }
     Datagram first = next(/* peek= */ false);

@@ -28,59 +28,60 @@ record AddressPlan(SystemDescription system, List<String> nodes) {
   /** Adds the nodes that have hosts of their own to {@code network}. */
   void addHostsTo(LoopbackNetwork network) {
     for (String node : nodes) {
-      SimulatedHosts.Mode mode = hosts(node).mode();
+      SimulatedHosts.Mode mode = hostSettings(node).mode();
       if (mode != SimulatedHosts.Mode.SHARED) {
         network.addHost(new Host(node, hostAddress(node), mode == SimulatedHosts.Mode.FORWARDED));
       }
     }
   }
 
-  Map<String, InetSocketAddress> clients() {
-    return addresses(0, SimulatedHosts::clientPort);
+  Map<String, InetSocketAddress> clientAddresses() {
+    return addressesByNode(0, SimulatedHosts::clientPort);
   }
 
-  Map<String, InetSocketAddress> peers() {
-    return addresses(1, SimulatedHosts::peerPort);
+  Map<String, InetSocketAddress> peerAddresses() {
+    return addressesByNode(1, SimulatedHosts::peerPort);
   }
 
-  Map<String, InetSocketAddress> metrics() {
-    return addresses(2, SimulatedHosts::metricsPort);
+  Map<String, InetSocketAddress> metricsAddresses() {
+    return addressesByNode(2, SimulatedHosts::metricsPort);
   }
 
   /** Returns the number of an additional port of {@code node}. */
   int port(String name, String node) {
     Map<String, Integer> declared = system.roleOf(node).network().extraPorts();
-    return isSeparate(node)
+    return hasSeparateHost(node)
         ? Objects.requireNonNull(declared.get(name))
-        : assignedPort(node, COMMON_PORTS + List.copyOf(declared.keySet()).indexOf(name));
+        : assignedLoopbackPort(node, COMMON_PORTS + List.copyOf(declared.keySet()).indexOf(name));
   }
 
-  private Map<String, InetSocketAddress> addresses(
-      int offset, ToIntFunction<SimulatedHosts> declared) {
+  private Map<String, InetSocketAddress> addressesByNode(
+      int offsetInPortBlock, ToIntFunction<SimulatedHosts> declaredPort) {
     Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
     for (String node : nodes) {
       addresses.put(
           node,
-          isSeparate(node)
-              ? new InetSocketAddress(hostAddress(node), declared.applyAsInt(hosts(node)))
-              : LoopbackNetwork.loopback(assignedPort(node, offset)));
+          hasSeparateHost(node)
+              ? new InetSocketAddress(
+                  hostAddress(node), declaredPort.applyAsInt(hostSettings(node)))
+              : LoopbackNetwork.loopback(assignedLoopbackPort(node, offsetInPortBlock)));
     }
     return addresses;
   }
 
-  private int assignedPort(String node, int offset) {
-    return FIRST_PORT + PORTS_PER_NODE * nodes.indexOf(node) + offset;
+  private int assignedLoopbackPort(String node, int offsetInPortBlock) {
+    return FIRST_PORT + PORTS_PER_NODE * nodes.indexOf(node) + offsetInPortBlock;
   }
 
   private InetAddress hostAddress(String node) {
     return Host.address(nodes.indexOf(node) + 1);
   }
 
-  private boolean isSeparate(String node) {
-    return hosts(node).mode() == SimulatedHosts.Mode.SEPARATE;
+  private boolean hasSeparateHost(String node) {
+    return hostSettings(node).mode() == SimulatedHosts.Mode.SEPARATE;
   }
 
-  private SimulatedHosts hosts(String node) {
+  private SimulatedHosts hostSettings(String node) {
     return system.roleOf(node).network().simulatedHosts();
   }
 }

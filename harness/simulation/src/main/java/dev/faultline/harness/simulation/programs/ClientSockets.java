@@ -20,7 +20,7 @@ import java.util.Queue;
  */
 public record ClientSockets(LoopbackNetwork network, DescriptorOwner owner) implements ClientLoop {
 
-  private static final int MAX_BYTES = 1 << 16;
+  private static final int MAX_READ_BYTES = 1 << 16;
 
   @Override
   public ClientSocket dial(InetSocketAddress server, Listener listener) {
@@ -46,11 +46,11 @@ public record ClientSockets(LoopbackNetwork network, DescriptorOwner owner) impl
       this.socket = socket;
       this.server = server;
       this.listener = listener;
-      socket.watch(this::changed);
+      socket.watch(this::onReadinessChanged);
       socket.connect(server);
     }
 
-    private void changed(int ready) {
+    private void onReadinessChanged(int readyEvents) {
       if (!isConnected && !socket.isConnecting() && !socket.isClosed()) {
         int error = socket.finishConnecting();
         if (error < 0) {
@@ -60,16 +60,16 @@ public record ClientSockets(LoopbackNetwork network, DescriptorOwner owner) impl
         isConnected = true;
         listener.connected();
       }
-      if (isConnected && (ready & POLLOUT) != 0) {
-        write();
+      if (isConnected && (readyEvents & POLLOUT) != 0) {
+        flushUnsent();
       }
-      if (isConnected && (ready & POLLIN) != 0) {
-        read();
+      if (isConnected && (readyEvents & POLLIN) != 0) {
+        readAndDeliver();
       }
     }
 
-    private void read() {
-      byte[] data = new byte[Math.min(MAX_BYTES, Math.max(1, socket.available()))];
+    private void readAndDeliver() {
+      byte[] data = new byte[Math.min(MAX_READ_BYTES, Math.max(1, socket.available()))];
       while (!socket.isClosed()) {
         int count = socket.read(ByteBuffer.wrap(data));
         if (count > 0) {
@@ -82,22 +82,22 @@ public record ClientSockets(LoopbackNetwork network, DescriptorOwner owner) impl
       }
     }
 
-    private void closeAndNotify(int error) {
+    private void closeAndNotify(int negatedErrnoOrZero) {
       close();
-      if (error == 0) {
+      if (negatedErrnoOrZero == 0) {
         listener.closedByServer("the server closed the connection: " + server);
       } else {
-        listener.connectionFailed(Errno.message(error) + ": " + server);
+        listener.connectionFailed(Errno.message(negatedErrnoOrZero) + ": " + server);
       }
     }
 
     @Override
     public void send(byte[] data) {
       unsent.add(ByteBuffer.wrap(data));
-      write();
+      flushUnsent();
     }
 
-    private void write() {
+    private void flushUnsent() {
       for (ByteBuffer next; (next = unsent.peek()) != null && socket.write(next) >= 0; ) {
         if (!next.hasRemaining()) {
           unsent.remove();

@@ -94,7 +94,8 @@ final class DirectorySnapshot {
       Contents surviving = after.files.getOrDefault(name, Contents.ABSENT);
       List<ByteRange> ranges = lostRanges(written, surviving);
       if (written.size != surviving.size || !ranges.isEmpty()) {
-        byte[] sample = ranges.isEmpty() ? new byte[0] : sample(written, ranges.getFirst());
+        byte[] sample =
+            ranges.isEmpty() ? new byte[0] : firstBytesOfRange(written, ranges.getFirst());
         losses.add(new FileLoss(name, written.size, surviving.size, ranges, sample));
       }
     }
@@ -111,22 +112,22 @@ final class DirectorySnapshot {
       byte[] after = surviving.block(offset);
       for (int i = Arrays.mismatch(before, after); i >= 0 && i < BLOCK_BYTES; i++) {
         if (before[i] != after[i] && offset + i < commonSize) {
-          add(ranges, offset + i, offset + i + 1);
+          addOrExtendRange(ranges, offset + i, offset + i + 1);
         }
       }
     }
     if (written.size > commonSize) {
-      add(ranges, commonSize, written.size);
+      addOrExtendRange(ranges, commonSize, written.size);
     }
     return ranges;
   }
 
-  private static void add(List<ByteRange> ranges, long from, long to) {
+  private static void addOrExtendRange(List<ByteRange> ranges, long from, long to) {
     boolean extendsLast = !ranges.isEmpty() && from - ranges.getLast().to() < MAX_GAP_BYTES;
     ranges.add(new ByteRange(extendsLast ? ranges.removeLast().from() : from, to));
   }
 
-  private static byte[] sample(Contents contents, ByteRange range) {
+  private static byte[] firstBytesOfRange(Contents contents, ByteRange range) {
     byte[] sample = new byte[(int) Math.min(SAMPLE_BYTES, range.to() - range.from())];
     for (int i = 0; i < sample.length; i++) {
       long position = range.from() + i;

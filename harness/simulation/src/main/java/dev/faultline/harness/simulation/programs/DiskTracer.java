@@ -24,26 +24,26 @@ final class DiskTracer implements CrashModel.Listener {
   private final Tracer tracer;
   private final String node;
   private final Path directory;
-  private final LongSupplier now;
-  private final List<PendingSync> pending = new ArrayList<>();
-  private long syncs;
+  private final LongSupplier nowNanos;
+  private final List<PendingSync> pendingSyncs = new ArrayList<>();
+  private long lastSyncId;
 
-  DiskTracer(Tracer tracer, String node, Path directory, LongSupplier now) {
+  DiskTracer(Tracer tracer, String node, Path directory, LongSupplier nowNanos) {
     this.tracer = tracer;
     this.node = node;
     this.directory = directory;
-    this.now = now;
+    this.nowNanos = nowNanos;
   }
 
   @Override
   public void beforeChange(String call, Path file, long offset, long length) throws IOException {
     tracer.onEvent(
-        new TraceEvent.FileChanged(now.getAsLong(), node, call, name(file), offset, length));
+        new TraceEvent.FileChanged(nowNanos.getAsLong(), node, call, name(file), offset, length));
   }
 
   @Override
   public void beforeRename(Path from, Path to) throws IOException {
-    tracer.onEvent(new TraceEvent.FileRenamed(now.getAsLong(), node, name(from), name(to)));
+    tracer.onEvent(new TraceEvent.FileRenamed(nowNanos.getAsLong(), node, name(from), name(to)));
   }
 
   /** Returns the name in the data directory of a path, which may be a link in {@code /proc}. */
@@ -61,16 +61,17 @@ final class DiskTracer implements CrashModel.Listener {
   /** Reports that {@code sync} begins, and returns an equivalent one for {@link #endSync}. */
   CrashModel.Sync beginSync(CrashModel.Sync sync, Path file) throws IOException {
     CrashModel.Sync unique = sync.and(CrashModel.Sync.NONE);
-    pending.add(new PendingSync(unique, ++syncs));
-    tracer.onEvent(new TraceEvent.SyncBegan(now.getAsLong(), node, syncs, name(file)));
+    pendingSyncs.add(new PendingSync(unique, ++lastSyncId));
+    tracer.onEvent(new TraceEvent.SyncBegan(nowNanos.getAsLong(), node, lastSyncId, name(file)));
     return unique;
   }
 
   void endSync(CrashModel.Sync sync, boolean succeeded) {
-    for (int i = 0; i < pending.size(); i++) {
-      if (pending.get(i).sync.equals(sync)) {
+    for (int i = 0; i < pendingSyncs.size(); i++) {
+      if (pendingSyncs.get(i).sync.equals(sync)) {
         tracer.onEvent(
-            new TraceEvent.SyncEnded(now.getAsLong(), node, pending.remove(i).id, succeeded));
+            new TraceEvent.SyncEnded(
+                nowNanos.getAsLong(), node, pendingSyncs.remove(i).id, succeeded));
         return;
       }
     }
@@ -78,15 +79,15 @@ final class DiskTracer implements CrashModel.Listener {
 
   /** Returns whether the tracer allows a fault of this disk that the simulator has just chosen. */
   boolean allows(InjectedFault.Kind kind, long durationNanos) {
-    return tracer.allows(new InjectedFault(now.getAsLong(), kind, node, "", durationNanos));
+    return tracer.allows(new InjectedFault(nowNanos.getAsLong(), kind, node, "", durationNanos));
   }
 
   /** Applies a power loss, and then restores each file whose loss the tracer suppresses. */
   void losePower(PowerLoss powerLoss) throws IOException {
     DirectorySnapshot before = new DirectorySnapshot(directory);
     powerLoss.apply();
-    pending.clear();
-    long nanos = now.getAsLong();
+    pendingSyncs.clear();
+    long nanos = nowNanos.getAsLong();
     List<TraceEvent.FileLoss> losses = before.lossesIn(new DirectorySnapshot(directory));
     tracer.onEvent(new TraceEvent.PowerLost(nanos, node, losses));
     for (TraceEvent.FileLoss loss : losses) {

@@ -28,7 +28,7 @@ final class InitialData {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
-  private static final int SHOWN_LINES = 10;
+  private static final int MAX_LOG_LINES_IN_ERROR = 10;
 
   private record Key(String node, Launch launch) {}
 
@@ -102,7 +102,9 @@ final class InitialData {
     List<String> lines =
         new String(Files.readAllBytes(log), StandardCharsets.UTF_8).lines().toList();
     String output =
-        String.join("\n    ", lines.subList(Math.max(0, lines.size() - SHOWN_LINES), lines.size()));
+        String.join(
+            "\n    ",
+            lines.subList(Math.max(0, lines.size() - MAX_LOG_LINES_IN_ERROR), lines.size()));
     return new EnvironmentException(
         "the 'simulated-init' command of %s %s%s"
             .formatted(node, problem, output.isEmpty() ? "" : ":\n    " + output),

@@ -27,7 +27,7 @@ final class LinuxRuntime implements Closeable {
 
   private final SimulationContext context;
   private final LoopbackNetwork network;
-  private final Path scratch;
+  private final Path scratchDirectory;
 
   /** The machines of Linux nodes and of test commands, or null until one is needed. */
   private NodePrograms.@Nullable Machines machines;
@@ -37,10 +37,10 @@ final class LinuxRuntime implements Closeable {
   /** The number of test commands and setup commands that have been started. */
   private int commandsStarted;
 
-  LinuxRuntime(SimulationContext context, LoopbackNetwork network, Path scratch) {
+  LinuxRuntime(SimulationContext context, LoopbackNetwork network, Path scratchDirectory) {
     this.context = context;
     this.network = network;
-    this.scratch = scratch;
+    this.scratchDirectory = scratchDirectory;
   }
 
   NodePrograms.Machines machines() throws EnvironmentException {
@@ -50,14 +50,15 @@ final class LinuxRuntime implements Closeable {
     return machines;
   }
 
-  CommandRunner commands(CommandFiles commands) throws EnvironmentException, IOException {
+  CommandRunner createCommandRunner(CommandFiles commands)
+      throws EnvironmentException, IOException {
     return new SimulatedCommands(
         commands,
         machines(),
         new SimulatedClock(
             SimulatorFaultRates.CALM,
             context.seed().fork("clock of " + CommandFiles.NAME).random()),
-        Files.createDirectory(scratch.toRealPath().resolve(CommandFiles.NAME)),
+        Files.createDirectory(scratchDirectory.toRealPath().resolve(CommandFiles.NAME)),
         () -> ++commandsStarted);
   }
 
@@ -67,7 +68,7 @@ final class LinuxRuntime implements Closeable {
       if (setup == null) {
         setup =
             new SimulatedSetup(
-                machines(), context, scratch.toRealPath().resolve(SimulatedSetup.NAME));
+                machines(), context, scratchDirectory.toRealPath().resolve(SimulatedSetup.NAME));
       }
       return setup.run(argv, directory, timeout, ++commandsStarted);
     } catch (EnvironmentException | IOException e) {

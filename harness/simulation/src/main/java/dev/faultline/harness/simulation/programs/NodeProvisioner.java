@@ -33,43 +33,47 @@ final class NodeProvisioner {
   private final SystemDescription system;
   private final SystemOptions options;
   private final SimulationContext context;
-  private final Path scratch;
-  private final Map<String, Path> assertions = new LinkedHashMap<>();
+  private final Path scratchDirectory;
+  private final Map<String, Path> assertionFiles = new LinkedHashMap<>();
   private @Nullable Upgrade upgrade;
 
   NodeProvisioner(
-      SystemDescription system, SystemOptions options, SimulationContext context, Path scratch) {
+      SystemDescription system,
+      SystemOptions options,
+      SimulationContext context,
+      Path scratchDirectory) {
     this.system = system;
     this.options = options;
     this.context = context;
-    this.scratch = scratch;
+    this.scratchDirectory = scratchDirectory;
   }
 
   /** Writes a node's certificate and configuration files, and returns its addresses. */
   NodeAddresses provision(String name, AddressPlan plan) throws IOException {
-    NodeAddresses node = withCertificate(addresses(name, plan, scratch.resolve(name)));
-    writeFiles(node);
+    NodeAddresses node = withCertificate(addresses(name, plan, scratchDirectory.resolve(name)));
+    writeConfigurationFiles(node);
     Files.createDirectories(context.logDirectory().resolve(name));
     return node;
   }
 
-  void writeFiles(NodeAddresses node) throws IOException {
+  void writeConfigurationFiles(NodeAddresses node) throws IOException {
     NodeProvisioning.writeFiles(system, node, options);
   }
 
-  private NodeAddresses addresses(String name, AddressPlan plan, Path data) throws IOException {
-    Map<String, InetSocketAddress> clients = plan.clients();
-    Map<String, InetSocketAddress> peers = plan.peers();
+  private NodeAddresses addresses(String name, AddressPlan plan, Path dataDirectory)
+      throws IOException {
+    Map<String, InetSocketAddress> clients = plan.clientAddresses();
+    Map<String, InetSocketAddress> peers = plan.peerAddresses();
     InetSocketAddress client = Objects.requireNonNull(clients.get(name));
     return new NodeAddresses(
             name,
             client,
             Objects.requireNonNull(peers.get(name)),
-            Objects.requireNonNull(plan.metrics().get(name)),
+            Objects.requireNonNull(plan.metricsAddresses().get(name)),
             client,
             peers,
             Optional.empty(),
-            data.toString(),
+            dataDirectory.toString(),
             clients)
         .withMorePorts(NodeProvisioning.allocateExtraPorts(system, plan.nodes(), plan::port));
   }
@@ -82,12 +86,12 @@ final class NodeProvisioner {
     NodeAddresses node = addresses(name, plan, Path.of("."));
     List<String> command = system.roleOf(name).launcher().simulatedInit(node, options);
     if (!command.isEmpty()) {
-      Launch nodeLaunch = withPath(system.process(node, options));
+      Launch nodeLaunch = withUserPath(system.process(node, options));
       InitialData.of(
               node.node(),
               new Launch(command, nodeLaunch.environment()),
               context.inputDirectories())
-          .copyTo(scratch.resolve(node.node()), context.events());
+          .copyTo(scratchDirectory.resolve(node.node()), context.events());
     }
   }
 
@@ -101,18 +105,24 @@ final class NodeProvisioner {
     return node.withTls(TlsFiles.in(directory.toString()));
   }
 
+  /** Sets the version that upgraded nodes will run. */
   void prepareUpgrade(Upgrade next) {
     upgrade = next;
   }
 
-  Launch launch(NodeAddresses node, boolean isUpgraded) throws EnvironmentException, IOException {
+  Launch prepareLaunch(NodeAddresses node, boolean isUpgraded)
+      throws EnvironmentException, IOException {
     Upgrade next = isUpgraded ? Objects.requireNonNull(upgrade) : null;
     Launch launch =
         next == null ? system.process(node, options) : next.system().process(node, next.options());
-    return ProgramOutput.addToSimulated(withPath(launch), createOutput(node.node()));
+    return ProgramOutput.addToSimulated(withUserPath(launch), createOutput(node.node()));
   }
 
-  private Launch withPath(Launch launch) throws IOException {
+  /**
+   * Adds the user's {@code PATH} variable: for a system without named roles, only if the program
+   * needs it.
+   */
+  private Launch withUserPath(Launch launch) throws IOException {
     return system.hasNamedRoles() ? UserPath.addTo(launch) : UserPath.addIfNeeded(launch);
   }
 
@@ -123,20 +133,20 @@ final class NodeProvisioner {
   Map<String, String> createOutput(String program) throws IOException {
     Path directory = outputDirectory(program);
     Files.createDirectories(directory);
-    assertions.put(program, new ProgramOutput(directory).assertions());
+    assertionFiles.put(program, new ProgramOutput(directory).assertions());
     return ProgramOutput.nodeEnvironment(directory.toString());
   }
 
-  Path log(String node) {
+  Path logFile(String node) {
     return context.logDirectory().toAbsolutePath().resolve(node).resolve("node.log");
   }
 
   Path outputDirectory(String program) {
-    return scratch.resolve(program + OUTPUT_SUFFIX);
+    return scratchDirectory.resolve(program + OUTPUT_SUFFIX);
   }
 
   /** Returns the assertion file of each program that has an output directory. */
-  Map<String, Path> assertions() {
-    return Collections.unmodifiableMap(assertions);
+  Map<String, Path> assertionFiles() {
+    return Collections.unmodifiableMap(assertionFiles);
   }
 }

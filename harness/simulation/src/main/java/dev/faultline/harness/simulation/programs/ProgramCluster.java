@@ -77,7 +77,7 @@ public final class ProgramCluster extends VirtualCluster {
   private final Map<String, ProgramNode> nodes = new LinkedHashMap<>();
   private final PowerFailureScope powerFailureScope;
   private final CallSites sites = new CallSites(scheduler, new FailpointTargets());
-  private @Nullable MemberChanges members;
+  private @Nullable MemberChanges memberChanges;
   private SimulatorFaultRates faultRates;
   private boolean isClosed;
 
@@ -122,13 +122,13 @@ public final class ProgramCluster extends VirtualCluster {
       notes.forEach(events::progress);
       clientHost.start(
           new ClientHost.Setup(
-              plan.clients(),
+              plan.clientAddresses(),
               Maps.filterKeys(
-                  plan.metrics(), node -> system.roleOf(node).network().servesMetrics()),
+                  plan.metricsAddresses(), node -> system.roleOf(node).network().servesMetrics()),
               scratch.path().resolve(ClientHost.NAME),
               provisioner.createOutput(ClientHost.NAME),
-              provisioner.log(ClientHost.NAME)));
-      members = capabilities().contains(Capability.MEMBERS) ? memberChanges() : null;
+              provisioner.logFile(ClientHost.NAME)));
+      memberChanges = capabilities().contains(Capability.MEMBERS) ? createMemberChanges() : null;
     } catch (EnvironmentException | IOException | RuntimeException e) {
       try {
         close();
@@ -159,13 +159,13 @@ public final class ProgramCluster extends VirtualCluster {
     }
   }
 
-  private MemberChanges memberChanges() {
+  private MemberChanges createMemberChanges() {
     Map<String, NodeAddresses> addresses = new LinkedHashMap<>();
     nodes.forEach((name, node) -> addresses.put(name, node.addresses()));
     return new MemberChanges(
         nodes(),
         clientHost.membership(addresses),
-        new Hosts(),
+        new MemberChangeHosts(),
         task -> scheduler.after(RETRY_DELAY.toNanos(), task));
   }
 
@@ -175,7 +175,7 @@ public final class ProgramCluster extends VirtualCluster {
 
   @Override
   public CommandRunner commands(CommandFiles commands) throws EnvironmentException, IOException {
-    return linux.commands(commands);
+    return linux.createCommandRunner(commands);
   }
 
   @Override
@@ -186,7 +186,7 @@ public final class ProgramCluster extends VirtualCluster {
 
   @Override
   public Map<String, Path> assertions() {
-    return provisioner.assertions();
+    return provisioner.assertionFiles();
   }
 
   @Override
@@ -196,7 +196,7 @@ public final class ProgramCluster extends VirtualCluster {
 
   // Node lifecycle.
 
-  private final class Hosts implements MemberChanges.Hosts {
+  private final class MemberChangeHosts implements MemberChanges.Hosts {
 
     @Override
     public CompletionStage<Void> setExitAllowed(String node, boolean allowed) {
@@ -221,7 +221,7 @@ public final class ProgramCluster extends VirtualCluster {
 
   @Override
   public CompletionStage<Void> startEmpty(String name) {
-    Hosts hosts = new Hosts();
+    MemberChangeHosts hosts = new MemberChangeHosts();
     return hosts.erase(name).thenCompose(unused -> hosts.startJoining(name, List.of()));
   }
 
@@ -262,12 +262,12 @@ public final class ProgramCluster extends VirtualCluster {
 
   @Override
   public CompletionStage<Void> leave(String name) {
-    return members == null ? super.leave(name) : members.leave(name);
+    return memberChanges == null ? super.leave(name) : memberChanges.leave(name);
   }
 
   @Override
   public CompletionStage<Void> join(String name) {
-    return members == null ? super.join(name) : members.join(name);
+    return memberChanges == null ? super.join(name) : memberChanges.join(name);
   }
 
   private void onExit(String name, int code) {
@@ -311,9 +311,9 @@ public final class ProgramCluster extends VirtualCluster {
 
   @Override
   public CompletionStage<NodeCondition> condition(String name) {
-    return members == null || members.isFullMember(name)
+    return memberChanges == null || memberChanges.isFullMember(name)
         ? CompletableFuture.completedFuture(node(name).condition())
-        : members
+        : memberChanges
             .isVoter(name)
             .thenApply(isVoter -> isVoter ? node(name).condition() : NodeCondition.ABSENT);
   }
@@ -448,7 +448,8 @@ public final class ProgramCluster extends VirtualCluster {
 
   @Override
   public CompletionStage<NodeStatus> status(String name) {
-    if (members != null && !members.isFullMember(name)) { // A request could make it exit.
+    if (memberChanges != null
+        && !memberChanges.isFullMember(name)) { // A request could make it exit.
       return CompletableFuture.failedFuture(new IOException(name + " is no member"));
     }
     return clientHost.status(name);
@@ -494,8 +495,8 @@ public final class ProgramCluster extends VirtualCluster {
       return;
     }
     isClosed = true;
-    if (members != null) {
-      members.close();
+    if (memberChanges != null) {
+      memberChanges.close();
     }
     try (Closer closer = Closer.create()) { // It closes everything, in reverse order.
       closer.register(scratch::close);

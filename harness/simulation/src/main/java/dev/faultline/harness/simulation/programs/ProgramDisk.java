@@ -176,18 +176,18 @@ public abstract class ProgramDisk {
   public final CrashModel.Sync syncOfFile(Path link) throws IOException {
     return tracksWrites
         ? syncOfFile(link, Files.readSymbolicLink(link), CrashModel.inode(link))
-        : traced(link, CrashModel.Sync.NONE);
+        : traceSyncStart(link, CrashModel.Sync.NONE);
   }
 
   /** Like {@link #syncOfFile(Path)}, for a caller that knows the file's path and inode number. */
   public final CrashModel.Sync syncOfFile(Path link, Path name, long inode) throws IOException {
-    return traced(link, tracksWrites ? model.beginSync(name, inode) : CrashModel.Sync.NONE);
+    return traceSyncStart(link, tracksWrites ? model.beginSync(name, inode) : CrashModel.Sync.NONE);
   }
 
   /** Like {@link #syncOfFile}, for a write with O_DSYNC, which syncs only what it has written. */
   public final CrashModel.Sync syncOfRange(Path link, long position, long length)
       throws IOException {
-    return traced(
+    return traceSyncStart(
         link,
         tracksWrites
             ? model.beginRangeSync(
@@ -195,7 +195,11 @@ public abstract class ProgramDisk {
             : CrashModel.Sync.NONE);
   }
 
-  private CrashModel.Sync traced(Path file, CrashModel.Sync sync) throws IOException {
+  /**
+   * Reports the start of a sync to the tracer, if any. Returns the sync to pass to {@code
+   * finishSync}.
+   */
+  private CrashModel.Sync traceSyncStart(Path file, CrashModel.Sync sync) throws IOException {
     return tracer == null ? sync : tracer.beginSync(sync, file);
   }
 
@@ -219,7 +223,7 @@ public abstract class ProgramDisk {
       sync =
           sync.and(model.beginRangeSync(each.file(), each.inode(), each.position(), each.length()));
     }
-    return mappings.isEmpty() ? sync : traced(mappings.getFirst().file(), sync);
+    return mappings.isEmpty() ? sync : traceSyncStart(mappings.getFirst().file(), sync);
   }
 
   /** Makes the changes that a sync covers durable. Returns false if an injected fault fails it. */

@@ -30,7 +30,7 @@ public class ProgramLoop implements Runnable {
   private final VirtualScheduler scheduler;
   private final BooleanSupplier isDone;
   private final CompletableFuture<Boolean> completion = new CompletableFuture<>();
-  private volatile @Nullable Thread runner;
+  private volatile @Nullable Thread loopThread;
   private volatile long completedTasks;
 
   /** Creates a loop that runs the tasks of {@code scheduler} until {@code isDone} returns true. */
@@ -55,7 +55,7 @@ public class ProgramLoop implements Runnable {
         ScratchFolder.checkFreeSpace();
         return;
       } catch (TimeoutException unused) {
-        checkProgress(detector);
+        throwIfHung(detector);
         ScratchFolder.checkFreeSpace();
       } catch (ExecutionException e) {
         Throwables.throwIfUnchecked(Objects.requireNonNull(e.getCause()));
@@ -86,7 +86,7 @@ public class ProgramLoop implements Runnable {
 
   /** Makes {@code next} the loop's thread. The present one exits when its task returns. */
   protected final void handOverTo(Thread next) {
-    runner = next;
+    loopThread = next;
   }
 
   /** Hands the loop over to a new thread. */
@@ -106,7 +106,7 @@ public class ProgramLoop implements Runnable {
           throw new IllegalStateException(
               "the simulated run is deadlocked: it is waiting, but no events are scheduled");
         }
-        if (!self.equals(runner)) {
+        if (!self.equals(loopThread)) {
           return;
         }
       }
@@ -116,8 +116,8 @@ public class ProgramLoop implements Runnable {
     }
   }
 
-  private void checkProgress(HangDetector detector) throws EnvironmentException {
-    Thread thread = Objects.requireNonNull(runner);
+  private void throwIfHung(HangDetector detector) throws EnvironmentException {
+    Thread thread = Objects.requireNonNull(loopThread);
     HangDetector.State state =
         detector.check(
             new HangDetector.Task(thread, completedTasks),

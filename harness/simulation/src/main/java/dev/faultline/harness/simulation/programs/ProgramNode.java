@@ -80,10 +80,10 @@ final class ProgramNode implements VirtualCluster.Node {
     return context.factory.machine(
         new NodeMachine.Setup(
             name,
-            context.provisioner.launch(node, false),
+            context.provisioner.prepareLaunch(node, false),
             dataDirectory(),
             context.provisioner.outputDirectory(name),
-            context.provisioner.log(name),
+            context.provisioner.logFile(name),
             clock,
             code -> context.onExit.accept(name, code),
             () -> context.onPowerFailure.accept(name)));
@@ -151,7 +151,7 @@ final class ProgramNode implements VirtualCluster.Node {
 
   @Override
   public void unplug(boolean isUnplugged) {
-    context.network.unplug(name, isUnplugged);
+    context.network.setUnplugged(name, isUnplugged);
   }
 
   @Override
@@ -183,7 +183,7 @@ final class ProgramNode implements VirtualCluster.Node {
   /** Selects the version that the next start runs. */
   void install(boolean upgraded) throws IOException {
     try {
-      machine.install(context.provisioner.launch(addresses, upgraded));
+      machine.install(context.provisioner.prepareLaunch(addresses, upgraded));
       isUpgraded = upgraded;
     } catch (EnvironmentException e) {
       throw new IOException(e.what(), e);
@@ -206,14 +206,15 @@ final class ProgramNode implements VirtualCluster.Node {
     }
     earlierSyncs += machine.syncCount();
     NodeAddresses joining = addresses.joining(members);
-    context.provisioner.writeFiles(joining);
+    context.provisioner.writeConfigurationFiles(joining);
     machine = createMachine(joining);
     if (isUpgraded) {
-      machine.install(context.provisioner.launch(joining, true));
+      machine.install(context.provisioner.prepareLaunch(joining, true));
     }
     machine.setFaultRates(rates);
   }
 
+  /** Returns whether a random power failure of this node may also hit other nodes. */
   boolean sharesPowerFailures(SimulatorFaultRates rates) {
     return context.factory.sharesPowerFailures(rates);
   }
@@ -252,7 +253,8 @@ final class ProgramNode implements VirtualCluster.Node {
     if (unsupportedFeature == null) {
       events.exited(new NodeExit(name, code, hasLostPower ? ExitCause.AFTER_POWER_LOSS : ""));
     } else {
-      events.lost(RefusalMessage.of(name, code, unsupportedFeature, context.provisioner.log(name)));
+      events.lost(
+          RefusalMessage.of(name, code, unsupportedFeature, context.provisioner.logFile(name)));
     }
   }
 }

@@ -12,8 +12,8 @@ import java.util.List;
  */
 final class RefusalMessage {
 
-  private static final int MAX_BYTES = 1024;
-  private static final int MAX_LINES = 5;
+  private static final int MAX_LOG_TAIL_BYTES = 1024;
+  private static final int MAX_LOG_TAIL_LINES = 5;
 
   private RefusalMessage() {}
 
@@ -33,7 +33,7 @@ final class RefusalMessage {
 
   private static List<String> lastLines(Path log) {
     try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
-      byte[] tail = new byte[(int) Math.min(file.length(), MAX_BYTES)];
+      byte[] tail = new byte[(int) Math.min(file.length(), MAX_LOG_TAIL_BYTES)];
       file.seek(file.length() - tail.length);
       file.readFully(tail);
       List<String> lines =
@@ -42,7 +42,7 @@ final class RefusalMessage {
               .filter(line -> !line.isBlank() && !line.startsWith("[simulation: "))
               .map(line -> line.replaceAll("\\p{Cc}", " ").strip())
               .toList();
-      return lines.subList(Math.max(0, lines.size() - MAX_LINES), lines.size());
+      return lines.subList(Math.max(0, lines.size() - MAX_LOG_TAIL_LINES), lines.size());
     } catch (IOException unused) {
       return List.of();
     }

@@ -61,7 +61,7 @@ public final class ScratchFolder implements AutoCloseable {
    */
   private static final List<Path> LOCKED_FOLDERS = new ArrayList<>();
 
-  private static final String PREFIX = "faultline-";
+  private static final String FOLDER_NAME_PREFIX = "faultline-";
 
   // The entries of a locked directory.
   private static final String LOCK_FILE = "lock";
@@ -86,7 +86,7 @@ public final class ScratchFolder implements AutoCloseable {
   /** The parent of the most recently opened directory. Unlike that, it is never deleted. */
   private static @Nullable Path latestParent;
 
-  private static boolean isSwept;
+  private static boolean hasDeletedLeftovers;
 
   /** A directory that this JVM holds exclusively, and its lock. */
   private record LockedFolder(Path folder, FileChannel lock) {}
@@ -97,6 +97,8 @@ public final class ScratchFolder implements AutoCloseable {
   private final @Nullable LockedFolder parent;
 
   private boolean isClosed;
+
+  /** Whether {@code retain} is deferring the deletion of the directory. */
   private boolean isRetained;
 
   private ScratchFolder(Path path, @Nullable LockedFolder parent) {
@@ -109,14 +111,14 @@ public final class ScratchFolder implements AutoCloseable {
     if (javaNodesFolder == null) {
       Path parent = parentDirectory();
       LockedFolder first =
-          lockFirstFree(number -> parent.resolve(PREFIX + number), FIRST_FOLDER_NUMBER);
+          lockFirstFree(number -> parent.resolve(FOLDER_NAME_PREFIX + number), FIRST_FOLDER_NUMBER);
       HELD_CHANNELS.add(first.lock);
       FileTree.deleteOnExit(first.folder);
       javaNodesFolder = atFixedPath(first.folder);
       parentForJavaNodes = parent;
     }
     latestParent = parentForJavaNodes;
-    return new ScratchFolder(recreateRunFolder(javaNodesFolder), null);
+    return new ScratchFolder(createEmptyRunFolder(javaNodesFolder), null);
   }
 
   /**
@@ -124,15 +126,15 @@ public final class ScratchFolder implements AutoCloseable {
    * run, even alongside other simulations.
    */
   static synchronized ScratchFolder open(Seed seed) throws IOException {
-    if (!isSwept) {
+    if (!hasDeletedLeftovers) {
       sweep(parentDirectory());
-      isSwept = true;
+      hasDeletedLeftovers = true;
     }
     Path base = parentDirectory();
     int first = numberOf(seed);
     LockedFolder parent = lockFirstFree(number -> seedFolder(base, number), first);
     latestParent = base;
-    return new ScratchFolder(recreateRunFolder(parent.folder).toRealPath(), parent);
+    return new ScratchFolder(createEmptyRunFolder(parent.folder).toRealPath(), parent);
   }
 
   static int numberOf(Seed seed) {
@@ -150,7 +152,7 @@ public final class ScratchFolder implements AutoCloseable {
     LockedFolder parent =
         lockFirstFree(
             number -> seedFolder(base, number), FIRST_SEED_FOLDER_NUMBER + 2 * SEED_FOLDER_COUNT);
-    return new ScratchFolder(recreateRunFolder(parent.folder).toRealPath(), parent);
+    return new ScratchFolder(createEmptyRunFolder(parent.folder).toRealPath(), parent);
   }
 
   /** Keeps a directory from {@link #openForManyRuns} until the JVM exits. Do not close it then. */
@@ -158,7 +160,7 @@ public final class ScratchFolder implements AutoCloseable {
     FileTree.deleteOnExit(Objects.requireNonNull(parent).folder);
   }
 
-  private static Path recreateRunFolder(Path parent) throws IOException {
+  private static Path createEmptyRunFolder(Path parent) throws IOException {
     Path folder = parent.resolve(RUN_FOLDER);
     FileTree.delete(folder); // A killed JVM may have left it behind.
     return Files.createDirectory(folder);
@@ -208,17 +210,17 @@ public final class ScratchFolder implements AutoCloseable {
    * zero distinguishes it from other scratch directories.
    */
   static Path seedFolder(Path parent, int number) {
-    String prefix = parent.resolve(PREFIX).toString();
+    String prefix = parent.resolve(FOLDER_NAME_PREFIX).toString();
     String digits = Integer.toString(number);
     int zeros = Math.max(1, PATH_LENGTH - prefix.length() - digits.length());
     return Path.of(prefix + "0".repeat(zeros) + digits);
   }
 
   /** Locks and returns the first available directory, trying numbers from {@code first} upwards. */
-  private static LockedFolder lockFirstFree(IntFunction<Path> folders, int first)
+  private static LockedFolder lockFirstFree(IntFunction<Path> folderForNumber, int first)
       throws IOException {
     for (int number = first; ; number++) {
-      Path folder = folders.apply(number);
+      Path folder = folderForNumber.apply(number);
       Optional<LockedFolder> locked = tryLock(folder);
       if (locked.isPresent()) {
         return locked.get();
@@ -283,7 +285,7 @@ public final class ScratchFolder implements AutoCloseable {
   }
 
   private static boolean isSeedFolder(Path folder) {
-    return String.valueOf(folder.getFileName()).matches(PREFIX + "0\\d{3,}");
+    return String.valueOf(folder.getFileName()).matches(FOLDER_NAME_PREFIX + "0\\d{3,}");
   }
 
   /** Deletes the seed-derived directories that killed JVMs have left behind. */

@@ -44,7 +44,7 @@ public record SharedMapping(Path file, long inode, long position, long length, b
         long from = Math.max(start, address);
         long to = Math.min(end, limit);
         if (from < to) {
-          Path file = path(fields.getLast());
+          Path file = toPathWithAsciiFallback(fields.getLast());
           found.add(
               new SharedMapping(
                   file,
@@ -61,7 +61,7 @@ public record SharedMapping(Path file, long inode, long position, long length, b
     return found;
   }
 
-  private static Path path(String text) {
+  private static Path toPathWithAsciiFallback(String text) {
     try {
       return Path.of(text);
     } catch (InvalidPathException unused) { // The host's locale supports only ASCII.

@@ -34,30 +34,32 @@ final class SimulatedCommands implements CommandRunner {
   private final CommandFiles files;
   private final NodePrograms.Machines machines;
   private final SimulatedClock clock;
-  private final Path folder;
-  private final Path output;
+  private final Path homeParentDirectory;
+  private final Path outputDirectoryLink;
   private final IntSupplier commandNumbers;
 
   /**
    * Creates a command runner.
    *
-   * @param folder an existing directory in which each command gets a temporary directory
+   * @param homeParentDirectory an existing directory in which each command gets a temporary
+   *     directory
    * @param commandNumbers supplies a new number for each command
    */
   SimulatedCommands(
       CommandFiles files,
       NodePrograms.Machines machines,
       SimulatedClock clock,
-      Path folder,
+      Path homeParentDirectory,
       IntSupplier commandNumbers)
       throws IOException {
     this.files = files;
     this.machines = machines;
     this.clock = clock;
-    this.folder = folder;
+    this.homeParentDirectory = homeParentDirectory;
     this.commandNumbers = commandNumbers;
     // The symlink gives commands the same output path in every run, wherever the logs are stored.
-    this.output = Files.createSymbolicLink(folder.resolve("output"), files.output().directory());
+    this.outputDirectoryLink =
+        Files.createSymbolicLink(homeParentDirectory.resolve("output"), files.output().directory());
   }
 
   @Override
@@ -91,18 +93,18 @@ final class SimulatedCommands implements CommandRunner {
     private final CommandFiles.Execution execution;
     private final Path home;
     private final NodeMachine machine;
-    private final CompletableFuture<TestCommandResult> end = new CompletableFuture<>();
+    private final CompletableFuture<TestCommandResult> exitResult = new CompletableFuture<>();
 
-    Running(TestCommand command, int number, Map<String, String> extraVariables)
+    Running(TestCommand command, int commandNumber, Map<String, String> extraVariables)
         throws IOException, EnvironmentException {
       this.execution = files.newExecution(command);
-      this.home = Files.createDirectory(folder.resolve("" + number));
+      this.home = Files.createDirectory(homeParentDirectory.resolve("" + commandNumber));
       List<String> argv = new ArrayList<>(SHELL_WRAPPER);
       argv.addAll(List.of(files.folder(command).toString(), "./" + command.file()));
       Map<String, String> variables = new LinkedHashMap<>();
       variables.put("HOME", home.toString());
       variables.put("TMPDIR", home.toString());
-      variables.putAll(execution.variables(output.toString(), extraVariables));
+      variables.putAll(execution.variables(outputDirectoryLink.toString(), extraVariables));
       this.machine =
           machines.commandMachine(
               new NodeMachine.Setup(
@@ -110,17 +112,17 @@ final class SimulatedCommands implements CommandRunner {
                   UserPath.addIfNeededBy(
                       files.folder(command).resolve(command.file()), new Launch(argv, variables)),
                   home,
-                  output,
+                  outputDirectoryLink,
                   execution.log(),
                   clock,
                   this::onExit,
                   () -> {}),
-              number);
+              commandNumber);
       machine.start();
     }
 
     private void onExit(int code) {
-      if (end.isDone()) {
+      if (exitResult.isDone()) {
         return;
       }
       try {
@@ -132,16 +134,16 @@ final class SimulatedCommands implements CommandRunner {
       TestCommandResult result = execution.finish(code);
       String unsupportedFeature = code == 0 ? null : machine.unsupportedFeature();
       if (unsupportedFeature == null) {
-        end.complete(result);
+        exitResult.complete(result);
       } else {
-        end.completeExceptionally(
+        exitResult.completeExceptionally(
             new IOException(RefusalMessage.of("it", code, unsupportedFeature, execution.log())));
       }
     }
 
     @Override
     public CompletionStage<TestCommandResult> onExit() {
-      return end;
+      return exitResult;
     }
 
     @Override

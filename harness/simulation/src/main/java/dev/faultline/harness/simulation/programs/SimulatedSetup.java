@@ -76,10 +76,11 @@ final class SimulatedSetup {
               timer.cancel();
               kill(machine);
             })
-        .thenApply(code -> new ExternalCommand.Result(code, output(log, machine), ""));
+        .thenApply(
+            code -> new ExternalCommand.Result(code, readLogWithUnsupportedNote(log, machine), ""));
   }
 
-  private static String output(Path log, NodeMachine machine) {
+  private static String readLogWithUnsupportedNote(Path log, NodeMachine machine) {
     try {
       String unsupportedFeature = machine.unsupportedFeature();
       return (Files.exists(log) ? new String(Files.readAllBytes(log), StandardCharsets.UTF_8) : "")

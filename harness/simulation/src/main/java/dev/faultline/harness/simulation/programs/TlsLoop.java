@@ -48,15 +48,15 @@ record TlsLoop(ClientLoop plain, SSLContext context, String protocol) implements
     private final InetSocketAddress server;
     private final SSLEngine engine;
     private final Listener listener;
-    private final ClientSocket wire;
+    private final ClientSocket plainSocket;
 
     /** Holds the result of one call of the engine. */
     private final ByteBuffer output;
 
-    /** The bytes that have been received and not decrypted, and those not yet encrypted. */
-    private ByteBuffer inbound = ByteBuffer.allocate(0);
+    /** The bytes that have been received and not decrypted. */
+    private ByteBuffer receivedCiphertext = ByteBuffer.allocate(0);
 
-    private ByteBuffer outbound = ByteBuffer.allocate(0);
+    private ByteBuffer unsentPlaintext = ByteBuffer.allocate(0);
 
     private boolean isEstablished;
     private boolean isClosed;
@@ -66,7 +66,7 @@ record TlsLoop(ClientLoop plain, SSLContext context, String protocol) implements
       this.engine = engine;
       this.listener = listener;
       this.output = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
-      this.wire = plain.dial(server, this);
+      this.plainSocket = plain.dial(server, this);
     }
 
     @Override
@@ -81,7 +81,7 @@ record TlsLoop(ClientLoop plain, SSLContext context, String protocol) implements
 
     @Override
     public void received(byte[] data, int length) {
-      inbound = append(inbound, data, length);
+      receivedCiphertext = append(receivedCiphertext, data, length);
       try {
         advance();
       } catch (SSLException e) {
@@ -108,21 +108,21 @@ record TlsLoop(ClientLoop plain, SSLContext context, String protocol) implements
 
     /** Sends one record of the application's data, if there is any. Returns whether it did. */
     private boolean encryptQueued() throws SSLException {
-      return isEstablished && !isClosed && outbound.hasRemaining() && encryptRecord();
+      return isEstablished && !isClosed && unsentPlaintext.hasRemaining() && encryptRecord();
     }
 
     /** Sends one record. Returns false if the engine has produced none. */
     private boolean encryptRecord() throws SSLException {
-      int length = engine.wrap(outbound, output.clear()).bytesProduced();
+      int length = engine.wrap(unsentPlaintext, output.clear()).bytesProduced();
       if (length > 0) {
-        wire.send(Arrays.copyOf(output.array(), length));
+        plainSocket.send(Arrays.copyOf(output.array(), length));
       }
       return length > 0;
     }
 
     /** Handles one record. Returns false if none has arrived whole. */
     private boolean decryptRecord() throws SSLException {
-      SSLEngineResult result = engine.unwrap(inbound, output.clear());
+      SSLEngineResult result = engine.unwrap(receivedCiphertext, output.clear());
       if (result.bytesProduced() > 0) { // The listener may send, which overwrites the buffer.
         listener.received(
             Arrays.copyOf(output.array(), result.bytesProduced()), result.bytesProduced());
@@ -135,7 +135,7 @@ record TlsLoop(ClientLoop plain, SSLContext context, String protocol) implements
 
     @Override
     public void send(byte[] data) {
-      outbound = append(outbound, data, data.length);
+      unsentPlaintext = append(unsentPlaintext, data, data.length);
       try {
         while (encryptQueued()) {
           // The condition sends one record.
@@ -145,8 +145,11 @@ record TlsLoop(ClientLoop plain, SSLContext context, String protocol) implements
       }
     }
 
-    private static ByteBuffer append(ByteBuffer rest, byte[] data, int length) {
-      return ByteBuffer.allocate(rest.remaining() + length).put(rest).put(data, 0, length).flip();
+    private static ByteBuffer append(ByteBuffer unconsumed, byte[] data, int length) {
+      return ByteBuffer.allocate(unconsumed.remaining() + length)
+          .put(unconsumed)
+          .put(data, 0, length)
+          .flip();
     }
 
     private void fail(SSLException cause) {
@@ -172,7 +175,7 @@ record TlsLoop(ClientLoop plain, SSLContext context, String protocol) implements
     @Override
     public void close() {
       isClosed = true;
-      wire.close();
+      plainSocket.close();
     }
   }
 }

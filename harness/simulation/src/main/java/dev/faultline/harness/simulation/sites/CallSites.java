@@ -54,7 +54,7 @@ public final class CallSites {
    */
   private static final Duration SYNC_BEFORE_POWER_LOSS = Duration.ofMillis(50);
 
-  private record Key(String call, String target, List<StackFrame> stack) {}
+  private record SiteKey(String call, String target, List<StackFrame> stack) {}
 
   /** A failpoint, from {@link #arm} to {@link #disarm}. */
   private static final class ArmedFailpoint {
@@ -64,10 +64,10 @@ public final class CallSites {
     /** The matching calls so far, for each node that it applies to. */
     final Map<String, Integer> calls = new HashMap<>();
 
-    final Map<String, Boolean> matchesByName = new HashMap<>();
+    final Map<String, Boolean> matchesBySiteName = new HashMap<>();
     boolean hasFired;
     boolean isDisarmed;
-    Runnable wake = () -> {};
+    Runnable wakeBlockedThread = () -> {};
 
     ArmedFailpoint(Failpoint failpoint) {
       this.failpoint = failpoint;
@@ -79,12 +79,12 @@ public final class CallSites {
 
   private final Scheduler scheduler;
   private final Nodes nodes;
-  private final Map<Key, NamedSite> byStack = new HashMap<>();
+  private final Map<SiteKey, NamedSite> byStack = new HashMap<>();
   private final Map<String, SiteCount> byName = new TreeMap<>();
-  private final Map<String, String> fileKinds = new HashMap<>();
+  private final Map<String, String> fileKindsByPath = new HashMap<>();
   private final Map<String, ArmedFailpoint> armed = new LinkedHashMap<>();
   private boolean isCounting;
-  private long sends;
+  private long sendCount;
 
   /** Creates an instance that ignores all calls until {@link #setCounting}. */
   public CallSites(Scheduler scheduler, Nodes nodes) {
@@ -126,7 +126,7 @@ public final class CallSites {
     ArmedFailpoint removed = armed.remove(id);
     if (removed != null) {
       removed.isDisarmed = true;
-      removed.wake.run();
+      removed.wakeBlockedThread.run();
     }
   }
 
@@ -153,11 +153,12 @@ public final class CallSites {
    */
   public @Nullable Trigger onFileCall(
       String node, SiteCall call, Path file, List<StackFrame> stack) {
-    if (fileKinds.size() > MAX_STACKS) {
-      fileKinds.clear();
+    if (fileKindsByPath.size() > MAX_STACKS) {
+      fileKindsByPath.clear();
     }
-    String kind = fileKinds.computeIfAbsent(file.toString(), unused -> CallSite.fileKind(file));
-    return onCall(node, new Key(call.label(), kind, stack), call, 1);
+    String kind =
+        fileKindsByPath.computeIfAbsent(file.toString(), unused -> CallSite.fileKind(file));
+    return onCall(node, new SiteKey(call.label(), kind, stack), call, 1);
   }
 
   /**
@@ -168,14 +169,19 @@ public final class CallSites {
   public @Nullable Trigger onSend(
       String node, @Nullable String peer, Supplier<List<StackFrame>> stack) {
     int weight = needsAllSends(node) ? 1 : SEND_SAMPLE_INTERVAL;
-    if (peer == null || peer.equals(node) || sends++ % weight != 0) {
+    if (peer == null || peer.equals(node) || sendCount++ % weight != 0) {
       return null;
     }
     String kind = nodes.contains(peer) ? "peer" : "client";
-    return onCall(node, new Key(SiteCall.SEND.label(), kind, stack.get()), SiteCall.SEND, weight);
+    return onCall(
+        node, new SiteKey(SiteCall.SEND.label(), kind, stack.get()), SiteCall.SEND, weight);
   }
 
-  private @Nullable Trigger onCall(String node, Key key, SiteCall call, long weight) {
+  /**
+   * Counts a call {@code weight} times, to make up for sampling. Returns the failpoint that it
+   * triggers, if any.
+   */
+  private @Nullable Trigger onCall(String node, SiteKey key, SiteCall call, long weight) {
     NamedSite site = byStack.get(key);
     if (site == null) {
       CallSite found = CallSite.of(call, key.target, key.stack);
@@ -187,16 +193,21 @@ public final class CallSites {
       }
     }
     site.count.calls().merge(node, weight, Long::sum);
-    return armed.isEmpty() ? null : trigger(node, site, key.stack);
+    return armed.isEmpty() ? null : countAndFindTrigger(node, site, key.stack);
   }
 
-  private @Nullable Trigger trigger(String node, NamedSite site, List<StackFrame> stack) {
+  /**
+   * Counts the call for each matching failpoint that has not fired, and returns the first that it
+   * triggers, or null.
+   */
+  private @Nullable Trigger countAndFindTrigger(
+      String node, NamedSite site, List<StackFrame> stack) {
     CallSite currentSite = new CallSite(site.count.site().name(), stack);
     Trigger first = null;
     for (ArmedFailpoint each : new ArrayList<>(armed.values())) {
       if (!each.hasFired
           && each.calls.containsKey(node)
-          && each.matchesByName.computeIfAbsent(
+          && each.matchesBySiteName.computeIfAbsent(
               site.name, unused -> currentSite.matches(each.failpoint.site()))
           && each.calls.merge(node, 1, Integer::sum) >= each.failpoint.call()
           && first == null) {
@@ -239,31 +250,31 @@ public final class CallSites {
         return false;
       }
       armed.hasFired = true;
-      if (armed.failpoint.action() == Failpoint.Action.STALL || interruptsSync()) {
-        armed.wake = wake;
+      if (armed.failpoint.action() == Failpoint.Action.STALL || cutsPowerDuringSync()) {
+        armed.wakeBlockedThread = wake;
       }
-      if (interruptsSync()) {
+      if (cutsPowerDuringSync()) {
         scheduler.post(() -> {
-          var unused = scheduler.after(SYNC_BEFORE_POWER_LOSS.toNanos(), this::actUnlessDisarmed);
+          var unused = scheduler.after(SYNC_BEFORE_POWER_LOSS.toNanos(), this::applyUnlessDisarmed);
         });
         return true;
       }
-      if (crashes()) {
+      if (crashesNode()) {
         nodes.freeze(node);
       }
-      scheduler.post(this::act);
+      scheduler.post(this::applyAndReportHit);
       return true;
     }
 
-    private void actUnlessDisarmed() {
+    private void applyUnlessDisarmed() {
       if (!armed.isDisarmed) {
-        armed.wake = () -> {}; // The thread dies with its node.
-        act();
+        armed.wakeBlockedThread = () -> {}; // The thread dies with its node.
+        applyAndReportHit();
       }
     }
 
-    private void act() {
-      if (crashes()) {
+    private void applyAndReportHit() {
+      if (crashesNode()) {
         nodes.crash(node, armed.failpoint.action() == Failpoint.Action.POWER_LOSS);
       }
       armed.hit.complete(new FailpointHit(node, site.name(), site.summary()));
@@ -271,13 +282,14 @@ public final class CallSites {
 
     /** Returns whether the thread must block. A thread of a node that crashes blocks forever. */
     public boolean holdsThread() {
-      if (interruptsSync()) {
+      if (cutsPowerDuringSync()) {
         return !armed.isDisarmed || armed.hit.isDone();
       }
-      return crashes() || (armed.failpoint.action() == Failpoint.Action.STALL && !armed.isDisarmed);
+      return crashesNode()
+          || (armed.failpoint.action() == Failpoint.Action.STALL && !armed.isDisarmed);
     }
 
-    private boolean interruptsSync() {
+    private boolean cutsPowerDuringSync() {
       return armed.failpoint.action() == Failpoint.Action.POWER_LOSS
           && armed.failpoint.timing() == Failpoint.Timing.DURING
           && site.name().call() == SiteCall.FSYNC;
@@ -295,7 +307,7 @@ public final class CallSites {
       return armed.failpoint.failsWithFullDisk();
     }
 
-    private boolean crashes() {
+    private boolean crashesNode() {
       return armed.failpoint.action() == Failpoint.Action.CRASH
           || armed.failpoint.action() == Failpoint.Action.POWER_LOSS;
     }

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 public final class SourceLines {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final Pattern POSITION = Pattern.compile("(.+):([1-9]\\d{0,8})( \\(.*\\))?");
+  private static final Pattern FILE_AND_LINE = Pattern.compile("(.+):([1-9]\\d{0,8})( \\(.*\\))?");
 
   /** For each frame that has been looked up, itself and the functions that are inlined into it. */
   private final Map<StackFrame, List<StackFrame>> resolved = new HashMap<>();
@@ -39,13 +39,13 @@ public final class SourceLines {
         missing.computeIfAbsent(frame.binary(), binary -> new ArrayList<>()).add(frame);
       }
     }
-    missing.forEach(this::lookUp);
+    missing.forEach(this::resolveAndCache);
     return stack.stream()
         .flatMap(frame -> resolved.getOrDefault(frame, List.of(frame)).stream())
         .toList();
   }
 
-  private void lookUp(String binary, List<StackFrame> frames) {
+  private void resolveAndCache(String binary, List<StackFrame> frames) {
     List<String> command = new ArrayList<>(List.of("addr2line", "-aCfi", "-e", binary));
     frames.forEach(frame -> command.add(Long.toHexString(frame.address())));
     String output;
@@ -61,7 +61,7 @@ public final class SourceLines {
       List<String> lines = answers[i + 1].lines().toList();
       List<StackFrame> found = new ArrayList<>();
       for (int line = 0; line + 1 < lines.size(); line += 2) {
-        Matcher position = POSITION.matcher(lines.get(line + 1));
+        Matcher position = FILE_AND_LINE.matcher(lines.get(line + 1));
         if (position.matches()) {
           boolean keepsName = line + 2 == lines.size() && !frame.function().contains("+0x");
           found.add(

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 /** Produces the story steps about background faults, and about the first node that fails. */
 public final class MachineSteps {
 
-  private static final int MAX_INTACT_FILES = 3;
+  private static final int MAX_INTACT_FILES_SHOWN = 3;
 
   private final StepSink sink;
 
@@ -99,7 +99,8 @@ public final class MachineSteps {
     List<SurvivingFile> remaining = lost.files();
     List<String> shown =
         IntStream.range(0, remaining.size())
-            .filter(i -> i >= remaining.size() - MAX_INTACT_FILES || remaining.get(i).isTorn())
+            .filter(
+                i -> i >= remaining.size() - MAX_INTACT_FILES_SHOWN || remaining.get(i).isTorn())
             .mapToObj(i -> remaining.get(i).toString())
             .toList();
     sink.addStep(

@@ -92,14 +92,14 @@ class HostTest {
   @Test
   void aHostThatIsCutOffCannotRefuseAConnection() {
     addHosts(false);
-    network.unplug("n2", true);
+    network.setUnplugged("n2", true);
     StreamSocket socket = socket("n1");
     assertThat(socket.connect(at("10.0.0.2"))).isZero();
     scheduler.after(
         Duration.ofSeconds(1).toNanos(),
         () -> {
           assertThat(socket.isConnecting()).isTrue();
-          network.unplug("n2", false);
+          network.setUnplugged("n2", false);
         });
 
     scheduler.runUntilIdle();

@@ -197,8 +197,8 @@ public final class BlockingClients<C> implements ClientFactory {
   /** Sends the operations of one process to one node, one after the other. */
   private final class NodeClient implements Client {
     private final InetSocketAddress node;
-    private final AtomicReference<@Nullable C> idle = new AtomicReference<>();
-    private volatile @Nullable Attempt latest;
+    private final AtomicReference<@Nullable C> reusableConnection = new AtomicReference<>();
+    private volatile @Nullable Attempt latestAttempt;
 
     NodeClient(InetSocketAddress node) {
       this.node = node;
@@ -207,7 +207,7 @@ public final class BlockingClients<C> implements ClientFactory {
     @Override
     public CompletionStage<Outcome> invoke(Operation operation) {
       Attempt attempt = new Attempt(this, operation);
-      latest = attempt;
+      latestAttempt = attempt;
       return CompletableFuture.supplyAsync(attempt::perform, threads)
           .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)
           .thenApply(outcome -> outcome == null ? attempt.onTimeout() : outcome);
@@ -215,12 +215,12 @@ public final class BlockingClients<C> implements ClientFactory {
 
     @Override
     public Optional<String> redirectedTo() {
-      return Optional.ofNullable(latest).map(attempt -> attempt.redirectedTo);
+      return Optional.ofNullable(latestAttempt).map(attempt -> attempt.redirectedTo);
     }
 
     @Override
     public CompletionStage<Void> close() {
-      C idleConnection = idle.getAndSet(null);
+      C idleConnection = reusableConnection.getAndSet(null);
       if (idleConnection != null) {
         disconnect(idleConnection);
       }
@@ -255,7 +255,7 @@ public final class BlockingClients<C> implements ClientFactory {
 
     Outcome perform() {
       try {
-        C current = client.idle.getAndSet(null);
+        C current = client.reusableConnection.getAndSet(null);
         if (current == null) {
           current = adapter.connect(client.node);
         }
@@ -264,9 +264,9 @@ public final class BlockingClients<C> implements ClientFactory {
         recycle(current);
         return outcome;
       } catch (ExecutionException e) {
-        return failed(e.getCause() instanceof Exception cause ? cause : e);
+        return handleFailure(e.getCause() instanceof Exception cause ? cause : e);
       } catch (Exception e) {
-        return failed(e);
+        return handleFailure(e);
       }
     }
 
@@ -283,7 +283,7 @@ public final class BlockingClients<C> implements ClientFactory {
       }
     }
 
-    private Outcome failed(Exception e) {
+    private Outcome handleFailure(Exception e) {
       boolean gatePassed = phase.get() == Phase.PAST_GATE;
       OperationError error =
           Defects.isInDriver(e, driver)
@@ -301,12 +301,12 @@ public final class BlockingClients<C> implements ClientFactory {
     /**
      * Keeps the connection for the next operation, or closes it if this operation has timed out.
      */
-    private void recycle(C current) {
+    private void recycle(C usedConnection) {
       if (phase.getAndUpdate(state -> state == Phase.ABANDONED ? state : Phase.FINISHED)
           == Phase.ABANDONED) {
-        adapter.disconnect(current);
+        adapter.disconnect(usedConnection);
       } else {
-        client.idle.set(current);
+        client.reusableConnection.set(usedConnection);
       }
     }
   }

@@ -43,7 +43,7 @@ public final class EventLoopHttp implements AutoCloseable {
    */
   public CompletableFuture<HttpReply> send(
       String method, URI uri, Map<String, String> headers, String body, Duration timeout) {
-    InetSocketAddress server = address(uri);
+    InetSocketAddress server = serverAddressOrNull(uri);
     if (server == null) {
       return CompletableFuture.failedFuture(new ConnectException("cannot reach " + uri));
     }
@@ -54,7 +54,7 @@ public final class EventLoopHttp implements AutoCloseable {
             .orElseGet(() -> new Connection(server));
     Exchange exchange =
         new Exchange(
-            encode(method, uri, headers, body),
+            encodeRequest(method, uri, headers, body),
             new HttpResponseParser(method),
             new CompletableFuture<>());
     Runnable cancelTimer =
@@ -71,7 +71,7 @@ public final class EventLoopHttp implements AutoCloseable {
     return exchange.response;
   }
 
-  private @Nullable InetSocketAddress address(URI uri) {
+  private @Nullable InetSocketAddress serverAddressOrNull(URI uri) {
     String host = uri.getHost();
     int defaultPort = loop.scheme().equals("https") ? HTTPS_PORT : HTTP_PORT;
     int port = uri.getPort() < 0 ? defaultPort : uri.getPort();
@@ -86,7 +86,8 @@ public final class EventLoopHttp implements AutoCloseable {
         : null;
   }
 
-  private static byte[] encode(String method, URI uri, Map<String, String> headers, String body) {
+  private static byte[] encodeRequest(
+      String method, URI uri, Map<String, String> headers, String body) {
     URI ascii = URI.create(uri.toASCIIString());
     String path = Objects.requireNonNull(ascii.getRawPath());
     StringBuilder text = new StringBuilder(method).append(' ').append(path.isEmpty() ? "/" : path);
@@ -113,36 +114,36 @@ public final class EventLoopHttp implements AutoCloseable {
   private final class Connection implements ClientLoop.Listener {
 
     private final InetSocketAddress server;
-    private final ClientLoop.ClientSocket wire;
+    private final ClientLoop.ClientSocket socket;
     private boolean isConnected;
-    private @Nullable Exchange current;
+    private @Nullable Exchange currentExchange;
 
     Connection(InetSocketAddress server) {
       this.server = server;
-      this.wire = loop.dial(server, this);
+      this.socket = loop.dial(server, this);
       connections.add(this);
     }
 
     boolean isIdle() {
-      return current == null;
+      return currentExchange == null;
     }
 
     void begin(Exchange exchange) {
-      current = exchange;
+      currentExchange = exchange;
       if (isConnected) {
-        wire.send(exchange.request);
+        socket.send(exchange.request);
       }
     }
 
     @Override
     public void connected() {
       isConnected = true;
-      wire.send(Objects.requireNonNull(current).request);
+      socket.send(Objects.requireNonNull(currentExchange).request);
     }
 
     @Override
     public void received(byte[] data, int length) {
-      Exchange exchange = current;
+      Exchange exchange = currentExchange;
       if (exchange == null) { // For example, a 408 response before the server closes.
         close();
         return;
@@ -157,7 +158,7 @@ public final class EventLoopHttp implements AutoCloseable {
     }
 
     private void finish(Exchange exchange) {
-      current = null;
+      currentExchange = null;
       if (!exchange.parser.isPersistent()) {
         close();
       }
@@ -166,8 +167,8 @@ public final class EventLoopHttp implements AutoCloseable {
 
     @Override
     public void closedByServer(String reason) {
-      if (current != null && current.parser.endsWithConnection()) {
-        finish(current);
+      if (currentExchange != null && currentExchange.parser.endsWithConnection()) {
+        finish(currentExchange);
       } else {
         connectionFailed(reason);
       }
@@ -179,7 +180,7 @@ public final class EventLoopHttp implements AutoCloseable {
     }
 
     void fail(IOException cause) {
-      Exchange exchange = current;
+      Exchange exchange = currentExchange;
       close();
       if (exchange != null) {
         exchange.response.completeExceptionally(
@@ -188,9 +189,9 @@ public final class EventLoopHttp implements AutoCloseable {
     }
 
     void close() {
-      current = null;
+      currentExchange = null;
       connections.remove(this);
-      wire.close();
+      socket.close();
     }
   }
 }

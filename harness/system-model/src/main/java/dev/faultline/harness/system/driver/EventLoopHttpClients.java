@@ -33,6 +33,8 @@ final class EventLoopHttpClients implements ClientFactory {
   private final Map<String, InetSocketAddress> endpoints;
   private final Duration timeout;
   private final EventLoopHttp http;
+
+  /** Whether any read has returned a number, which shows that values are located correctly. */
   private final AtomicBoolean hasReadNumber = new AtomicBoolean();
 
   EventLoopHttpClients(
@@ -68,7 +70,7 @@ final class EventLoopHttpClients implements ClientFactory {
   private final class NodeClient implements Client {
 
     private final String origin;
-    private @Nullable Attempt latest;
+    private @Nullable Attempt latestAttempt;
 
     NodeClient(String origin) {
       this.origin = origin;
@@ -76,9 +78,9 @@ final class EventLoopHttpClients implements ClientFactory {
 
     @Override
     public CompletionStage<Outcome> invoke(Operation operation) {
-      latest = null;
+      latestAttempt = null;
       try {
-        latest =
+        latestAttempt =
             new Attempt(operation, new HttpOperation(driver, origin, operation, hasReadNumber));
       } catch (IllegalArgumentException e) { // The arguments make an invalid URI.
         return CompletableFuture.completedStage(new Outcome.Fail(HttpOperation.error(e, false)));
@@ -86,12 +88,12 @@ final class EventLoopHttpClients implements ClientFactory {
         return CompletableFuture.completedStage(
             new Outcome.Fail(new OperationError(Defects.CODE, "the driver threw " + e, true)));
       }
-      return latest.start();
+      return latestAttempt.start();
     }
 
     @Override
     public Optional<String> redirectedTo() {
-      return Optional.ofNullable(latest).map(attempt -> attempt.redirectedTo);
+      return Optional.ofNullable(latestAttempt).map(attempt -> attempt.redirectedTo);
     }
 
     @Override
@@ -106,7 +108,7 @@ final class EventLoopHttpClients implements ClientFactory {
     private final Operation operation;
     private final HttpOperation call;
     private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-    private CompletableFuture<HttpReply> pending = new CompletableFuture<>();
+    private CompletableFuture<HttpReply> pendingResponse = new CompletableFuture<>();
     private @Nullable String redirectedTo;
 
     Attempt(Operation operation, HttpOperation call) {
@@ -120,14 +122,14 @@ final class EventLoopHttpClients implements ClientFactory {
       Runnable cancelTimer = loop.schedule(timeout, () -> fail(TIMEOUT));
       return outcome.whenComplete((unused, failure) -> {
         cancelTimer.run();
-        pending.cancel(false);
+        pendingResponse.cancel(false);
       });
     }
 
     private void send() {
-      pending = http.send(call.method(), call.uri(), call.headers(), call.body(), timeout);
+      pendingResponse = http.send(call.method(), call.uri(), call.headers(), call.body(), timeout);
       var unused =
-          pending.whenComplete((response, failure) -> {
+          pendingResponse.whenComplete((response, failure) -> {
             if (failure == null) {
               onResponse(response);
             } else if (failure instanceof HttpTimeoutException) {

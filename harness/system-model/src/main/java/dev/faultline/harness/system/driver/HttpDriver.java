@@ -79,12 +79,13 @@ public record HttpDriver(
   private static final Operation READ = new Operation.Read("");
   private static final Operation WRITE = new Operation.Write("", 0);
   private static final Operation CAS = new Operation.CompareAndSet("", 0, 0);
-  private static final List<String> FUNCTIONS = List.of(READ.f(), WRITE.f(), CAS.f());
+  private static final List<String> BUILT_IN_OPERATION_NAMES =
+      List.of(READ.f(), WRITE.f(), CAS.f());
 
   private static final Pattern REQUEST =
       Pattern.compile("([A-Z]+)\\s+(/\\S*)(?:\\s+(.+))?", Pattern.DOTALL);
   private static final Pattern VARIABLE = Pattern.compile("\\{([a-z][\\w-]*)}");
-  static final String VERSION = "version";
+  static final String VERSION_VARIABLE = "version";
   private static final String CONTENT_TYPE = "Content-Type";
   private static final Duration STATUS_CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
@@ -114,17 +115,27 @@ public record HttpDriver(
         http.mapping(
             "'http'",
             List.of(
-                "read", "write", "cas", "missing", "refused", "failed", "value", "headers",
-                "remove", "leads", "replica", VERSION));
-    boolean hasVersion = keys.text(VERSION).isPresent();
+                "read",
+                "write",
+                "cas",
+                "missing",
+                "refused",
+                "failed",
+                "value",
+                "headers",
+                "remove",
+                "leads",
+                "replica",
+                VERSION_VARIABLE));
+    boolean hasVersion = keys.text(VERSION_VARIABLE).isPresent();
     Map<String, Request> requests = new LinkedHashMap<>();
-    for (String f : FUNCTIONS) {
+    for (String f : BUILT_IN_OPERATION_NAMES) {
       Optional<YamlNode.Text> configured = keys.text(f);
       if (configured.isPresent()) {
-        requests.put(f, request(configured.get(), variables(f, hasVersion), Optional.empty()));
+        requests.put(f, parseRequest(configured.get(), variables(f, hasVersion), Optional.empty()));
       }
     }
-    requests.putAll(requestsOf(rules.commands()));
+    requests.putAll(parseRequests(rules.commands()));
     if (rules.requiresReadAndWrite()
         && !(requests.containsKey("read") && requests.containsKey("write"))) {
       throw keys.error("'read' and 'write' are required, for example  read: GET /kv/{key}");
@@ -135,7 +146,7 @@ public record HttpDriver(
         .forEach((name, text) -> headers.put(name, text.value()));
     Request remove =
         keys.text("remove")
-            .map(configured -> request(configured, List.of("prefix"), Optional.empty()))
+            .map(configured -> parseRequest(configured, List.of("prefix"), Optional.empty()))
             .orElse(null);
     checkVersion(keys, headers.values());
     HttpLeadership leadership = keys.value("leads").map(HttpLeadership::read).orElse(null);
@@ -144,11 +155,12 @@ public record HttpDriver(
         requests, HttpOutcomeMapper.read(keys), headers, leadership, replica, null, remove, "");
   }
 
-  private static Map<String, Request> requestsOf(Map<String, SystemFileRules.Command> commands) {
+  private static Map<String, Request> parseRequests(Map<String, SystemFileRules.Command> commands) {
     Map<String, Request> requests = new LinkedHashMap<>();
     commands.forEach((name, command) ->
         requests.put(
-            name, request(command.singleText("request"), command.arguments(), command.value())));
+            name,
+            parseRequest(command.singleText("request"), command.arguments(), command.value())));
     return requests;
   }
 
@@ -159,7 +171,7 @@ public record HttpDriver(
   static HttpDriver forQueries(
       Map<String, SystemFileRules.Command> queries, @Nullable HttpDriver base) {
     return new HttpDriver(
-        requestsOf(queries),
+        parseRequests(queries),
         base == null
             ? HttpOutcomeMapper.read(new YamlNode.Mapping("", Map.of()))
             : base.outcomeMapper,
@@ -173,23 +185,23 @@ public record HttpDriver(
         "");
   }
 
-  static boolean isRequest(String text) {
+  static boolean hasRequestSyntax(String text) {
     return REQUEST.matcher(text.strip()).matches();
   }
 
   /** Requires that {@code version} is given if, and only if, {@code cas} sends the version. */
-  private static void checkVersion(YamlNode.Mapping keys, Collection<String> headers) {
-    Optional<YamlNode.Text> cas = keys.text(CAS.f());
+  private static void checkVersion(YamlNode.Mapping httpSection, Collection<String> headers) {
+    Optional<YamlNode.Text> cas = httpSection.text(CAS.f());
     boolean isSent =
         cas.isPresent()
             && Stream.concat(Stream.of(cas.get().value()), headers.stream())
-                .anyMatch(text -> text.contains("{" + VERSION + "}"));
-    Optional<YamlNode.Text> version = keys.text(VERSION);
+                .anyMatch(text -> text.contains("{" + VERSION_VARIABLE + "}"));
+    Optional<YamlNode.Text> version = httpSection.text(VERSION_VARIABLE);
     if (isSent && version.isEmpty()) {
-      throw keys.error(
+      throw httpSection.error(
           "{version} requires the key 'version': the header, such as ETag, or the JSON pointer at which a read returns it");
     }
-    if (version.isPresent() && (!isSent || keys.text(READ.f()).isEmpty())) {
+    if (version.isPresent() && (!isSent || httpSection.text(READ.f()).isEmpty())) {
       throw version
           .get()
           .error("'version' requires 'read' and 'cas', and {version} in 'cas' or in 'headers'");
@@ -198,11 +210,14 @@ public record HttpDriver(
 
   /** Returns the variables available in the request for the function {@code f}. */
   private static List<String> variables(String f, boolean hasVersion) {
-    List<String> all = List.of("key", "value", "expected", VERSION);
-    return hasVersion && f.equals(CAS.f()) ? all : all.subList(0, FUNCTIONS.indexOf(f) + 1);
+    List<String> all = List.of("key", "value", "expected", VERSION_VARIABLE);
+    return hasVersion && f.equals(CAS.f())
+        ? all
+        : all.subList(0, BUILT_IN_OPERATION_NAMES.indexOf(f) + 1);
   }
 
-  static Request request(YamlNode.Text text, List<String> variables, Optional<String> value) {
+  static Request parseRequest(
+      YamlNode.Text text, List<String> variables, Optional<String> valuePointer) {
     Matcher parts = REQUEST.matcher(text.value().strip());
     if (!parts.matches()) {
       throw text.error(
@@ -225,7 +240,7 @@ public record HttpDriver(
     // Formats of several lines, such as NDJSON, may require the last line break.
     boolean endsLine = body.contains("\n") && text.value().endsWith("\n");
     return new Request(
-        parts.group(1), parts.group(2), endsLine ? body + "\n" : body, value, variables);
+        parts.group(1), parts.group(2), endsLine ? body + "\n" : body, valuePointer, variables);
   }
 
   @Override
@@ -243,7 +258,7 @@ public record HttpDriver(
   @Override
   public Optional<Keyspace> withKeyPrefix(String keyPrefix) {
     // Custom operations may use keys that are not known here.
-    return remove == null || !FUNCTIONS.containsAll(requests.keySet())
+    return remove == null || !BUILT_IN_OPERATION_NAMES.containsAll(requests.keySet())
         ? Optional.empty()
         : Optional.of(
             HttpKeyspace.of(
@@ -325,7 +340,7 @@ public record HttpDriver(
   /** Returns the operations for which the system file has requests. */
   Set<Class<? extends Operation>> operations() {
     Set<Class<? extends Operation>> supported = new LinkedHashSet<>();
-    if (!FUNCTIONS.containsAll(requests.keySet())) {
+    if (!BUILT_IN_OPERATION_NAMES.containsAll(requests.keySet())) {
       supported.addAll(SystemFileRules.OPERATIONS);
     }
     for (Operation each : List.of(READ, WRITE, CAS)) {
@@ -351,6 +366,7 @@ public record HttpDriver(
      */
     private @Nullable HttpClient http;
 
+    /** Whether any read has returned a number, which shows that values are located correctly. */
     private final AtomicBoolean hasReadNumber = new AtomicBoolean();
 
     RequestSender(Map<String, InetSocketAddress> endpoints, Duration timeout) {
@@ -397,7 +413,7 @@ public record HttpDriver(
           response =
               operation.isReadOnly() || call.readsVersion()
                   ? send(request.method(method, HttpRequest.BodyPublishers.ofString(call.body())))
-                  : sendOnce(request, method, call.body());
+                  : sendWithoutRetry(request, method, call.body());
         } catch (IOException e) {
           throw call.wrapFailure(e);
         }
@@ -412,11 +428,12 @@ public record HttpDriver(
     }
 
     /** Builds a request that belongs to no operation. */
-    private HttpRequest.Builder build(InetSocketAddress node, Request request, Duration limit) {
+    private HttpRequest.Builder build(
+        InetSocketAddress node, Request request, Duration requestTimeout) {
       HttpRequest.Builder built =
           HttpRequest.newBuilder(
                   URI.create(connect(node) + request.path().replace("{prefix}", prefix)))
-              .timeout(limit);
+              .timeout(requestTimeout);
       headersOf(request, Map.of()).forEach(built::header);
       String body = request.body().replace("{prefix}", prefix);
       return built.method(request.method(), HttpRequest.BodyPublishers.ofString(body));
@@ -427,7 +444,8 @@ public record HttpDriver(
       return http().send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 
-    private HttpResponse<String> sendOnce(HttpRequest.Builder request, String method, String body)
+    private HttpResponse<String> sendWithoutRetry(
+        HttpRequest.Builder request, String method, String body)
         throws IOException, InterruptedException {
       SingleUseBody single = new SingleUseBody(HttpRequest.BodyPublishers.ofString(body));
       try {

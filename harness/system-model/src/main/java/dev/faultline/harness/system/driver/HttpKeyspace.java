@@ -34,12 +34,13 @@ record HttpKeyspace(HttpDriver driver, Request remove) implements Keyspace {
    * @throws UserError if a request is not limited by the key or the prefix
    */
   static HttpKeyspace of(HttpDriver driver, Request remove) {
-    driver.requests().forEach((name, request) -> requireVariable(name, request, "{key}"));
-    requireVariable("remove", remove, "{prefix}");
+    driver.requests().forEach((name, request) -> requireConfinedByVariable(name, request, "{key}"));
+    requireConfinedByVariable("remove", remove, "{prefix}");
     return new HttpKeyspace(driver, remove);
   }
 
-  private static void requireVariable(String name, Request request, String variable) {
+  private static void requireConfinedByVariable(
+      String requestName, Request request, String variable) {
     String path = request.path().split("#", 2)[0]; // A fragment is never sent.
     String problem;
     if (!path.contains(variable) && !request.body().contains(variable)) {
@@ -50,7 +51,7 @@ record HttpKeyspace(HttpDriver driver, Request remove) implements Keyspace {
       return;
     }
     throw new UserError(
-        "http." + name,
+        "http." + requestName,
         "'%s %s' %s: on an existing cluster, a request must be limited to the run's own keys"
             .formatted(request.method(), request.path(), problem));
   }

@@ -37,11 +37,11 @@ record HttpLeadership(Request request, String leaderValue) {
    */
   static HttpLeadership read(YamlNode leads) {
     if (leads instanceof YamlNode.Text text) {
-      return new HttpLeadership(HttpDriver.request(text, List.of(), Optional.empty()), "");
+      return new HttpLeadership(HttpDriver.parseRequest(text, List.of(), Optional.empty()), "");
     }
     YamlNode.Mapping keys = leads.mapping("'leads'", List.of("ask", "value", "is"));
     return new HttpLeadership(
-        HttpDriver.request(
+        HttpDriver.parseRequest(
             keys.required("ask", "add the request, for example  GET /status"),
             List.of(),
             keys.text("value").map(YamlNode.Text::value)),

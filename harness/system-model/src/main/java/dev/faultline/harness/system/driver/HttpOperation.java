@@ -43,7 +43,7 @@ final class HttpOperation {
 
   private Request request;
   private URI uri;
-  private int redirects;
+  private int redirectCount;
 
   /** Whether the current request is the read that precedes a compare-and-set by version. */
   private boolean readsVersion;
@@ -100,7 +100,7 @@ final class HttpOperation {
   }
 
   boolean wasRedirected() {
-    return redirects > 0;
+    return redirectCount > 0;
   }
 
   /** Returns the outcome, or empty if another request must be sent to the new {@link #uri}. */
@@ -109,22 +109,22 @@ final class HttpOperation {
       return Optional.of(replica.outcome(response));
     }
     Optional<String> location = response.headers().firstValue("Location");
-    if (!HttpOutcomeMapper.isRedirect(response.statusCode())
+    if (!HttpOutcomeMapper.isMethodPreservingRedirect(response.statusCode())
         || location.isEmpty()
-        || redirects == MAX_REDIRECTS) {
+        || redirectCount == MAX_REDIRECTS) {
       if (readsVersion && operation instanceof Operation.CompareAndSet cas) {
         return onVersionRead(cas, response);
       }
       Outcome outcome =
           operation instanceof NamedOperation
-              ? customOutcome(response)
-              : outcome(operation, response);
+              ? customOperationOutcome(response)
+              : builtInOperationOutcome(operation, response);
       return Optional.of(mayHaveApplied ? indeterminateIfFailed(outcome) : outcome);
     }
     mayHaveApplied |=
         !operation.isReadOnly() && !readsVersion && !outcomeMapper.failed().contains(response);
     uri = uri.resolve(location.get());
-    redirects++;
+    redirectCount++;
     return Optional.empty();
   }
 
@@ -132,7 +132,7 @@ final class HttpOperation {
    * Continues with the conditional write if the key has the expected value, and otherwise fails.
    */
   private Optional<Outcome> onVersionRead(Operation.CompareAndSet cas, HttpReply response) {
-    Outcome read = outcome(new Operation.Read(cas.key()), response);
+    Outcome read = builtInOperationOutcome(new Operation.Read(cas.key()), response);
     if (read instanceof Outcome.Fail(OperationError error)) {
       return definiteFailure(error.code(), error.message());
     }
@@ -145,14 +145,15 @@ final class HttpOperation {
           "unreadable", "the response has no version at " + outcomeMapper.versionLocation());
     }
     request = Objects.requireNonNull(driver.requests().get(cas.f()));
-    arguments.put(HttpDriver.VERSION, URLEncoder.encode(version.get(), StandardCharsets.UTF_8));
+    arguments.put(
+        HttpDriver.VERSION_VARIABLE, URLEncoder.encode(version.get(), StandardCharsets.UTF_8));
     uri =
         URI.create(
             uri.getScheme()
                 + "://"
                 + uri.getRawAuthority()
                 + HttpDriver.substitute(request.path(), arguments));
-    arguments.put(HttpDriver.VERSION, version.get());
+    arguments.put(HttpDriver.VERSION_VARIABLE, version.get());
     readsVersion = false;
     return Optional.empty();
   }
@@ -163,7 +164,7 @@ final class HttpOperation {
 
   /** Returns the exception that ends the operation because the latest request failed. */
   IOException wrapFailure(IOException cause) {
-    return mayHaveApplied && isUnsent(cause)
+    return mayHaveApplied && isConnectFailure(cause)
         ? new IOException("redirected to " + uri.getAuthority() + ", then " + cause, cause)
         : cause;
   }
@@ -174,12 +175,12 @@ final class HttpOperation {
    * @param hasStarted whether sending had begun
    */
   static OperationError error(Exception error, boolean hasStarted) {
-    boolean unsent = isUnsent(error);
+    boolean unsent = isConnectFailure(error);
     String code = unsent ? "not-connected" : error instanceof IOException ? "no-answer" : "client";
     return new OperationError(code, error.toString(), unsent || !hasStarted);
   }
 
-  private static boolean isUnsent(Exception error) {
+  private static boolean isConnectFailure(Exception error) {
     return error instanceof ConnectException || error instanceof HttpConnectTimeoutException;
   }
 
@@ -196,7 +197,7 @@ final class HttpOperation {
   }
 
   /** A rule's result carries its request, so that a finding can quote it. */
-  private Outcome customOutcome(HttpReply response) {
+  private Outcome customOperationOutcome(HttpReply response) {
     Outcome outcome =
         request
             .value()
@@ -210,9 +211,10 @@ final class HttpOperation {
         : outcome;
   }
 
-  private Outcome outcome(Operation sent, HttpReply response) {
-    Outcome outcome = outcomeMapper.outcome(sent, response);
-    if (!sent.isReadOnly() || !(outcome instanceof Outcome.Ok(Json seen, var unused))) {
+  /** Maps a response. A non-numeric value is unreadable until some read has returned a number. */
+  private Outcome builtInOperationOutcome(Operation sentOperation, HttpReply response) {
+    Outcome outcome = outcomeMapper.outcome(sentOperation, response);
+    if (!sentOperation.isReadOnly() || !(outcome instanceof Outcome.Ok(Json seen, var unused))) {
       return outcome;
     }
     if (seen instanceof Json.Int) {

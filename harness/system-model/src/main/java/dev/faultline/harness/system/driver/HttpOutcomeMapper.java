@@ -40,29 +40,33 @@ record HttpOutcomeMapper(
     String versionLocation) {
 
   private static final JsonMapper JSON = new JsonMapper();
-  private static final String ABSENT = "absent";
+
+  /** The entry under {@code missing} that enables {@code absentIsMissing}. */
+  private static final String ABSENT_KEYWORD = "absent";
+
   private static final int NO_CONTENT = 204;
 
   /** The step of a JSON pointer that stands for every element of an array. */
   private static final Pattern EVERY_ELEMENT = Pattern.compile("/\\*(?=/|$)");
 
   /** Reads the system file's keys that describe responses. */
-  static HttpOutcomeMapper read(YamlNode.Mapping keys) {
+  static HttpOutcomeMapper read(YamlNode.Mapping httpSection) {
     return new HttpOutcomeMapper(
-        statuses(keys, "missing", 404),
-        keys.list("missing").stream().anyMatch(text -> text.value().equals(ABSENT)),
-        statuses(keys, "refused", 409, 412),
-        statuses(keys, "failed"),
-        keys.text("value").map(YamlNode.Text::value).orElse(""),
-        keys.text("version").map(YamlNode.Text::value).orElse(""));
+        parseStatuses(httpSection, "missing", 404),
+        httpSection.list("missing").stream().anyMatch(text -> text.value().equals(ABSENT_KEYWORD)),
+        parseStatuses(httpSection, "refused", 409, 412),
+        parseStatuses(httpSection, "failed"),
+        httpSection.text("value").map(YamlNode.Text::value).orElse(""),
+        httpSection.text("version").map(YamlNode.Text::value).orElse(""));
   }
 
-  private static HttpStatuses statuses(YamlNode.Mapping keys, String key, int... defaults) {
-    return keys.value(key).isEmpty()
+  private static HttpStatuses parseStatuses(
+      YamlNode.Mapping httpSection, String key, int... defaults) {
+    return httpSection.value(key).isEmpty()
         ? HttpStatuses.of(defaults)
         : HttpStatuses.parse(
-            keys.list(key).stream()
-                .filter(text -> !(key.equals("missing") && text.value().equals(ABSENT)))
+            httpSection.list(key).stream()
+                .filter(text -> !(key.equals("missing") && text.value().equals(ABSENT_KEYWORD)))
                 .toList());
   }
 
@@ -72,7 +76,7 @@ record HttpOutcomeMapper(
         missing, absentIsMissing, compareFailed, failed, pointer, versionLocation);
   }
 
-  static boolean isRedirect(int status) {
+  static boolean isMethodPreservingRedirect(int status) {
     return status == 307 || status == 308;
   }
 
@@ -129,22 +133,22 @@ record HttpOutcomeMapper(
               || list.isNull()
               || (list.isMissingNode() && absentIsMissing && !response.body().isBlank());
       if (!list.isArray() && !isEmpty) {
-        return noList(response);
+        return missingListFailure(response);
       }
       for (JsonNode element : list) {
         JsonNode found = steps.length > 1 ? element.at(steps[1]) : element;
         if (!found.isValueNode() || found.isMissingNode()) {
-          return noList(response);
+          return missingListFailure(response);
         }
         values.add(found.isNull() ? Json.NULL : StringStoreExecutor.parseNumber(found.asString()));
       }
     } catch (JacksonException unused) {
-      return noList(response);
+      return missingListFailure(response);
     }
     return new Outcome.Ok(new Json.Array(values), null);
   }
 
-  private Outcome noList(HttpReply response) {
+  private Outcome missingListFailure(HttpReply response) {
     return new Outcome.Fail(
         new OperationError(
             "unreadable",

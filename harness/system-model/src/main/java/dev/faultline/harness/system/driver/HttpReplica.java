@@ -30,14 +30,14 @@ record HttpReplica(Request request, String position, String data) {
     YamlNode.Text request =
         keys.required("request", "add the request for a node's own data, such as GET /replica");
     return new HttpReplica(
-        HttpDriver.request(request, List.of(), Optional.empty()),
-        pointer(
+        HttpDriver.parseRequest(request, List.of(), Optional.empty()),
+        requireJsonPointer(
             keys.required("position", "add a JSON pointer to the applied index, such as /applied")),
-        pointer(
+        requireJsonPointer(
             keys.required("data", "add a JSON pointer to the data or its hash, such as /hash")));
   }
 
-  private static String pointer(YamlNode.Text text) {
+  private static String requireJsonPointer(YamlNode.Text text) {
     if (!text.value().startsWith("/")) {
       throw text.error("'" + text.value() + "' is not a JSON pointer; start it with a slash");
     }
@@ -49,29 +49,31 @@ record HttpReplica(Request request, String position, String data) {
    */
   Outcome outcome(HttpReply response) {
     if (!response.isSuccess()) {
-      return failure("HTTP " + response.statusCode());
+      return unreadableOutcome("HTTP " + response.statusCode());
     }
     JsonNode body;
     try {
       body = JSON.readTree(response.body());
     } catch (JacksonException unused) {
-      return failure("the response is not JSON");
+      return unreadableOutcome("the response is not JSON");
     }
     for (String pointer : List.of(position, data)) {
       if (body.at(pointer).isMissingNode() || body.at(pointer).isNull()) {
-        return failure("the response has no value at " + pointer);
+        return unreadableOutcome("the response has no value at " + pointer);
       }
     }
     Map<String, String> contents = new TreeMap<>();
     if (body.at(data).isObject()) {
-      body.at(data).properties().forEach(key -> contents.put(key.getKey(), text(key.getValue())));
+      body.at(data)
+          .properties()
+          .forEach(key -> contents.put(key.getKey(), canonicalText(key.getValue())));
     } else {
-      contents.put(data, text(body.at(data)));
+      contents.put(data, canonicalText(body.at(data)));
     }
-    return ReadReplica.atPosition(text(body.at(position)), contents);
+    return ReadReplica.atPosition(canonicalText(body.at(position)), contents);
   }
 
-  private static String text(JsonNode value) {
+  private static String canonicalText(JsonNode value) {
     return value.isString() ? value.asString() : sorted(value).toString();
   }
 
@@ -87,7 +89,7 @@ record HttpReplica(Request request, String position, String data) {
         : value;
   }
 
-  private static Outcome failure(String message) {
+  private static Outcome unreadableOutcome(String message) {
     return new Outcome.Fail(new OperationError("unreadable", message, true));
   }
 }

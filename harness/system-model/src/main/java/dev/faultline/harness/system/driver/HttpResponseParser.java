@@ -30,7 +30,7 @@ final class HttpResponseParser {
     DONE
   }
 
-  private final boolean isForHead;
+  private final boolean isHeadRequest;
   private final StringBuilder line = new StringBuilder();
   private final Map<String, List<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   private final ByteArrayOutputStream body = new ByteArrayOutputStream();
@@ -43,7 +43,7 @@ final class HttpResponseParser {
 
   /** Creates a parser for the response to a request with {@code method}. */
   HttpResponseParser(String method) {
-    this.isForHead = method.equals("HEAD");
+    this.isHeadRequest = method.equals("HEAD");
   }
 
   /**
@@ -70,17 +70,17 @@ final class HttpResponseParser {
             state = state == State.BODY ? State.DONE : State.CHUNK_END;
           }
         }
-        case STATUS, HEADERS, CHUNK_SIZE, CHUNK_END, TRAILERS -> acceptInLine(data[at++]);
+        case STATUS, HEADERS, CHUNK_SIZE, CHUNK_END, TRAILERS -> acceptLineByte(data[at++]);
       }
     }
     return state == State.DONE;
   }
 
-  private void acceptInLine(byte next) throws ProtocolException {
+  private void acceptLineByte(byte next) throws ProtocolException {
     if (next == '\n') {
       String text = line.toString().stripTrailing();
       line.setLength(0);
-      state = afterLine(text);
+      state = parseLine(text);
     } else if (line.length() < MAX_LINE_BYTES) {
       line.append((char) Byte.toUnsignedInt(next));
     } else {
@@ -88,12 +88,13 @@ final class HttpResponseParser {
     }
   }
 
-  private State afterLine(String text) throws ProtocolException {
+  /** Consumes a complete line, and returns the next state. */
+  private State parseLine(String text) throws ProtocolException {
     return switch (state) {
-      case STATUS -> afterStatus(text);
-      case HEADERS -> text.isEmpty() ? afterHeaders() : afterHeader(text);
+      case STATUS -> parseStatusLine(text);
+      case HEADERS -> text.isEmpty() ? finishHeaders() : parseHeaderLine(text);
       case CHUNK_SIZE -> {
-        remaining = size(text.split(";", 2)[0].strip(), 16);
+        remaining = parseLength(text.split(";", 2)[0].strip(), 16);
         yield remaining == 0 ? State.TRAILERS : State.CHUNK;
       }
       case CHUNK_END -> {
@@ -107,7 +108,7 @@ final class HttpResponseParser {
     };
   }
 
-  private State afterStatus(String text) throws ProtocolException {
+  private State parseStatusLine(String text) throws ProtocolException {
     Matcher parts = STATUS_LINE.matcher(text);
     if (!parts.matches()) {
       throw new ProtocolException("invalid status line: \"" + text + "\"");
@@ -117,7 +118,7 @@ final class HttpResponseParser {
     return State.HEADERS;
   }
 
-  private State afterHeader(String text) {
+  private State parseHeaderLine(String text) {
     int colon = text.indexOf(':');
     if (colon > 0 && !Character.isWhitespace(text.charAt(0))) {
       headers
@@ -128,16 +129,16 @@ final class HttpResponseParser {
   }
 
   /** Determines the length of the body; see RFC 9112, section 6.3. */
-  private State afterHeaders() throws ProtocolException {
+  private State finishHeaders() throws ProtocolException {
     if (status < 200) { // An interim response precedes the final one.
       headers.clear();
       return State.STATUS;
     }
-    isPersistent &= !has("Connection", "close");
-    if (isForHead || status == 204 || status == 304) {
+    isPersistent &= !headerContains("Connection", "close");
+    if (isHeadRequest || status == 204 || status == 304) {
       return State.DONE;
     }
-    if (has("Transfer-Encoding", "chunked")) {
+    if (headerContains("Transfer-Encoding", "chunked")) {
       return State.CHUNK_SIZE;
     }
     List<String> lengths = headers.get("Content-Length");
@@ -145,16 +146,16 @@ final class HttpResponseParser {
       isPersistent = false;
       return State.BODY_UNTIL_CLOSE;
     }
-    remaining = size(lengths.getFirst(), 10);
+    remaining = parseLength(lengths.getFirst(), 10);
     return remaining == 0 ? State.DONE : State.BODY;
   }
 
-  private boolean has(String header, String token) {
+  private boolean headerContains(String header, String token) {
     return headers.getOrDefault(header, List.of()).stream()
         .anyMatch(value -> value.toLowerCase(Locale.ROOT).contains(token));
   }
 
-  private static long size(String digits, int radix) throws ProtocolException {
+  private static long parseLength(String digits, int radix) throws ProtocolException {
     try {
       return Integer.toUnsignedLong(Integer.parseUnsignedInt(digits, radix));
     } catch (NumberFormatException unused) {

@@ -58,7 +58,7 @@ final class SqlCheck {
 
   private final List<SqlToken> tokens;
   private final SqlNames names;
-  private final boolean isDefinition;
+  private final boolean isDdl;
   private final Deque<Frame> frames = new ArrayDeque<>(List.of(new Frame()));
 
   /** Common table expressions. They are renamed too, so that none can stand for a real table. */
@@ -67,25 +67,25 @@ final class SqlCheck {
   /** The positions of tokens that are known to name an object. */
   private final Set<Integer> objectPositions = new HashSet<>();
 
-  private SqlCheck(List<SqlToken> tokens, SqlNames names, boolean isDefinition) {
+  private SqlCheck(List<SqlToken> tokens, SqlNames names, boolean isDdl) {
     this.tokens = tokens;
     this.names = names;
-    this.isDefinition = isDefinition;
+    this.isDdl = isDdl;
   }
 
   /** Returns {@code sql} without comments, and with the server-side names of the run's objects. */
   static String confine(String sql, SqlNames names) {
     List<SqlToken> tokens = tokenizeSingleStatement(sql);
     String outline = tokens.stream().map(t -> t.keyword() + " ").collect(Collectors.joining());
-    boolean isDefinition = DDL.matcher(outline).matches();
-    SqlCheck check = new SqlCheck(tokens, names, isDefinition);
+    boolean isDdl = DDL.matcher(outline).matches();
+    SqlCheck check = new SqlCheck(tokens, names, isDdl);
     if (!SET_TRANSACTION.matcher(outline).matches()) {
       require(
-          isDefinition || DML.matcher(outline).matches() || VIEW.matcher(outline).matches(),
+          isDdl || DML.matcher(outline).matches() || VIEW.matcher(outline).matches(),
           "this kind of statement may affect more than the run's tables");
-      check.scan();
+      check.validateAndLocateObjects();
     }
-    return check.renamed();
+    return check.renderWithServerNames();
   }
 
   /** Checks that {@code sql} changes nothing. It may read any table. */
@@ -115,22 +115,22 @@ final class SqlCheck {
     return tokens;
   }
 
-  private void scan() {
+  private void validateAndLocateObjects() {
     for (int i = 0; i < tokens.size(); i++) {
       if (definesCte(i)) {
-        cteNames.add(at(i).name());
+        cteNames.add(tokenAt(i).name());
         objectPositions.add(i);
       }
     }
     for (int i = 0; i < tokens.size(); i++) {
-      SqlToken token = at(i);
+      SqlToken token = tokenAt(i);
       Frame frame = frames.element();
       require(
           i == 0 || !SqlVocabulary.FORBIDDEN.contains(token.keyword()),
           "%s is not allowed inside a statement; quote it if it is a column",
           token.text());
       if (token.is("(", "[")) {
-        openFrame(i, frame);
+        visitOpeningBracket(i, frame);
       } else if (token.is(")", "]")) {
         require(frames.size() > 1, "its parentheses are unbalanced");
         frames.pop();
@@ -138,36 +138,44 @@ final class SqlCheck {
         visitObjectName(i, frame);
       } else if (token.is(".")) {
         checkQualifiedColumn(i);
-      } else if (!at(i - 1).is(".")) {
+      } else if (!tokenAt(i - 1).is(".")) {
         frame.expectsObject = false;
         visitKeyword(i, frame);
       }
     }
-    if (at(0).is("create") && (at(1).is("table") || at(2).is("table"))) {
+    if (tokenAt(0).is("create") && (tokenAt(1).is("table") || tokenAt(2).is("table"))) {
       checkTableOptions();
     }
   }
 
   /** Matches {@code name [(columns)] AS [[NOT] MATERIALIZED] (} in a {@code WITH} clause. */
-  private boolean definesCte(int i) {
-    if (isDefinition || !at(i).isName() || !at(i - 1).is("with", "recursive", ",")) {
+  private boolean definesCte(int tokenIndex) {
+    if (isDdl
+        || !tokenAt(tokenIndex).isName()
+        || !tokenAt(tokenIndex - 1).is("with", "recursive", ",")) {
       return false;
     }
-    int next = at(i + 1).is("(") ? closingParenthesis(i + 1) + 1 : i + 1;
-    return at(next).is("as") && at(next + 1).is("(", "not", "materialized");
+    int next =
+        tokenAt(tokenIndex + 1).is("(")
+            ? closingParenthesisIndex(tokenIndex + 1) + 1
+            : tokenIndex + 1;
+    return tokenAt(next).is("as") && tokenAt(next + 1).is("(", "not", "materialized");
   }
 
-  private void openFrame(int i, Frame outer) {
-    SqlToken before = at(i - 1);
-    if (at(i).is("(") && before.isName() && !objectPositions.contains(i - 1)) {
-      if (SqlVocabulary.SEQUENCE_FUNCTIONS.contains(before.keyword()) && !at(i - 2).is(".")) {
+  private void visitOpeningBracket(int tokenIndex, Frame outer) {
+    SqlToken before = tokenAt(tokenIndex - 1);
+    if (tokenAt(tokenIndex).is("(")
+        && before.isName()
+        && !objectPositions.contains(tokenIndex - 1)) {
+      if (SqlVocabulary.SEQUENCE_FUNCTIONS.contains(before.keyword())
+          && !tokenAt(tokenIndex - 2).is(".")) {
         require(
-            at(i + 2).is(")", ",") && names.contains(at(i + 1).name()),
+            tokenAt(tokenIndex + 2).is(")", ",") && names.contains(tokenAt(tokenIndex + 1).name()),
             "the argument of %s must be a sequence that 'prepare' creates",
             before.text());
-        objectPositions.add(i + 1);
-      } else if (!namesColumnList(i - 1, outer)) {
-        requireBuiltIn(before, at(i - 2).is("."));
+        objectPositions.add(tokenIndex + 1);
+      } else if (!namesColumnList(tokenIndex - 1, outer)) {
+        requireBuiltIn(before, tokenAt(tokenIndex - 2).is("."));
       }
     }
     Frame inner = new Frame();
@@ -182,13 +190,15 @@ final class SqlCheck {
    * Matches an alias as in {@code (...) [AS] t(a, b)} or {@code INTO kv AS t (a, b)}, and MySQL's
    * {@code KEY name (a, b)}.
    */
-  private boolean namesColumnList(int i, Frame frame) {
-    if (isDefinition) {
-      return at(i - 1).is("key", "index", "unique");
+  private boolean namesColumnList(int tokenIndex, Frame frame) {
+    if (isDdl) {
+      return tokenAt(tokenIndex - 1).is("key", "index", "unique");
     }
-    int source = at(i - 1).is("as") ? i - 2 : i - 1;
-    return (frame.inTableList && at(source).is(")", "ordinality"))
-        || (at(i - 1).is("as") && objectPositions.contains(source) && at(source - 1).is("into"));
+    int source = tokenAt(tokenIndex - 1).is("as") ? tokenIndex - 2 : tokenIndex - 1;
+    return (frame.inTableList && tokenAt(source).is(")", "ordinality"))
+        || (tokenAt(tokenIndex - 1).is("as")
+            && objectPositions.contains(source)
+            && tokenAt(source - 1).is("into"));
   }
 
   private static void requireBuiltIn(SqlToken function, boolean isQualified) {
@@ -199,65 +209,70 @@ final class SqlCheck {
   }
 
   /** Handles a token at a position where a table, an index or a sequence is expected. */
-  private void visitObjectName(int i, Frame frame) {
-    SqlToken token = at(i);
+  private void visitObjectName(int tokenIndex, Frame frame) {
+    SqlToken token = tokenAt(tokenIndex);
     if (token.is("if", "not", "exists", "only", "lateral", "table")) {
       return;
     }
     frame.expectsObject = false;
     require(
-        !at(i + 1).is("."),
+        !tokenAt(tokenIndex + 1).is("."),
         "%s.%s is a qualified name; use the name without a schema or database",
         token.text(),
-        at(i + 2).text());
+        tokenAt(tokenIndex + 2).text());
     boolean isSource =
-        at(i - 1).is("from", "join", ",", "lateral", "using") && !at(i - 2).is("delete");
+        tokenAt(tokenIndex - 1).is("from", "join", ",", "lateral", "using")
+            && !tokenAt(tokenIndex - 2).is("delete");
     if (token.isName() && (names.contains(token.name()) || cteNames.contains(token.name()))) {
-      objectPositions.add(i);
-    } else if (token.is("on") && at(i - 1).is("index")) {
+      objectPositions.add(tokenIndex);
+    } else if (token.is("on") && tokenAt(tokenIndex - 1).is("index")) {
       frame.expectsObject = true; // An index without a name.
     } else {
       boolean isBuiltIn =
-          at(i + 1).is("(")
+          tokenAt(tokenIndex + 1).is("(")
               ? SqlVocabulary.TABLE_FUNCTIONS.contains(token.keyword())
               : token.is("dual");
       require(
-          isBuiltIn && isSource && !isDefinition,
+          isBuiltIn && isSource && !isDdl,
           "%s does not belong to the run; list each table under 'tables', and create it in 'prepare'",
           token.text());
     }
   }
 
   /** Outside table positions, the only qualified names allowed are {@code table.column}. */
-  private void checkQualifiedColumn(int dot) {
-    SqlToken qualifier = at(dot - 1);
-    if (!qualifier.isName() && at(dot + 1).kind() == Kind.NUMBER) {
+  private void checkQualifiedColumn(int dotIndex) {
+    SqlToken qualifier = tokenAt(dotIndex - 1);
+    if (!qualifier.isName() && tokenAt(dotIndex + 1).kind() == Kind.NUMBER) {
       return; // A fraction such as .5
     }
     boolean isKnown = qualifier.is("excluded", "new", "old");
     for (int i = 0; i < tokens.size() && !isKnown; i++) {
-      isKnown = at(i).isName() && at(i).name().equals(qualifier.name()) && !at(i + 1).is(".");
+      isKnown =
+          tokenAt(i).isName()
+              && tokenAt(i).name().equals(qualifier.name())
+              && !tokenAt(i + 1).is(".");
     }
     require(
         isKnown
-            && !isDefinition
-            && !at(dot + 2).is(".")
-            && !ImmutableSet.of("nextval", "currval").contains(at(dot + 1).name()),
+            && !isDdl
+            && !tokenAt(dotIndex + 2).is(".")
+            && !ImmutableSet.of("nextval", "currval").contains(tokenAt(dotIndex + 1).name()),
         "%s.%s is a qualified name; use the name without a schema or database",
         qualifier.text(),
-        at(dot + 1).text());
+        tokenAt(dotIndex + 1).text());
     if (names.contains(qualifier.name()) || cteNames.contains(qualifier.name())) {
-      objectPositions.add(dot - 1);
+      objectPositions.add(dotIndex - 1);
     }
   }
 
   /** Tracks where the grammar expects the name of a table, an index or a sequence. */
-  private void visitKeyword(int i, Frame frame) {
-    SqlToken previous = at(i - 1);
-    SqlToken next = at(i + 1);
-    switch (at(i).keyword()) {
+  private void visitKeyword(int tokenIndex, Frame frame) {
+    SqlToken previous = tokenAt(tokenIndex - 1);
+    SqlToken next = tokenAt(tokenIndex + 1);
+    switch (tokenAt(tokenIndex).keyword()) {
       case "from" -> {
-        if (!frame.fromIsArgument && !(previous.is("distinct") && at(i - 2).is("is", "not"))) {
+        if (!frame.fromIsArgument
+            && !(previous.is("distinct") && tokenAt(tokenIndex - 2).is("is", "not"))) {
           startTableList(frame);
         }
       }
@@ -266,7 +281,7 @@ final class SqlCheck {
         startTableList(frame);
       }
       case "using" -> {
-        if (!isDefinition && !(frame.hasJoin && next.is("("))) {
+        if (!isDdl && !(frame.hasJoin && next.is("("))) {
           startTableList(frame);
         }
       }
@@ -279,33 +294,40 @@ final class SqlCheck {
       }
       case "table", "truncate" -> {
         frame.expectsObject = true;
-        frame.inTableList = !at(0).is("create", "alter");
+        frame.inTableList = !tokenAt(0).is("create", "alter");
       }
       case "index", "sequence", "view" -> {
-        if (at(0).is("create", "drop") && previous.is("create", "drop", "unique", "replace")) {
+        if (tokenAt(0).is("create", "drop") && previous.is("create", "drop", "unique", "replace")) {
           frame.expectsObject = frames.size() == 1;
-          frame.inTableList = at(0).is("drop");
+          frame.inTableList = tokenAt(0).is("drop");
         }
       }
       case "into", "references" -> frame.expectsObject = true;
-      case "like" -> frame.expectsObject = isDefinition && next.kind() != Kind.STRING;
-      case "on" -> frame.expectsObject = isDefinition && !next.is("delete", "update", "conflict");
-      case "for" -> frame.expectsObject = previous.is("value") && at(i - 2).is("next", "previous");
+      case "like" -> frame.expectsObject = isDdl && next.kind() != Kind.STRING;
+      case "on" -> frame.expectsObject = isDdl && !next.is("delete", "update", "conflict");
+      case "for" ->
+          frame.expectsObject =
+              previous.is("value") && tokenAt(tokenIndex - 2).is("next", "previous");
       case "," -> {
-        require(!at(0).is("alter") || frames.size() > 1, "use one ALTER TABLE for each change");
+        require(
+            !tokenAt(0).is("alter") || frames.size() > 1, "use one ALTER TABLE for each change");
         frame.expectsObject = frame.inTableList;
       }
       case "delete" ->
           require(previous.is("on", "then") || next.is("from"), "write DELETE FROM table");
       case "insert", "merge", "upsert", "replace" -> {
         // Without INTO, the target table would not be recognized as one.
-        int into = next.is("or") ? i + 3 : next.is("ignore") ? i + 2 : i + 1;
-        boolean isOtherUse = previous.is("then", "or") || (i > 0 && next.is("("));
-        require(isOtherUse || at(into).is("into"), "write %s INTO table", at(i).text());
+        int into =
+            next.is("or") ? tokenIndex + 3 : next.is("ignore") ? tokenIndex + 2 : tokenIndex + 1;
+        boolean isOtherUse = previous.is("then", "or") || (tokenIndex > 0 && next.is("("));
+        require(
+            isOtherUse || tokenAt(into).is("into"),
+            "write %s INTO table",
+            tokenAt(tokenIndex).text());
       }
       case "select", "with", "values" -> {
         frame.fromIsArgument = false;
-        frame.inTableList &= at(i).is("with") && !previous.is("(");
+        frame.inTableList &= tokenAt(tokenIndex).is("with") && !previous.is("(");
       }
       case "where", "set", "group", "order", "having", "limit", "returning" ->
           // Some of these are valid aliases, and index hints contain FOR ORDER BY.
@@ -325,22 +347,22 @@ final class SqlCheck {
     while (i < tokens.size() && !objectPositions.contains(i)) {
       i++;
     }
-    require(at(i + 1).is("("), "CREATE TABLE must list its columns");
-    for (i = closingParenthesis(i + 1) + 1; i < tokens.size(); i++) {
-      SqlToken previous = at(i - 1).is("=") ? at(i - 2) : at(i - 1);
+    require(tokenAt(i + 1).is("("), "CREATE TABLE must list its columns");
+    for (i = closingParenthesisIndex(i + 1) + 1; i < tokens.size(); i++) {
+      SqlToken previous = tokenAt(i - 1).is("=") ? tokenAt(i - 2) : tokenAt(i - 1);
       require(
-          SqlVocabulary.TABLE_OPTIONS.contains(at(i).keyword())
-              || at(i).kind() == Kind.NUMBER
+          SqlVocabulary.TABLE_OPTIONS.contains(tokenAt(i).keyword())
+              || tokenAt(i).kind() == Kind.NUMBER
               || previous.is("charset", "set", "collate"),
           "the table option %s may affect more than this table",
-          at(i).text());
+          tokenAt(i).text());
     }
   }
 
-  private String renamed() {
+  private String renderWithServerNames() {
     StringBuilder sql = new StringBuilder();
     for (int i = 0; i < tokens.size(); i++) {
-      SqlToken token = at(i);
+      SqlToken token = tokenAt(i);
       // A column named like a table is renamed too, in every statement alike.
       boolean belongsToRun =
           objectPositions.contains(i)
@@ -361,16 +383,16 @@ final class SqlCheck {
     return sql.toString();
   }
 
-  private int closingParenthesis(int opening) {
-    int i = opening;
+  private int closingParenthesisIndex(int openingIndex) {
+    int i = openingIndex;
     for (int depth = 1; depth > 0 && i < tokens.size(); ) {
       i++;
-      depth += at(i).is("(") ? 1 : at(i).is(")") ? -1 : 0;
+      depth += tokenAt(i).is("(") ? 1 : tokenAt(i).is(")") ? -1 : 0;
     }
     return i;
   }
 
-  private SqlToken at(int i) {
+  private SqlToken tokenAt(int i) {
     return i >= 0 && i < tokens.size() ? tokens.get(i) : SqlToken.NONE;
   }
 

@@ -78,7 +78,7 @@ public record SqlDriver(
     @Nullable SqlReplica replica)
     implements SystemDriver {
 
-  private static final List<String> FUNCTIONS =
+  private static final List<String> BUILT_IN_OPERATION_NAMES =
       List.of("read", "write", "cas", "append", "delete", "scan");
 
   /**
@@ -99,7 +99,7 @@ public record SqlDriver(
 
   private static final List<String> PARAMETERS = List.of("key", "value", "expected");
 
-  private static final List<String> BOUNDS = List.of("from", "to");
+  private static final List<String> SCAN_PARAMETERS = List.of("from", "to");
   private static final Pattern VARIABLE = Pattern.compile("(?<![:\\w]):([A-Za-z_]\\w*)");
 
   private static final Pattern CHANGES_ROWS =
@@ -117,17 +117,17 @@ public record SqlDriver(
    */
   record Statement(String sql, List<String> parameters) {
 
-    static Statement of(YamlNode.Text rawText, List<String> names) {
-      SystemFileRules.rejectMistypedVariables(rawText, VARIABLE, names);
-      return of(rawText.value(), names);
+    static Statement of(YamlNode.Text rawText, List<String> variableNames) {
+      SystemFileRules.rejectMistypedVariables(rawText, VARIABLE, variableNames);
+      return of(rawText.value(), variableNames);
     }
 
-    static Statement of(String text, List<String> names) {
-      if (names.isEmpty()) {
+    static Statement of(String text, List<String> variableNames) {
+      if (variableNames.isEmpty()) {
         return new Statement(text, List.of());
       }
       Matcher found = // A double colon is a PostgreSQL cast.
-          Pattern.compile("(?<![:\\w]):(" + String.join("|", names) + ")\\b").matcher(text);
+          Pattern.compile("(?<![:\\w]):(" + String.join("|", variableNames) + ")\\b").matcher(text);
       List<String> parameters = found.results().map(one -> one.group(1)).toList();
       return new Statement(found.replaceAll("?"), parameters);
     }
@@ -136,7 +136,7 @@ public record SqlDriver(
       return MAY_COMMIT.matcher(sql).find();
     }
 
-    private boolean countsRows() {
+    private boolean mustChangeRows() {
       return CHANGES_ROWS.matcher(sql).lookingAt();
     }
 
@@ -183,18 +183,20 @@ public record SqlDriver(
   public static SqlDriver read(YamlNode jdbc, SystemFileRules rules, ClassLoader loader) {
     List<String> known =
         new ArrayList<>(List.of("url", "isolation", "prepare", "rolled-back", "leads", "tables"));
-    known.addAll(FUNCTIONS);
-    known.addAll(SqlReplica.KEYS);
+    known.addAll(BUILT_IN_OPERATION_NAMES);
+    known.addAll(SqlReplica.SYSTEM_FILE_KEYS);
     YamlNode.Mapping keys = jdbc.mapping("'jdbc'", known);
     YamlNode.Text url =
         keys.required("url", "add the JDBC URL, for example  jdbc:postgresql://{client}/postgres");
     Map<String, Statement> statements = new LinkedHashMap<>();
-    for (String f : FUNCTIONS) {
-      keys.text(f)
+    for (String operationName : BUILT_IN_OPERATION_NAMES) {
+      keys.text(operationName)
           .ifPresent(text ->
-              statements.put(f, Statement.of(text, f.equals("scan") ? BOUNDS : PARAMETERS)));
+              statements.put(
+                  operationName,
+                  Statement.of(text, operationName.equals("scan") ? SCAN_PARAMETERS : PARAMETERS)));
     }
-    Map<String, List<Statement>> customStatements = statementsOf(rules.commands());
+    Map<String, List<Statement>> customStatements = parseStatements(rules.commands());
     if (rules.requiresReadAndWrite()
         && !(statements.containsKey("read") && statements.containsKey("write"))) {
       throw keys.error(
@@ -218,7 +220,7 @@ public record SqlDriver(
         SqlReplica.read(keys, url));
   }
 
-  private static Map<String, List<Statement>> statementsOf(
+  private static Map<String, List<Statement>> parseStatements(
       Map<String, SystemFileRules.Command> commands) {
     Map<String, List<Statement>> statements = new LinkedHashMap<>();
     commands.forEach((name, command) ->
@@ -241,13 +243,14 @@ public record SqlDriver(
         isolation,
         List.of(),
         Map.of(),
-        statementsOf(queries),
+        parseStatements(queries),
         rollbackStates,
         isLeader,
         List.of(),
         null);
   }
 
+  /** Parses the isolation level into a {@code Connection} constant; null if none is given. */
   private static @Nullable Integer isolation(YamlNode.Mapping keys) {
     Optional<YamlNode.Text> rawText = keys.text("isolation");
     if (rawText.isEmpty()) {
@@ -258,6 +261,7 @@ public record SqlDriver(
     return 1 << ISOLATION_LEVELS.indexOf(level.choice(ISOLATION_LEVELS, word -> word));
   }
 
+  /** Returns the first JDBC driver of {@code loader} that accepts {@code url}. */
   private static Driver driver(YamlNode.Text url, ClassLoader loader) {
     for (Driver driver : ServiceLoader.load(Driver.class, loader)) {
       try {
@@ -316,7 +320,7 @@ public record SqlDriver(
      * database that has lost its tables then serves requests again, and the workload's checker sees
      * which data is gone. Statements that could change existing data are never repeated.
      */
-    synchronized void repeatAfter(SQLException failure, List<String> statements) {
+    synchronized void rescheduleIfTableMissing(SQLException failure, List<String> statements) {
       if (UNDEFINED_TABLE.contains(String.valueOf(failure.getSQLState()))
           && statements.stream().allMatch(CREATE_IF_ABSENT.asMatchPredicate())) {
         done = false;
@@ -369,9 +373,9 @@ public record SqlDriver(
     return new Leaders(this, endpoints, node -> isLeader(node, endpoints));
   }
 
-  private boolean isLeader(InetSocketAddress node, Map<String, InetSocketAddress> all)
+  private boolean isLeader(InetSocketAddress node, Map<String, InetSocketAddress> allNodes)
       throws SQLException {
-    try (Connection database = connect(node, all)) {
+    try (Connection database = connect(node, allNodes)) {
       return isLeader(database);
     }
   }
@@ -392,13 +396,15 @@ public record SqlDriver(
     }
   }
 
-  Connection connect(InetSocketAddress node, Map<String, InetSocketAddress> all)
+  Connection connect(InetSocketAddress node, Map<String, InetSocketAddress> allNodes)
       throws SQLException {
     String nodeUrl =
         url.replace("{client}", NodeAddresses.text(node))
             .replace(
                 "{clients}",
-                all.values().stream().map(NodeAddresses::text).collect(Collectors.joining(",")));
+                allNodes.values().stream()
+                    .map(NodeAddresses::text)
+                    .collect(Collectors.joining(",")));
     Connection database = driver.connect(nodeUrl, new Properties());
     if (database == null) {
       throw new SQLException("the JDBC driver does not accept the URL " + nodeUrl);
@@ -445,20 +451,20 @@ public record SqlDriver(
       try {
         return transact(database, operation, gate);
       } catch (SQLException e) {
-        tableSetup.repeatAfter(e, prepare);
+        tableSetup.rescheduleIfTableMissing(e, prepare);
         throw e;
       }
     }
 
     private Outcome transact(Connection database, Operation operation, BlockingClients.Gate gate)
         throws SQLException {
-      boolean isAtomic = operation.isReadOnly() || canRollBack(database, operation);
-      if (!isAtomic) {
+      boolean supportsRollback = operation.isReadOnly() || canRollBack(database, operation);
+      if (!supportsRollback) {
         gate.pass();
       }
       Outcome outcome =
           operation instanceof NamedOperation named
-              ? perform(database, named, isAtomic)
+              ? perform(database, named, supportsRollback)
               : operation instanceof RangeTransaction ranges
                   ? new Rows(database).transact(ranges)
                   : new Rows(database).perform(operation);
@@ -491,7 +497,7 @@ public record SqlDriver(
      * none, the whole operation fails: for example, a transfer that debited no account must not
      * credit another.
      */
-    private Outcome perform(Connection database, NamedOperation operation, boolean isAtomic)
+    private Outcome perform(Connection database, NamedOperation operation, boolean supportsRollback)
         throws SQLException {
       if (operation instanceof NamedOperation.RuleQuery question
           && !question.role().isEmpty()
@@ -513,13 +519,13 @@ public record SqlDriver(
                     ? firstColumn(rows)
                     : firstValue(rows);
             query = each.sql();
-          } else if (statement.getUpdateCount() == 0 && each.countsRows()) {
+          } else if (statement.getUpdateCount() == 0 && each.mustChangeRows()) {
             return BlockingClients.errorOutcome(
                 operation,
                 new OperationError(
                     "no-row", "the statement changed no rows: " + each.sql(), canUndo));
           }
-          canUndo = isAtomic;
+          canUndo = supportsRollback;
         }
       }
       return operation.isReadOnly()
@@ -646,11 +652,14 @@ public record SqlDriver(
      * Executes a write statement, and throws if it changed no rows. Procedure calls are exempt,
      * since they need not report a row count.
      */
-    private void executeWrite(String f, String key, String value) throws SQLException {
-      try (PreparedStatement statement = statement(f).bindKeyValue(database, key, value, "")) {
+    private void executeWrite(String operationName, String key, String value) throws SQLException {
+      try (PreparedStatement statement =
+          statement(operationName).bindKeyValue(database, key, value, "")) {
         boolean hasResultSet = statement.execute();
-        if (!hasResultSet && statement.getUpdateCount() == 0 && statement(f).countsRows()) {
-          throw new SQLException("'" + f + "' changed no rows for key " + key);
+        if (!hasResultSet
+            && statement.getUpdateCount() == 0
+            && statement(operationName).mustChangeRows()) {
+          throw new SQLException("'" + operationName + "' changed no rows for key " + key);
         }
       }
     }
@@ -673,14 +682,15 @@ public record SqlDriver(
      * one of the parameters, as with RETURNING, or a function's result, which is a boolean or a row
      * count.
      */
-    private static boolean reportsChange(ResultSet row, List<String> sent) throws SQLException {
+    private static boolean reportsChange(ResultSet row, List<String> boundParameters)
+        throws SQLException {
       Object result = row.getObject(1);
       if (result == null || result instanceof Boolean) {
         return Boolean.TRUE.equals(result);
       }
       String text = row.getString(1);
       boolean isCount = result instanceof Number && (text.equals("0") || text.equals("1"));
-      if (isCount == sent.contains(text)) {
+      if (isCount == boundParameters.contains(text)) {
         throw new SQLException(
             "'cas' returned "
                 + text
@@ -691,7 +701,7 @@ public record SqlDriver(
     }
   }
 
-  private Statement statement(String f) {
-    return Objects.requireNonNull(statements.get(f), f);
+  private Statement statement(String operationName) {
+    return Objects.requireNonNull(statements.get(operationName), operationName);
   }
 }

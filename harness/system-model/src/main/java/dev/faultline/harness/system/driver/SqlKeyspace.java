@@ -46,17 +46,22 @@ record SqlKeyspace(
     }
     SqlNames names = new SqlNames(prefix, original.tables());
     for (String sql : original.prepare()) {
-      check("jdbc.prepare", sql, text -> names.addCreatedBy(SqlToken.split(text)));
+      validateOrThrowUserError(
+          "jdbc.prepare", sql, text -> names.addCreatedBy(SqlToken.split(text)));
     }
     List<String> prepare =
-        original.prepare().stream().map(sql -> confine("jdbc.prepare", sql, names)).toList();
+        original.prepare().stream()
+            .map(sql -> restrictToRunTables("jdbc.prepare", sql, names))
+            .toList();
     Map<String, Statement> statements = new LinkedHashMap<>(original.statements());
-    statements.replaceAll((key, statement) -> confine("jdbc." + key, statement, names));
+    statements.replaceAll((key, statement) -> restrictToRunTables("jdbc." + key, statement, names));
     Map<String, List<Statement>> custom = new LinkedHashMap<>(original.customStatements());
     custom.replaceAll((name, list) ->
-        list.stream().map(one -> confine("operation or rule '" + name + "'", one, names)).toList());
+        list.stream()
+            .map(one -> restrictToRunTables("operation or rule '" + name + "'", one, names))
+            .toList());
     if (original.isLeader() != null) {
-      check("jdbc.leads", original.isLeader(), SqlCheck::requireReadOnly);
+      validateOrThrowUserError("jdbc.leads", original.isLeader(), SqlCheck::requireReadOnly);
     }
     return new SqlKeyspace(
         new SqlDriver(
@@ -75,30 +80,33 @@ record SqlKeyspace(
         new SqlDriver.TableSetup());
   }
 
-  private static Statement confine(String location, Statement statement, SqlNames names) {
-    return new Statement(confine(location, statement.sql(), names), statement.parameters());
+  private static Statement restrictToRunTables(
+      String systemFileKey, Statement statement, SqlNames names) {
+    return new Statement(
+        restrictToRunTables(systemFileKey, statement.sql(), names), statement.parameters());
   }
 
-  private static String confine(String location, String sql, SqlNames names) {
+  private static String restrictToRunTables(String systemFileKey, String sql, SqlNames names) {
     try {
       return SqlCheck.confine(sql, names);
     } catch (IllegalArgumentException e) {
-      throw rejectionError(location, sql, e);
+      throw rejectionError(systemFileKey, sql, e);
     }
   }
 
-  private static void check(String location, String sql, Consumer<String> check) {
+  private static void validateOrThrowUserError(
+      String systemFileKey, String sql, Consumer<String> validator) {
     try {
-      check.accept(sql);
+      validator.accept(sql);
     } catch (IllegalArgumentException e) {
-      throw rejectionError(location, sql, e);
+      throw rejectionError(systemFileKey, sql, e);
     }
   }
 
   private static UserError rejectionError(
-      String location, String sql, IllegalArgumentException reason) {
+      String systemFileKey, String sql, IllegalArgumentException reason) {
     return new UserError(
-        location,
+        systemFileKey,
         "cannot run \"%s\" on an existing cluster: %s. Nothing was changed. See docs/how-to/sql.md for the statements that are allowed."
             .formatted(sql.strip().replaceAll("\\s+", " "), reason.getMessage()));
   }

@@ -25,13 +25,13 @@ final class SqlNames {
   private static final int MAX_UNHASHED_LENGTH = 30;
 
   private final String schema;
-  private final Map<String, Kind> kinds = new LinkedHashMap<>();
+  private final Map<String, Kind> kindsByObjectName = new LinkedHashMap<>();
 
   /** Creates the names of the run with this key prefix, starting with its {@code tables}. */
   SqlNames(String prefix, List<String> tables) {
     this.schema = "faultline_" + Integer.toHexString(prefix.hashCode());
     for (String table : tables) {
-      kinds.put(table.replaceAll("[\"`]", "").toLowerCase(Locale.ROOT), Kind.TABLE);
+      kindsByObjectName.put(table.replaceAll("[\"`]", "").toLowerCase(Locale.ROOT), Kind.TABLE);
     }
   }
 
@@ -49,7 +49,7 @@ final class SqlNames {
       SqlToken name = tokens.get(i + 1);
       boolean creates = word.is("constraint") || (i == 1 && word.is("view", "sequence", "index"));
       if (creates && name.isName() && !name.is("on", "check", "primary", "foreign")) {
-        kinds.put(name.name(), Kind.valueOf(word.keyword().toUpperCase(Locale.ROOT)));
+        kindsByObjectName.put(name.name(), Kind.valueOf(word.keyword().toUpperCase(Locale.ROOT)));
       }
     }
   }
@@ -60,7 +60,7 @@ final class SqlNames {
   }
 
   boolean contains(String name) {
-    return kinds.containsKey(name);
+    return kindsByObjectName.containsKey(name);
   }
 
   /** Returns the server-side name for {@code name}. It never needs quotes. */
@@ -73,12 +73,12 @@ final class SqlNames {
    * Returns the statements that drop all of the run's objects. An object can only depend on older
    * ones, so the newest of each kind is dropped first. Indexes and constraints go with their table.
    */
-  List<String> dropStatements(List<String> prepare) {
-    String created = String.join(" ", prepare) + " ";
+  List<String> dropStatements(List<String> prepareStatements) {
+    String created = String.join(" ", prepareStatements) + " ";
     List<String> drops = new ArrayList<>();
     for (Kind kind : List.of(Kind.VIEW, Kind.TABLE, Kind.SEQUENCE)) {
-      kinds.keySet().stream()
-          .filter(name -> kinds.get(name) == kind)
+      kindsByObjectName.keySet().stream()
+          .filter(name -> kindsByObjectName.get(name) == kind)
           .map(this::serverName)
           .sorted((a, b) -> Integer.compare(createPosition(created, b), createPosition(created, a)))
           .forEach(name -> drops.add("DROP " + kind + " IF EXISTS " + name));

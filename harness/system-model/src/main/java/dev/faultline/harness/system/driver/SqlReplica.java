@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record SqlReplica(String position, String dump) {
 
-  static final List<String> KEYS = List.of("replica-position", "replica-dump");
+  static final List<String> SYSTEM_FILE_KEYS = List.of("replica-position", "replica-dump");
 
   /** Reads the keys of a {@code jdbc} section. Returns null if it has neither. */
   static @Nullable SqlReplica read(YamlNode.Mapping jdbc, YamlNode.Text url) {
-    Optional<YamlNode.Text> position = jdbc.text(KEYS.getFirst());
-    Optional<YamlNode.Text> dump = jdbc.text(KEYS.getLast());
+    Optional<YamlNode.Text> position = jdbc.text(SYSTEM_FILE_KEYS.getFirst());
+    Optional<YamlNode.Text> dump = jdbc.text(SYSTEM_FILE_KEYS.getLast());
     if (position.isEmpty() && dump.isEmpty()) {
       return null;
     }
@@ -47,12 +47,12 @@ public record SqlReplica(String position, String dump) {
   /** Runs both queries in one transaction, which is rolled back. */
   Outcome readFrom(Connection database) throws SQLException {
     try (Statement statement = database.createStatement()) {
-      List<List<String>> positions = rows(statement, position);
+      List<List<String>> positions = queryRows(statement, position);
       if (positions.isEmpty() || positions.getFirst().getLast().equals("null")) {
         throw new SQLException("'replica-position' returned no value");
       }
       Map<String, List<String>> byName = new TreeMap<>();
-      for (List<String> row : rows(statement, dump)) {
+      for (List<String> row : queryRows(statement, dump)) {
         byName
             .computeIfAbsent(row.getFirst(), unused -> new ArrayList<>())
             .add(String.join(", ", row.subList(Math.min(1, row.size() - 1), row.size())));
@@ -67,7 +67,8 @@ public record SqlReplica(String position, String dump) {
     }
   }
 
-  private static List<List<String>> rows(Statement statement, String query) throws SQLException {
+  private static List<List<String>> queryRows(Statement statement, String query)
+      throws SQLException {
     List<List<String>> rows = new ArrayList<>();
     try (ResultSet result = statement.executeQuery(query)) {
       while (result.next()) {

@@ -16,6 +16,7 @@ final class SqlSchema {
   /** A client that timed out may still hold a lock that {@code DROP} has to wait for. */
   private static final int TIMEOUT_SECONDS = 30;
 
+  /** The kind of object that holds the run's tables; {@code NONE} if the default schema does. */
   private enum Kind {
     SCHEMA,
     DATABASE,
@@ -40,20 +41,24 @@ final class SqlSchema {
    */
   void enter(Connection database) throws SQLException {
     switch (create(database)) {
-      case SCHEMA -> database.setSchema(storedName(database));
+      case SCHEMA -> database.setSchema(nameInServerCase(database));
       case DATABASE -> database.setCatalog(name);
       case NONE -> {}
     }
   }
 
+  /**
+   * Creates the schema on first use, and returns its kind; {@code NONE} if that is unsupported or
+   * forbidden.
+   */
   private synchronized Kind create(Connection database) throws SQLException {
     if (!creationAttempted) {
-      Kind supported = kindOf(database);
+      Kind supportedKind = kindSupportedBy(database);
       try {
-        if (supported != Kind.NONE) {
-          execute(database, "CREATE " + supported + " IF NOT EXISTS " + name);
+        if (supportedKind != Kind.NONE) {
+          execute(database, "CREATE " + supportedKind + " IF NOT EXISTS " + name);
         }
-        kind = supported;
+        kind = supportedKind;
       } catch (SQLException e) {
         // Class 42 includes missing privileges, 0A is "not supported", 90040 is H2's "not admin".
         if (!Objects.requireNonNullElse(e.getSQLState(), "").matches("42...|0A...|90040")) {
@@ -67,18 +72,19 @@ final class SqlSchema {
 
   /** Drops the schema with everything in it. Returns false if it does not exist. */
   boolean drop(Connection database) throws SQLException {
-    Kind supported = kindOf(database);
-    if (supported == Kind.NONE || !exists(database, supported)) {
+    Kind supportedKind = kindSupportedBy(database);
+    if (supportedKind == Kind.NONE || !exists(database, supportedKind)) {
       return false;
     }
     execute(
-        database, "DROP " + supported + " " + name + (supported == Kind.SCHEMA ? " CASCADE" : ""));
+        database,
+        "DROP " + supportedKind + " " + name + (supportedKind == Kind.SCHEMA ? " CASCADE" : ""));
     return true;
   }
 
-  private boolean exists(Connection database, Kind supported) throws SQLException {
+  private boolean exists(Connection database, Kind supportedKind) throws SQLException {
     try (ResultSet all =
-        supported == Kind.SCHEMA
+        supportedKind == Kind.SCHEMA
             ? database.getMetaData().getSchemas()
             : database.getMetaData().getCatalogs()) {
       while (all.next()) {
@@ -90,13 +96,13 @@ final class SqlSchema {
     }
   }
 
-  private String storedName(Connection database) throws SQLException {
+  private String nameInServerCase(Connection database) throws SQLException {
     return database.getMetaData().storesUpperCaseIdentifiers()
         ? name.toUpperCase(Locale.ROOT)
         : name;
   }
 
-  private static Kind kindOf(Connection database) throws SQLException {
+  private static Kind kindSupportedBy(Connection database) throws SQLException {
     return switch (database.getMetaData().getDatabaseProductName()) {
       case "PostgreSQL", "H2" -> Kind.SCHEMA;
       case "MariaDB", "MySQL" -> Kind.DATABASE;

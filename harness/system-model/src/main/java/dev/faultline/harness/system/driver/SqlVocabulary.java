@@ -8,7 +8,7 @@ final class SqlVocabulary {
 
   /** Keywords and types that may be followed by a parenthesis without being a function call. */
   private static final Set<String> SYNTAX =
-      words(
+      splitIntoWords(
           """
           all and any array as between by case check conflict default distinct else except exists
           filter from group having identity in include intersect join key lateral like limit
@@ -22,7 +22,7 @@ final class SqlVocabulary {
 
   /** Built-in functions that change nothing outside the session, and take no SQL or table name. */
   private static final Set<String> FUNCTIONS =
-      words(
+      splitIntoWords(
           """
           abs array_agg array_append array_cat array_length array_position array_remove
           array_to_string ascii avg bit_and bit_or bool_and bool_or btrim cardinality cast ceil
@@ -53,14 +53,15 @@ final class SqlVocabulary {
           """);
 
   /** Functions whose argument names a sequence. */
-  static final Set<String> SEQUENCE_FUNCTIONS = words("nextval currval setval lastval");
+  static final Set<String> SEQUENCE_FUNCTIONS = splitIntoWords("nextval currval setval lastval");
 
   /** Functions in whose arguments {@code FROM} does not introduce a table. */
-  static final Set<String> FUNCTIONS_WITH_FROM = words("extract overlay substr substring trim");
+  static final Set<String> FUNCTIONS_WITH_FROM =
+      splitIntoWords("extract overlay substr substring trim");
 
   /** Functions that may stand where a table is expected. */
   static final Set<String> TABLE_FUNCTIONS =
-      words(
+      splitIntoWords(
           """
           generate_series json_array_elements json_array_elements_text jsonb_array_elements
           jsonb_array_elements_text regexp_split_to_table string_to_table system_range unnest
@@ -71,7 +72,7 @@ final class SqlVocabulary {
    * Server accepts without a semicolon.
    */
   static final Set<String> FORBIDDEN =
-      words(
+      splitIntoWords(
           """
           alter attach backup bulk call checkpoint commit create dbcc declare deny disable drop
           dumpfile enable exec execute grant inherit inherits kill outfile procedure reconfigure
@@ -81,14 +82,15 @@ final class SqlVocabulary {
 
   /** Words that may follow the column list of {@code CREATE TABLE}. */
   static final Set<String> TABLE_OPTIONS =
-      words(
+      splitIntoWords(
           """
           = , ( ) aria auto_increment character charset collate default engine fillfactor innodb
           memory myisam rocksdb rowid set strict with without
           """);
 
   /** Other keywords that are plausible as table names. */
-  private static final Set<String> KEYWORDS = words("order table text boolean json first last end");
+  private static final Set<String> KEYWORDS =
+      splitIntoWords("order table text boolean json first last end");
 
   private SqlVocabulary() {}
 
@@ -102,7 +104,7 @@ final class SqlVocabulary {
     return isCallable(word) || KEYWORDS.contains(word);
   }
 
-  private static Set<String> words(String text) {
+  private static Set<String> splitIntoWords(String text) {
     return ImmutableSet.copyOf(text.strip().split("\\s+"));
   }
 }

@@ -66,15 +66,15 @@ public record SystemFileRules(
    */
   private static final Pattern MISTYPED_OPERATOR = Pattern.compile("\\s*=[=<>]");
 
-  private static final String ALWAYS = "always";
-  private static final String RECOVERED = "recovered";
-  private static final String EVENTUALLY = "eventually";
-  private static final String WITHIN = "within";
-  private static final String ROLE = "role";
-  private static final Duration DEFAULT_WITHIN = Duration.ofSeconds(10);
+  private static final String ALWAYS_KEY = "always";
+  private static final String RECOVERED_KEY = "recovered";
+  private static final String EVENTUALLY_KEY = "eventually";
+  private static final String WITHIN_KEY = "within";
+  private static final String ROLE_KEY = "role";
+  private static final Duration DEFAULT_EVENTUALLY_TIMEOUT = Duration.ofSeconds(10);
 
   /** Together with the final queries, this must fit into the time limit of the final phase. */
-  private static final Duration MAX_WITHIN = Duration.ofSeconds(30);
+  private static final Duration MAX_EVENTUALLY_TIMEOUT = Duration.ofSeconds(30);
 
   /** Matches what is meant to be a condition on {@link Occurrences}. */
   private static final Pattern LOOKS_LIKE_OCCURRENCES =
@@ -152,7 +152,7 @@ public record SystemFileRules(
   public static SystemFileRules read(
       YamlNode.Mapping system, List<String> roles, boolean hasClients) {
     Map<String, Command> commands = new LinkedHashMap<>();
-    List<ChangeType> kinds = new ArrayList<>();
+    List<ChangeType> declaredOperations = new ArrayList<>();
     for (Map.Entry<String, YamlNode.Entry> declared :
         system.childMapping(OPERATIONS_KEY, List.of()).entries().entrySet()) {
       YamlNode.Mapping operation =
@@ -160,10 +160,10 @@ public record SystemFileRules(
       Map<String, Argument> arguments = new LinkedHashMap<>();
       for (Map.Entry<String, YamlNode.Entry> argument :
           operation.childMapping("arguments", List.of()).entries().entrySet()) {
-        arguments.put(argument.getKey(), argument(argument.getValue()));
+        arguments.put(argument.getKey(), parseArgument(argument.getValue()));
       }
       addCommand(commands, declared, operation, "do", List.copyOf(arguments.keySet()));
-      kinds.add(new ChangeType(declared.getKey(), arguments));
+      declaredOperations.add(new ChangeType(declared.getKey(), arguments));
     }
     List<Rule> rules = new ArrayList<>();
     for (Map.Entry<String, YamlNode.Entry> declared :
@@ -173,20 +173,28 @@ public record SystemFileRules(
               .getValue()
               .value()
               .mapping(
-                  "a rule", List.of("ask", "value", ALWAYS, RECOVERED, EVENTUALLY, WITHIN, ROLE));
+                  "a rule",
+                  List.of(
+                      "ask",
+                      "value",
+                      ALWAYS_KEY,
+                      RECOVERED_KEY,
+                      EVENTUALLY_KEY,
+                      WITHIN_KEY,
+                      ROLE_KEY));
       addCommand(commands, declared, rule, "ask", List.of());
-      rule.text(ROLE).ifPresent(role -> requireRole(role, roles));
-      rules.add(rule(declared.getKey(), rule, kinds));
+      rule.text(ROLE_KEY).ifPresent(role -> requireKnownRole(role, roles));
+      rules.add(parseRule(declared.getKey(), rule, declaredOperations));
     }
-    if (rules.isEmpty() && !kinds.isEmpty()) {
+    if (rules.isEmpty() && !declaredOperations.isEmpty()) {
       throw system.error("'operations' requires 'rules'; add at least one rule to check");
     }
     rules.stream().filter(rule -> !rule.role().isEmpty()).map(Rule::name).forEach(commands::remove);
     return new SystemFileRules(
-        new RulesWorkload(kinds, rules), commands, hasClients && rules.isEmpty());
+        new RulesWorkload(declaredOperations, rules), commands, hasClients && rules.isEmpty());
   }
 
-  private static void requireRole(YamlNode.Text role, List<String> roles) {
+  private static void requireKnownRole(YamlNode.Text role, List<String> roles) {
     if (!roles.contains(role.value())) {
       throw role.error(
           roles.isEmpty()
@@ -222,7 +230,7 @@ public record SystemFileRules(
     for (Map.Entry<String, YamlNode.Entry> declared :
         system.childMapping(RULES_KEY, List.of()).entries().entrySet()) {
       YamlNode.Mapping rule = declared.getValue().value().mapping("a rule", List.of());
-      if (rule.text(ROLE).filter(named -> named.value().equals(role)).isPresent()) {
+      if (rule.text(ROLE_KEY).filter(named -> named.value().equals(role)).isPresent()) {
         addCommand(queries, declared, rule, "ask", List.of());
       }
     }
@@ -233,7 +241,7 @@ public record SystemFileRules(
       return Optional.of(database.forQueries(queries));
     }
     for (Command query : queries.values()) {
-      if (!HttpDriver.isRequest(query.texts().getFirst().value())) {
+      if (!HttpDriver.hasRequestSyntax(query.texts().getFirst().value())) {
         throw query
             .texts()
             .getFirst()
@@ -246,50 +254,53 @@ public record SystemFileRules(
         HttpDriver.forQueries(queries, roleDriver instanceof HttpDriver http ? http : null));
   }
 
-  private static Rule rule(String name, YamlNode.Mapping rule, List<ChangeType> kinds) {
+  private static Rule parseRule(
+      String name, YamlNode.Mapping rule, List<ChangeType> declaredOperations) {
     List<String> modes =
-        Stream.of(ALWAYS, RECOVERED, EVENTUALLY).filter(key -> rule.text(key).isPresent()).toList();
+        Stream.of(ALWAYS_KEY, RECOVERED_KEY, EVENTUALLY_KEY)
+            .filter(key -> rule.text(key).isPresent())
+            .toList();
     if (modes.size() > 1) {
       throw rule.error(
           "a rule cannot have both '%s' and '%s'; write two rules instead"
               .formatted(modes.get(0), modes.get(1)));
     }
-    String mode = modes.isEmpty() ? RECOVERED : modes.getFirst();
+    String mode = modes.isEmpty() ? RECOVERED_KEY : modes.getFirst();
     YamlNode.Text condition =
         rule.required(mode, "add the expected result under 'always', 'recovered' or 'eventually'");
-    checkOccurrences(condition, kinds);
-    Optional<YamlNode.Text> within = rule.text(WITHIN);
-    if (within.isPresent() && !mode.equals(EVENTUALLY)) {
+    checkOccurrences(condition, declaredOperations);
+    Optional<YamlNode.Text> within = rule.text(WITHIN_KEY);
+    if (within.isPresent() && !mode.equals(EVENTUALLY_KEY)) {
       throw within.get().error("'within' requires 'eventually'");
     }
     return new Rule(
         name,
-        condition(condition),
-        mode.equals(ALWAYS),
-        mode.equals(EVENTUALLY)
-            ? within.map(SystemFileRules::parseWithin).orElse(DEFAULT_WITHIN)
+        parseCondition(condition),
+        mode.equals(ALWAYS_KEY),
+        mode.equals(EVENTUALLY_KEY)
+            ? within.map(SystemFileRules::parseEventuallyTimeout).orElse(DEFAULT_EVENTUALLY_TIMEOUT)
             : Duration.ZERO,
-        rule.text(ROLE).map(YamlNode.Text::value).orElse(""));
+        rule.text(ROLE_KEY).map(YamlNode.Text::value).orElse(""));
   }
 
-  private static Duration parseWithin(YamlNode.Text text) {
+  private static Duration parseEventuallyTimeout(YamlNode.Text text) {
     Duration within;
     try {
       within = HumanDuration.parse(text.value());
     } catch (PlanException e) {
       throw text.error(String.valueOf(e.getMessage()));
     }
-    if (within.compareTo(MAX_WITHIN) > 0) {
-      throw text.error("'within' must be at most " + HumanDuration.format(MAX_WITHIN));
+    if (within.compareTo(MAX_EVENTUALLY_TIMEOUT) > 0) {
+      throw text.error("'within' must be at most " + HumanDuration.format(MAX_EVENTUALLY_TIMEOUT));
     }
     return within;
   }
 
   /** Requires that a condition on a list names a unique argument of a declared operation. */
-  private static void checkOccurrences(YamlNode.Text text, List<ChangeType> kinds) {
+  private static void checkOccurrences(YamlNode.Text text, List<ChangeType> declaredOperations) {
     Occurrences condition = Occurrences.parse(text.value()).orElse(null);
     if (condition == null) {
-      if (!kinds.isEmpty()
+      if (!declaredOperations.isEmpty()
           && LOOKS_LIKE_OCCURRENCES.matcher(text.value()).matches()
           && text.value().strip().contains(" ")) {
         throw text.error(
@@ -299,7 +310,7 @@ public record SystemFileRules(
       return;
     }
     List<String> unique = new ArrayList<>();
-    for (ChangeType kind : kinds) {
+    for (ChangeType kind : declaredOperations) {
       kind.arguments()
           .forEach((name, argument) -> {
             if (argument.equals(Argument.UNIQUE)) {
@@ -322,27 +333,29 @@ public record SystemFileRules(
 
   private static void addCommand(
       Map<String, Command> commands,
-      Map.Entry<String, YamlNode.Entry> declared,
+      Map.Entry<String, YamlNode.Entry> declaration,
       YamlNode.Mapping definition,
-      String key,
-      List<String> arguments) {
-    String name = declared.getKey();
-    List<YamlNode.Text> texts = definition.list(key);
+      String commandTextKey,
+      List<String> argumentNames) {
+    String name = declaration.getKey();
+    List<YamlNode.Text> texts = definition.list(commandTextKey);
     if (texts.isEmpty()) {
-      throw definition.error("'" + key + "' is missing: add the SQL statement or HTTP request");
+      throw definition.error(
+          "'" + commandTextKey + "' is missing: add the SQL statement or HTTP request");
     }
     if (name.equals(RulesChecker.EXPECT)
         || STANDARD_OPERATIONS.contains(name)
         || commands.containsKey(name)) {
       throw new UserError(
-          declared.getValue().location(),
+          declaration.getValue().location(),
           "the name '" + name + "' is reserved or already in use; choose another");
     }
     commands.put(
-        name, new Command(texts, arguments, definition.text("value").map(YamlNode.Text::value)));
+        name,
+        new Command(texts, argumentNames, definition.text("value").map(YamlNode.Text::value)));
   }
 
-  private static Condition condition(YamlNode.Text text) {
+  private static Condition parseCondition(YamlNode.Text text) {
     if (MISTYPED_OPERATOR.matcher(text.value()).lookingAt()) {
       throw text.error("'" + text.value() + "' has an invalid operator; use one of = != < <= > >=");
     }
@@ -357,7 +370,7 @@ public record SystemFileRules(
    * Parses an argument: a range such as {@code 1..5}, a list to choose from at random, the unquoted
    * word {@code unique}, or a constant.
    */
-  private static Argument argument(YamlNode.Entry entry) {
+  private static Argument parseArgument(YamlNode.Entry entry) {
     YamlNode declared = entry.value();
     if (declared instanceof YamlNode.Items(String location, List<YamlNode> items)) {
       List<String> choices = new ArrayList<>();

@@ -73,25 +73,31 @@ public final class EtcdMembership implements Membership {
           .build();
 
   private final Caller caller;
-  private final Map<String, List<String>> urls;
+  private final Map<String, List<String>> peerUrlsByNode;
+
+  /** Whether no other caller changes the membership, so that cached member IDs stay valid. */
   private final boolean isSoleOperator;
+
   private final boolean addsLearners;
-  private final Map<String, Long> ids = new HashMap<>();
-  private final Set<Long> removed = new HashSet<>();
+  private final Map<String, Long> memberIdsByNode = new HashMap<>();
+  private final Set<Long> removedMemberIds = new HashSet<>();
 
   /**
    * Creates an instance for a caller that is the only one to change the membership.
    *
-   * @param urls each node's peer URLs
+   * @param peerUrlsByNode each node's peer URLs
    */
-  public EtcdMembership(Caller caller, Map<String, List<String>> urls) {
-    this(caller, urls, true, true);
+  public EtcdMembership(Caller caller, Map<String, List<String>> peerUrlsByNode) {
+    this(caller, peerUrlsByNode, true, true);
   }
 
   private EtcdMembership(
-      Caller caller, Map<String, List<String>> urls, boolean isSoleOperator, boolean addsLearners) {
+      Caller caller,
+      Map<String, List<String>> peerUrlsByNode,
+      boolean isSoleOperator,
+      boolean addsLearners) {
     this.caller = caller;
-    this.urls = new LinkedHashMap<>(urls);
+    this.peerUrlsByNode = new LinkedHashMap<>(peerUrlsByNode);
     this.isSoleOperator = isSoleOperator;
     this.addsLearners = addsLearners;
   }
@@ -104,8 +110,8 @@ public final class EtcdMembership implements Membership {
    *     become voters as soon as they have caught up
    */
   public static EtcdMembership forConcurrentOperator(
-      Caller caller, Map<String, List<String>> urls, boolean addsLearners) {
-    return new EtcdMembership(caller, urls, false, addsLearners);
+      Caller caller, Map<String, List<String>> peerUrlsByNode, boolean addsLearners) {
+    return new EtcdMembership(caller, peerUrlsByNode, false, addsLearners);
   }
 
   /**
@@ -139,17 +145,18 @@ public final class EtcdMembership implements Membership {
             transport.close();
           }
         };
-    return new EtcdMembership(caller, urls(nodes, scheme));
+    return new EtcdMembership(caller, peerUrlsByNode(nodes, scheme));
   }
 
   /**
    * Collects all peer URLs of each node. With link proxies, each node may reach a peer at a
    * different address.
    */
-  private static Map<String, List<String>> urls(Map<String, NodeAddresses> nodes, String scheme) {
-    Map<String, List<String>> urls = new LinkedHashMap<>();
+  private static Map<String, List<String>> peerUrlsByNode(
+      Map<String, NodeAddresses> nodes, String scheme) {
+    Map<String, List<String>> peerUrlsByNode = new LinkedHashMap<>();
     for (String node : nodes.keySet()) {
-      urls.put(
+      peerUrlsByNode.put(
           node,
           nodes.values().stream()
               .flatMap(dialer -> Stream.ofNullable(dialer.peers().get(node)))
@@ -157,12 +164,12 @@ public final class EtcdMembership implements Membership {
               .distinct()
               .toList());
     }
-    return urls;
+    return peerUrlsByNode;
   }
 
   @Override
   public CompletionStage<Map<String, Boolean>> members(String viaNode) {
-    return list(viaNode)
+    return listMembersAndCacheIds(viaNode)
         .thenApply(members -> {
           Map<String, Boolean> names = new LinkedHashMap<>();
           for (Member member : members) {
@@ -176,36 +183,37 @@ public final class EtcdMembership implements Membership {
    * Identifies a member's node by its peer URLs, because a member has no name until it has started.
    */
   private Optional<String> nodeOf(Member member) {
-    return urls.entrySet().stream()
+    return peerUrlsByNode.entrySet().stream()
         .filter(node -> node.getValue().stream().anyMatch(member.getPeerURLsList()::contains))
         .map(Map.Entry::getKey)
         .findFirst();
   }
 
-  private CompletionStage<List<Member>> list(String viaNode) {
+  private CompletionStage<List<Member>> listMembersAndCacheIds(String viaNode) {
     return caller
         .call(
             viaNode,
             ClusterGrpc.getMemberListMethod(),
             isSoleOperator ? MemberListRequest.getDefaultInstance() : LINEARIZABLE_LIST_REQUEST)
-        .thenApply(response -> withoutRemoved(response.getMembersList()));
+        .thenApply(response -> dropRemovedAndCacheIds(response.getMembersList()));
   }
 
-  private synchronized List<Member> withoutRemoved(List<Member> members) {
+  private synchronized List<Member> dropRemovedAndCacheIds(List<Member> members) {
     List<Member> remaining = new ArrayList<>(members);
-    remaining.removeIf(member -> removed.contains(member.getID()));
+    remaining.removeIf(member -> removedMemberIds.contains(member.getID()));
     if (!isSoleOperator) {
-      ids.clear(); // Another caller has removed any member that is no longer listed.
+      memberIdsByNode.clear(); // Another caller has removed any member that is no longer listed.
     }
-    remaining.forEach(member -> nodeOf(member).ifPresent(node -> ids.put(node, member.getID())));
+    remaining.forEach(
+        member -> nodeOf(member).ifPresent(node -> memberIdsByNode.put(node, member.getID())));
     return remaining;
   }
 
-  private CompletionStage<Optional<Long>> lookUp(String viaNode, String node) {
+  private CompletionStage<Optional<Long>> cachedOrListedId(String viaNode, String node) {
     Optional<Long> known = cachedId(node);
     return known.isPresent()
         ? CompletableFuture.completedFuture(known)
-        : list(viaNode).thenApply(unused -> cachedId(node));
+        : listMembersAndCacheIds(viaNode).thenApply(unused -> cachedId(node));
   }
 
   /**
@@ -214,11 +222,14 @@ public final class EtcdMembership implements Membership {
    */
   private CompletionStage<Long> idOf(String viaNode, String node) {
     CompletionStage<Optional<Long>> id =
-        isSoleOperator ? lookUp(viaNode, node) : list(viaNode).thenApply(unused -> cachedId(node));
-    return id.thenCompose(found -> orFail(found, viaNode, node));
+        isSoleOperator
+            ? cachedOrListedId(viaNode, node)
+            : listMembersAndCacheIds(viaNode).thenApply(unused -> cachedId(node));
+    return id.thenCompose(found -> requireListedId(found, viaNode, node));
   }
 
-  private static CompletionStage<Long> orFail(Optional<Long> id, String viaNode, String node) {
+  private static CompletionStage<Long> requireListedId(
+      Optional<Long> id, String viaNode, String node) {
     return id.<CompletionStage<Long>>map(CompletableFuture::completedFuture)
         .orElseGet(() ->
             CompletableFuture.failedFuture(
@@ -226,16 +237,17 @@ public final class EtcdMembership implements Membership {
   }
 
   private synchronized Optional<Long> cachedId(String node) {
-    return Optional.ofNullable(ids.get(node));
+    return Optional.ofNullable(memberIdsByNode.get(node));
   }
 
   @Override
   public CompletionStage<Void> remove(String viaNode, String node) {
-    return lookUp(viaNode, node)
+    return cachedOrListedId(viaNode, node)
         .thenCompose(id ->
             id.isEmpty() && !isSoleOperator
                 ? CompletableFuture.completedFuture(null) // Another caller has removed it.
-                : orFail(id, viaNode, node).thenCompose(known -> remove(viaNode, node, known)));
+                : requireListedId(id, viaNode, node)
+                    .thenCompose(known -> remove(viaNode, node, known)));
   }
 
   private CompletionStage<Void> remove(String viaNode, String node, long id) {
@@ -245,12 +257,12 @@ public final class EtcdMembership implements Membership {
                 viaNode,
                 ClusterGrpc.getMemberRemoveMethod(),
                 MemberRemoveRequest.newBuilder().setID(id).build()))
-        .thenRun(() -> forget(node, id));
+        .thenRun(() -> recordRemoval(node, id));
   }
 
-  private synchronized void forget(String node, long id) {
-    removed.add(id);
-    ids.remove(node, id);
+  private synchronized void recordRemoval(String node, long id) {
+    removedMemberIds.add(id);
+    memberIdsByNode.remove(node, id);
   }
 
   /**
@@ -269,14 +281,14 @@ public final class EtcdMembership implements Membership {
                         viaNode,
                         ClusterGrpc.getMemberAddMethod(),
                         MemberAddRequest.newBuilder()
-                            .addAllPeerURLs(urls.getOrDefault(node, List.of()))
+                            .addAllPeerURLs(peerUrlsByNode.getOrDefault(node, List.of()))
                             .setIsLearner(addsLearners)
                             .build())
-                    .thenAccept(response -> remember(node, response.getMember().getID())));
+                    .thenAccept(response -> cacheId(node, response.getMember().getID())));
   }
 
-  private synchronized void remember(String node, long id) {
-    ids.put(node, id);
+  private synchronized void cacheId(String node, long id) {
+    memberIdsByNode.put(node, id);
   }
 
   @Override

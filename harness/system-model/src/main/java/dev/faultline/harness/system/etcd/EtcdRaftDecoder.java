@@ -71,45 +71,47 @@ final class EtcdRaftDecoder {
     this.body = ByteBuffer.wrap(body);
   }
 
-  /** Returns whether the bodies of requests for {@code target} can hold Raft messages. */
-  static boolean accepts(String target) {
-    return target.equals("/raft") || target.equals("/raft/snapshot") || isStream(target);
+  /** Returns whether the bodies of requests for {@code requestPath} can hold Raft messages. */
+  static boolean accepts(String requestPath) {
+    return requestPath.equals("/raft")
+        || requestPath.equals("/raft/snapshot")
+        || isStream(requestPath);
   }
 
-  /** Returns whether the response for {@code target} is an endless stream of Raft messages. */
-  static boolean isStream(String target) {
-    return target.startsWith("/raft/stream/");
+  /** Returns whether the response for {@code requestPath} is an endless stream of Raft messages. */
+  static boolean isStream(String requestPath) {
+    return requestPath.startsWith("/raft/stream/");
   }
 
   /** Returns the complete messages in a body, with offsets in that body. */
-  static List<Decoded> decode(String target, byte[] body) {
+  static List<Decoded> decode(String requestPath, byte[] body) {
     EtcdRaftDecoder decoder = new EtcdRaftDecoder(body);
     try {
-      decoder.decode(target);
+      decoder.decode(requestPath);
     } catch (BufferUnderflowException | InvalidProtocolBufferException unused) {
       // The rest is incomplete, or belongs to another system that uses the same path.
     }
     return decoder.messages;
   }
 
-  private void decode(String target) throws InvalidProtocolBufferException {
-    if (target.equals("/raft")) {
-      addMessage(read(body.remaining()));
-    } else if (target.equals("/raft/snapshot")) {
-      addMessage(read(body.getLong())); // The database follows.
+  private void decode(String requestPath) throws InvalidProtocolBufferException {
+    if (requestPath.equals("/raft")) {
+      decodeRaftMessage(readProtobufMessage(body.remaining()));
+    } else if (requestPath.equals("/raft/snapshot")) {
+      decodeRaftMessage(readProtobufMessage(body.getLong())); // The database follows.
     } else {
-      boolean hasFrameTypes = target.startsWith("/raft/stream/msgapp");
+      boolean hasFrameTypes = requestPath.startsWith("/raft/stream/msgapp");
       for (; body.hasRemaining(); start = body.position()) {
         switch (hasFrameTypes ? body.get() : -1) {
           case LINK_HEARTBEAT -> {}
           case ENTRIES_ONLY -> addEntriesOnly();
-          default -> addMessage(read(body.getLong()));
+          default -> decodeRaftMessage(readProtobufMessage(body.getLong()));
         }
       }
     }
   }
 
-  private UnknownFieldSet read(long length) throws InvalidProtocolBufferException {
+  private UnknownFieldSet readProtobufMessage(long length) throws InvalidProtocolBufferException {
     if (length < 0 || length > body.remaining()) {
       throw new BufferUnderflowException();
     }
@@ -120,29 +122,29 @@ final class EtcdRaftDecoder {
   private void addEntriesOnly() throws InvalidProtocolBufferException {
     List<UnknownFieldSet> entries = new ArrayList<>();
     for (long left = body.getLong(); left > 0; left--) {
-      entries.add(read(body.getLong()));
+      entries.add(readProtobufMessage(body.getLong()));
     }
-    add("MsgApp", "commit=" + body.getLong() + " " + describeEntries(entries));
+    addDecodedFrame("MsgApp", "commit=" + body.getLong() + " " + describeEntries(entries));
   }
 
-  private void addMessage(UnknownFieldSet message) throws InvalidProtocolBufferException {
-    long type = number(message, 1);
-    if (number(message, 2) == 0 || type < 0 || type >= TYPES.size()) {
+  private void decodeRaftMessage(UnknownFieldSet message) throws InvalidProtocolBufferException {
+    long type = varintField(message, 1);
+    if (varintField(message, 2) == 0 || type < 0 || type >= TYPES.size()) {
       return; // A message without a receiver only keeps the connection alive.
     }
     StringJoiner text = new StringJoiner(" ");
-    addNonZero(text, "term", number(message, 4));
-    addNonZero(text, "logTerm", number(message, 5));
-    addNonZero(text, "index", number(message, 6));
-    addNonZero(text, "commit", number(message, 8));
-    addNonZero(text, "reject", number(message, 10));
-    addNonZero(text, "rejectHint", number(message, 11));
-    UnknownFieldSet snapshot = nested(nested(message, 9), 2);
-    addNonZero(text, "snapshotIndex", number(snapshot, 2));
-    addNonZero(text, "snapshotTerm", number(snapshot, 3));
+    addNonZero(text, "term", varintField(message, 4));
+    addNonZero(text, "logTerm", varintField(message, 5));
+    addNonZero(text, "index", varintField(message, 6));
+    addNonZero(text, "commit", varintField(message, 8));
+    addNonZero(text, "reject", varintField(message, 10));
+    addNonZero(text, "rejectHint", varintField(message, 11));
+    UnknownFieldSet snapshot = messageField(messageField(message, 9), 2);
+    addNonZero(text, "snapshotIndex", varintField(snapshot, 2));
+    addNonZero(text, "snapshotTerm", varintField(snapshot, 3));
     String name = TYPES.get((int) type);
-    if (!bytes(message, 12).isEmpty()) {
-      text.add("context=" + ByteText.of(bytes(message, 12).toByteArray()));
+    if (!bytesField(message, 12).isEmpty()) {
+      text.add("context=" + ByteText.of(bytesField(message, 12).toByteArray()));
     }
     if (!name.startsWith("MsgReadIndex")) { // Their entry holds only the ID of the request.
       List<UnknownFieldSet> entries = new ArrayList<>();
@@ -151,10 +153,10 @@ final class EtcdRaftDecoder {
       }
       text.add(describeEntries(entries));
     }
-    add(name, text.toString());
+    addDecodedFrame(name, text.toString());
   }
 
-  private void add(String type, String details) {
+  private void addDecodedFrame(String type, String details) {
     messages.add(new Decoded(body.position(), body.position() - start, type, details));
   }
 
@@ -167,7 +169,7 @@ final class EtcdRaftDecoder {
   private static String describeEntries(List<UnknownFieldSet> entries) {
     StringJoiner text = new StringJoiner("; ", "entries=[", "]").setEmptyValue("");
     for (UnknownFieldSet entry : entries.stream().limit(MAX_SHOWN_ENTRIES).toList()) {
-      long index = number(entry, 3);
+      long index = varintField(entry, 3);
       text.add((index == 0 ? "" : index + ": ") + describeCommand(entry));
     }
     if (entries.size() > MAX_SHOWN_ENTRIES) {
@@ -177,13 +179,13 @@ final class EtcdRaftDecoder {
   }
 
   private static String describeCommand(UnknownFieldSet entry) {
-    if (number(entry, 1) != 0) {
+    if (varintField(entry, 1) != 0) {
       return "configuration change";
     }
     try {
-      UnknownFieldSet request = nested(entry, 4);
+      UnknownFieldSet request = messageField(entry, 4);
       for (int i = 0; i < REQUESTS.size(); i++) {
-        byte[] fields = bytes(request, FIRST_REQUEST_FIELD + i).toByteArray();
+        byte[] fields = bytesField(request, FIRST_REQUEST_FIELD + i).toByteArray();
         if (fields.length > 0) {
           return REQUESTS.get(i) + " " + ApiMessageText.of(REQUESTS.get(i) + "Request", fields);
         }
@@ -191,21 +193,23 @@ final class EtcdRaftDecoder {
     } catch (InvalidProtocolBufferException unused) {
       // Other systems use etcd's transport with their own commands.
     }
-    return bytes(entry, 4).isEmpty() ? "empty" : ByteText.of(bytes(entry, 4).toByteArray());
+    return bytesField(entry, 4).isEmpty()
+        ? "empty"
+        : ByteText.of(bytesField(entry, 4).toByteArray());
   }
 
-  private static long number(UnknownFieldSet message, int field) {
-    List<Long> values = message.getField(field).getVarintList();
+  private static long varintField(UnknownFieldSet message, int fieldNumber) {
+    List<Long> values = message.getField(fieldNumber).getVarintList();
     return values.isEmpty() ? 0 : values.getLast();
   }
 
-  private static ByteString bytes(UnknownFieldSet message, int field) {
-    List<ByteString> values = message.getField(field).getLengthDelimitedList();
+  private static ByteString bytesField(UnknownFieldSet message, int fieldNumber) {
+    List<ByteString> values = message.getField(fieldNumber).getLengthDelimitedList();
     return values.isEmpty() ? ByteString.EMPTY : values.getLast();
   }
 
-  private static UnknownFieldSet nested(UnknownFieldSet message, int field)
+  private static UnknownFieldSet messageField(UnknownFieldSet message, int fieldNumber)
       throws InvalidProtocolBufferException {
-    return UnknownFieldSet.parseFrom(bytes(message, field));
+    return UnknownFieldSet.parseFrom(bytesField(message, fieldNumber));
   }
 }

@@ -26,7 +26,7 @@ public final class EtcdStatusProbe implements SystemUnderTest.StatusProbe {
   private static final Pattern VERSIONS_WITHOUT_APPLIED_INDEX = Pattern.compile("3\\.[0-3]\\..*");
 
   private final UnaryOperator<String> versionFormatter;
-  private final Map<Long, String> names = new ConcurrentHashMap<>();
+  private final Map<Long, String> nodeNamesByMemberId = new ConcurrentHashMap<>();
   private final EtcdAdminTransport transport;
 
   /**
@@ -52,8 +52,8 @@ public final class EtcdStatusProbe implements SystemUnderTest.StatusProbe {
   public CompletionStage<NodeStatus> status(String node, Duration timeout) {
     return requestStatus(node, timeout)
         .thenCompose(status -> {
-          names.put(status.getHeader().getMemberId(), node);
-          return isKnown(status.getLeader())
+          nodeNamesByMemberId.put(status.getHeader().getMemberId(), node);
+          return isZeroOrHasCachedName(status.getLeader())
               ? CompletableFuture.completedFuture(status)
               : fetchMemberNames(node, timeout).handle((unused, unused2) -> status);
         })
@@ -75,8 +75,8 @@ public final class EtcdStatusProbe implements SystemUnderTest.StatusProbe {
         node, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), timeout);
   }
 
-  private boolean isKnown(long member) {
-    return member == 0 || names.containsKey(member);
+  private boolean isZeroOrHasCachedName(long memberId) {
+    return memberId == 0 || nodeNamesByMemberId.containsKey(memberId);
   }
 
   /**
@@ -94,7 +94,7 @@ public final class EtcdStatusProbe implements SystemUnderTest.StatusProbe {
           members.getMembersList().stream()
               .filter(member ->
                   !member.getName().isEmpty()) // Skip new members that have not started yet.
-              .forEach(member -> names.put(member.getID(), member.getName()));
+              .forEach(member -> nodeNamesByMemberId.put(member.getID(), member.getName()));
           return members;
         });
   }
@@ -102,7 +102,7 @@ public final class EtcdStatusProbe implements SystemUnderTest.StatusProbe {
   private NodeStatus toStatus(String node, StatusResponse status) {
     return new NodeStatus(
         node,
-        names.get(status.getLeader()),
+        nodeNamesByMemberId.get(status.getLeader()),
         status.getRaftTerm(),
         status.getRaftIndex(),
         VERSIONS_WITHOUT_APPLIED_INDEX.matcher(status.getVersion()).matches()

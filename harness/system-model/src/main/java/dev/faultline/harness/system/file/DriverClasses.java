@@ -59,11 +59,11 @@ final class DriverClasses {
    * one.
    */
   static SystemDriver driver(
-      String name, String location, ClassLoader loader, Map<String, String> options) {
+      String name, String errorLocation, ClassLoader loader, Map<String, String> options) {
     return Plugins.instance(
         SystemDriver.class,
         name,
-        location,
+        errorLocation,
         loader,
         found -> {
           try {
@@ -96,17 +96,17 @@ final class DriverClasses {
     }
     try {
       Files.createDirectories(cache);
-      Path work = Files.createTempDirectory(cache, ".fetching-");
+      Path workDirectory = Files.createTempDirectory(cache, ".fetching-");
       try {
-        runMavenCopy(names, work, libraries.getFirst().location());
-        return Files.move(work.resolve("jars"), target, StandardCopyOption.ATOMIC_MOVE);
+        downloadWithMaven(names, workDirectory, libraries.getFirst().location());
+        return Files.move(workDirectory.resolve("jars"), target, StandardCopyOption.ATOMIC_MOVE);
       } catch (IOException e) {
         if (Files.isDirectory(target)) {
           return target; // Another run fetched them at the same time.
         }
         throw e;
       } finally {
-        FileTree.deleteOnExit(work);
+        FileTree.deleteOnExit(workDirectory);
       }
     } catch (IOException e) {
       throw new UserError(
@@ -122,10 +122,10 @@ final class DriverClasses {
         : libraries.substring(0, 180) + "-" + Integer.toHexString(libraries.hashCode());
   }
 
-  private static void runMavenCopy(List<String> names, Path work, String location)
-      throws IOException {
+  private static void downloadWithMaven(
+      List<String> coordinates, Path workDirectory, String errorLocation) throws IOException {
     String dependencies =
-        names.stream()
+        coordinates.stream()
             .map(name -> name.split(":"))
             .map(parts ->
                 "<dependency><groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version></dependency>"
@@ -133,12 +133,12 @@ final class DriverClasses {
             .collect(Collectors.joining());
     Path pom =
         Files.writeString(
-            work.resolve("pom.xml"),
+            workDirectory.resolve("pom.xml"),
             "<project><modelVersion>4.0.0</modelVersion><groupId>any</groupId>"
                 + "<artifactId>any</artifactId><version>1</version><dependencies>"
                 + dependencies
                 + "</dependencies></project>");
-    Path log = work.resolve("maven.log");
+    Path log = workDirectory.resolve("maven.log");
     Path wrapper = Path.of(System.getProperty("faultline.home", "."), "mvnw").toAbsolutePath();
     List<String> command =
         List.of(
@@ -148,21 +148,22 @@ final class DriverClasses {
             pom.toString(),
             COPY_DEPENDENCIES_GOAL,
             "-DincludeScope=runtime",
-            "-DoutputDirectory=" + work.resolve("jars"));
+            "-DoutputDirectory=" + workDirectory.resolve("jars"));
     String javaHome = System.getenv().getOrDefault("JAVA_HOME", System.getProperty("java.home"));
     ExternalCommand maven =
         new ExternalCommand(command, FETCH_TIMEOUT)
-            .directory(work)
+            .directory(workDirectory)
             .environment(ImmutableMap.of("JAVA_HOME", javaHome))
             .logTo(log)
             .cancellable();
-    if (!succeeds(maven)) {
+    if (!runsSuccessfully(maven)) {
       throw new UserError(
-          location, "Maven cannot fetch " + String.join(", ", names) + ": " + mavenError(log));
+          errorLocation,
+          "Maven cannot fetch " + String.join(", ", coordinates) + ": " + mavenError(log));
     }
   }
 
-  private static boolean succeeds(ExternalCommand maven) {
+  private static boolean runsSuccessfully(ExternalCommand maven) {
     try {
       return maven.run().exitCode() == 0;
     } catch (ExternalCommand.TimedOutException | InterruptedIOException unused) {
@@ -239,7 +240,7 @@ final class DriverClasses {
    * @param loader provides the classes to compile against
    * @return the name of the class, its directory, and a class loader for it
    */
-  static Compiled compile(Path source, String location, ClassLoader loader) {
+  static Compiled compile(Path source, String errorLocation, ClassLoader loader) {
     try {
       String classPath = classPath(loader);
       CompiledSource compiled =
@@ -253,9 +254,9 @@ final class DriverClasses {
       return new Compiled(
           compiled.mainClass(), compiled.directory(), loader("driver", urls, loader));
     } catch (CompiledSource.DoesNotCompileException e) {
-      throw new UserError(location, "the driver does not compile:\n" + e.getMessage());
+      throw new UserError(errorLocation, "the driver does not compile:\n" + e.getMessage());
     } catch (IOException e) {
-      throw new UserError(location, "the driver " + source + " cannot be read: " + e);
+      throw new UserError(errorLocation, "the driver " + source + " cannot be read: " + e);
     }
   }
 

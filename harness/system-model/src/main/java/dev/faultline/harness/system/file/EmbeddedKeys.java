@@ -61,7 +61,8 @@ public record EmbeddedKeys(Path file, String name, List<String> roles, ClassLoad
     return read(keys.mapping("a role", SUPPORTING_KEYS), false).clientRole();
   }
 
-  private SystemDescription read(YamlNode.Mapping keys, boolean hasClients) throws IOException {
+  private SystemDescription read(YamlNode.Mapping keys, boolean receivesWorkload)
+      throws IOException {
     Map<String, YamlNode.Entry> all = new LinkedHashMap<>(keys.entries());
     all.put("name", SystemFile.entry(keys, name));
     all.put("image", SystemFile.entry(keys, name));
@@ -76,7 +77,7 @@ public record EmbeddedKeys(Path file, String name, List<String> roles, ClassLoad
             List.of(),
             loader,
             new RoleNames(roles, Map.of()))
-        .read(hasClients)
+        .read(receivesWorkload)
         .describe();
   }
 }

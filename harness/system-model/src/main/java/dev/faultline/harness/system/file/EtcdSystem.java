@@ -56,10 +56,10 @@ public final class EtcdSystem extends EtcdServer implements VersionedSystem, Ins
   private final @Nullable String version;
 
   /** Loaded lazily, because most commands instantiate this system only to get its name. */
-  private static final Supplier<SystemDescription> FILE =
+  private static final Supplier<SystemDescription> SYSTEM_FILE_DESCRIPTION =
       Suppliers.memoize(() -> SystemFile.fromResource("etcd.yaml"));
 
-  private final Supplier<SystemDescription> delegate = Suppliers.memoize(this::read);
+  private final Supplier<SystemDescription> delegate = Suppliers.memoize(this::loadDescription);
 
   /** Creates the system, without TLS or a version requirement. */
   public EtcdSystem() {
@@ -72,8 +72,8 @@ public final class EtcdSystem extends EtcdServer implements VersionedSystem, Ins
     this.version = version;
   }
 
-  private SystemDescription read() {
-    SystemDescription plain = FILE.get();
+  private SystemDescription loadDescription() {
+    SystemDescription plain = SYSTEM_FILE_DESCRIPTION.get();
     SSLContext context = tls();
     return context == null ? plain : plain.withTls(context).orElseThrow();
   }
@@ -104,7 +104,7 @@ public final class EtcdSystem extends EtcdServer implements VersionedSystem, Ins
   @Override
   public Optional<String> refusal(SystemOptions options) {
     // In a comparison, the same name is passed as both the program and the image.
-    boolean usesImage = options.image().stream().anyMatch(name -> !isProgram(name));
+    boolean usesImage = options.image().stream().anyMatch(name -> !isExecutablePath(name));
     if (version == null || usesImage) {
       return super.refusal(options);
     }
@@ -121,7 +121,7 @@ public final class EtcdSystem extends EtcdServer implements VersionedSystem, Ins
     }
   }
 
-  private static boolean isProgram(String name) {
+  private static boolean isExecutablePath(String name) {
     return Files.isExecutable(Path.of(name));
   }
 

@@ -45,7 +45,7 @@ public final class FaultCommandValidator {
    *     this machine, where the same path may hold real data, so they must not use it.
    */
   static void validateMembers(
-      MemberCommands.Templates commands, String data, boolean inContainers) {
+      MemberCommands.Templates commands, String dataDirectory, boolean inContainers) {
     for (List<Template> command :
         List.of(commands.list(), commands.remove(), commands.add(), commands.promote())) {
       if (inContainers && command.stream().anyMatch(word -> word.uses("data"))) {
@@ -53,13 +53,15 @@ public final class FaultCommandValidator {
             "faults",
             "a 'members' command uses {data}, which is a path inside the container, but the command runs on this machine; remove {data}, or use --cluster process");
       }
-      List<String> unused = MemberCommands.arguments(command, "127.0.0.1:1", placeholderNode(data));
+      List<String> unused =
+          MemberCommands.arguments(command, "127.0.0.1:1", placeholderNode(dataDirectory));
     }
   }
 
-  private static NodeAddresses placeholderNode(String data) {
+  private static NodeAddresses placeholderNode(String dataDirectory) {
     InetSocketAddress any = Loopback.at(1);
-    return new NodeAddresses("n1", any, any, any, any, Map.of("n1", any), Optional.empty(), data)
-        .withTls(TlsFiles.in(data));
+    return new NodeAddresses(
+            "n1", any, any, any, any, Map.of("n1", any), Optional.empty(), dataDirectory)
+        .withTls(TlsFiles.in(dataDirectory));
   }
 }

@@ -58,7 +58,7 @@ record FileDefinedFault(
   /** Matches a command that reaches another host. */
   private static final Pattern REMOTE = Pattern.compile("\\{host}|(^|[\\s/(])(ssh|scp)\\s");
 
-  private static final int MAX_TRIES = 40;
+  private static final int MAX_CONNECT_ATTEMPTS = 40;
   private static final long RETRY_DELAY_MILLIS = 200;
 
   /** Parses the {@code faults} section of {@code system}. */
@@ -157,7 +157,7 @@ record FileDefinedFault(
         action.perform(node);
         return;
       } catch (ConnectException e) {
-        if (tries == MAX_TRIES) {
+        if (tries == MAX_CONNECT_ATTEMPTS) {
           throw e;
         }
         Thread.sleep(RETRY_DELAY_MILLIS);
@@ -203,23 +203,25 @@ record FileDefinedFault(
   }
 
   @Override
-  public Optional<String> refusal(String cluster) {
-    return refusal(actions(), cluster);
+  public Optional<String> refusal(String clusterKind) {
+    return refusal(actions(), clusterKind);
   }
 
   /** Returns why {@code actions} cannot run with this kind of cluster, or empty if they can. */
-  static Optional<String> refusal(List<FileFaultAction> actions, String cluster) {
+  static Optional<String> refusal(List<FileFaultAction> actions, String clusterKind) {
     List<String> handles =
         actions.stream().flatMap(action -> action.usedNodeIdVariables().stream()).toList();
-    return switch (cluster) {
-      case "process" -> unsupportedVariable(handles, "pid", cluster);
+    return switch (clusterKind) {
+      case "process" -> unsupportedVariable(handles, "pid", clusterKind);
       case "docker" ->
-          unsupportedVariable(handles, "container", cluster)
-              .or(() -> dataOutsideContainer(actions));
+          unsupportedVariable(handles, "container", clusterKind)
+              .or(() -> rejectDataPathOutsideContainer(actions));
       case "ssh" ->
-          unsupportedVariable(handles, "host", cluster).or(() -> dataOutsideHost(actions));
+          unsupportedVariable(handles, "host", clusterKind)
+              .or(() -> rejectDataPathOutsideHost(actions));
       case "existing" ->
-          unsupportedVariable(handles, "node", cluster).or(() -> unknownData(actions));
+          unsupportedVariable(handles, "node", clusterKind)
+              .or(() -> rejectUnknownDataDirectory(actions));
       default ->
           actions.stream().anyMatch(FileFaultAction.CommandAction.class::isInstance)
               ? Optional.of(
@@ -230,7 +232,7 @@ record FileDefinedFault(
     };
   }
 
-  private static Stream<FileFaultAction.CommandAction> commandsWithData(
+  private static Stream<FileFaultAction.CommandAction> commandsUsingDataDirectory(
       List<FileFaultAction> actions) {
     return actions.stream()
         .filter(FileFaultAction.CommandAction.class::isInstance)
@@ -242,8 +244,8 @@ record FileDefinedFault(
    * Rejects commands that use a container's data path outside the container. On this machine, a
    * path such as {@code /var/lib/etcd} may hold real data.
    */
-  private static Optional<String> dataOutsideContainer(List<FileFaultAction> actions) {
-    return commandsWithData(actions)
+  private static Optional<String> rejectDataPathOutsideContainer(List<FileFaultAction> actions) {
+    return commandsUsingDataDirectory(actions)
             .noneMatch(command -> command.usesDataLocally(part -> part.contains("{container}")))
         ? Optional.empty()
         : Optional.of(
@@ -254,8 +256,8 @@ record FileDefinedFault(
    * Rejects commands that use a host's data path on this machine, where they would succeed without
    * affecting the node.
    */
-  private static Optional<String> dataOutsideHost(List<FileFaultAction> actions) {
-    return commandsWithData(actions)
+  private static Optional<String> rejectDataPathOutsideHost(List<FileFaultAction> actions) {
+    return commandsUsingDataDirectory(actions)
             .noneMatch(command -> command.usesDataLocally(REMOTE.asPredicate()))
         ? Optional.empty()
         : Optional.of(
@@ -266,8 +268,8 @@ record FileDefinedFault(
    * Rejects commands that use the data directory of an existing cluster, which is unknown. The
    * variable would be empty, so <code>rm -rf {data}/*</code> would start at the root.
    */
-  private static Optional<String> unknownData(List<FileFaultAction> actions) {
-    return commandsWithData(actions)
+  private static Optional<String> rejectUnknownDataDirectory(List<FileFaultAction> actions) {
+    return commandsUsingDataDirectory(actions)
         .findAny()
         .map(unused ->
             "it uses {data}, which --cluster existing does not provide; write the path itself");
@@ -278,13 +280,13 @@ record FileDefinedFault(
    * one that this kind of cluster provides.
    */
   private static Optional<String> unsupportedVariable(
-      List<String> handles, String supported, String cluster) {
+      List<String> handles, String supported, String clusterKind) {
     return handles.stream()
         .filter(handle -> !handle.equals(supported))
         .findFirst()
         .map(handle ->
             "it uses {%s}, which --cluster %s does not provide; use {%s}"
-                .formatted(handle, cluster, supported));
+                .formatted(handle, clusterKind, supported));
   }
 
   /**

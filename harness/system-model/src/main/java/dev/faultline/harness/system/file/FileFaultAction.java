@@ -137,14 +137,14 @@ sealed interface FileFaultAction {
     }
 
     /** Returns the arguments of the process, which for a shell command begin with the shell. */
-    private List<String> arguments(FaultedNode node, Map<String, String> defaults) {
+    private List<String> arguments(FaultedNode node, Map<String, String> fallbackVariables) {
       List<ShellWord> command = new ArrayList<>();
       if (usesShell) {
         LocalCommand.SHELL.forEach(word -> command.add(ShellWord.literal(word)));
       }
       for (Template word : argumentTemplates) {
         command.add(
-            word.with(defaults)
+            word.with(fallbackVariables)
                 .with(node.handles())
                 .toShellWord(node.addresses(), SystemOptions.STANDARD));
       }
@@ -203,6 +203,7 @@ sealed interface FileFaultAction {
       return send(node, RESPONSE_TIMEOUT);
     }
 
+    /** Sends the request, and returns the body of the first successful response. */
     String send(FaultedNode node, Duration timeout) throws IOException, InterruptedException {
       if (!node.handles().keySet().containsAll(usedNodeIdVariables())) {
         throw new IOException(node.name() + " is not running");
@@ -233,7 +234,7 @@ sealed interface FileFaultAction {
           .orElse(failures.getFirst());
     }
 
-    private String sendTo(FaultedNode node, String url, String text, Duration timeout)
+    private String sendTo(FaultedNode node, String url, String requestBody, Duration timeout)
         throws IOException, InterruptedException {
       HttpClient.Builder builder =
           HttpClient.newBuilder()
@@ -243,8 +244,8 @@ sealed interface FileFaultAction {
       HttpRequest.Builder request =
           HttpRequest.newBuilder(URI.create(url))
               .timeout(timeout)
-              .method(method, HttpRequest.BodyPublishers.ofString(text));
-      if (text.startsWith("{") || text.startsWith("[")) {
+              .method(method, HttpRequest.BodyPublishers.ofString(requestBody));
+      if (requestBody.startsWith("{") || requestBody.startsWith("[")) {
         request.header("Content-Type", "application/json");
       }
       HttpClient client = builder.build();

@@ -40,9 +40,9 @@ public final class HttpMaintenance implements Maintenance {
         String method, URI uri, Map<String, String> headers, String body, Duration timeout);
   }
 
-  private static final Pattern POINTER = Pattern.compile("\\{(/[^{}\\s]*)}");
+  private static final Pattern JSON_POINTER_PLACEHOLDER = Pattern.compile("\\{(/[^{}\\s]*)}");
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
-  private static final int MAX_QUOTED_CHARS = 200;
+  private static final int MAX_EXCERPT_CHARS = 200;
   private static final JsonMapper JSON = new JsonMapper();
 
   private final String name;
@@ -110,15 +110,16 @@ public final class HttpMaintenance implements Maintenance {
     CompletionStage<String> response = CompletableFuture.completedFuture("");
     for (FileFaultAction.HttpAction request : requests) {
       response =
-          response.thenCompose(previous -> {
-            String url = expand(request.url(), node, previous);
-            String body = expand(request.body(), node, previous);
-            List<URI> uris = uris(url, node, servers);
-            CompletionStage<String> attempt = send(sender, request.method(), uris.getFirst(), body);
+          response.thenCompose(previousResponse -> {
+            String url = expand(request.url(), node, previousResponse);
+            String body = expand(request.body(), node, previousResponse);
+            List<URI> uris = candidateUris(url, node, servers);
+            CompletionStage<String> attempt =
+                sendAndReadBody(sender, request.method(), uris.getFirst(), body);
             for (URI other : uris.subList(1, uris.size())) {
               attempt =
                   attempt.exceptionallyCompose(
-                      unused -> send(sender, request.method(), other, body));
+                      unused -> sendAndReadBody(sender, request.method(), other, body));
             }
             return attempt;
           });
@@ -126,14 +127,16 @@ public final class HttpMaintenance implements Maintenance {
     return response;
   }
 
-  private static List<URI> uris(String url, FaultedNode node, List<InetSocketAddress> servers) {
+  private static List<URI> candidateUris(
+      String url, FaultedNode node, List<InetSocketAddress> servers) {
     String scheme = node.tls().isPresent() ? "https://" : "http://";
     return url.startsWith("/")
         ? servers.stream().map(each -> URI.create(scheme + NodeAddresses.text(each) + url)).toList()
         : List.of(URI.create(url));
   }
 
-  private static CompletionStage<String> send(Sender sender, String method, URI uri, String body) {
+  private static CompletionStage<String> sendAndReadBody(
+      Sender sender, String method, URI uri, String body) {
     Map<String, String> headers =
         body.startsWith("{") || body.startsWith("[")
             ? Map.of("Content-Type", "application/json")
@@ -144,7 +147,7 @@ public final class HttpMaintenance implements Maintenance {
           if (failure != null) {
             throw Throwables.getCausalChain(failure).stream()
                     .anyMatch(ConnectException.class::isInstance)
-                ? rejected(uri.getAuthority() + " cannot be reached")
+                ? rejectionException(uri.getAuthority() + " cannot be reached")
                 : new CompletionException(failure);
           }
           int status = httpReply.statusCode();
@@ -153,19 +156,20 @@ public final class HttpMaintenance implements Maintenance {
           }
           String error =
               "%s %s returned HTTP %d %s"
-                  .formatted(method, uri.getPath(), status, quoted(httpReply.body()))
+                  .formatted(method, uri.getPath(), status, excerpt(httpReply.body()))
                   .strip();
           // These statuses report a timeout, after which the operation may still take effect.
           throw status == 503 || status == 504
               ? new CompletionException(new IOException(error))
-              : rejected(error);
+              : rejectionException(error);
         });
   }
 
-  private static String expand(Template template, FaultedNode node, String previous) {
-    return POINTER
+  private static String expand(Template template, FaultedNode node, String previousResponse) {
+    return JSON_POINTER_PLACEHOLDER
         .matcher(template.expand(node.addresses(), SystemOptions.STANDARD))
-        .replaceAll(pointer -> Matcher.quoteReplacement(valueAt(pointer.group(1), previous)));
+        .replaceAll(
+            pointer -> Matcher.quoteReplacement(valueAt(pointer.group(1), previousResponse)));
   }
 
   private static String valueAt(String pointer, String response) {
@@ -177,15 +181,16 @@ public final class HttpMaintenance implements Maintenance {
     } catch (JacksonException unused) {
       // A response that is not JSON lacks the value too.
     }
-    throw rejected("the previous response has no value at " + pointer + ": " + quoted(response));
+    throw rejectionException(
+        "the previous response has no value at " + pointer + ": " + excerpt(response));
   }
 
-  private static CompletionException rejected(String reason) {
+  private static CompletionException rejectionException(String reason) {
     return new CompletionException(new RejectedException(reason));
   }
 
-  private static String quoted(String body) {
+  private static String excerpt(String body) {
     String line = body.strip().replaceAll("\\s+", " ");
-    return line.length() > MAX_QUOTED_CHARS ? line.substring(0, MAX_QUOTED_CHARS) + "…" : line;
+    return line.length() > MAX_EXCERPT_CHARS ? line.substring(0, MAX_EXCERPT_CHARS) + "…" : line;
   }
 }

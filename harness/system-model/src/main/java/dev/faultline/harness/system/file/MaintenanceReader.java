@@ -38,7 +38,8 @@ final class MaintenanceReader {
   private static final String COMMAND = "command";
   private static final String SQL = "sql";
   private static final String ANY_NODE = "any-node";
-  private static final List<String> KEYS = List.of("description", REQUESTS, SQL, COMMAND, ANY_NODE);
+  private static final List<String> OPERATION_KEYS =
+      List.of("description", REQUESTS, SQL, COMMAND, ANY_NODE);
 
   /** An operation that runs a command, under the same restrictions as a custom fault. */
   record CommandMaintenance(FileDefinedFault fault) implements Maintenance {
@@ -113,39 +114,41 @@ final class MaintenanceReader {
     return operations;
   }
 
+  /** Returns an operation as a mapping, expanding the shorthand of a single request or command. */
   private static YamlNode.Mapping longForm(YamlNode.Entry entry) {
     if (entry.value() instanceof YamlNode.Text text) {
       boolean isRequest = FileFaultAction.HttpAction.SYNTAX.matcher(text.value().strip()).matches();
       return new YamlNode.Mapping(text.location(), Map.of(isRequest ? REQUESTS : COMMAND, entry));
     }
-    return entry.value().mapping("a maintenance operation", KEYS);
+    return entry.value().mapping("a maintenance operation", OPERATION_KEYS);
   }
 
   private static Maintenance read(
       String name,
-      YamlNode.Mapping keys,
+      YamlNode.Mapping definition,
       TemplateParser templates,
       Path baseDirectory,
       SystemDriver driver) {
     List<String> actions =
-        Stream.of(REQUESTS, SQL, COMMAND).filter(key -> !keys.list(key).isEmpty()).toList();
+        Stream.of(REQUESTS, SQL, COMMAND).filter(key -> !definition.list(key).isEmpty()).toList();
     if (actions.size() != 1) {
-      throw keys.error(
+      throw definition.error(
           "an operation needs either 'requests', such as 'POST /admin/backup', 'sql' or a 'command'");
     }
     String action = actions.getFirst();
-    List<String> texts = keys.list(action).stream().map(YamlNode.Text::value).toList();
+    List<String> texts = definition.list(action).stream().map(YamlNode.Text::value).toList();
     String description =
-        keys.text("description")
+        definition
+            .text("description")
             .map(YamlNode.Text::value)
             .orElse(String.join(action.equals(COMMAND) ? " " : "; ", texts));
-    Optional<YamlNode.Text> anyNode = keys.text(ANY_NODE);
+    Optional<YamlNode.Text> anyNode = definition.text(ANY_NODE);
     if (action.equals(REQUESTS)) {
       return new HttpMaintenance(
           name,
           description,
-          keys.list(REQUESTS).stream()
-              .map(request -> request(request, templates, baseDirectory))
+          definition.list(REQUESTS).stream()
+              .map(request -> parseHttpRequest(request, templates, baseDirectory))
               .toList(),
           anyNode.isPresent() && anyNode.get().choice(List.of(true, false), String::valueOf));
     }
@@ -154,17 +157,18 @@ final class MaintenanceReader {
     }
     if (action.equals(SQL)) {
       if (!(driver instanceof SqlDriver database)) {
-        throw keys.error("'sql' requires a system with 'jdbc'");
+        throw definition.error("'sql' requires a system with 'jdbc'");
       }
       return new SqlMaintenance(name, description, new SqlScript(database, texts));
     }
-    FileFaultAction command = FileFaultAction.read(keys, COMMAND, templates, baseDirectory, false);
+    FileFaultAction command =
+        FileFaultAction.read(definition, COMMAND, templates, baseDirectory, false);
     return new CommandMaintenance(
         new FileDefinedFault(
             name, description, Reach.NODE, command, null, null, "", false, null, false));
   }
 
-  private static FileFaultAction.HttpAction request(
+  private static FileFaultAction.HttpAction parseHttpRequest(
       YamlNode.Text text, TemplateParser templates, Path baseDirectory) {
     YamlNode.Mapping singleRequest =
         new YamlNode.Mapping(

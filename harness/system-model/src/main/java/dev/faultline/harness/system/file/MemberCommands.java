@@ -80,6 +80,7 @@ record MemberCommands(
     return BlockingProbe.ask(() -> list(viaNode));
   }
 
+  /** Runs the {@code list} command, and maps each member to whether it is a voter. */
   private Map<String, Boolean> list(String viaNode) throws IOException {
     String output = run(templates.list(), viaNode, viaNode);
     Map<String, Boolean> members = new LinkedHashMap<>();

@@ -23,7 +23,7 @@ record PortSettings(Map<String, Integer> numbers) {
   private static final List<String> CLIENT_PORT_VARIABLES =
       List.of("client", "client.port", "advertised-client", "advertised-client.port");
   private static final List<String> STANDARD_PORT_NAMES =
-      List.of("client", "peer", TemplateParser.METRICS);
+      List.of("client", "peer", TemplateParser.METRICS_PORT_NAME);
 
   /**
    * Parses the {@code ports} section. Custom port names are allowed, except apparent misspellings
@@ -42,13 +42,13 @@ record PortSettings(Map<String, Integer> numbers) {
             throw digits.error("'" + name + "' is not a valid port name; use lowercase letters");
           }
           if (!digits.value().isEmpty()) {
-            numbers.put(name, number(digits));
+            numbers.put(name, parsePortNumber(digits));
           }
         });
     return new PortSettings(numbers);
   }
 
-  private static int number(YamlNode.Text digits) {
+  private static int parsePortNumber(YamlNode.Text digits) {
     int number = digits.value().matches("\\d{1,5}") ? Integer.parseInt(digits.value()) : 0;
     if (number < 1 || number > MAX_PORT) {
       throw digits.error("'" + digits.value() + "' is not a port number between 1 and " + MAX_PORT);
@@ -65,11 +65,11 @@ record PortSettings(Map<String, Integer> numbers) {
   }
 
   int metrics() {
-    return numbers.getOrDefault(TemplateParser.METRICS, client());
+    return numbers.getOrDefault(TemplateParser.METRICS_PORT_NAME, client());
   }
 
   boolean hasMetrics() {
-    return numbers.containsKey(TemplateParser.METRICS);
+    return numbers.containsKey(TemplateParser.METRICS_PORT_NAME);
   }
 
   /**

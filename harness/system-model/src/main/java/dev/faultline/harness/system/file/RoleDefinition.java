@@ -63,7 +63,7 @@ record RoleDefinition(
         .anyMatch(list -> launcher.templates().anyMatch(template -> template.uses(list)));
   }
 
-  List<SetupStep> setup() {
+  List<SetupStep> setupSteps() {
     return fileDefinedParts()
         .flatMap(part -> part.setup().stream())
         .map(step -> step.bind(nodes(), driver()))

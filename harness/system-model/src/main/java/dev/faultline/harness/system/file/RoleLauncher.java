@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 record RoleLauncher(RoleDefinition role, boolean hasClients, Predicate<String> isOption)
     implements NodeLauncher {
 
-  private NodeLauncher program() {
+  private NodeLauncher programLauncher() {
     return role.system().clientRole().launcher();
   }
 
@@ -33,7 +33,9 @@ record RoleLauncher(RoleDefinition role, boolean hasClients, Predicate<String> i
     NodeAddresses addresses = node.among(role.nodes());
     Launch added = additions(addresses, options);
     try {
-      return program().process(addresses, ofRole(options, added.words())).with(added.environment());
+      return programLauncher()
+          .process(addresses, optionsForRole(options, added.words()))
+          .with(added.environment());
     } catch (EnvironmentException e) {
       throw new EnvironmentException(
           "%s: role '%s': %s".formatted(role.entry().location(), role.name(), e.what()),
@@ -46,12 +48,14 @@ record RoleLauncher(RoleDefinition role, boolean hasClients, Predicate<String> i
   public Launch container(NodeAddresses node, SystemOptions options) {
     NodeAddresses addresses = node.among(role.nodes());
     Launch added = additions(addresses, options);
-    return program().container(addresses, ofRole(options, added.words())).with(added.environment());
+    return programLauncher()
+        .container(addresses, optionsForRole(options, added.words()))
+        .with(added.environment());
   }
 
   /** Returns the arguments and environment that the role and the user add to the program's own. */
   private Launch additions(NodeAddresses node, SystemOptions options) {
-    SystemOptions applicable = ofRole(options);
+    SystemOptions applicable = optionsForRole(options);
     return role.additions()
         .map(added -> added.launcher().container(node, applicable))
         .orElseGet(() -> Launch.of(applicable.arguments()));
@@ -59,42 +63,42 @@ record RoleLauncher(RoleDefinition role, boolean hasClients, Predicate<String> i
 
   @Override
   public Map<String, String> files(NodeAddresses node, SystemOptions options) {
-    return program().files(node.among(role.nodes()), ofRole(options));
+    return programLauncher().files(node.among(role.nodes()), optionsForRole(options));
   }
 
   @Override
   public List<String> simulatedInit(NodeAddresses node, SystemOptions options) {
-    return program().simulatedInit(node.among(role.nodes()), ofRole(options));
+    return programLauncher().simulatedInit(node.among(role.nodes()), optionsForRole(options));
   }
 
   @Override
   public Optional<ContainerImage> image(String node, SystemOptions options) {
-    return program().image(node, ofRole(options));
+    return programLauncher().image(node, optionsForRole(options));
   }
 
   @Override
   public Optional<String> refusal(SystemOptions options) {
-    return program().refusal(ofRole(options));
+    return programLauncher().refusal(optionsForRole(options));
   }
 
   @Override
   public Optional<ProgramKind> simulatedAs() {
-    return program().simulatedAs();
+    return programLauncher().simulatedAs();
   }
 
   @Override
   public boolean isEnvironmentFailure(int exitCode) {
-    return program().isEnvironmentFailure(exitCode);
+    return programLauncher().isEnvironmentFailure(exitCode);
   }
 
   /** Returns the part of the user's {@code options} that applies to the role. */
-  private SystemOptions ofRole(SystemOptions options) {
-    return ofRole(
+  private SystemOptions optionsForRole(SystemOptions options) {
+    return optionsForRole(
         options,
         options.arguments().stream().filter(each -> hasClients && !isOption.test(each)).toList());
   }
 
-  private SystemOptions ofRole(SystemOptions options, List<String> arguments) {
+  private SystemOptions optionsForRole(SystemOptions options, List<String> replacementArguments) {
     Optional<String> imageOfRole = role.entry().keys().text("image").map(YamlNode.Text::value);
     return new SystemOptions(
         options.deviation().filter(unused -> hasClients),
@@ -102,7 +106,7 @@ record RoleLauncher(RoleDefinition role, boolean hasClients, Predicate<String> i
         options.electionTimeout(),
         options.program().filter(unused -> hasClients),
         options.image().filter(unused -> hasClients).or(() -> imageOfRole),
-        arguments,
+        replacementArguments,
         options.simulatedAs(),
         options.elsewhere());
   }

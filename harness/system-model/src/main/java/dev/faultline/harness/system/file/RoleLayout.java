@@ -28,7 +28,7 @@ public final class RoleLayout {
   static final String COUNT = "count";
   static final String AFTER = "after";
 
-  private static final int MAX_COUNT = 9;
+  private static final int MAX_NODES_PER_ROLE = 9;
   private static final int MAX_NODES = 30;
 
   /** The default count for a system that is written in Java, such as etcd. */
@@ -49,7 +49,7 @@ public final class RoleLayout {
       Optional<Path> file,
       YamlNode.Mapping included) {
 
-    List<String> after() {
+    List<String> startDependencies() {
       return keys.list(AFTER).stream().map(YamlNode.Text::value).toList();
     }
 
@@ -60,13 +60,14 @@ public final class RoleLayout {
   }
 
   private final Map<String, Entry> roles;
-  private final Entry clients;
+  private final Entry clientRole;
 
-  private RoleLayout(Map<String, Entry> roles, Entry clients) {
+  private RoleLayout(Map<String, Entry> roles, Entry clientRole) {
     this.roles = roles;
-    this.clients = clients;
+    this.clientRole = clientRole;
   }
 
+  /** Parses and validates the roles of a system file; empty if it has no {@code roles} key. */
   static Optional<RoleLayout> of(Path file, YamlNode.Mapping system) {
     if (system.value(ROLES).isEmpty()) {
       if (system.value(CLIENTS).isPresent()) {
@@ -80,11 +81,11 @@ public final class RoleLayout {
     }
     YamlNode.Mapping declared = system.childMapping(ROLES, List.of());
     Map<String, Entry> roles = new LinkedHashMap<>();
-    declared.entries().forEach((name, role) -> roles.put(name, entry(file, name, role)));
+    declared.entries().forEach((name, role) -> roles.put(name, parseRole(file, name, role)));
     if (roles.isEmpty()) {
       throw declared.error("'roles' is empty; define at least one role");
     }
-    RoleLayout layout = new RoleLayout(roles, clients(system, roles));
+    RoleLayout layout = new RoleLayout(roles, findClientRole(system, roles));
     if (layout.nodes().size() > MAX_NODES) {
       throw declared.error("the roles have more than " + MAX_NODES + " nodes in total");
     }
@@ -98,7 +99,7 @@ public final class RoleLayout {
     return Optional.of(layout);
   }
 
-  private static Entry entry(Path file, String name, YamlNode.Entry role) {
+  private static Entry parseRole(Path file, String name, YamlNode.Entry role) {
     if (!name.matches("[a-z]([a-z0-9-]{0,28}[a-z0-9])?")) {
       throw new UserError(
           role.location(),
@@ -113,7 +114,7 @@ public final class RoleLayout {
           "a role cannot be called '%s', because of the fault %s; rename the role"
               .formatted(name, fault.get()));
     }
-    List<String> known = new ArrayList<>(SystemFile.KEYS);
+    List<String> known = new ArrayList<>(SystemFile.TOP_LEVEL_KEYS);
     known.removeAll(
         List.of(
             ROLES,
@@ -126,27 +127,28 @@ public final class RoleLayout {
     known.addAll(List.of(SYSTEM, COUNT, AFTER));
     YamlNode.Mapping keys = role.value().mapping("the role '" + name + "'", known);
     Optional<YamlNode.Text> system = keys.text(SYSTEM);
-    Optional<Path> other = system.flatMap(text -> locate(file, text.value()));
+    Optional<Path> other = system.flatMap(text -> findIncludedSystemFile(file, text.value()));
     YamlNode.Mapping included =
         other.isPresent()
-            ? include(other.get(), system.orElseThrow())
+            ? readIncludedSystem(other.get(), system.orElseThrow())
             : new YamlNode.Mapping(keys.location(), Map.of());
     int count =
         keys.text(COUNT)
             .or(() -> included.childMapping("run", List.of()).text("nodes"))
-            .map(RoleLayout::count)
+            .map(RoleLayout::parseNodeCount)
             .orElse(system.isPresent() ? DEFAULT_REPLICAS : 1);
     List<String> nodes = IntStream.rangeClosed(1, count).mapToObj(index -> name + index).toList();
     return new Entry(name, role.location(), keys, nodes, other, included);
   }
 
-  private static Optional<Path> locate(Path file, String system) {
-    return SystemFile.isFilePath(system)
-        ? Optional.of(file.toAbsolutePath().resolveSibling(system).normalize())
-        : BuiltInSystems.file(system);
+  private static Optional<Path> findIncludedSystemFile(
+      Path includingFile, String systemNameOrPath) {
+    return SystemFile.isFilePath(systemNameOrPath)
+        ? Optional.of(includingFile.toAbsolutePath().resolveSibling(systemNameOrPath).normalize())
+        : BuiltInSystems.file(systemNameOrPath);
   }
 
-  private static YamlNode.Mapping include(Path file, YamlNode.Text reference) {
+  private static YamlNode.Mapping readIncludedSystem(Path file, YamlNode.Text reference) {
     YamlNode content;
     try {
       content = YamlNode.read(file);
@@ -161,18 +163,19 @@ public final class RoleLayout {
           "'%s' has roles or services of its own; a role's system must have only one program"
               .formatted(reference.value()));
     }
-    return content.mapping("a system", SystemFile.KEYS);
+    return content.mapping("a system", SystemFile.TOP_LEVEL_KEYS);
   }
 
-  private static int count(YamlNode.Text text) {
-    if (!text.value().matches("[1-" + MAX_COUNT + "]")) {
+  private static int parseNodeCount(YamlNode.Text text) {
+    if (!text.value().matches("[1-" + MAX_NODES_PER_ROLE + "]")) {
       throw text.error(
-          "'%s' is not a number of nodes between 1 and %d".formatted(text.value(), MAX_COUNT));
+          "'%s' is not a number of nodes between 1 and %d"
+              .formatted(text.value(), MAX_NODES_PER_ROLE));
     }
     return Integer.parseInt(text.value());
   }
 
-  private static Entry clients(YamlNode.Mapping system, Map<String, Entry> roles) {
+  private static Entry findClientRole(YamlNode.Mapping system, Map<String, Entry> roles) {
     if (system.value(CLIENTS).isEmpty() && roles.size() == 1) {
       return roles.values().iterator().next();
     }
@@ -200,32 +203,34 @@ public final class RoleLayout {
   /** Returns the roles, each after those that it depends on. */
   List<Entry> inStartOrder() {
     Map<String, Entry> ordered = new LinkedHashMap<>();
-    roles.values().forEach(role -> visit(role, List.of(role.name()), ordered));
+    roles.values().forEach(role -> addAfterDependencies(role, List.of(role.name()), ordered));
     return List.copyOf(ordered.values());
   }
 
-  private void visit(Entry role, List<String> path, Map<String, Entry> ordered) {
+  private void addAfterDependencies(
+      Entry role, List<String> dependencyChain, Map<String, Entry> ordered) {
     if (ordered.containsKey(role.name())) {
       return;
     }
     for (YamlNode.Text name : role.keys().list(AFTER)) {
-      List<String> extendedPath = new ArrayList<>(path);
+      List<String> extendedPath = new ArrayList<>(dependencyChain);
       extendedPath.add(name.value());
-      if (path.contains(name.value())) {
+      if (dependencyChain.contains(name.value())) {
         throw name.error(
             "'after' has a cycle: %s; remove one of these dependencies"
                 .formatted(
                     String.join(
                         " -> ",
-                        extendedPath.subList(path.indexOf(name.value()), extendedPath.size()))));
+                        extendedPath.subList(
+                            dependencyChain.indexOf(name.value()), extendedPath.size()))));
       }
-      visit(requireRole(name, roles), extendedPath, ordered);
+      addAfterDependencies(requireRole(name, roles), extendedPath, ordered);
     }
     ordered.put(role.name(), role);
   }
 
   Entry clientRole() {
-    return clients;
+    return clientRole;
   }
 
   /** Returns the names of all nodes, role by role. */
@@ -235,7 +240,7 @@ public final class RoleLayout {
 
   /** Returns the nodes of the role that the workload talks to. */
   public List<String> clientNodes() {
-    return clients.nodes();
+    return clientRole.nodes();
   }
 
   /** Returns the system files that the roles include. */
@@ -243,7 +248,7 @@ public final class RoleLayout {
     return roles.values().stream().flatMap(role -> role.file().stream()).toList();
   }
 
-  RoleNames names() {
+  RoleNames referableNames() {
     List<String> names = new ArrayList<>();
     Map<String, String> variables = new LinkedHashMap<>();
     for (Entry role : roles.values()) {
@@ -259,9 +264,9 @@ public final class RoleLayout {
 
   /** Returns whether it is known that no connection between local processes has a proxy. */
   boolean lacksProxies() {
-    YamlNode.Mapping keys = clients.isInline() ? clients.keys() : clients.included();
+    YamlNode.Mapping keys = clientRole.isInline() ? clientRole.keys() : clientRole.included();
     return roles.size() == 1
-        && (clients.isInline() || clients.file().isPresent())
+        && (clientRole.isInline() || clientRole.file().isPresent())
         && keys.text("peers").filter(peers -> !peers.value().equals("direct")).isEmpty();
   }
 
@@ -271,9 +276,9 @@ public final class RoleLayout {
    * the other roles.
    */
   YamlNode.Mapping withDefaultsOfClientRole(YamlNode.Mapping system) {
-    Map<String, YamlNode.Entry> keys = new LinkedHashMap<>(clients.keys().entries());
+    Map<String, YamlNode.Entry> keys = new LinkedHashMap<>(clientRole.keys().entries());
     if (!SystemFile.declaresApi(system)) {
-      keys.putAll(clients.included().entries());
+      keys.putAll(clientRole.included().entries());
     }
     Map<String, YamlNode.Entry> run =
         new LinkedHashMap<>(

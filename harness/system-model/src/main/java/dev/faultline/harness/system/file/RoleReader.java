@@ -81,7 +81,7 @@ record RoleReader(
           SetupStepDefinition.KEY,
           "description");
 
-  SystemDescription system() throws IOException {
+  SystemDescription readSystem() throws IOException {
     keys.entries()
         .forEach((key, entry) -> {
           if (NODE_KEYS.contains(key)) {
@@ -225,9 +225,9 @@ record RoleReader(
           }
         });
     Optional<ProgramDefinition> included =
-        role.file().isPresent() ? Optional.of(includedFile(role)) : Optional.empty();
+        role.file().isPresent() ? Optional.of(readIncludedFile(role)) : Optional.empty();
     SystemDescription system =
-        included.map(ProgramDefinition::describe).orElseGet(() -> registeredSystem(role));
+        included.map(ProgramDefinition::describe).orElseGet(() -> findRegisteredSystem(role));
     Map<String, YamlNode.Entry> roleEntries = new LinkedHashMap<>(role.keys().entries());
     roleEntries.keySet().removeAll(List.of(OPTIONS, "image"));
     roleEntries.put(PROGRAM, SystemFile.entry(role.keys(), role.name()));
@@ -240,7 +240,7 @@ record RoleReader(
         Optional.of(read(role.location(), withSharedKeys(role, roleEntries), false)));
   }
 
-  private ProgramDefinition includedFile(RoleLayout.Entry role) throws IOException {
+  private ProgramDefinition readIncludedFile(RoleLayout.Entry role) throws IOException {
     List<String> settings = optionValues(role);
     role.keys().list("arguments").forEach(argument -> settings.add(argument.value()));
     settings.addAll(arguments);
@@ -260,7 +260,7 @@ record RoleReader(
             SystemFile.isFilePath(name) ? Optional.empty() : BuiltInSystems.version(name),
             settings,
             loader,
-            layout.names())
+            layout.referableNames())
         .read(role.equals(layout.clientRole()));
   }
 
@@ -284,7 +284,7 @@ record RoleReader(
     return values;
   }
 
-  private SystemDescription registeredSystem(RoleLayout.Entry role) {
+  private SystemDescription findRegisteredSystem(RoleLayout.Entry role) {
     var unused = optionValues(role);
     YamlNode.Text name = role.keys().text(RoleLayout.SYSTEM).orElseThrow();
     try {
@@ -308,7 +308,7 @@ record RoleReader(
     if (!hasClients && !SystemFile.declaresApi(mapping)) {
       all.put("api", SystemFile.entry(mapping, DriverFactory.NONE));
     }
-    return new SystemReader(file, mapping, version, arguments, loader, layout.names())
+    return new SystemReader(file, mapping, version, arguments, loader, layout.referableNames())
         .read(hasClients);
   }
 }

@@ -56,7 +56,7 @@ record RolesDefinition(
     for (RoleDefinition role : roles) {
       RoleDescription description = describe(role);
       described.put(role.name(), description);
-      placements.add(placement(role, description));
+      placements.add(toLayoutRole(role, description));
     }
     SystemInfo file = topLevel.info();
     SystemInfo clients = roleOf(layout.clientNodes().getFirst()).system().info();
@@ -78,8 +78,8 @@ record RolesDefinition(
     RoleDescription program = role.system().clientRole();
     Abilities abilities =
         program.abilities().without(MembershipChanges.class).with(membershipOf(role));
-    NodeLauncher launcher = new RoleLauncher(role, hasClients(role), this::isOption);
-    return hasClients(role)
+    NodeLauncher launcher = new RoleLauncher(role, isClientRole(role), this::setsOptionOfAnyRole);
+    return isClientRole(role)
         ? program.with(launcher, abilities).withDriver(driver)
         : program.with(launcher, abilities.without(Upgradable.class));
   }
@@ -94,7 +94,7 @@ record RolesDefinition(
         .map(changes -> new MembershipOfRole(changes, role.nodes()));
   }
 
-  private Role placement(RoleDefinition role, RoleDescription description) {
+  private Role toLayoutRole(RoleDefinition role, RoleDescription description) {
     Set<String> uses = new LinkedHashSet<>();
     role.addressedNodes().forEach(node -> uses.add(roleOf(node).name()));
     if (role.hasPeers()) {
@@ -117,19 +117,19 @@ record RolesDefinition(
     return roles.stream().filter(role -> role.nodes().contains(node)).findFirst().orElseThrow();
   }
 
-  private boolean hasClients(RoleDefinition role) {
+  private boolean isClientRole(RoleDefinition role) {
     return role.nodes().equals(layout.clientNodes());
   }
 
-  private boolean isOption(String argument) {
+  private boolean setsOptionOfAnyRole(String argument) {
     return roles.stream()
         .flatMap(RoleDefinition::fileDefinedParts)
-        .anyMatch(part -> part.launcher().isOption(argument));
+        .anyMatch(part -> part.launcher().setsSystemFileOption(argument));
   }
 
   private List<FaultProvider> faultsOf(RoleDefinition role) {
     List<FaultProvider> faults = new ArrayList<>(role.system().faults());
-    if (hasClients(role)) {
+    if (isClientRole(role)) {
       faults.addAll(topLevel.faults());
     }
     return faults;
@@ -156,8 +156,10 @@ record RolesDefinition(
   private List<StartStage> startStages() {
     List<StartStage> stages = new ArrayList<>();
     for (RoleLayout.Entry role : layout.inStartOrder()) {
-      List<SetupStep> setup = roleOf(role.nodes().getFirst()).setup();
-      stages.add(new StartStage(role.name(), role.location(), role.nodes(), role.after(), setup));
+      List<SetupStep> setup = roleOf(role.nodes().getFirst()).setupSteps();
+      stages.add(
+          new StartStage(
+              role.name(), role.location(), role.nodes(), role.startDependencies(), setup));
     }
     stages.add(
         new StartStage(

@@ -55,11 +55,11 @@ record SetupStepDefinition(
     return system.value(KEY).stream()
         .flatMap(value ->
             value instanceof YamlNode.Items list ? list.items().stream() : Stream.of(value))
-        .map(step -> read(mapping(step), templates, baseDirectory))
+        .map(step -> read(expandShorthand(step), templates, baseDirectory))
         .toList();
   }
 
-  private static YamlNode.Mapping mapping(YamlNode step) {
+  private static YamlNode.Mapping expandShorthand(YamlNode step) {
     return step instanceof YamlNode.Mapping
         ? step.mapping("a setup step", KEYS)
         : new YamlNode.Mapping(
@@ -81,7 +81,7 @@ record SetupStepDefinition(
         step.list(SQL).stream().map(YamlNode.Text::value).toList(),
         choice(step, "on", "first", "all").orElse(runsAfterRestart),
         runsAfterRestart,
-        step.text("timeout").map(SetupStepDefinition::duration).orElse(DEFAULT_TIMEOUT),
+        step.text("timeout").map(SetupStepDefinition::parseTimeout).orElse(DEFAULT_TIMEOUT),
         step.text("attempts").map(SetupStepDefinition::attempts).orElse(DEFAULT_ATTEMPTS));
   }
 
@@ -91,7 +91,7 @@ record SetupStepDefinition(
     return step.text(key).map(text -> text.choice(List.of(no, yes), word -> word).equals(yes));
   }
 
-  private static Duration duration(YamlNode.Text text) {
+  private static Duration parseTimeout(YamlNode.Text text) {
     try {
       Duration duration = HumanDuration.parse(text.value());
       if (duration.isZero()) {
@@ -103,6 +103,7 @@ record SetupStepDefinition(
     }
   }
 
+  /** Parses the maximum number of attempts, from 1 to 99. */
   private static int attempts(YamlNode.Text text) {
     if (!text.value().matches("[1-9]\\d?")) {
       throw text.error("'" + text.value() + "' is not a number of attempts between 1 and 99");

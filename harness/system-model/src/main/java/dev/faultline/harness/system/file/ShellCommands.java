@@ -26,12 +26,13 @@ import java.util.regex.Pattern;
  */
 final class ShellCommands {
 
-  private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9@%_+=:,./-]*");
-  private static final Pattern ARITHMETIC = Pattern.compile("[0-9 +*/%-]*");
+  private static final Pattern NO_QUOTING_NEEDED = Pattern.compile("[A-Za-z0-9@%_+=:,./-]*");
+  private static final Pattern SAFE_IN_ARITHMETIC = Pattern.compile("[0-9 +*/%-]*");
   private static final Pattern ASSIGNMENT = Pattern.compile("\\w+=.*", Pattern.DOTALL);
 
-  private static final String SHELL = "(ba|da|a|k|mk|z)?sh";
-  private static final Pattern SHEBANG = Pattern.compile("#!.*[/ ]" + SHELL + "( .*)?\n");
+  private static final String SHELL_NAME_REGEX = "(ba|da|a|k|mk|z)?sh";
+  private static final Pattern SHEBANG =
+      Pattern.compile("#!.*[/ ]" + SHELL_NAME_REGEX + "( .*)?\n");
 
   /** Programs that pass the argument of their option {@code -c} to a shell. */
   private static final Set<String> WITH_COMMAND_OPTION =
@@ -70,7 +71,7 @@ final class ShellCommands {
 
   /** Returns whether {@code program}, a name or a path, is a POSIX shell. */
   static boolean isShell(String program) {
-    return program.matches("(?s)(.*/)?" + SHELL);
+    return program.matches("(?s)(.*/)?" + SHELL_NAME_REGEX);
   }
 
   /**
@@ -81,7 +82,7 @@ final class ShellCommands {
   static String fileContent(String name, ShellWord content) {
     String plain = content.toString();
     boolean hasShebang = SHEBANG.matcher(plain).lookingAt();
-    if (!hasShebang && (plain.startsWith("#!") || !name.matches(".*\\." + SHELL))) {
+    if (!hasShebang && (plain.startsWith("#!") || !name.matches(".*\\." + SHELL_NAME_REGEX))) {
       return plain;
     }
     String assignments = quoteValues(content, false);
@@ -97,12 +98,12 @@ final class ShellCommands {
   private static String quoteValues(ShellWord script, boolean inPlace) {
     String scriptText = script.toString();
     ShellParser parsed = new ShellParser(script);
-    parsed.commands.forEach(command -> quoteForSecondShell(command, scriptText));
+    parsed.commands.forEach(command -> quoteValuesForNestedShell(command, scriptText));
     Map<String, String> variables = new LinkedHashMap<>();
     for (Value value : script.values()) {
       Context context = parsed.contexts.getOrDefault(value, Context.UNQUOTABLE);
-      if (isPlain(value)
-          || (context == Context.ARITHMETIC && ARITHMETIC.matcher(value.text).matches())) {
+      if (needsNoQuoting(value)
+          || (context == Context.ARITHMETIC && SAFE_IN_ARITHMETIC.matcher(value.text).matches())) {
         continue;
       }
       boolean isVerbatim = inPlace || context == Context.LITERAL_DOCUMENT;
@@ -134,16 +135,16 @@ final class ShellCommands {
                     "Move the variable out of there.");
           };
     }
-    parsed.documents.forEach(document -> requireIntact(document, scriptText));
+    parsed.hereDocuments.forEach(document -> requireNoDelimiterInBody(document, scriptText));
     StringBuilder assignments = new StringBuilder();
     variables.forEach((value, name) -> assignments.append(name + "=" + quoted(value) + "; "));
     return assignments.toString();
   }
 
   /** The rest of a here-document would be executed if a value ended it early. */
-  private static void requireIntact(ShellParser.HereDocument document, String script) {
+  private static void requireNoDelimiterInBody(ShellParser.HereDocument document, String script) {
     ShellWord body = document.body();
-    if (!body.values().isEmpty() && body.toString().lines().anyMatch(document::endsAt)) {
+    if (!body.values().isEmpty() && body.toString().lines().anyMatch(document::isDelimiterLine)) {
       throw new UserError(
           "shell command '" + script + "'",
           "a variable's value contains the delimiter '%s' of a here-document. Use another delimiter."
@@ -151,7 +152,7 @@ final class ShellCommands {
     }
   }
 
-  private static void quoteForSecondShell(Command command, String scriptText) {
+  private static void quoteValuesForNestedShell(Command command, String scriptText) {
     boolean readsScript = readsScriptFromInput(command.words);
     List<ShellWord> script = scriptIn(command.words);
     if (!script.isEmpty()) {
@@ -162,9 +163,11 @@ final class ShellCommands {
     }
     command.input.forEach(input -> quoteValues(input, true));
     Command source = command.pipedFrom;
-    if (source != null && !source.words.isEmpty() && name(source.words, 0).matches("echo|printf")) {
+    if (source != null
+        && !source.words.isEmpty()
+        && baseNameAt(source.words, 0).matches("echo|printf")) {
       for (Value value : ShellWord.joined(source.words).values()) {
-        if (!isPlain(value)) {
+        if (!needsNoQuoting(value)) {
           throw unquotableError(
               scriptText, value, "in text that is piped into a shell", "Use sh -c instead.");
         }
@@ -175,16 +178,18 @@ final class ShellCommands {
   /** Returns the words of {@code command} that it passes to a shell as a script; often none. */
   private static List<ShellWord> scriptIn(List<ShellWord> command) {
     for (int i = 0; i < command.size(); i++) {
-      String name = name(command, i);
+      String name = baseNameAt(command, i);
       if (isProgram(command, i) && name.matches("eval|ssh|trap")) {
-        int first = name.equals("ssh") ? remoteCommand(command, i) : i + 1;
+        int first = name.equals("ssh") ? remoteCommandIndex(command, i) : i + 1;
         int end = name.equals("trap") ? Math.min(first + 1, command.size()) : command.size();
         return command.subList(first, end);
       }
-      boolean isShell = name.matches(SHELL);
+      boolean isShell = name.matches(SHELL_NAME_REGEX);
       if (isShell || WITH_COMMAND_OPTION.contains(name)) {
         int end =
-            isShell ? afterOptions(command, i + 1, SHELL_OPTION_WITH_ARGUMENT) : command.size();
+            isShell
+                ? indexAfterOptions(command, i + 1, SHELL_OPTION_WITH_ARGUMENT)
+                : command.size();
         for (int option = i + 1; option < end; option++) {
           int script = isShell ? end : option + 1;
           if (script < command.size()
@@ -200,12 +205,13 @@ final class ShellCommands {
   /** Returns whether {@code command} ends with a shell, or a login, that has no script to run. */
   private static boolean readsScriptFromInput(List<ShellWord> command) {
     for (int i = 0; i < command.size(); i++) {
-      if (name(command, i).matches(SHELL)) {
-        int end = afterOptions(command, i + 1, SHELL_OPTION_WITH_ARGUMENT);
+      if (baseNameAt(command, i).matches(SHELL_NAME_REGEX)) {
+        int end = indexAfterOptions(command, i + 1, SHELL_OPTION_WITH_ARGUMENT);
         return end == command.size()
             || command.subList(i, end).stream().anyMatch(word -> word.toString().equals("-s"));
       }
-      if (name(command, i).equals("ssh") && remoteCommand(command, i) == command.size()) {
+      if (baseNameAt(command, i).equals("ssh")
+          && remoteCommandIndex(command, i) == command.size()) {
         return true;
       }
     }
@@ -213,15 +219,16 @@ final class ShellCommands {
   }
 
   /** Returns the index of the first word after ssh's options and destination. */
-  private static int remoteCommand(List<ShellWord> command, int ssh) {
-    int destination = afterOptions(command, ssh + 1, SSH_OPTION_WITH_ARGUMENT);
-    return afterOptions(command, destination + 1, SSH_OPTION_WITH_ARGUMENT);
+  private static int remoteCommandIndex(List<ShellWord> command, int sshIndex) {
+    int destination = indexAfterOptions(command, sshIndex + 1, SSH_OPTION_WITH_ARGUMENT);
+    return indexAfterOptions(command, destination + 1, SSH_OPTION_WITH_ARGUMENT);
   }
 
-  private static int afterOptions(List<ShellWord> command, int first, Pattern withArgument) {
-    int i = first;
+  private static int indexAfterOptions(
+      List<ShellWord> command, int startIndex, Pattern optionWithArgument) {
+    int i = startIndex;
     while (i < command.size() && command.get(i).toString().matches("[-+][^\\s]*")) {
-      i += withArgument.matcher(command.get(i).toString()).matches() ? 2 : 1;
+      i += optionWithArgument.matcher(command.get(i).toString()).matches() ? 2 : 1;
     }
     return Math.min(i, command.size());
   }
@@ -232,16 +239,16 @@ final class ShellCommands {
     while (first < index && ASSIGNMENT.matcher(command.get(first).toString()).matches()) {
       first++;
     }
-    return first == index || WRAPPERS.contains(name(command, first));
+    return first == index || WRAPPERS.contains(baseNameAt(command, first));
   }
 
-  private static String name(List<ShellWord> command, int index) {
+  private static String baseNameAt(List<ShellWord> command, int index) {
     String word = command.get(index).toString();
     return word.substring(word.lastIndexOf('/') + 1);
   }
 
-  private static boolean isPlain(Value value) {
-    return PLAIN.matcher(value.text).matches();
+  private static boolean needsNoQuoting(Value value) {
+    return NO_QUOTING_NEEDED.matcher(value.text).matches();
   }
 
   private static String quoted(String text) {

@@ -44,7 +44,7 @@ final class ShellParser {
   /** A here-document, whose {@code body} begins after the next newline. */
   record HereDocument(String delimiter, boolean isQuoted, boolean stripsTabs, ShellWord body) {
 
-    boolean endsAt(String line) {
+    boolean isDelimiterLine(String line) {
       return (stripsTabs ? line.replaceFirst("^\t+", "") : line).equals(delimiter);
     }
   }
@@ -55,82 +55,82 @@ final class ShellParser {
 
   final Map<Value, Context> contexts = new LinkedHashMap<>();
   final List<Command> commands = new ArrayList<>();
-  final List<HereDocument> documents = new ArrayList<>();
+  final List<HereDocument> hereDocuments = new ArrayList<>();
 
   /** Values in backticks, where the shell removes one level of backslashes before it parses. */
   final Set<Value> inBackticks = new HashSet<>();
 
   ShellParser(ShellWord script) {
-    new Scanner(script).commands(false);
+    new Scanner(script).readCommands(false);
   }
 
   /** Reads one text: the script, the inside of backticks, or the body of a here-document. */
   private final class Scanner {
 
     private final ShellWord source;
-    private final List<HereDocument> pending = new ArrayList<>();
-    private int at;
+    private final List<HereDocument> documentsAwaitingBody = new ArrayList<>();
+    private int position;
 
     Scanner(ShellWord source) {
       this.source = source;
     }
 
     private boolean hasMore() {
-      return at < source.length();
+      return position < source.length();
     }
 
-    private boolean isAt(String characters) {
-      return hasMore() && characters.indexOf(source.charAt(at)) >= 0;
+    private boolean isAtAnyOf(String characters) {
+      return hasMore() && characters.indexOf(source.charAt(position)) >= 0;
     }
 
-    private boolean skip(String token) {
+    private boolean skipIfNext(String token) {
       for (int i = 0; i < token.length(); i++) {
-        if (source.charAt(at + i) != token.charAt(i)) {
+        if (source.charAt(position + i) != token.charAt(i)) {
           return false;
         }
       }
-      at += token.length();
+      position += token.length();
       return true;
     }
 
     /** Moves the next character or value into {@code word}. */
     private void consume(ShellWord word, Context context) {
       if (hasMore()) {
-        Value value = source.valueAt(at);
+        Value value = source.valueAt(position);
         if (value != null) {
           contexts.put(value, context);
         }
-        word.add(source, at, ++at);
+        word.add(source, position, ++position);
       }
     }
 
     /** Reads commands up to the end of the text, or of the command substitution. */
-    void commands(boolean isSubstitution) {
+    void readCommands(boolean isSubstitution) {
       Command command = newCommand();
       int parentheses = 0;
       int cases = 0;
       while (hasMore()) {
-        if (skip(" ") || skip("\t") || skip("\\\n")) {
+        if (skipIfNext(" ") || skipIfNext("\t") || skipIfNext("\\\n")) {
           continue;
         }
-        if (isAt("#")) {
-          while (hasMore() && !isAt("\n")) {
+        if (isAtAnyOf("#")) {
+          while (hasMore() && !isAtAnyOf("\n")) {
             consume(new ShellWord(), Context.COMMENT);
           }
-        } else if (skip("((")) {
-          arithmetic();
-        } else if (isAt("<>")) {
-          redirection(command);
-        } else if (skip("||")) {
+        } else if (skipIfNext("((")) {
+          readArithmetic();
+        } else if (isAtAnyOf("<>")) {
+          readRedirection(command);
+        } else if (skipIfNext("||")) {
           command = newCommand();
-        } else if (skip("|")) {
+        } else if (skipIfNext("|")) {
           Command previous = command;
           command = newCommand();
           command.pipedFrom = previous;
-        } else if (isAt("\n;&()")) {
-          char operator = source.charAt(at++);
+        } else if (isAtAnyOf("\n;&()")) {
+          char operator = source.charAt(position++);
           if (operator == '\n') {
-            documentBodies();
+            readHereDocumentBodies();
           } else if (operator == '(') {
             parentheses++;
           } else if (operator == ')' && parentheses > 0) {
@@ -140,11 +140,11 @@ final class ShellParser {
           }
           command = command.words.isEmpty() ? command : newCommand();
         } else {
-          ShellWord word = word();
+          ShellWord word = readWord();
           String keyword =
               command.words.isEmpty() && word.values().isEmpty() ? word.toString() : "";
           cases += keyword.equals("case") ? 1 : keyword.equals("esac") && cases > 0 ? -1 : 0;
-          boolean isDescriptor = isAt("<>") && word.toString().matches("\\d+");
+          boolean isDescriptor = isAtAnyOf("<>") && word.toString().matches("\\d+");
           if (!RESERVED.contains(keyword) && !isDescriptor) {
             command.words.add(word);
           }
@@ -157,34 +157,35 @@ final class ShellParser {
       return commands.getLast();
     }
 
-    private void redirection(Command command) {
-      boolean isString = skip("<<<");
-      boolean isDocument = !isString && skip("<<");
-      boolean stripsTabs = isDocument && skip("-");
-      while (isAt("<>&| \t")) {
-        at++;
+    private void readRedirection(Command command) {
+      boolean isString = skipIfNext("<<<");
+      boolean isDocument = !isString && skipIfNext("<<");
+      boolean stripsTabs = isDocument && skipIfNext("-");
+      while (isAtAnyOf("<>&| \t")) {
+        position++;
       }
-      int start = at;
-      ShellWord word = word();
+      int start = position;
+      ShellWord word = readWord();
       if (isString) {
         command.input.add(word);
       } else if (isDocument) {
         word.values().forEach(value -> contexts.put(value, Context.UNQUOTABLE));
-        boolean isQuoted = word.length() != at - start;
-        pending.add(new HereDocument(word.toString(), isQuoted, stripsTabs, new ShellWord()));
-        command.input.add(pending.getLast().body());
+        boolean isQuoted = word.length() != position - start;
+        documentsAwaitingBody.add(
+            new HereDocument(word.toString(), isQuoted, stripsTabs, new ShellWord()));
+        command.input.add(documentsAwaitingBody.getLast().body());
       }
     }
 
-    private void documentBodies() {
-      for (HereDocument document : pending) {
+    private void readHereDocumentBodies() {
+      for (HereDocument document : documentsAwaitingBody) {
         ShellWord lines = new ShellWord();
         while (hasMore()) {
           ShellWord line = new ShellWord();
-          while (hasMore() && !skip("\n")) {
+          while (hasMore() && !skipIfNext("\n")) {
             consume(line, Context.LITERAL_DOCUMENT);
           }
-          if (line.values().isEmpty() && document.endsAt(line.toString())) {
+          if (line.values().isEmpty() && document.isDelimiterLine(line.toString())) {
             break;
           }
           lines.add(line, 0, line.length()).addLiteral("\n");
@@ -194,37 +195,37 @@ final class ShellParser {
         } else {
           new Scanner(lines).readExpandable(document.body(), Context.HERE_DOCUMENT, "");
         }
-        documents.add(document);
+        hereDocuments.add(document);
       }
-      pending.clear();
+      documentsAwaitingBody.clear();
     }
 
-    private ShellWord word() {
+    private ShellWord readWord() {
       ShellWord word = new ShellWord();
-      unquoted(word, " \t\n;&|()<>");
+      readUnquoted(word, " \t\n;&|()<>");
       return word;
     }
 
-    private void unquoted(ShellWord word, String terminators) {
-      while (hasMore() && !isAt(terminators)) {
-        if (skip("'")) {
-          while (hasMore() && !skip("'")) {
-            consume(word, Context.SINGLE_QUOTES);
+    private void readUnquoted(ShellWord outputWord, String terminators) {
+      while (hasMore() && !isAtAnyOf(terminators)) {
+        if (skipIfNext("'")) {
+          while (hasMore() && !skipIfNext("'")) {
+            consume(outputWord, Context.SINGLE_QUOTES);
           }
-        } else if (skip("$'")) {
-          while (hasMore() && !skip("'")) {
-            skip("\\");
-            consume(word, Context.UNQUOTABLE);
+        } else if (skipIfNext("$'")) {
+          while (hasMore() && !skipIfNext("'")) {
+            skipIfNext("\\");
+            consume(outputWord, Context.UNQUOTABLE);
           }
-        } else if (skip("\"")) {
-          readExpandable(word, Context.DOUBLE_QUOTES, "\"");
-          skip("\"");
-        } else if (skip("\\")) {
-          if (!skip("\n")) {
-            consume(word, Context.UNQUOTABLE);
+        } else if (skipIfNext("\"")) {
+          readExpandable(outputWord, Context.DOUBLE_QUOTES, "\"");
+          skipIfNext("\"");
+        } else if (skipIfNext("\\")) {
+          if (!skipIfNext("\n")) {
+            consume(outputWord, Context.UNQUOTABLE);
           }
-        } else if (!expansion(word, false)) {
-          consume(word, Context.UNQUOTED);
+        } else if (!tryReadExpansion(outputWord, false)) {
+          consume(outputWord, Context.UNQUOTED);
         }
       }
     }
@@ -234,13 +235,13 @@ final class ShellParser {
      * terminators}.
      */
     void readExpandable(ShellWord word, Context context, String terminators) {
-      while (hasMore() && !isAt(terminators)) {
-        if (skip("\\")) {
-          if (!skip("\n")) {
-            word.addLiteral(isAt("$`\\" + terminators) ? "" : "\\");
+      while (hasMore() && !isAtAnyOf(terminators)) {
+        if (skipIfNext("\\")) {
+          if (!skipIfNext("\n")) {
+            word.addLiteral(isAtAnyOf("$`\\" + terminators) ? "" : "\\");
             consume(word, Context.UNQUOTABLE);
           }
-        } else if (!expansion(word, true)) {
+        } else if (!tryReadExpansion(word, true)) {
           consume(word, context);
         }
       }
@@ -249,17 +250,17 @@ final class ShellParser {
     /**
      * Reads an expansion if one begins here. Its result is unknown, so the word gets a stand-in.
      */
-    private boolean expansion(ShellWord word, boolean isQuoted) {
-      if (skip("$((")) {
-        arithmetic();
-      } else if (skip("$(")) {
-        commands(true);
-      } else if (skip("${")) {
-        parameter(isQuoted);
-      } else if (skip("`")) {
-        backticks(isQuoted);
-      } else if (skip("$")) {
-        if (source.valueAt(at) != null || isAt("$")) {
+    private boolean tryReadExpansion(ShellWord word, boolean inQuotedContext) {
+      if (skipIfNext("$((")) {
+        readArithmetic();
+      } else if (skipIfNext("$(")) {
+        readCommands(true);
+      } else if (skipIfNext("${")) {
+        readParameterExpansion(inQuotedContext);
+      } else if (skipIfNext("`")) {
+        readBackticks(inQuotedContext);
+      } else if (skipIfNext("$")) {
+        if (source.valueAt(position) != null || isAtAnyOf("$")) {
           consume(word, Context.UNQUOTABLE);
         }
       } else {
@@ -269,14 +270,14 @@ final class ShellParser {
       return true;
     }
 
-    private void parameter(boolean isQuoted) {
+    private void readParameterExpansion(boolean inQuotedContext) {
       ShellWord ignored = new ShellWord();
-      while (hasMore() && !skip("}")) {
-        if (!isQuoted) {
-          unquoted(ignored, "}");
-        } else if (skip("\"")) {
+      while (hasMore() && !skipIfNext("}")) {
+        if (!inQuotedContext) {
+          readUnquoted(ignored, "}");
+        } else if (skipIfNext("\"")) {
           readExpandable(ignored, Context.DOUBLE_QUOTES, "\"");
-          skip("\"");
+          skipIfNext("\"");
         } else {
           // Even in double quotes, a pattern such as ${path#PREFIX} needs quotes of its own.
           readExpandable(ignored, Context.UNQUOTED, "}\"");
@@ -284,26 +285,26 @@ final class ShellParser {
       }
     }
 
-    private void arithmetic() {
+    private void readArithmetic() {
       ShellWord ignored = new ShellWord();
       for (int depth = 2; hasMore() && depth > 0; ) {
-        if (!expansion(ignored, true)) {
-          depth += isAt("(") ? 1 : isAt(")") ? -1 : 0;
+        if (!tryReadExpansion(ignored, true)) {
+          depth += isAtAnyOf("(") ? 1 : isAtAnyOf(")") ? -1 : 0;
           consume(ignored, Context.ARITHMETIC);
         }
       }
     }
 
-    private void backticks(boolean isQuoted) {
+    private void readBackticks(boolean inQuotedContext) {
       ShellWord script = new ShellWord();
-      while (hasMore() && !skip("`")) {
-        if (skip("\\") && !isAt(isQuoted ? "$`\\\"" : "$`\\")) {
+      while (hasMore() && !skipIfNext("`")) {
+        if (skipIfNext("\\") && !isAtAnyOf(inQuotedContext ? "$`\\\"" : "$`\\")) {
           script.addLiteral("\\");
         }
         consume(script, Context.UNQUOTABLE);
       }
       inBackticks.addAll(script.values());
-      new Scanner(script).commands(false);
+      new Scanner(script).readCommands(false);
     }
   }
 }

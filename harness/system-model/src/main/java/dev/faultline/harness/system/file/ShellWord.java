@@ -31,6 +31,8 @@ final class ShellWord {
   }
 
   private final StringBuilder text = new StringBuilder();
+
+  /** The values, by the position of their placeholders in {@code text}. */
   private final SortedMap<Integer, Value> values = new TreeMap<>();
 
   static ShellWord literal(String text) {

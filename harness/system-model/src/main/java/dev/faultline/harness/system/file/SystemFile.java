@@ -27,7 +27,7 @@ public final class SystemFile {
   static final String SIMULATED_INIT = "simulated-init";
   static final String SIMULATED_HOSTS = "simulated-hosts";
 
-  static final List<String> KEYS =
+  static final List<String> TOP_LEVEL_KEYS =
       List.of(
           "name",
           "description",
@@ -50,7 +50,7 @@ public final class SystemFile {
           "members",
           SIMULATED_AS,
           VariantsReader.VARIANTS,
-          VariantsReader.PROBE,
+          VariantsReader.VARIANT_PROBE_KEY,
           VariantsReader.SNAPSHOT_AFTER,
           HuntProfileReader.KEY,
           SIMULATED_HOSTS,
@@ -126,9 +126,9 @@ public final class SystemFile {
    */
   public SystemDescription load(
       Optional<String> version, List<String> arguments, ClassLoader loader) throws IOException {
-    YamlNode.Mapping keys = content.mapping("a system", KEYS);
+    YamlNode.Mapping keys = content.mapping("a system", TOP_LEVEL_KEYS);
     return roles.isPresent()
-        ? new RoleReader(path, keys, roles.get(), version, arguments, loader).system()
+        ? new RoleReader(path, keys, roles.get(), version, arguments, loader).readSystem()
         : new SystemReader(path, keys, version, arguments, loader, RoleNames.NONE)
             .read(true)
             .describe();
@@ -171,7 +171,7 @@ public final class SystemFile {
     Map<String, YamlNode.Entry> entries = new LinkedHashMap<>();
     if (system.value(SystemFileRules.RULES_KEY).isPresent()) {
       entries.put("workload", entry(system, RulesWorkload.NAME));
-    } else if (Stream.of("http", "jdbc").anyMatch(api -> lacksCas(system, api))) {
+    } else if (Stream.of("http", "jdbc").anyMatch(api -> hasApiSectionWithoutCas(system, api))) {
       entries.put("cas", entry(system, "0"));
     }
     if (entries.isEmpty() || !(declaration.orElse(system) instanceof YamlNode.Mapping run)) {
@@ -183,12 +183,13 @@ public final class SystemFile {
     return Optional.of(new YamlNode.Mapping(run.location(), entries));
   }
 
-  private static boolean lacksCas(YamlNode.Mapping system, String api) {
-    return system.value(api).orElse(system) instanceof YamlNode.Mapping operations
+  private static boolean hasApiSectionWithoutCas(YamlNode.Mapping system, String sectionKey) {
+    return system.value(sectionKey).orElse(system) instanceof YamlNode.Mapping operations
         && !operations.equals(system)
         && operations.value("cas").isEmpty();
   }
 
+  /** Creates an entry with the scalar {@code value}, at the source position of {@code system}. */
   static YamlNode.Entry entry(YamlNode.Mapping system, String value) {
     return new YamlNode.Entry(system.location(), new YamlNode.Text(system.location(), value));
   }
@@ -211,7 +212,7 @@ public final class SystemFile {
   /** Returns the one-line description of the system in {@code file}. */
   static String description(Path file) throws IOException {
     return YamlNode.read(file)
-        .mapping("a system", KEYS)
+        .mapping("a system", TOP_LEVEL_KEYS)
         .text("description")
         .map(YamlNode.Text::value)
         .orElse("described in " + file);

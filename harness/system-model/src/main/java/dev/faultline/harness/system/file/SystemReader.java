@@ -85,12 +85,12 @@ final class SystemReader {
         DriverFactory.prepare(
             keys, directory, constants.getOrDefault(Template.VERSION, ""), loader);
     constants.putAll(driverFactory.variables());
-    this.name = name();
-    this.image = image();
+    this.name = readName();
+    this.image = readImage();
     if (image.isEmpty() && keys.list("program").isEmpty()) {
       throw keys.error("a system needs an 'image' or a 'program', or both");
     }
-    this.routing = routing();
+    this.routing = readPeerRouting();
     this.templates = new TemplateParser(constants, routing, ports.hasMetrics());
   }
 
@@ -121,7 +121,7 @@ final class SystemReader {
     constants.putAll(options);
   }
 
-  private String name() {
+  private String readName() {
     YamlNode.Text configured = keys.required("name", "give the system a name");
     if (!configured.value().matches("[\\p{L}\\p{N}][\\p{L}\\p{M}\\p{N}._-]*")) {
       throw configured.error(
@@ -146,9 +146,9 @@ final class SystemReader {
     if (image.isPresent() && keys.value("files").isPresent()) {
       throw keys.error("'files' cannot be combined with 'image'; put the files into the image");
     }
-    TemplateLauncher.LaunchTemplate launch = launchTemplate(keys);
+    TemplateLauncher.LaunchTemplate launch = readLaunchTemplate(keys);
     rejectTlsVariables(launch);
-    rejectFilesOutsideData();
+    rejectFilesOutsideDataDirectory();
     Map<String, Template> files = templates.parseMapping(keys, "files");
     if (routing == PeerRouting.SOCKS) {
       checkSocksIsUsed(launch, files);
@@ -164,7 +164,7 @@ final class SystemReader {
             Optional.ofNullable(constants.get(Template.VERSION)),
             Map.of(),
             List.of());
-    Optional<MemberCommands.Templates> members = members(driver);
+    Optional<MemberCommands.Templates> members = readMembershipCommands(driver);
     TemplateLauncher launcher =
         new TemplateLauncher(
             info,
@@ -175,7 +175,7 @@ final class SystemReader {
             options.keySet(),
             files,
             routing,
-            simulatedAs(),
+            readProgramKind(),
             templates.parseCommand(
                 TemplateParser.resolveExecutable(keys.list(SystemFile.SIMULATED_INIT)), List.of()));
     return new ProgramDefinition(
@@ -186,25 +186,25 @@ final class SystemReader {
             ports.extraPorts(),
             ports.hasMetrics(),
             ports.simulatedHosts(keys, launcher.templates().toList())),
-        new DeclaredProbes(healthCheck("health"), healthCheck("peer-health")),
-        timekeeping(),
+        new DeclaredProbes(readHealthCheck("health"), readHealthCheck("peer-health")),
+        readTimekeeping(),
         driver,
-        tls(),
+        readTlsLaunchTemplate(),
         members,
         rules.optionalWorkload(),
         VariantsReader.read(keys, options.keySet()),
-        faults(driver),
+        readFaultsAndMaintenance(driver),
         SetupStepDefinition.readAll(keys, templates, directory),
         keys.location());
   }
 
-  private List<FaultProvider> faults(SystemDriver driver) {
+  private List<FaultProvider> readFaultsAndMaintenance(SystemDriver driver) {
     List<Maintenance> maintenance = MaintenanceReader.readAll(keys, templates, directory, driver);
     return ImmutableList.copyOf(
         Iterables.concat(FileDefinedFault.readAll(keys, templates, directory), maintenance));
   }
 
-  private void rejectFilesOutsideData() {
+  private void rejectFilesOutsideDataDirectory() {
     keys.childMapping("files", List.of())
         .texts()
         .forEach((path, content) -> {
@@ -216,14 +216,14 @@ final class SystemReader {
         });
   }
 
-  private Optional<ProgramKind> simulatedAs() {
+  private Optional<ProgramKind> readProgramKind() {
     Optional<YamlNode.Text> configured = keys.text(SystemFile.SIMULATED_AS);
     return configured.isEmpty()
         ? Optional.empty()
         : Optional.of(configured.get().choice(List.of(ProgramKind.values()), ProgramKind::word));
   }
 
-  private Optional<MemberCommands.Templates> members(SystemDriver driver) {
+  private Optional<MemberCommands.Templates> readMembershipCommands(SystemDriver driver) {
     if (keys.value("members").isEmpty()) {
       return Optional.empty();
     }
@@ -260,18 +260,18 @@ final class SystemReader {
         List.of(MemberCommands.THROUGH_VARIABLE));
   }
 
-  private Timekeeping timekeeping() {
+  private Timekeeping readTimekeeping() {
     Optional<YamlNode.Text> configured = keys.text("clock");
     return configured.isEmpty()
         ? Timekeeping.UNKNOWN
         : configured.get().choice(List.of(Timekeeping.values()), Timekeeping::word);
   }
 
-  private Optional<TemplateLauncher.LaunchTemplate> tls() {
+  private Optional<TemplateLauncher.LaunchTemplate> readTlsLaunchTemplate() {
     return keys.value("tls").isEmpty()
         ? Optional.empty()
         : Optional.of(
-            launchTemplate(keys.childMapping("tls", List.of("arguments", "environment"))));
+            readLaunchTemplate(keys.childMapping("tls", List.of("arguments", "environment"))));
   }
 
   /**
@@ -287,12 +287,13 @@ final class SystemReader {
     }
   }
 
-  private TemplateLauncher.LaunchTemplate launchTemplate(YamlNode.Mapping from) {
+  private TemplateLauncher.LaunchTemplate readLaunchTemplate(YamlNode.Mapping section) {
     return new TemplateLauncher.LaunchTemplate(
-        templates.parseAll(from.list("arguments")), templates.parseMapping(from, "environment"));
+        templates.parseAll(section.list("arguments")),
+        templates.parseMapping(section, "environment"));
   }
 
-  private Optional<ContainerImage> image() {
+  private Optional<ContainerImage> readImage() {
     String data = keys.text("data").map(YamlNode.Text::value).orElse(DEFAULT_DATA_DIRECTORY);
     List<String> entryPoint = stringList("entry-point");
     return keys.text("image")
@@ -311,7 +312,7 @@ final class SystemReader {
     return keys.list(key).stream().map(YamlNode.Text::value).toList();
   }
 
-  private PeerRouting routing() {
+  private PeerRouting readPeerRouting() {
     YamlNode.Text text =
         keys.required(
             "peers",
@@ -327,7 +328,7 @@ final class SystemReader {
   private void checkSocksIsUsed(
       TemplateLauncher.LaunchTemplate launch, Map<String, Template> files) {
     List<String> used = launch.variables().toList();
-    if (!used.contains(TemplateParser.SOCKS)) {
+    if (!used.contains(TemplateParser.SOCKS_VARIABLE)) {
       throw keys.error(
           "'peers: socks' requires passing the proxy's address to the nodes; use {socks:ADDRESS} in 'arguments' or 'environment'");
     }
@@ -340,7 +341,7 @@ final class SystemReader {
     }
   }
 
-  private HealthCheck healthCheck(String key) {
+  private HealthCheck readHealthCheck(String key) {
     Optional<YamlNode.Text> text = keys.text(key);
     if (text.isEmpty() || text.get().value().equals("tcp")) {
       return HealthCheck.TCP;

@@ -95,7 +95,7 @@ record Template(String text, Map<String, String> fileVariables) {
   private static Map<String, BiFunction<NodeAddresses, SystemOptions, String>> scalarVariables() {
     Map<String, BiFunction<NodeAddresses, SystemOptions, String>> all = new LinkedHashMap<>();
     all.put("node", (node, unused) -> node.node());
-    all.put("index", (node, unused) -> index(node.node(), node));
+    all.put("index", (node, unused) -> oneBasedNodeIndex(node.node(), node));
     all.put("nodes", (node, unused) -> "" + node.peers().size());
     all.put("data", (node, unused) -> node.dataDirectory());
     List.of(HERE, LIBRARIES, DRIVER, VERSION).forEach(of -> all.put(of, (unused, unused2) -> ""));
@@ -187,7 +187,7 @@ record Template(String text, Map<String, String> fileVariables) {
     List<String> words = PLACEHOLDER.matcher(format).results().map(MatchResult::group).toList();
     List<String> parts = new ArrayList<>(PLACEHOLDER_NAMES);
     for (String name : fileVariables.keySet()) {
-      if (name.endsWith(PORT) && !isRoleAddress(name)) {
+      if (name.endsWith(PORT) && !isRoleAddressVariable(name)) {
         parts.add(name.substring(0, name.length() - PORT.length()).toUpperCase(Locale.ROOT));
       }
     }
@@ -217,21 +217,21 @@ record Template(String text, Map<String, String> fileVariables) {
    * not.
    */
   private boolean isConstant(String name) {
-    return fileVariables.containsKey(name) && !name.endsWith(PORT) && !isRoleAddress(name);
+    return fileVariables.containsKey(name) && !name.endsWith(PORT) && !isRoleAddressVariable(name);
   }
 
-  private static boolean isRoleAddress(String name) {
+  private static boolean isRoleAddressVariable(String name) {
     return ROLE_SUFFIXES.stream().anyMatch(name::endsWith);
   }
 
   /** Returns the nodes whose client addresses the text refers to by their role or name. */
   Stream<String> addressedNodes() {
     return variables().stream()
-        .filter(Template::isRoleAddress)
-        .flatMap(name -> nodesOf(name).stream());
+        .filter(Template::isRoleAddressVariable)
+        .flatMap(name -> nodesOfRoleVariable(name).stream());
   }
 
-  private List<String> nodesOf(String variable) {
+  private List<String> nodesOfRoleVariable(String variable) {
     return Splitter.on(',').splitToList(fileVariables.getOrDefault(variable, ""));
   }
 
@@ -272,20 +272,23 @@ record Template(String text, Map<String, String> fileVariables) {
       if (name == null) {
         word.addLiteral(braces.group().substring(1));
       } else if (format == null) {
-        word.addValue(value(name, node, options));
+        word.addValue(expandScalarVariable(name, node, options));
       } else {
         String separator = "";
         boolean isJsonArray =
             format.matches(":\".*\"")
                 && text.substring(0, braces.start()).stripTrailing().endsWith("[")
                 && text.substring(end).stripLeading().startsWith("]");
-        for (Map.Entry<String, InetSocketAddress> entry : addresses(name, node).entrySet()) {
+        for (Map.Entry<String, InetSocketAddress> entry :
+            addressesOfVariable(name, node).entrySet()) {
           word.addLiteral(separator);
           int position =
-              (isRoleAddress(name) ? nodesOf(name) : List.copyOf(node.peers().keySet()))
+              (isRoleAddressVariable(name)
+                          ? nodesOfRoleVariable(name)
+                          : List.copyOf(node.peers().keySet()))
                       .indexOf(entry.getKey())
                   + 1;
-          appendFormatted(
+          appendAddressListEntry(
               word, format.substring(1), node, entry.getKey(), position, entry.getValue());
           separator = isJsonArray ? "," : listSeparator;
         }
@@ -294,35 +297,38 @@ record Template(String text, Map<String, String> fileVariables) {
     return word.addLiteral(text.substring(end));
   }
 
-  private String value(String name, NodeAddresses node, SystemOptions options) {
-    if (isConstant(name)) {
-      return fileVariables.getOrDefault(name, "");
+  private String expandScalarVariable(
+      String variableName, NodeAddresses node, SystemOptions options) {
+    if (isConstant(variableName)) {
+      return fileVariables.getOrDefault(variableName, "");
     }
-    if (isRoleAddress(name)) {
-      List<InetSocketAddress> all = List.copyOf(addresses(name, node).values());
-      if (name.endsWith(".host")) {
+    if (isRoleAddressVariable(variableName)) {
+      List<InetSocketAddress> all = List.copyOf(addressesOfVariable(variableName, node).values());
+      if (variableName.endsWith(".host")) {
         return host(all.getFirst());
       }
-      return name.endsWith(PORT)
+      return variableName.endsWith(PORT)
           ? "" + all.getFirst().getPort()
           : all.stream().map(NodeAddresses::text).collect(Collectors.joining(","));
     }
-    var resolver = SCALAR_VARIABLES.get(name);
+    var resolver = SCALAR_VARIABLES.get(variableName);
     return resolver == null
-        ? extraPort(name.substring(0, name.length() - PORT.length()), node.node(), node)
+        ? extraPort(
+            variableName.substring(0, variableName.length() - PORT.length()), node.node(), node)
         : resolver.apply(node, options);
   }
 
-  private Map<String, InetSocketAddress> addresses(String name, NodeAddresses node) {
+  private Map<String, InetSocketAddress> addressesOfVariable(
+      String variableName, NodeAddresses node) {
     Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
-    if (isRoleAddress(name)) {
+    if (isRoleAddressVariable(variableName)) {
       // A node that only stands in for validating a command knows no other addresses.
-      nodesOf(name)
+      nodesOfRoleVariable(variableName)
           .forEach(
               other -> addresses.put(other, node.clients().getOrDefault(other, node.client())));
       return addresses;
     }
-    switch (name) {
+    switch (variableName) {
       case "cluster", "others" -> addresses.putAll(node.members());
       case "clients", "other-clients" -> {
         addresses.putAll(node.clients());
@@ -330,18 +336,19 @@ record Template(String text, Map<String, String> fileVariables) {
       }
       default -> node.socks().ifPresent(proxy -> addresses.put(node.node(), proxy));
     }
-    if (name.startsWith("other")) {
+    if (variableName.startsWith("other")) {
       addresses.remove(node.node());
     }
     return addresses;
   }
 
-  private static void appendFormatted(
+  /** Expands {@code format} for one address of a list in the settings of {@code configuredNode}. */
+  private static void appendAddressListEntry(
       ShellWord word,
       String format,
-      NodeAddresses viewer,
-      String node,
-      int position,
+      NodeAddresses configuredNode,
+      String listedNode,
+      int oneBasedIndex,
       InetSocketAddress address) {
     int end = 0;
     for (MatchResult placeholder : PLACEHOLDER.matcher(format).results().toList()) {
@@ -349,16 +356,16 @@ record Template(String text, Map<String, String> fileVariables) {
       end = placeholder.end();
       String port = placeholder.group().toLowerCase(Locale.ROOT);
       switch (placeholder.group()) {
-        case "NODE" -> word.addValue(node);
-        case "INDEX" -> word.addValue("" + position);
+        case "NODE" -> word.addValue(listedNode);
+        case "INDEX" -> word.addValue("" + oneBasedIndex);
         case "ADDRESS" -> word.addValue(NodeAddresses.text(address));
         case "HOST" -> word.addValue(host(address));
-        case "SCHEME" -> word.addValue(scheme(viewer));
+        case "SCHEME" -> word.addValue(scheme(configuredNode));
         case "PORT" -> word.addValue("" + address.getPort());
         default ->
             word.addLiteral(
-                viewer.morePorts().containsKey(port)
-                    ? extraPort(port, node, viewer)
+                configuredNode.morePorts().containsKey(port)
+                    ? extraPort(port, listedNode, configuredNode)
                     : placeholder.group());
       }
     }
@@ -366,8 +373,8 @@ record Template(String text, Map<String, String> fileVariables) {
   }
 
   /** Returns the number of the additional peer port {@code port} on {@code node}. */
-  private static String extraPort(String port, String node, NodeAddresses viewer) {
-    return String.valueOf(viewer.morePorts().getOrDefault(port, Map.of()).get(node));
+  private static String extraPort(String port, String node, NodeAddresses configuredNode) {
+    return String.valueOf(configuredNode.morePorts().getOrDefault(port, Map.of()).get(node));
   }
 
   private static String scheme(NodeAddresses node) {
@@ -378,8 +385,8 @@ record Template(String text, Map<String, String> fileVariables) {
     return address.isUnresolved() ? address.getHostString() : address.getAddress().getHostAddress();
   }
 
-  private static String index(String node, NodeAddresses viewer) {
-    return "" + (List.copyOf(viewer.peers().keySet()).indexOf(node) + 1);
+  private static String oneBasedNodeIndex(String node, NodeAddresses configuredNode) {
+    return "" + (List.copyOf(configuredNode.peers().keySet()).indexOf(node) + 1);
   }
 
   /** Returns placeholder paths for a node that only stands in for those of a future cluster. */

@@ -171,7 +171,7 @@ record TemplateLauncher(
     List<ShellWord> command = new ArrayList<>(commandPrefix);
     all.forEach(argument -> command.add(argument.toShellWord(node, options)));
     options.arguments().stream()
-        .filter(word -> !isOption(word))
+        .filter(word -> !setsSystemFileOption(word))
         .forEach(word -> command.add(ShellWord.literal(word)));
     return ShellCommands.arguments(command);
   }
@@ -185,7 +185,7 @@ record TemplateLauncher(
         .formatted(proxy.getAddress().getHostAddress(), proxy.getPort());
   }
 
-  boolean isOption(String argument) {
+  boolean setsSystemFileOption(String argument) {
     return options.stream().anyMatch(name -> argument.startsWith(name + "="));
   }
 

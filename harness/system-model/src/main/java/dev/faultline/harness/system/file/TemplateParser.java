@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
  */
 record TemplateParser(Map<String, String> constants, PeerRouting routing, boolean hasMetrics) {
 
-  static final String SOCKS = "socks";
-  static final String METRICS = "metrics";
+  static final String SOCKS_VARIABLE = "socks";
+  static final String METRICS_PORT_NAME = "metrics";
 
   /** Matches a variable in a command's arguments. Braces around anything else are literal text. */
   private static final Pattern COMMAND_VARIABLE =
@@ -32,10 +32,10 @@ record TemplateParser(Map<String, String> constants, PeerRouting routing, boolea
       if (variable.contains(".client")) {
         continue; // The address of a role, whatever its name.
       }
-      if (variable.equals(SOCKS) && routing != PeerRouting.SOCKS) {
+      if (variable.equals(SOCKS_VARIABLE) && routing != PeerRouting.SOCKS) {
         throw text.error("'{socks}' requires 'peers: socks'");
       }
-      if (variable.startsWith(METRICS) && !hasMetrics) {
+      if (variable.startsWith(METRICS_PORT_NAME) && !hasMetrics) {
         throw text.error("'{" + variable + "}' requires a 'metrics' entry under 'ports'");
       }
     }

@@ -22,28 +22,28 @@ import java.util.Set;
 final class VariantsReader {
 
   static final String VARIANTS = "variants";
-  static final String PROBE = "variant-probe";
+  static final String VARIANT_PROBE_KEY = "variant-probe";
   static final String SNAPSHOT_AFTER = "snapshot-after";
 
   private VariantsReader() {}
 
-  /** Parses the keys of {@code system}, whose {@code options} section has the given names. */
-  static Variants read(YamlNode.Mapping system, Set<String> options) {
+  /** Parses the keys of {@code system}, which declares the options {@code optionNames}. */
+  static Variants read(YamlNode.Mapping system, Set<String> optionNames) {
     YamlNode.Mapping section = system.childMapping(VARIANTS, List.of());
     List<Variants.Setting> settings = new ArrayList<>();
     section
         .entries()
         .forEach((key, entry) ->
-            settings.add(setting(key, entry.location(), section.list(key), options)));
+            settings.add(parseSetting(key, entry.location(), section.list(key), optionNames)));
     return new Variants(
         settings,
-        snapshotRules(system, options),
-        system.list(PROBE).stream().map(YamlNode.Text::value).toList(),
+        parseSnapshotRules(system, optionNames),
+        system.list(VARIANT_PROBE_KEY).stream().map(YamlNode.Text::value).toList(),
         HuntProfileReader.read(system));
   }
 
-  private static Variants.Setting setting(
-      String key, String location, List<YamlNode.Text> values, Set<String> options) {
+  private static Variants.Setting parseSetting(
+      String key, String location, List<YamlNode.Text> values, Set<String> optionNames) {
     List<String> names = List.of(key.split("\\s*\\|\\s*", -1));
     boolean isFlag = names.stream().allMatch(VariantsReader::isProgramSetting);
     if (!isFlag && !key.matches("[a-z][a-z-]*")) {
@@ -66,7 +66,7 @@ final class VariantsReader {
     return new Variants.Setting(
         names,
         values.stream().map(YamlNode.Text::value).toList(),
-        isFlag || options.contains(key),
+        isFlag || optionNames.contains(key),
         location);
   }
 
@@ -75,21 +75,23 @@ final class VariantsReader {
     return name.matches("-[^\\s=]+|[\\w-]+(\\.[\\w-]+)+");
   }
 
-  private static List<Variants.SnapshotRule> snapshotRules(
-      YamlNode.Mapping system, Set<String> options) {
+  private static List<Variants.SnapshotRule> parseSnapshotRules(
+      YamlNode.Mapping system, Set<String> optionNames) {
     List<Variants.SnapshotRule> rules = new ArrayList<>();
     for (YamlNode section : system.value(SNAPSHOT_AFTER).stream().toList()) {
       for (YamlNode item :
           section instanceof YamlNode.Items list ? list.items() : List.of(section)) {
         rules.add(
-            snapshotRule(
-                item.mapping("'" + SNAPSHOT_AFTER + "'", List.of("writes", "arguments")), options));
+            parseSnapshotRule(
+                item.mapping("'" + SNAPSHOT_AFTER + "'", List.of("writes", "arguments")),
+                optionNames));
       }
     }
     return rules;
   }
 
-  private static Variants.SnapshotRule snapshotRule(YamlNode.Mapping rule, Set<String> options) {
+  private static Variants.SnapshotRule parseSnapshotRule(
+      YamlNode.Mapping rule, Set<String> optionNames) {
     YamlNode.Text writes =
         rule.required(
             "writes", "give the number of writes that a node must miss to need a snapshot");
@@ -100,7 +102,7 @@ final class VariantsReader {
     for (YamlNode.Text argument : rule.list("arguments")) {
       String name = argument.value().split("=", 2)[0];
       if (!argument.value().matches("[^\\s=]+=\\S+")
-          || !(isProgramSetting(name) || options.contains(name))) {
+          || !(isProgramSetting(name) || optionNames.contains(name))) {
         throw argument.error(
             "'%s' must have the form --FLAG=VALUE, or NAME=VALUE for one of the file's options"
                 .formatted(argument.value()));

@@ -20,7 +20,7 @@ final class WorkloadKeys {
         SystemFileRules.RULES_KEY,
         "move the rules next to 'roles', and name this role under 'role' in each");
     reject(role, SystemFileRules.OPERATIONS_KEY, "remove it, or name this role under 'clients'");
-    reject(role, VariantsReader.PROBE, "remove it");
+    reject(role, VariantsReader.VARIANT_PROBE_KEY, "remove it");
     reject(
         role.childMapping("jdbc", List.of()),
         "prepare",

@@ -43,8 +43,8 @@ public final class FakeTime {
   private boolean isAhead;
   private Future<?> strobe = CompletableFuture.completedFuture(null);
 
-  private FakeTime(Launch launch, Path library, Path file) {
-    this.file = file.toAbsolutePath();
+  private FakeTime(Launch launch, Path library, Path offsetFile) {
+    this.file = offsetFile.toAbsolutePath();
     Map<String, String> environment = new TreeMap<>(launch.environment());
     environment.put("LD_PRELOAD", beforeOthers(library, launch));
     environment.put("FAKETIME_TIMESTAMP_FILE", this.file.toString());
@@ -68,11 +68,11 @@ public final class FakeTime {
    * Creates the clock of one node, with an initial offset of zero.
    *
    * @param launch the node's original command and environment
-   * @param file the file that holds the offset; written immediately
+   * @param offsetFile the file that holds the offset; written immediately
    */
-  public static FakeTime of(Launch launch, Path file) throws IOException {
+  public static FakeTime of(Launch launch, Path offsetFile) throws IOException {
     Path library = library().orElseThrow(() -> new IOException("libfaketime is not installed"));
-    FakeTime clock = new FakeTime(launch, library, file);
+    FakeTime clock = new FakeTime(launch, library, offsetFile);
     Files.createDirectories(clock.file.getParent());
     clock.write(Duration.ZERO);
     return clock;

@@ -34,6 +34,7 @@ public final class MonotonicSleep {
     return LIBRARY.get();
   }
 
+  /** Compiles the shared library, and returns its path; empty if that fails. */
   private static Optional<Path> compile() {
     try (InputStream source =
         Objects.requireNonNull(MonotonicSleep.class.getResourceAsStream(SOURCE))) {

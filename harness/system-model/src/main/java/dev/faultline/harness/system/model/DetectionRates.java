@@ -59,6 +59,9 @@ public record DetectionRates(SequencedMap<String, Rate> byBug) {
     return text.toString();
   }
 
+  /**
+   * Returns the expected number of bugs that are detected if each is tested with {@code runs} runs.
+   */
   public long expectedBugsFound(long runs) {
     return Math.round(
         byBug.values().stream()

@@ -77,19 +77,20 @@ public record RoleQueries(Map<String, Target> targets) implements Ability {
               open.apply(target.driver(), targetEndpoints),
               new ConcurrentSkipListMap<>()));
     });
-    return routes.isEmpty() ? workload : new Clients(workload, routes);
+    return routes.isEmpty() ? workload : new RoutingClientFactory(workload, routes);
   }
 
+  /** The nodes that answer the queries for one target in turn, and the factory of their clients. */
   private record Route(
-      List<String> nodes, ClientFactory clients, Map<String, Integer> queryCounts) {
+      List<String> nodes, ClientFactory clients, Map<String, Integer> queryCountsByRule) {
 
     /** Returns the node for the next query of {@code rule}. */
     String next(String rule) {
-      return nodes.get((queryCounts.merge(rule, 1, Integer::sum) - 1) % nodes.size());
+      return nodes.get((queryCountsByRule.merge(rule, 1, Integer::sum) - 1) % nodes.size());
     }
   }
 
-  private record Clients(ClientFactory workload, Map<String, Route> routes)
+  private record RoutingClientFactory(ClientFactory workload, Map<String, Route> routes)
       implements ClientFactory {
     @Override
     public Set<Class<? extends Operation>> supports() {

@@ -44,8 +44,10 @@ public final class SystemAdapter {
     Roles layout = system.roles(nodes);
     Map<String, RoleDescription> roles = new LinkedHashMap<>();
     for (Role role : layout.all()) {
-      boolean hasClients = !Collections.disjoint(role.nodes(), layout.clientNodes());
-      roles.put(role.name(), role(system, system.systemOf(role.nodes().getFirst()), hasClients));
+      boolean receivesWorkload = !Collections.disjoint(role.nodes(), layout.clientNodes());
+      roles.put(
+          role.name(),
+          describeRole(system, system.systemOf(role.nodes().getFirst()), receivesWorkload));
     }
     TlsSupport tls = context -> system.withTls(context).map(secured -> describe(secured, nodes));
     FaultSource faults = system::faults;
@@ -63,22 +65,25 @@ public final class SystemAdapter {
         abilities);
   }
 
-  private static RoleDescription role(
-      SystemUnderTest system, SystemUnderTest role, boolean hasClients) {
-    SystemDriver driver = hasClients ? system : role;
+  private static RoleDescription describeRole(
+      SystemUnderTest system, SystemUnderTest roleSystem, boolean receivesWorkload) {
+    SystemDriver driver = receivesWorkload ? system : roleSystem;
     Abilities abilities = Abilities.of().with(StatusReporting.of(driver));
-    if (hasClients) {
+    if (receivesWorkload) {
       abilities = abilities.with(Upgradable.TO_ANY_VERSION);
       if (system.changesMembers()) {
         abilities = abilities.with(new MembershipChanges.ThroughDriver(system));
       }
     }
     return new RoleDescription(
-        new Launcher(system, role.simulatedAs()),
+        new Launcher(system, roleSystem.simulatedAs()),
         new NodeNetwork(
-            role.peerRouting(), role.morePorts(), role.servesMetrics(), role.simulatedHosts()),
-        new Probes(role),
-        role.timekeeping(),
+            roleSystem.peerRouting(),
+            roleSystem.morePorts(),
+            roleSystem.servesMetrics(),
+            roleSystem.simulatedHosts()),
+        new Probes(roleSystem),
+        roleSystem.timekeeping(),
         driver,
         abilities);
   }
@@ -123,18 +128,18 @@ public final class SystemAdapter {
     }
   }
 
-  private record Probes(SystemUnderTest role) implements HealthProbes {
+  private record Probes(SystemUnderTest roleSystem) implements HealthProbes {
 
     @Override
     public CompletionStage<Void> checkHealth(
         InetSocketAddress client, Optional<InetSocketAddress> metrics, Duration timeout) {
-      return role.checkHealth(client, metrics, timeout);
+      return roleSystem.checkHealth(client, metrics, timeout);
     }
 
     @Override
     public CompletionStage<Long> probePeer(
         InetSocketAddress address, int payloadBytes, Duration timeout) {
-      return role.probePeer(address, payloadBytes, timeout);
+      return roleSystem.probePeer(address, payloadBytes, timeout);
     }
   }
 }

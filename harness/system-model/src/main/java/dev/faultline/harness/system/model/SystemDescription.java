@@ -95,27 +95,27 @@ public record SystemDescription(
     if (nodes.equals(layout.nodes())) {
       return layout;
     }
-    List<String> clients = retain(nodes, layout.clientNodes());
+    List<String> clients = intersection(nodes, layout.clientNodes());
     List<Role> present =
         layout.all().stream().filter(role -> !Collections.disjoint(role.nodes(), nodes)).toList();
     List<String> names = present.stream().map(Role::name).toList();
     List<Role> reduced = new ArrayList<>();
     for (Role role : present) {
-      List<String> members = retain(role.nodes(), nodes);
+      List<String> members = intersection(role.nodes(), nodes);
       boolean reportsLeader =
           role.reportsLeader() || (members.equals(clients) && has(StatusReporting.class));
       reduced.add(
           new Role(
               role.name(),
               members,
-              retain(role.uses(), names),
+              intersection(role.uses(), names),
               reportsLeader,
               role.optionalFaults()));
     }
     return new Roles(nodes, reduced, clients, layout.isMesh());
   }
 
-  private static List<String> retain(List<String> names, List<String> allowed) {
+  private static List<String> intersection(List<String> names, List<String> allowed) {
     return names.stream().filter(allowed::contains).toList();
   }
 

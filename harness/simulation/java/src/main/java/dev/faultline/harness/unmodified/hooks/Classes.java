@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Classes {
 
-  private static final int ADDRESS_DIGITS = 16;
+  private static final int HIDDEN_CLASS_ADDRESS_DIGITS = 16;
 
   private static final Comparator<Executable> ORDER = new MemberOrder();
 
@@ -31,14 +31,15 @@ public final class Classes {
 
   // Class definition.
 
+  /** Returns the possibly rewritten bytes of a class that {@code loader} is about to define. */
   public static byte[] define(
       ClassLoader loader, @Nullable String name, byte[] bytes, int offset, int length) {
     Hooks.Definer definer = Hooks.definer;
-    byte[] exact = part(bytes, offset, length);
+    byte[] exact = slice(bytes, offset, length);
     return definer == null ? exact : definer.define(loader, name, exact);
   }
 
-  private static byte[] part(byte[] bytes, int offset, int length) {
+  private static byte[] slice(byte[] bytes, int offset, int length) {
     return offset == 0 && length == bytes.length
         ? bytes
         : Arrays.copyOfRange(bytes, offset, offset + length);
@@ -60,7 +61,7 @@ public final class Classes {
   public static @Nullable Class<?> findDefined(
       ClassLoader loader, byte[] bytes, int offset, int length) {
     Hooks.Definer definer = Hooks.definer;
-    return definer == null ? null : definer.findDefined(loader, part(bytes, offset, length));
+    return definer == null ? null : definer.findDefined(loader, slice(bytes, offset, length));
   }
 
   /** Like {@link #findDefined}, for a class that is defined through a Lookup. */
@@ -91,7 +92,7 @@ public final class Classes {
     if (type.isHidden()) {
       String real = type.getName();
       String sum = Integer.toHexString(Arrays.hashCode(bytes));
-      String zeros = "0".repeat(ADDRESS_DIGITS - sum.length());
+      String zeros = "0".repeat(HIDDEN_CLASS_ADDRESS_DIGITS - sum.length());
       // Avoids the + operator, whose implementation itself defines hidden classes.
       Jdk.setName(
           type, real.substring(0, real.lastIndexOf('/')).concat("/0x").concat(zeros).concat(sum));
@@ -150,6 +151,7 @@ public final class Classes {
     return ((Member) field).getDeclaringClass().getClassLoader() != null;
   }
 
+  /** Returns an annotation's value, with enum constants replaced by the current process's. */
   public static @Nullable Object annotationValue(@Nullable Object value) {
     return Hooks.world == null ? value : Statics.mapAnnotationValue(value);
   }

@@ -78,7 +78,7 @@ public final class FileHooks {
 
   private FileHooks() {}
 
-  private static @Nullable Disk disk() {
+  private static @Nullable Disk currentProcessDisk() {
     SimulatedProcess process = Hooks.process();
     return process == null ? null : process.observingDisk();
   }
@@ -103,7 +103,7 @@ public final class FileHooks {
   }
 
   public static void beforeWriteAt(Object file, long position, int length) throws IOException {
-    Disk disk = disk();
+    Disk disk = currentProcessDisk();
     if (disk != null) {
       disk.beforeWrite(descriptor(file), position, length);
     }
@@ -114,7 +114,7 @@ public final class FileHooks {
    * writev(2).
    */
   public static void beforeWritev(FileDescriptor file, long address, int count) throws IOException {
-    Disk disk = disk();
+    Disk disk = currentProcessDisk();
     if (disk != null) {
       long sum = 0;
       for (int i = 0; i < count; i++) {
@@ -126,7 +126,7 @@ public final class FileHooks {
 
   /** Reports that a file is about to be truncated or extended. */
   public static void beforeResize(Object file, long size) throws IOException {
-    Disk disk = disk();
+    Disk disk = currentProcessDisk();
     if (disk != null) {
       disk.beforeResize(descriptor(file), size);
     }
@@ -140,7 +140,7 @@ public final class FileHooks {
   /** Reports a transfer from another file to the given position of {@code to}. */
   public static void beforeTransferAt(FileDescriptor to, long position, long length)
       throws IOException {
-    Disk disk = disk();
+    Disk disk = currentProcessDisk();
     if (disk != null) {
       disk.beforeWrite(to, position, length);
     }
@@ -148,7 +148,7 @@ public final class FileHooks {
 
   /** Reports that a new file is being filled with a copy of another file. */
   public static void beforeCopy(int file) throws IOException {
-    Disk disk = disk();
+    Disk disk = currentProcessDisk();
     if (disk != null) {
       disk.beforeCopy(file);
     }
@@ -157,14 +157,14 @@ public final class FileHooks {
   /** Reports a {@code FileChannel.map} if it can change the file. */
   public static void beforeMap(FileDescriptor file, int mode, long position, long length)
       throws IOException {
-    Disk disk = disk();
+    Disk disk = currentProcessDisk();
     if (disk != null && mode == MAP_RW) {
       disk.beforeMap(file, position, length);
     }
   }
 
   public static void afterWrite(Object file) throws IOException {
-    Disk disk = disk();
+    Disk disk = currentProcessDisk();
     if (disk != null) {
       disk.afterWrite(descriptor(file));
     }
@@ -172,7 +172,7 @@ public final class FileHooks {
 
   /** Reports that the directory entry {@code path} has been added or removed. */
   public static void afterEntryChange(Object path) {
-    Disk disk = disk();
+    Disk disk = currentProcessDisk();
     if (disk != null) {
       disk.afterChange(path.toString());
     }
@@ -181,7 +181,7 @@ public final class FileHooks {
   /** Reports the creation of a directory entry, and throws unless it is allowed. */
   public static void beforeCreate(Object path) throws IOException {
     checkEntryChange(path);
-    Disk disk = disk();
+    Disk disk = currentProcessDisk();
     if (disk != null) {
       disk.beforeCreate(path.toString());
     }
@@ -199,7 +199,7 @@ public final class FileHooks {
 
   /** Reports the removal of a directory entry. */
   public static void beforeRemove(Object path) throws IOException {
-    Disk disk = disk();
+    Disk disk = currentProcessDisk();
     if (disk != null) {
       disk.beforeRemove(path.toString());
     }
@@ -212,7 +212,7 @@ public final class FileHooks {
 
   /** Reports a rename. */
   public static void beforeRename(Object from, Object to) throws IOException {
-    Disk disk = disk();
+    Disk disk = currentProcessDisk();
     if (disk != null) {
       disk.beforeRename(from.toString(), to.toString());
     }
@@ -232,7 +232,7 @@ public final class FileHooks {
     if (Hooks.process() == null || !file.valid()) {
       return false;
     }
-    Disk disk = disk();
+    Disk disk = currentProcessDisk();
     if (disk != null) {
       disk.sync(file);
     }
@@ -241,7 +241,7 @@ public final class FileHooks {
 
   /** Like {@link #fsync}, for {@code MappedByteBuffer.force} and {@code MemorySegment.force}. */
   public static boolean msync(long address, long index, long length) {
-    Disk disk = disk();
+    Disk disk = currentProcessDisk();
     if (disk != null) {
       try {
         disk.syncMemory(address + index, length);
@@ -268,6 +268,7 @@ public final class FileHooks {
     return process == null ? null : new File(process.properties().getProperty("java.io.tmpdir"));
   }
 
+  /** Returns {@code given} or, if it is null, the simulated process's temporary directory. */
   public static @Nullable Path temporaryFolderOr(@Nullable Path given) {
     File processFolder = given == null ? temporaryFolder() : null;
     return processFolder == null ? given : processFolder.toPath();
@@ -280,14 +281,17 @@ public final class FileHooks {
     return DISK_SPACE_BYTES;
   }
 
+  /** Throws in a simulated process, which cannot create a WatchService. */
   public static void refuseWatch() throws IOException {
     Hooks.refuse("a WatchService");
   }
 
+  /** Throws in a simulated process, which cannot open an AsynchronousFileChannel. */
   public static void refuseAsynchronous() throws IOException {
     Hooks.refuse("an AsynchronousFileChannel");
   }
 
+  /** Throws if the current simulated process may not write to {@code path}. Follows links. */
   public static void checkChange(Object path) throws IOException {
     checkWritable(path, /* followsLink= */ true);
   }
@@ -312,11 +316,11 @@ public final class FileHooks {
     beforeOpen(resolveAt(directory, name), flags);
   }
 
-  private static String resolveAt(int directory, byte[] name) {
+  private static String resolveAt(int directoryFd, byte[] name) {
     String path = new String(name, StandardCharsets.UTF_8);
-    return directory < 0 || path.startsWith("/")
+    return directoryFd < 0 || path.startsWith("/")
         ? path
-        : String.join("/", "/proc/self/fd", Integer.toString(directory), path);
+        : String.join("/", "/proc/self/fd", Integer.toString(directoryFd), path);
   }
 
   private static void checkWritable(Object path, boolean followsLink) throws IOException {
@@ -359,7 +363,7 @@ public final class FileHooks {
   /** Checks and reports the opening of a FileOutputStream. */
   public static void beforeOpenOutput(Object path, boolean keepsContents) throws IOException {
     checkChange(path);
-    Disk disk = disk();
+    Disk disk = currentProcessDisk();
     if (disk != null) {
       try {
         disk.beforeOpen(path.toString(), /* creates= */ true, !keepsContents);
@@ -373,7 +377,7 @@ public final class FileHooks {
   public static void beforeOpen(Object path, int flags) throws IOException {
     if ((flags & O_ACCMODE) != 0) {
       checkChange(path);
-      Disk disk = disk();
+      Disk disk = currentProcessDisk();
       if (disk != null) {
         disk.beforeOpen(path.toString(), (flags & O_CREAT) != 0, (flags & O_TRUNC) != 0);
       }

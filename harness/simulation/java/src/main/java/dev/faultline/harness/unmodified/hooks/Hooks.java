@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * Threads outside the simulation get the normal JVM behaviour, and so do all threads while {@link
  * #world} is null.
  *
- * <p>Classes that the JVM loads early in startup call these methods too. Until a world is set,
- * hooks must therefore use no lambdas and no class other than {@link Jdk}.
+ * <p>Classes that the JVM loads early in startup call these methods too. Until a simulation is
+ * active, hooks must therefore use no lambdas and no class other than {@link Jdk}.
  */
 public final class Hooks {
 
@@ -43,8 +43,8 @@ public final class Hooks {
   /** Keys in a process's settings. Signal handlers use the signal's name as their key. */
   private static final String UNCAUGHT_HANDLER_KEY = "uncaught exceptions";
 
-  private static final String URL_FACTORY = "URL factory";
-  private static final String URL_HANDLER = "URL handler ";
+  private static final String URL_FACTORY_KEY = "URL factory";
+  private static final String URL_HANDLER_KEY_PREFIX = "URL handler ";
 
   /** Represents a null value in the settings. */
   private static final Object NONE = "none";
@@ -219,7 +219,7 @@ public final class Hooks {
 
   private Hooks() {}
 
-  /** Returns the world if the current thread is simulated, or else null. */
+  /** Returns the active simulation if the current thread is simulated, or else null. */
   static @Nullable SimulationRuntime runtimeIfSimulated() {
     SimulationRuntime active = world;
     return active != null && Thread.currentThread().isVirtual() ? active : null;
@@ -231,7 +231,9 @@ public final class Hooks {
     return simulation == null ? null : simulation.process();
   }
 
-  /** Returns the world if the current thread is simulated or is a carrier, or else null. */
+  /**
+   * Returns the active simulation if the current thread is simulated or is a carrier, or else null.
+   */
   private static @Nullable SimulationRuntime runtimeIfOnLoop() {
     SimulationRuntime active = world;
     return active != null && Jdk.carrier() instanceof Carrier ? active : null;
@@ -301,6 +303,9 @@ public final class Hooks {
     }
   }
 
+  /**
+   * Starts {@code thread} inside the simulation. Returns false if the JDK must start it instead.
+   */
   public static boolean start(Thread thread) {
     SimulationRuntime simulation = runtimeIfSimulated();
     if (simulation == null || thread instanceof Carrier) {
@@ -325,25 +330,26 @@ public final class Hooks {
     }
   }
 
+  /** Returns whether {@code thread} is a simulated platform thread, which a virtual thread runs. */
   public static boolean isBacked(Thread thread) {
     return world != null && Jdk.backing(thread) != null;
   }
 
-  private static Thread backing(Thread thread) {
+  private static Thread backingThreadOrSelf(Thread thread) {
     Thread virtual = Jdk.backing(thread);
     return virtual == null ? thread : virtual;
   }
 
   public static @Nullable Thread backingOrSelf(@Nullable Thread thread) {
-    return thread == null || world == null ? thread : backing(thread);
+    return thread == null || world == null ? thread : backingThreadOrSelf(thread);
   }
 
   public static void interrupt(Thread thread) {
-    backing(thread).interrupt();
+    backingThreadOrSelf(thread).interrupt();
   }
 
   public static boolean isInterrupted(Thread thread) {
-    return backing(thread).isInterrupted();
+    return backingThreadOrSelf(thread).isInterrupted();
   }
 
   public static boolean alive(Thread thread) {
@@ -358,7 +364,7 @@ public final class Hooks {
     // The JVM counts a platform thread that is blocked in the kernel as runnable.
     return requireRuntime().isInSystemCall(thread)
         ? Thread.State.RUNNABLE
-        : backing(thread).getState();
+        : backingThreadOrSelf(thread).getState();
   }
 
   /**
@@ -366,7 +372,7 @@ public final class Hooks {
    */
   public static void setContextClassLoader(Thread thread, @Nullable ClassLoader loader) {
     if (isBacked(thread)) {
-      backing(thread).setContextClassLoader(loader);
+      backingThreadOrSelf(thread).setContextClassLoader(loader);
     }
   }
 
@@ -383,7 +389,7 @@ public final class Hooks {
   public static StackTraceElement[] getStackTrace(Thread thread) {
     List<StackTraceElement> frames = new ArrayList<>();
     for (StackTraceElement each :
-        (runtimeIfSimulated() == null ? thread : backing(thread)).getStackTrace()) {
+        (runtimeIfSimulated() == null ? thread : backingThreadOrSelf(thread)).getStackTrace()) {
       if (each.getMethodName().equals(Statics.INITIALIZER)) {
         frames.add(
             new StackTraceElement(
@@ -416,10 +422,12 @@ public final class Hooks {
     return runtimeIfSimulated() != null;
   }
 
+  /** Returns whether the current thread is a carrier of the event loop, or runs on one. */
   public static boolean isOnLoop() {
     return runtimeIfOnLoop() != null;
   }
 
+  /** Allocates a deterministic ID for a new thread. */
   public static long threadId() {
     return requireRuntime().threadId();
   }
@@ -446,6 +454,7 @@ public final class Hooks {
     return requireRuntime().seed();
   }
 
+  /** Returns the current process's common pool, or {@code common} outside the simulation. */
   public static ForkJoinPool pool(ForkJoinPool common) {
     SimulatedProcess process = process();
     return process == null ? common : process.commonPool();
@@ -477,6 +486,9 @@ public final class Hooks {
     LockSupport.unpark((Thread) thread);
   }
 
+  /**
+   * Schedules a virtual thread's timeout in virtual time. Returns null if no simulation is active.
+   */
   public static @Nullable Future<?> schedule(
       Thread virtual, Runnable command, long delay, TimeUnit unit) {
     SimulationRuntime active = world;
@@ -491,6 +503,7 @@ public final class Hooks {
     return true;
   }
 
+  /** Parks a pinned simulated thread. Returns false, without parking, on other threads. */
   public static boolean parkOnCarrierThread(Thread virtual, boolean timed, long nanos) {
     SimulationRuntime simulation = runtimeIfSimulated();
     if (simulation == null) {
@@ -502,15 +515,17 @@ public final class Hooks {
 
   // Per-process state.
 
+  /** Replaces Runtime.exit. Never returns on a simulated thread; returns false on others. */
   public static boolean exit(int status) {
-    return end(status, true);
+    return exitIfSimulated(status, true);
   }
 
+  /** Like {@code exit}, but runs no shutdown hooks. */
   public static boolean halt(int status) {
-    return end(status, false);
+    return exitIfSimulated(status, false);
   }
 
-  private static boolean end(int status, boolean runsHooks) {
+  private static boolean exitIfSimulated(int status, boolean runsHooks) {
     SimulationRuntime simulation = runtimeIfSimulated();
     if (simulation == null) {
       return false;
@@ -636,12 +651,12 @@ public final class Hooks {
       return false;
     }
     Map<String, Object> settings = process.settings();
-    if (settings.containsKey(URL_FACTORY)) {
+    if (settings.containsKey(URL_FACTORY_KEY)) {
       throw new Error("factory already defined"); // Same as the JDK.
     }
-    settings.keySet().removeIf(name -> name.startsWith(URL_HANDLER));
+    settings.keySet().removeIf(name -> name.startsWith(URL_HANDLER_KEY_PREFIX));
     if (factory != null) {
-      settings.put(URL_FACTORY, factory);
+      settings.put(URL_FACTORY_KEY, factory);
     }
     return true;
   }
@@ -655,7 +670,7 @@ public final class Hooks {
     if (process == null || protocol.equalsIgnoreCase("file") || protocol.equalsIgnoreCase("jrt")) {
       return null; // A program cannot override these.
     }
-    String name = URL_HANDLER + protocol;
+    String name = URL_HANDLER_KEY_PREFIX + protocol;
     Object known = process.settings().get(name);
     if (known == null) {
       process.settings().put(name, NONE); // Prevents recursion: class loading uses URLs.
@@ -666,7 +681,7 @@ public final class Hooks {
   }
 
   private static Object createUrlHandler(SimulatedProcess process, String protocol) {
-    if (process.settings().get(URL_FACTORY) instanceof URLStreamHandlerFactory factory) {
+    if (process.settings().get(URL_FACTORY_KEY) instanceof URLStreamHandlerFactory factory) {
       URLStreamHandler handler = factory.createURLStreamHandler(protocol);
       if (handler != null) {
         return handler;
@@ -784,16 +799,16 @@ public final class Hooks {
   /** A Cleanable that runs its action at most once, like the JDK's. */
   private static final class ExplicitCleanable implements Cleaner.Cleanable {
 
-    private @Nullable Runnable end;
+    private @Nullable Runnable pendingAction;
 
     ExplicitCleanable(Runnable action) {
-      this.end = action;
+      this.pendingAction = action;
     }
 
     @Override
     public void clean() {
-      Runnable pending = end;
-      end = null;
+      Runnable pending = pendingAction;
+      pendingAction = null;
       if (pending != null) {
         pending.run();
       }
@@ -829,6 +844,7 @@ public final class Hooks {
     refuse("a program of its own");
   }
 
+  /** Throws in a simulated process, to report that the simulator lacks {@code feature}. */
   static void refuse(String feature) throws IOException {
     SimulatedProcess process = process();
     if (process != null) {
@@ -838,7 +854,7 @@ public final class Hooks {
 
   // Access to JVM internals for the simulator.
 
-  /** Initializes all classes that the hooks need. Called once, before any world is set. */
+  /** Initializes all classes that the hooks need. Called once, before any simulation starts. */
   public static void prepare() {
     IdentityHashes.locateGenerator();
     MonitorHooks.locateOwnerField();
@@ -862,6 +878,7 @@ public final class Hooks {
     return virtual;
   }
 
+  /** Seeds the thread's ThreadLocalRandom. */
   public static void setSeed(Thread virtual, long seed) {
     Jdk.setSeed(virtual, seed);
     Jdk.setProbe(virtual, (int) seed | 1);

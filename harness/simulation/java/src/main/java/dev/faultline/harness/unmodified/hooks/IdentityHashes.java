@@ -46,9 +46,9 @@ public final class IdentityHashes {
    */
   static void locateGenerator() {
     long thread = Jdk.nativeThreadAddress(Jdk.carrier());
-    int[] before = readWords(thread);
+    int[] before = readNativeThreadWords(thread);
     int hash = System.identityHashCode(new Object());
-    int[] after = readWords(thread);
+    int[] after = readNativeThreadWords(thread);
     for (int i = 0; i < MAX_WORDS - 3 && generatorOffset == 0; i++) {
       if ((after[i] & Integer.MAX_VALUE) == hash
           && after[i + 1] == before[i + 2]
@@ -62,7 +62,7 @@ public final class IdentityHashes {
     }
   }
 
-  private static int[] readWords(long address) {
+  private static int[] readNativeThreadWords(long address) {
     int[] words = new int[MAX_WORDS];
     for (int i = 0; i < MAX_WORDS; i++) {
       words[i] = (int) Jdk.getLong(address + (long) i * WORD_BYTES);
@@ -79,9 +79,9 @@ public final class IdentityHashes {
       return object.hashCode();
     }
     IdentityHashes state = of(object.getClass());
-    state.begin();
+    state.seedGenerator();
     int hash = object.hashCode();
-    state.end();
+    state.countIfHashAssigned();
     return hash;
   }
 
@@ -97,9 +97,9 @@ public final class IdentityHashes {
       return System.identityHashCode(object);
     }
     IdentityHashes state = of(object.getClass());
-    state.begin();
+    state.seedGenerator();
     int hash = System.identityHashCode(object);
-    state.end();
+    state.countIfHashAssigned();
     return hash;
   }
 
@@ -142,7 +142,7 @@ public final class IdentityHashes {
   }
 
   /** Seeds the generator for the next instance of the class. */
-  private void begin() {
+  private void seedGenerator() {
     int slot = slot();
     int before = hashedCounts == null ? 0 : hashedCounts[slot];
     long generator = generatorAddress();
@@ -151,7 +151,7 @@ public final class IdentityHashes {
   }
 
   /** Counts the object if the JVM has just assigned its hash. */
-  private void end() {
+  private void countIfHashAssigned() {
     long generator = generatorAddress();
     long wx = Jdk.getLong(generator);
     if (wx >>> 32 != MARK) {

@@ -50,12 +50,13 @@ public final class Jdk {
    */
   public static native void setProbe(Thread thread, int probe);
 
+  /** Returns the internal {@code VirtualThread.state}, such as {@code Hooks.TERMINATED}. */
   public static native int state(Thread virtual);
 
   /** Returns the thread that holds {@code lock} exclusively, or null. */
   public static native @Nullable Thread owner(AbstractOwnableSynchronizer lock);
 
-  public static native Class<?> fieldType(Object member);
+  public static native Class<?> fieldType(Object memberName);
 
   /** Opens a package to all unnamed modules. */
   public static native void openPackage(Module module, String name);
@@ -73,6 +74,7 @@ public final class Jdk {
 
   public static native void setState(Thread virtual, int state);
 
+  /** Sets the thread's continuation to null. Each {@code drop} method clears one field. */
   public static native void dropStack(Thread virtual);
 
   public static native void dropScheduler(Thread virtual);
@@ -85,12 +87,12 @@ public final class Jdk {
 
   public static native boolean hasParkPermit(Thread virtual);
 
-  public static native void setParkPermit(Thread virtual, boolean has);
+  public static native void setParkPermit(Thread virtual, boolean hasPermit);
 
   /** Returns whether a thread that was blocked on a monitor is queued for unblocking. */
   public static native boolean isOnWaitingList(Thread virtual);
 
-  public static native void setOnWaitingList(Thread virtual, boolean is);
+  public static native void setOnWaitingList(Thread virtual, boolean isOnList);
 
   /**
    * Takes the JVM's list of threads to unblock and returns its head. Blocks while the list is
@@ -98,6 +100,7 @@ public final class Jdk {
    */
   public static native Thread takeWaitingList();
 
+  /** Returns the thread after {@code virtual} in the JVM's list of threads to unblock. */
   public static native @Nullable Thread next(Thread virtual);
 
   public static native void setNext(Thread virtual, @Nullable Thread next);
@@ -106,9 +109,11 @@ public final class Jdk {
 
   public static native int fd(FileDescriptor file);
 
+  /** Returns whether the file was opened in append mode. */
   public static native boolean appends(FileDescriptor file);
 
-  public static native long seek(FileDescriptor file, long to);
+  /** Sets the file position and returns it. A negative argument only queries it. */
+  public static native long seek(FileDescriptor file, long position);
 
   public static native long getLong(long address);
 
@@ -164,11 +169,11 @@ public final class Jdk {
   public static native IOException connectionReset();
 
   /** Returns the address of an {@code epoll_event} in an event array. See epoll_wait(2). */
-  public static native long epollEventAddress(long events, int index);
+  public static native long epollEventAddress(long eventArrayAddress, int index);
 
   public static native int epollDataOffset();
 
-  public static native void freeEvents(long events);
+  public static native void freeEvents(long eventArrayAddress);
 
   public static native boolean tryReserveMemory(long size, long capacity);
 

@@ -19,7 +19,7 @@ public interface Kernel {
 
   // Sockets.
 
-  int socket(boolean ipv6, boolean stream, boolean reuse, boolean fastLoopback);
+  int socket(boolean ipv6, boolean stream, boolean reuseAddress, boolean fastLoopback);
 
   void bind(FileDescriptor file, boolean ipv6, boolean exclusive, InetAddress host, int port)
       throws IOException;
@@ -53,21 +53,22 @@ public interface Kernel {
 
   InetAddress remoteHost(FileDescriptor file) throws IOException;
 
-  int option(FileDescriptor file, boolean converts, int level, int name) throws IOException;
+  int option(FileDescriptor file, boolean mayNeedConversion, int level, int name)
+      throws IOException;
 
   void setOption(
-      FileDescriptor file, boolean converts, int level, int name, int value, boolean ipv6)
+      FileDescriptor file, boolean mayNeedConversion, int level, int name, int value, boolean ipv6)
       throws IOException;
 
   // Linux-specific socket options, identified by the name of the JDK's native method.
 
-  int linuxOption(int file, String name) throws IOException;
+  int linuxOption(int file, String nativeMethodName) throws IOException;
 
-  void setLinuxOption(int file, int value, String name) throws IOException;
+  void setLinuxOption(int file, int value, String nativeMethodName) throws IOException;
 
-  boolean linuxFlag(int file, String name) throws IOException;
+  boolean linuxFlag(int file, String nativeMethodName) throws IOException;
 
-  void setLinuxFlag(int file, boolean value, String name) throws IOException;
+  void setLinuxFlag(int file, boolean value, String nativeMethodName) throws IOException;
 
   // Unix domain sockets.
 
@@ -102,14 +103,21 @@ public interface Kernel {
 
   // Datagrams.
 
-  int receive(FileDescriptor file, long address, int length, long sender, boolean isConnected)
+  int receive(
+      FileDescriptor file,
+      long address,
+      int length,
+      long senderSockaddrPointer,
+      boolean isConnected)
       throws IOException;
 
-  int send(FileDescriptor file, long address, int length, long target, int targetLength)
+  int send(
+      FileDescriptor file, long address, int length, long targetSockaddrPointer, int targetLength)
       throws IOException;
 
   void disconnect(FileDescriptor file, boolean ipv6) throws IOException;
 
+  /** Joins or leaves an IPv4 multicast group, and returns 0. A {@code source} of 0 means any. */
   int joinOrDrop(boolean joins, FileDescriptor file, int group, int networkInterface, int source)
       throws IOException;
 
@@ -121,10 +129,12 @@ public interface Kernel {
       byte @Nullable [] source)
       throws IOException;
 
+  /** Sets IP_MULTICAST_IF: the IPv4 address of the interface for outgoing multicasts. */
   void setMulticastHost(FileDescriptor file, int host) throws IOException;
 
   int multicastHost(FileDescriptor file) throws IOException;
 
+  /** Sets IPV6_MULTICAST_IF: the index of the interface for outgoing multicasts. */
   void setMulticastIndex(FileDescriptor file, int index) throws IOException;
 
   int multicastIndex(FileDescriptor file) throws IOException;
@@ -142,10 +152,12 @@ public interface Kernel {
   /** Discards all pending data of a pipe or eventfd, and returns whether there was any. */
   boolean drain(int file) throws IOException;
 
+  /** Discards one byte of a pipe. Returns 1, or {@code UNAVAILABLE} if the pipe is empty. */
   int drainOne(int file) throws IOException;
 
   int eventfd() throws IOException;
 
+  /** Increments an eventfd's counter, and returns the number of bytes written. */
   int signalEventfd(int file) throws IOException;
 
   // Polling and epoll.

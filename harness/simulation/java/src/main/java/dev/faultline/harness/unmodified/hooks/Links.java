@@ -21,14 +21,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Links {
 
-  private static final MethodHandle TARGET;
-  private static final MethodHandle SLOT;
+  private static final MethodHandle TARGET_GETTER;
+  private static final MethodHandle PROCESS_SLOT_GETTER;
 
   static {
     MethodHandles.Lookup lookup = MethodHandles.lookup();
     try {
-      TARGET = lookup.findVirtual(Links.class, "target", MethodType.methodType(MethodHandle.class));
-      SLOT = lookup.findVirtual(Statics.class, "slot", MethodType.methodType(int.class));
+      TARGET_GETTER =
+          lookup.findVirtual(Links.class, "target", MethodType.methodType(MethodHandle.class));
+      PROCESS_SLOT_GETTER =
+          lookup.findVirtual(Statics.class, "slot", MethodType.methodType(int.class));
     } catch (ReflectiveOperationException e) {
       throw new LinkageError(e.getMessage(), e);
     }
@@ -40,7 +42,7 @@ public final class Links {
   /** The type of the dynamic constant, or null for a call site. */
   private final @Nullable Class<?> constant;
 
-  private final @Nullable Object[] targets = (@Nullable Object[]) Statics.newSlots('L');
+  private final @Nullable Object[] targetsByProcess = (@Nullable Object[]) Statics.newSlots('L');
 
   private Links(
       MethodHandles.Lookup caller,
@@ -64,7 +66,7 @@ public final class Links {
       MethodType type,
       MethodHandle bootstrap,
       @Nullable Object... bootstrapArguments) {
-    return new Links(caller, name, type, bootstrap, bootstrapArguments).site(type);
+    return new Links(caller, name, type, bootstrap, bootstrapArguments).perProcessCallSite(type);
   }
 
   /**
@@ -77,24 +79,26 @@ public final class Links {
       MethodType type,
       MethodHandle bootstrap,
       @Nullable Object... bootstrapArguments) {
-    return new Links(caller, name, type.returnType(), bootstrap, bootstrapArguments).site(type);
+    return new Links(caller, name, type.returnType(), bootstrap, bootstrapArguments)
+        .perProcessCallSite(type);
   }
 
-  private CallSite site(MethodType type) {
+  private CallSite perProcessCallSite(MethodType type) {
     return new ConstantCallSite(
-        MethodHandles.foldArguments(MethodHandles.exactInvoker(type), TARGET.bindTo(this)));
+        MethodHandles.foldArguments(MethodHandles.exactInvoker(type), TARGET_GETTER.bindTo(this)));
   }
 
-  @SuppressWarnings("UnusedMethod") // Called through TARGET.
+  /** Returns the current process's call target, and links it on first use. */
+  @SuppressWarnings("UnusedMethod") // Called through TARGET_GETTER.
   private MethodHandle target() throws Throwable {
-    Object linked = targets[Statics.process];
+    Object linked = targetsByProcess[Statics.process];
     if (linked == null) {
       Object result = bootstrap.invokeWithArguments(arguments);
       linked =
           constant == null
               ? ((CallSite) result).dynamicInvoker()
               : MethodHandles.constant(constant, result);
-      targets[Statics.process] = linked;
+      targetsByProcess[Statics.process] = linked;
     }
     return (MethodHandle) linked;
   }
@@ -124,8 +128,8 @@ public final class Links {
     }
   }
 
-  private static MethodHandle slotGetter(Member field) {
-    return SLOT.bindTo(Statics.of(field.getDeclaringClass()));
+  private static MethodHandle processSlotGetter(Member field) {
+    return PROCESS_SLOT_GETTER.bindTo(Statics.of(field.getDeclaringClass()));
   }
 
   /**
@@ -142,7 +146,7 @@ public final class Links {
         isRead
             ? MethodHandles.arrayElementGetter(slots.getClass())
             : MethodHandles.arrayElementSetter(slots.getClass());
-    return MethodHandles.foldArguments(element.bindTo(slots), slotGetter(field))
+    return MethodHandles.foldArguments(element.bindTo(slots), processSlotGetter(field))
         .asType(isRead ? MethodType.methodType(type) : MethodType.methodType(void.class, type));
   }
 
@@ -155,7 +159,7 @@ public final class Links {
     VarHandle element = MethodHandles.arrayElementVarHandle(slots.getClass());
     VarHandle handle =
         Jdk.collectCoordinates(
-            Jdk.insertCoordinates(element, 0, new Object[] {slots}), 0, slotGetter(field));
+            Jdk.insertCoordinates(element, 0, new Object[] {slots}), 0, processSlotGetter(field));
     Class<?> type = Jdk.fieldType(field);
     MethodHandle identity = MethodHandles.identity(Object.class);
     return type.isPrimitive()

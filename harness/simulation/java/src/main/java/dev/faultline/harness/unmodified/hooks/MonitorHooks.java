@@ -185,32 +185,32 @@ public final class MonitorHooks {
   // calls.
 
   public static @Nullable Object computeIfAbsent(
-      Map<Object, Object> map, Object key, Function<Object, Object> value) {
-    begin(map);
+      Map<Object, Object> map, Object key, Function<Object, Object> mapping) {
+    disablePreemptionIfConcurrent(map);
     try {
-      return map.computeIfAbsent(key, value);
+      return map.computeIfAbsent(key, mapping);
     } finally {
-      end(map);
+      enablePreemptionIfConcurrent(map);
     }
   }
 
   public static @Nullable Object computeIfPresent(
-      Map<Object, Object> map, Object key, BiFunction<Object, Object, Object> value) {
-    begin(map);
+      Map<Object, Object> map, Object key, BiFunction<Object, Object, Object> remapping) {
+    disablePreemptionIfConcurrent(map);
     try {
-      return map.computeIfPresent(key, value);
+      return map.computeIfPresent(key, remapping);
     } finally {
-      end(map);
+      enablePreemptionIfConcurrent(map);
     }
   }
 
   public static @Nullable Object compute(
-      Map<Object, Object> map, Object key, BiFunction<Object, Object, Object> value) {
-    begin(map);
+      Map<Object, Object> map, Object key, BiFunction<Object, Object, Object> remapping) {
+    disablePreemptionIfConcurrent(map);
     try {
-      return map.compute(key, value);
+      return map.compute(key, remapping);
     } finally {
-      end(map);
+      enablePreemptionIfConcurrent(map);
     }
   }
 
@@ -219,21 +219,21 @@ public final class MonitorHooks {
       Object key,
       Object value,
       BiFunction<Object, Object, Object> remapping) {
-    begin(map);
+    disablePreemptionIfConcurrent(map);
     try {
       return map.merge(key, value, remapping);
     } finally {
-      end(map);
+      enablePreemptionIfConcurrent(map);
     }
   }
 
-  private static void begin(Map<?, ?> map) {
+  private static void disablePreemptionIfConcurrent(Map<?, ?> map) {
     if (map instanceof ConcurrentMap) {
       Statics.disablePreemption();
     }
   }
 
-  private static void end(Map<?, ?> map) {
+  private static void enablePreemptionIfConcurrent(Map<?, ?> map) {
     if (map instanceof ConcurrentMap) {
       Statics.enablePreemption();
     }

@@ -83,6 +83,7 @@ public final class SocketHooks {
     }
   }
 
+  /** Returns the current process's default group of asynchronous channels, or null. */
   public static @Nullable Object defaultGroup() {
     return kernel().defaultGroup();
   }

@@ -95,7 +95,11 @@ public final class Statics {
   private final @Nullable Object[] states = (@Nullable Object[]) newSlots('L');
 
   private final Object[] monitors = (Object[]) newSlots('L');
+
+  /** For each process, the cached result of the enum's {@code values()}, or null. */
   private final Object[] constants = (Object[]) newSlots('L');
+
+  /** For each process, the cached map of enum constants by name, or null. */
   private final Object[] enumDirectories = (Object[]) newSlots('L');
 
   /** For each process, the threads that are waiting for another thread to initialize the class. */
@@ -245,7 +249,7 @@ public final class Statics {
         if (state == FAILED) {
           throw new NoClassDefFoundError("Could not initialize class " + type.getName());
         }
-        waiters().add(self);
+        initializationWaiters().add(self);
       }
       LockSupport.park(this);
     }
@@ -260,7 +264,7 @@ public final class Statics {
     synchronized (this) {
       states[process] = failure == null ? null : FAILED;
       isInitialized[process] = failure == null;
-      all = waiters();
+      all = initializationWaiters();
       waiters[process] = null;
     }
     all.forEach(LockSupport::unpark);
@@ -273,7 +277,7 @@ public final class Statics {
   }
 
   @SuppressWarnings("unchecked")
-  private List<Thread> waiters() {
+  private List<Thread> initializationWaiters() {
     Object all = waiters[process];
     if (all == null) {
       all = new ArrayList<Thread>();

@@ -50,7 +50,7 @@ public final class Threads {
     return Hooks.isSimulated() && !showsRealThreads;
   }
 
-  private static ThreadTable table() {
+  private static ThreadTable currentProcessThreads() {
     return Objects.requireNonNull(Hooks.process()).threads();
   }
 
@@ -69,7 +69,7 @@ public final class Threads {
   /** Replaces Thread.getAllStackTraces on simulated threads. */
   public static Map<Thread, StackTraceElement[]> allStackTraces() {
     Map<Thread, StackTraceElement[]> traces = new LinkedHashMap<>();
-    for (Thread thread : table().live()) {
+    for (Thread thread : currentProcessThreads().live()) {
       traces.put(thread, Hooks.getStackTrace(thread));
     }
     return traces;
@@ -78,12 +78,12 @@ public final class Threads {
   /** Returns the value of a count of ThreadMXBean, or 0 if {@code getter} is not one. */
   static long count(String getter) {
     return switch (getter) {
-      case "getThreadCount" -> table().live().size();
-      case "getPeakThreadCount" -> table().peak();
-      case "getTotalStartedThreadCount" -> table().started();
+      case "getThreadCount" -> currentProcessThreads().live().size();
+      case "getPeakThreadCount" -> currentProcessThreads().peak();
+      case "getTotalStartedThreadCount" -> currentProcessThreads().started();
       case "getDaemonThreadCount" -> {
         int daemons = 0;
-        for (Thread thread : table().live()) {
+        for (Thread thread : currentProcessThreads().live()) {
           daemons += thread.isDaemon() ? 1 : 0;
         }
         yield daemons;
@@ -96,27 +96,28 @@ public final class Threads {
   // the same names.
 
   public static Thread[] getThreads() {
-    return table().live().toArray(new Thread[0]);
+    return currentProcessThreads().live().toArray(new Thread[0]);
   }
 
   public static void getThreadInfo1(long[] ids, int maxDepth, Object[] result) {
-    System.arraycopy(table().describe(ids, false, false, maxDepth), 0, result, 0, ids.length);
+    System.arraycopy(
+        currentProcessThreads().describe(ids, false, false, maxDepth), 0, result, 0, ids.length);
   }
 
   public static Object[] dumpThreads0(
       long @Nullable [] ids, boolean monitors, boolean synchronizers, int maxDepth) {
-    return table().describe(ids, monitors, synchronizers, maxDepth);
+    return currentProcessThreads().describe(ids, monitors, synchronizers, maxDepth);
   }
 
   public static Thread[] findMonitorDeadlockedThreads0() {
-    return table().deadlocked(false);
+    return currentProcessThreads().deadlocked(false);
   }
 
   public static Thread[] findDeadlockedThreads0() {
-    return table().deadlocked(true);
+    return currentProcessThreads().deadlocked(true);
   }
 
   public static void resetPeakThreadCount0() {
-    table().resetPeak();
+    currentProcessThreads().resetPeak();
   }
 }

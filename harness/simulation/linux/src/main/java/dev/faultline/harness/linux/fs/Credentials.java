@@ -46,16 +46,16 @@ final class Credentials {
     calls.callOrThrow("CLONE_NEWUSER", UNSHARE, CLONE_NEWUSER);
     Path process = Path.of("/proc", Integer.toString(calls.pid()));
     Files.writeString(process.resolve("setgroups"), "deny");
-    Files.writeString(process.resolve("uid_map"), idMap("uid_map", UID));
-    Files.writeString(process.resolve("gid_map"), idMap("gid_map", GID));
+    Files.writeString(process.resolve("uid_map"), idMapContents("uid_map", UID));
+    Files.writeString(process.resolve("gid_map"), idMapContents("gid_map", GID));
   }
 
   /** Root maps every id to itself. An ordinary user may map only their own id. */
-  private static String idMap(String file, int effectiveId) throws IOException {
+  private static String idMapContents(String mapFileName, int hostEffectiveId) throws IOException {
     if (UID != 0) {
-      return FileMetadata.UID + " " + Integer.toUnsignedString(effectiveId) + " 1\n";
+      return FileMetadata.UID + " " + Integer.toUnsignedString(hostEffectiveId) + " 1\n";
     }
-    return Files.readAllLines(Path.of("/proc/self", file)).stream()
+    return Files.readAllLines(Path.of("/proc/self", mapFileName)).stream()
         .map(line -> line.strip().split(" +", -1))
         .map(range -> range[0] + " " + range[0] + " " + range[2] + "\n")
         .collect(Collectors.joining());
@@ -71,8 +71,8 @@ final class Credentials {
     return hostId(gid, GID);
   }
 
-  private static int hostId(int id, int effectiveId) {
-    return UID == 0 ? id : id == OVERFLOW_ID ? 0 : effectiveId;
+  private static int hostId(int namespaceId, int hostEffectiveId) {
+    return UID == 0 ? namespaceId : namespaceId == OVERFLOW_ID ? 0 : hostEffectiveId;
   }
 
   /**

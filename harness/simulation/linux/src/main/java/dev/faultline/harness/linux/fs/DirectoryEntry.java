@@ -10,10 +10,12 @@ import java.nio.ByteBuffer;
 /** A directory entry, with its {@code d_ino} and {@code d_type}. */
 public record DirectoryEntry(String name, long inode, byte type) {
 
+  /** Returns the size of this entry as a {@code struct linux_dirent64}: its {@code d_reclen}. */
   public int length() {
     return Math.ceilDiv(D_NAME + name.length() + 1, Long.BYTES) * Long.BYTES;
   }
 
+  /** Decodes the {@code struct linux_dirent64} at offset {@code begin}. */
   public static DirectoryEntry at(ByteBuffer data, int begin) {
     int end = begin + D_NAME;
     while (data.get(end) != 0) {

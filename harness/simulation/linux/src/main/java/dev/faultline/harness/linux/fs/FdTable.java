@@ -84,7 +84,7 @@ public final class FdTable {
     file.retain();
     close(fd);
     entries.put(fd, new Entry(file, isCloseOnExec));
-    changed(fd);
+    recordChange(fd);
   }
 
   /**
@@ -95,7 +95,8 @@ public final class FdTable {
     return lowFdLimit;
   }
 
-  private void changed(int fd) {
+  /** Updates {@code version} and {@code lowFdLimit} after {@code fd} was opened or closed. */
+  private void recordChange(int fd) {
     version++;
     if (fd < FIRST_EMULATED) {
       Integer last = entries.lowerKey(FIRST_EMULATED);
@@ -122,7 +123,7 @@ public final class FdTable {
     if (closed == null) {
       return false;
     }
-    changed(fd);
+    recordChange(fd);
     closed.file.release();
     return true;
   }

@@ -65,14 +65,14 @@ public final class FileMetadata {
   /** A file's virtual inode number, and its timestamp when a program first saw it. */
   private record VirtualInode(long inode, long firstSeenNanos) {}
 
-  private final long createdNanos;
-  private final int owner;
+  private final long dataDirectoryCreatedNanos;
+  private final int dataDirectoryOwnerUid;
 
   /** The parents of the data directory, whose creation time may equal its own. */
   private final Set<Key> ancestors = new LinkedHashSet<>();
 
   private final Map<Key, VirtualInode> virtualInodes = new LinkedHashMap<>();
-  private final Map<Long, Integer> devices = new LinkedHashMap<>();
+  private final Map<Long, Integer> virtualMinorsByHostDevice = new LinkedHashMap<>();
 
   /** The mtimes that programs set explicitly, which must not be mistaken for host time. */
   private final Map<Key, Long> explicitMtimes = new LinkedHashMap<>();
@@ -82,9 +82,9 @@ public final class FileMetadata {
 
   /** Creates the metadata for the machine whose data directory is {@code directory}. */
   FileMetadata(Path directory) throws IOException {
-    this.createdNanos =
+    this.dataDirectoryCreatedNanos =
         nanos(((FileTime) Files.getAttribute(directory, "creationTime")).toInstant());
-    this.owner = (int) Files.getAttribute(directory, "unix:uid");
+    this.dataDirectoryOwnerUid = (int) Files.getAttribute(directory, "unix:uid");
     for (Path each = directory.getParent(); each != null; each = each.getParent()) {
       ancestors.add(
           new Key(
@@ -139,7 +139,7 @@ public final class FileMetadata {
 
   /** Returns whether the file was created after the data directory, and so counts as the node's. */
   private boolean isCreatedByNode(ByteBuffer statx) {
-    return nanos(statx, STX_BTIME) >= createdNanos && !ancestors.contains(key(statx));
+    return nanos(statx, STX_BTIME) >= dataDirectoryCreatedNanos && !ancestors.contains(key(statx));
   }
 
   /** Returns whether the file has been modified since a program last read its metadata. */
@@ -183,7 +183,7 @@ public final class FileMetadata {
     boolean isCreatedByNode = isCreatedByNode(statx);
     long nanos = hasHostMtime(statx) ? nowNanos : nanos(statx, STX_MTIME);
     int type = statx.getShort(STX_MODE) & S_IFMT;
-    if (!isCreatedByNode && (type != S_IFREG || nanos >= createdNanos)) {
+    if (!isCreatedByNode && (type != S_IFREG || nanos >= dataDirectoryCreatedNanos)) {
       nanos = 0; // The kernel or other host processes may change this timestamp.
     }
     if (hasHostMtime(statx)) {
@@ -191,8 +191,11 @@ public final class FileMetadata {
     }
     long atimeNanos = explicitAtimes.getOrDefault(key(statx), nanos);
     VirtualInode known = lookUpOrAssign(key(statx), nanos);
-    int minor = devices.computeIfAbsent(device(statx, STX_DEV_MAJOR), _ -> devices.size() + 1);
-    if (isCreatedByNode || (owner != 0 && statx.getInt(STX_UID) == owner)) {
+    int minor =
+        virtualMinorsByHostDevice.computeIfAbsent(
+            device(statx, STX_DEV_MAJOR), _ -> virtualMinorsByHostDevice.size() + 1);
+    if (isCreatedByNode
+        || (dataDirectoryOwnerUid != 0 && statx.getInt(STX_UID) == dataDirectoryOwnerUid)) {
       statx.putInt(STX_UID, UID).putInt(STX_GID, UID);
     }
     if (type == S_IFDIR) {

@@ -122,7 +122,7 @@ public final class FileSystemView {
     return writableRoot(path) == null && !path.startsWith(aliases.root().resolveSibling(""));
   }
 
-  public Path data() {
+  public Path dataDirectory() {
     return writable.getFirst();
   }
 

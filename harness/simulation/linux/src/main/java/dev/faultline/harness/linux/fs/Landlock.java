@@ -31,13 +31,13 @@ final class Landlock {
 
   private static final int IOCTL_DEV_ABI = 5;
 
-  private static final long ABI =
+  private static final long KERNEL_ABI_VERSION =
       new CLibrary().call(LANDLOCK_CREATE_RULESET, 0, 0, LANDLOCK_CREATE_RULESET_VERSION);
 
   private Landlock() {}
 
   static boolean isAvailable() {
-    return ABI >= MIN_ABI;
+    return KERNEL_ABI_VERSION >= MIN_ABI;
   }
 
   /**
@@ -53,26 +53,31 @@ final class Landlock {
     long fileAccess =
         LANDLOCK_ACCESS_FS_WRITE_FILE
             | LANDLOCK_ACCESS_FS_TRUNCATE
-            | (ABI >= IOCTL_DEV_ABI ? LANDLOCK_ACCESS_FS_IOCTL_DEV : 0);
+            | (KERNEL_ABI_VERSION >= IOCTL_DEV_ABI ? LANDLOCK_ACCESS_FS_IOCTL_DEV : 0);
     long allAccess = fileAccess | DIRECTORY_ACCESS;
     long attributes = calls.copyStruct(Structs.allocate(Long.BYTES).putLong(allAccess));
-    long ruleset = calls.callOrThrow("", LANDLOCK_CREATE_RULESET, attributes, Long.BYTES, 0);
-    allow(calls, ruleset, view.writable(), allAccess);
-    allow(calls, ruleset, view.directories().mounts().values(), allAccess);
-    allow(calls, ruleset, files, fileAccess);
-    allow(calls, ruleset, FileSystemView.DEVICES, fileAccess);
-    calls.callOrThrow("", LANDLOCK_RESTRICT_SELF, ruleset, 0);
+    long rulesetFd = calls.callOrThrow("", LANDLOCK_CREATE_RULESET, attributes, Long.BYTES, 0);
+    addPathRules(calls, rulesetFd, view.writable(), allAccess);
+    addPathRules(calls, rulesetFd, view.directories().mounts().values(), allAccess);
+    addPathRules(calls, rulesetFd, files, fileAccess);
+    addPathRules(calls, rulesetFd, FileSystemView.DEVICES, fileAccess);
+    calls.callOrThrow("", LANDLOCK_RESTRICT_SELF, rulesetFd, 0);
   }
 
-  private static void allow(InjectedCalls calls, long ruleset, Iterable<Path> paths, long access)
-      throws IOException {
+  private static void addPathRules(
+      InjectedCalls calls, long rulesetFd, Iterable<Path> paths, long access) throws IOException {
     for (Path path : paths) {
       long fd =
           calls.callOrThrow(path, OPENAT, AT_FDCWD, calls.copyString(path), O_PATH | O_CLOEXEC, 0);
       ByteBuffer rule =
           Structs.allocate(Long.BYTES + Integer.BYTES).putLong(access).putInt((int) fd);
       calls.callOrThrow(
-          path, LANDLOCK_ADD_RULE, ruleset, LANDLOCK_RULE_PATH_BENEATH, calls.copyStruct(rule), 0);
+          path,
+          LANDLOCK_ADD_RULE,
+          rulesetFd,
+          LANDLOCK_RULE_PATH_BENEATH,
+          calls.copyStruct(rule),
+          0);
     }
   }
 }

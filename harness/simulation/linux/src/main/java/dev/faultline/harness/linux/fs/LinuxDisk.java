@@ -28,7 +28,9 @@ public final class LinuxDisk extends ProgramDisk {
 
   private static final int OUTAGES_ONE_IN = 4;
 
+  /** Syncs become fast once more than this many different files were synced during recovery. */
   private static final int MAX_SLOW_FILES_IN_RECOVERY = 32;
+
   private static final long FAST_SYNC_NANOS = 50_000;
 
   private final FileMetadata metadata;
@@ -48,11 +50,11 @@ public final class LinuxDisk extends ProgramDisk {
       boolean tracksWrites,
       Runnable onPowerLoss)
       throws IOException {
-    super(directory, sparseFiles(), random, faultRates, tracksWrites, onPowerLoss);
+    super(directory, sparseFileOpener(), random, faultRates, tracksWrites, onPowerLoss);
     this.metadata = new FileMetadata(model().directory());
   }
 
-  private static DataFile.Opener sparseFiles() {
+  private static DataFile.Opener sparseFileOpener() {
     CLibrary libc = new CLibrary();
     return path -> new SparseFile(path, libc);
   }
@@ -133,14 +135,15 @@ public final class LinuxDisk extends ProgramDisk {
     if (syncedInRecovery.size() > MAX_SLOW_FILES_IN_RECOVERY) {
       return FAST_SYNC_NANOS;
     }
-    long stallNanos = faultRates().occurs(SimulatorFault.STALL, random()) ? stall(stallNanos()) : 0;
+    long stallNanos =
+        faultRates().occurs(SimulatorFault.STALL, random()) ? stall(randomStallNanos()) : 0;
     if (tracksWrites()) {
       maybeLosePower();
     }
     return random().nextLong(faultRates().maxSyncNanos()) + 1 + stallNanos;
   }
 
-  private long stallNanos() {
+  private long randomStallNanos() {
     boolean isOutage = random().nextInt(OUTAGES_ONE_IN) == 0;
     return random().nextLong(isOutage ? MAX_OUTAGE_NANOS : MAX_STALL_NANOS);
   }

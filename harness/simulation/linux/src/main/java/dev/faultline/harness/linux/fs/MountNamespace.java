@@ -42,31 +42,32 @@ final class MountNamespace {
   /**
    * Moves a process into a new mount namespace. It must have CAP_SYS_ADMIN in its user namespace.
    *
-   * @param files single files that stay writable
+   * @param writableFiles single files that stay writable
    */
-  static void enter(InjectedCalls calls, FileSystemView view, List<Path> files) throws IOException {
+  static void enter(InjectedCalls calls, FileSystemView view, List<Path> writableFiles)
+      throws IOException {
     calls.callOrThrow("CLONE_NEWNS", UNSHARE, CLONE_NEWNS);
-    new MountNamespace(calls).build(view, files);
+    new MountNamespace(calls).buildMounts(view, writableFiles);
   }
 
   /** A bind mount inherits the flags of its source, so the order of these steps matters. */
-  private void build(FileSystemView view, List<Path> files) throws IOException {
+  private void buildMounts(FileSystemView view, List<Path> writableFiles) throws IOException {
     setAttributes(AT_FDCWD, "/", 0, MS_PRIVATE);
 
     // 1. Clone what stays writable, and the allowed devices.
     List<DetachedMount> lowerMounts = new ArrayList<>();
     for (Map.Entry<Path, Path> mount : view.directories().mounts().entrySet()) {
-      lowerMounts.add(bind(mount.getValue(), mount.getKey()));
+      lowerMounts.add(createDetachedBindMount(mount.getValue(), mount.getKey()));
     }
     List<DetachedMount> upperMounts = new ArrayList<>();
     for (Path path : view.writable()) {
-      upperMounts.add(bind(path, path));
+      upperMounts.add(createDetachedBindMount(path, path));
     }
-    for (Path path : files) {
-      upperMounts.add(bind(path, path));
+    for (Path path : writableFiles) {
+      upperMounts.add(createDetachedBindMount(path, path));
     }
     for (Path path : FileSystemView.DEVICES) {
-      DetachedMount device = bind(path, path);
+      DetachedMount device = createDetachedBindMount(path, path);
       setAttributes(device.fd, "", MOUNT_ATTR_RDONLY, 0); // Allows write(2), but not chmod(2).
       upperMounts.add(device);
     }
@@ -78,7 +79,7 @@ final class MountNamespace {
     for (Path entry : view.passedThrough()) {
       if (Files.exists(entry)) {
         createMountPoint(view.inBackingDirectory(entry), Files.isDirectory(entry));
-        lowerMounts.add(bind(entry, entry));
+        lowerMounts.add(createDetachedBindMount(entry, entry));
       }
     }
 
@@ -97,7 +98,7 @@ final class MountNamespace {
     }
   }
 
-  private DetachedMount bind(Path source, Path target) throws IOException {
+  private DetachedMount createDetachedBindMount(Path source, Path target) throws IOException {
     int flags = OPEN_TREE_CLONE | AT_RECURSIVE | O_CLOEXEC;
     return new DetachedMount(
         calls.callOrThrow(source, OPEN_TREE, AT_FDCWD, calls.copyString(source), flags), target);
@@ -114,7 +115,7 @@ final class MountNamespace {
         MOVE_MOUNT_F_EMPTY_PATH);
   }
 
-  private void setAttributes(long dirfd, String path, long set, long propagation)
+  private void setAttributes(long dirfd, String path, long attributesToSet, long propagation)
       throws IOException {
     calls.callOrThrow(
         path,
@@ -123,7 +124,10 @@ final class MountNamespace {
         calls.copyString(path),
         AT_RECURSIVE | AT_EMPTY_PATH,
         calls.copyStruct(
-            Structs.allocate(MOUNT_ATTR_SIZE_VER0).putLong(set).putLong(0).putLong(propagation)),
+            Structs.allocate(MOUNT_ATTR_SIZE_VER0)
+                .putLong(attributesToSet)
+                .putLong(0)
+                .putLong(propagation)),
         MOUNT_ATTR_SIZE_VER0);
   }
 }

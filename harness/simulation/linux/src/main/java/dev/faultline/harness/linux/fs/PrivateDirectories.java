@@ -20,11 +20,11 @@ import java.util.stream.Stream;
  */
 public final class PrivateDirectories implements AutoCloseable {
 
-  private static final List<String> VOLATILE = List.of("/tmp", "/run", "/dev/shm");
-  private static final String PERSISTENT = "/var/tmp";
+  private static final List<String> CLEARED_ON_POWER_LOSS = List.of("/tmp", "/run", "/dev/shm");
+  private static final String PERSISTENT_DIRECTORY = "/var/tmp";
 
   private static final int HOME_MODE = 0755;
-  private static final int SHARED_MODE = 01777;
+  private static final int WORLD_WRITABLE_MODE = 01777;
 
   private final Path root;
   private final Map<Path, Path> mounts = new LinkedHashMap<>();
@@ -33,14 +33,15 @@ public final class PrivateDirectories implements AutoCloseable {
   public PrivateDirectories(Path root) throws IOException {
     delete(root);
     this.root = Files.createDirectory(root).toRealPath();
-    create(home(), HOME_MODE);
-    for (String name : Stream.concat(VOLATILE.stream(), Stream.of(PERSISTENT)).toList()) {
-      create(backing(name), SHARED_MODE);
+    createDirectoryWithMode(home(), HOME_MODE);
+    for (String name :
+        Stream.concat(CLEARED_ON_POWER_LOSS.stream(), Stream.of(PERSISTENT_DIRECTORY)).toList()) {
+      createDirectoryWithMode(backingDirectory(name), WORLD_WRITABLE_MODE);
       if (Files.isDirectory(Path.of(name))) {
         // On some hosts one of these is a symbolic link into another one.
         Path mountPoint = Path.of(name).toRealPath();
         if (mounts.keySet().stream().noneMatch(mountPoint::startsWith)) {
-          mounts.put(mountPoint, backing(name));
+          mounts.put(mountPoint, backingDirectory(name));
         }
       }
     }
@@ -59,9 +60,9 @@ public final class PrivateDirectories implements AutoCloseable {
 
   /** Empties the directories that a reboot clears. No process of the node may be running. */
   public void losePower() throws IOException {
-    for (String name : VOLATILE) {
-      delete(backing(name));
-      create(backing(name), SHARED_MODE);
+    for (String name : CLEARED_ON_POWER_LOSS) {
+      delete(backingDirectory(name));
+      createDirectoryWithMode(backingDirectory(name), WORLD_WRITABLE_MODE);
     }
     createLockDirectory();
   }
@@ -71,16 +72,16 @@ public final class PrivateDirectories implements AutoCloseable {
     delete(root);
   }
 
-  private Path backing(String name) {
-    return root.resolve(name.substring(1).replace('/', '-'));
+  private Path backingDirectory(String mountPoint) {
+    return root.resolve(mountPoint.substring(1).replace('/', '-'));
   }
 
   /** Creates {@code /run/lock}, the target of {@code /var/lock}. */
   private void createLockDirectory() throws IOException {
-    create(backing("/run").resolve("lock"), SHARED_MODE);
+    createDirectoryWithMode(backingDirectory("/run").resolve("lock"), WORLD_WRITABLE_MODE);
   }
 
-  private static void create(Path directory, int mode) throws IOException {
+  private static void createDirectoryWithMode(Path directory, int mode) throws IOException {
     Files.setAttribute(Files.createDirectory(directory), "unix:mode", mode);
   }
 

@@ -28,7 +28,7 @@ public final class SemaphoreSet {
     private final List<Operation> operations;
     private final int pid;
     private final Runnable onDone;
-    private @Nullable Operation blockedAt;
+    private @Nullable Operation blockingOperation;
     private int result;
 
     /** Creates a request. {@code onDone} runs when it is done after it has been blocked. */
@@ -39,7 +39,7 @@ public final class SemaphoreSet {
     }
 
     public boolean isBlocked() {
-      return blockedAt != null;
+      return blockingOperation != null;
     }
 
     /** Returns 0 or a negated errno, once the request is not blocked. */
@@ -102,7 +102,7 @@ public final class SemaphoreSet {
   /** Returns how many requests wait for a semaphore to become zero, or else to increase. */
   public long waiters(int index, boolean forZero) {
     return blocked.stream()
-        .map(request -> Objects.requireNonNull(request.blockedAt))
+        .map(request -> Objects.requireNonNull(request.blockingOperation))
         .filter(operation -> operation.index == index && (operation.change == 0) == forZero)
         .count();
   }
@@ -131,14 +131,15 @@ public final class SemaphoreSet {
     blocked.remove(request);
   }
 
+  /** Applies all operations of a request, or applies none and marks it as blocked or failed. */
   private void attempt(Request request) {
     int[] next = values.clone();
-    request.blockedAt = null;
+    request.blockingOperation = null;
     for (Operation each : request.operations) {
       int value = next[each.index] + each.change;
       if (each.change == 0 ? value != 0 : value < 0) {
         if ((each.flags & IPC_NOWAIT) == 0) {
-          request.blockedAt = each;
+          request.blockingOperation = each;
         } else {
           request.result = -Errno.EAGAIN;
         }
@@ -192,7 +193,7 @@ public final class SemaphoreSet {
   /** Fails all blocked requests, because the set is being removed. */
   public void remove() {
     for (Request each : blocked) {
-      each.blockedAt = null;
+      each.blockingOperation = null;
       each.result = -Errno.EIDRM;
       each.onDone.run();
     }

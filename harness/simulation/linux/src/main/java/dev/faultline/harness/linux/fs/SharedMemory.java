@@ -38,12 +38,12 @@ public final class SharedMemory implements AutoCloseable {
   private record Segment(int key, long hostId, long size, long address) {}
 
   private final CLibrary library = new CLibrary();
-  private final Map<Integer, Segment> segments = new LinkedHashMap<>();
+  private final Map<Integer, Segment> segmentsByVirtualId = new LinkedHashMap<>();
   private int nextId;
 
   /** Implements shmget(2). Returns a virtual segment id or a negated errno. */
   public long shmget(StoppedThread call, int key, long size, int flags) {
-    for (Map.Entry<Integer, Segment> each : segments.entrySet()) {
+    for (Map.Entry<Integer, Segment> each : segmentsByVirtualId.entrySet()) {
       if (key != IPC_PRIVATE && each.getValue().key == key) {
         return (flags & IPC_CREAT) != 0 && (flags & IPC_EXCL) != 0
             ? -Errno.EEXIST
@@ -62,13 +62,13 @@ public final class SharedMemory implements AutoCloseable {
     if (address < 0) {
       return address;
     }
-    segments.put(nextId, new Segment(key, id, size, address));
+    segmentsByVirtualId.put(nextId, new Segment(key, id, size, address));
     return nextId++;
   }
 
   /** Implements shmat(2). Returns the address or a negated errno. */
   public long shmat(StoppedThread call, int id, long address, long flags) {
-    Segment segment = segments.get(id);
+    Segment segment = segmentsByVirtualId.get(id);
     return segment == null
         ? -Errno.EINVAL
         : call.inject(SystemCall.SHMAT, segment.hostId, address, flags);
@@ -77,13 +77,13 @@ public final class SharedMemory implements AutoCloseable {
   /** Implements shmctl(2). IPC_STAT hides the host's ids and timestamps. */
   public long shmctl(StoppedThread call, int id, int command, long buffer)
       throws BadAddressException {
-    Segment segment = segments.get(id);
+    Segment segment = segmentsByVirtualId.get(id);
     if (segment == null) {
       return -Errno.EINVAL;
     }
     long result = call.inject(SystemCall.SHMCTL, segment.hostId, command, buffer);
     if (result == 0 && command == IPC_RMID) {
-      segments.remove(id);
+      segmentsByVirtualId.remove(id);
       detach(segment);
     } else if (result == 0 && command == IPC_STAT) {
       ByteBuffer state = Structs.read(call, buffer, SIZEOF_SHMID_DS);
@@ -104,8 +104,8 @@ public final class SharedMemory implements AutoCloseable {
   /** Discards all segments, as a power loss does. */
   @Override
   public void close() {
-    segments.values().forEach(this::detach);
-    segments.clear();
+    segmentsByVirtualId.values().forEach(this::detach);
+    segmentsByVirtualId.clear();
   }
 
   private void detach(Segment segment) {

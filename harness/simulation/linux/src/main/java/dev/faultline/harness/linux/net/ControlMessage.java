@@ -40,13 +40,13 @@ public record ControlMessage(int level, int type, ByteBuffer data) {
         return null;
       }
       byte[] data = new byte[(int) length];
-      control.get(data).position(Math.min(align(control.position()), control.limit()));
+      control.get(data).position(Math.min(cmsgAlign(control.position()), control.limit()));
       messages.add(new ControlMessage(level, type, Structs.of(data)));
     }
     return messages;
   }
 
-  public boolean is(int otherLevel, int otherType) {
+  public boolean hasLevelAndType(int otherLevel, int otherType) {
     return level == otherLevel && type == otherType;
   }
 
@@ -65,7 +65,7 @@ public record ControlMessage(int level, int type, ByteBuffer data) {
           call,
           header.control() + received.controlLength,
           message.put(SIZEOF_CMSGHDR, data, 0, length - SIZEOF_CMSGHDR));
-      received.controlLength += Math.min(room, align(fullLength));
+      received.controlLength += Math.min(room, cmsgAlign(fullLength));
     }
   }
 
@@ -74,7 +74,7 @@ public record ControlMessage(int level, int type, ByteBuffer data) {
     call.process().node().reportIgnored("control message " + type + " of level " + level);
   }
 
-  private static int align(int length) {
+  private static int cmsgAlign(int length) {
     return Math.ceilDiv(length, Long.BYTES) * Long.BYTES;
   }
 }

@@ -80,7 +80,7 @@ public final class NetworkInterfaces {
       return index == 1;
     }
 
-    byte[] name() {
+    byte[] nulTerminatedName() {
       return (label + '\0').getBytes(StandardCharsets.US_ASCII);
     }
 
@@ -93,7 +93,7 @@ public final class NetworkInterfaces {
       return isLoopback() ? 65_536 : 1_500;
     }
 
-    short type() {
+    short hardwareType() {
       return isLoopback() ? ARPHRD_LOOPBACK : ARPHRD_ETHER;
     }
 
@@ -132,14 +132,15 @@ public final class NetworkInterfaces {
       int count =
           to == 0 ? devices.size() : Math.clamp(list.getInt(0) / SIZEOF_IFREQ, 0, devices.size());
       for (int i = 0; to != 0 && i < count; i++) {
-        ByteBuffer entry = Structs.allocate(SIZEOF_IFREQ).put(0, devices.get(i).name());
+        ByteBuffer entry =
+            Structs.allocate(SIZEOF_IFREQ).put(0, devices.get(i).nulTerminatedName());
         Structs.write(call, to + (long) i * SIZEOF_IFREQ, address(entry, devices.get(i).address));
       }
       Structs.writeInt(call, argument, count * SIZEOF_IFREQ);
       return 0;
     }
     if (request < SIOCGIFNAME || request > SIOCGIFINDEX) {
-      return refuse(call, request);
+      return rejectIoctl(call, request);
     }
     ByteBuffer ifreq = Structs.read(call, argument, SIZEOF_IFREQ);
     Device device =
@@ -147,14 +148,16 @@ public final class NetworkInterfaces {
             .filter(each ->
                 request == SIOCGIFNAME
                     ? ifreq.getInt(IFNAMSIZ) == each.index
-                    : ifreq.slice(0, each.name().length).equals(ByteBuffer.wrap(each.name())))
+                    : ifreq
+                        .slice(0, each.nulTerminatedName().length)
+                        .equals(ByteBuffer.wrap(each.nulTerminatedName())))
             .findFirst()
             .orElse(null);
     if (device == null) {
       return -ENODEV;
     }
     switch (request) {
-      case SIOCGIFNAME -> ifreq.put(0, device.name());
+      case SIOCGIFNAME -> ifreq.put(0, device.nulTerminatedName());
       case SIOCGIFFLAGS -> ifreq.putShort(IFNAMSIZ, device.flags());
       case SIOCGIFADDR -> address(ifreq, device.address);
       case SIOCGIFBRDADDR -> address(ifreq, device.broadcast());
@@ -162,18 +165,19 @@ public final class NetworkInterfaces {
       case SIOCGIFMTU -> ifreq.putInt(IFNAMSIZ, device.mtu());
       case SIOCGIFHWADDR ->
           ifreq
-              .putShort(IFNAMSIZ, device.type())
+              .putShort(IFNAMSIZ, device.hardwareType())
               .putLong(IFNAMSIZ + 2, 0)
               .put(IFNAMSIZ + 2, device.mac());
       case SIOCGIFINDEX -> ifreq.putInt(IFNAMSIZ, device.index);
       default -> {
-        return refuse(call, request);
+        return rejectIoctl(call, request);
       }
     }
     Structs.write(call, argument, ifreq);
     return 0;
   }
 
+  /** Stores an IPv4 address in a {@code struct ifreq}, and returns that structure. */
   private static ByteBuffer address(ByteBuffer entry, byte[] address) {
     return entry
         .putShort(IFNAMSIZ, (short) AF_INET)
@@ -184,7 +188,7 @@ public final class NetworkInterfaces {
   // rtnetlink(7).
 
   /** Logs only requests for sockets. Linux rejects the others too, such as those for terminals. */
-  private static long refuse(Call call, int request) {
+  private static long rejectIoctl(Call call, int request) {
     return request >>> Byte.SIZE == SIOCGIFCONF >>> Byte.SIZE
         ? call.refuse("ioctl request 0x" + Integer.toHexString(request), Errno.ENOTTY)
         : -Errno.ENOTTY;
@@ -208,36 +212,41 @@ public final class NetworkInterfaces {
           Structs.allocate(Integer.BYTES + SIZEOF_NLMSGHDR).putInt(-Errno.EOPNOTSUPP);
       errorPayload.put(request.slice(request.position(), SIZEOF_NLMSGHDR));
       return List.of(
-          message(NLMSG_ERROR, (short) 0, sequence, portId, Structs.bytes(errorPayload)));
+          encodeNetlinkMessage(
+              NLMSG_ERROR, (short) 0, sequence, portId, Structs.bytes(errorPayload)));
     }
     int family = request.remaining() > SIZEOF_NLMSGHDR ? request.get(SIZEOF_NLMSGHDR) : 0;
     BiFunction<Short, Function<Device, byte[]>, byte[]> dump =
         (reply, content) ->
             Bytes.concat(
                 devices.stream()
-                    .map(each -> message(reply, NLM_F_MULTI, sequence, portId, content.apply(each)))
+                    .map(each ->
+                        encodeNetlinkMessage(
+                            reply, NLM_F_MULTI, sequence, portId, content.apply(each)))
                     .toArray(byte[][]::new));
     List<byte[]> replies = new ArrayList<>();
     if (type == RTM_GETLINK) {
-      replies.add(dump.apply(RTM_NEWLINK, NetworkInterfaces::link));
+      replies.add(dump.apply(RTM_NEWLINK, NetworkInterfaces::linkPayload));
     }
     if (type == RTM_GETADDR && family != AF_INET6) {
       replies.add(dump.apply(RTM_NEWADDR, each -> address(each, each.address, each.prefixBits)));
     }
     if (type == RTM_GETADDR && family != AF_INET) {
       replies.add(
-          message(
+          encodeNetlinkMessage(
               RTM_NEWADDR,
               NLM_F_MULTI,
               sequence,
               portId,
               address(devices.getFirst(), LOOPBACK_IPV6, 128)));
     }
-    replies.add(message(NLMSG_DONE, NLM_F_MULTI, sequence, portId, new byte[Integer.BYTES]));
+    replies.add(
+        encodeNetlinkMessage(NLMSG_DONE, NLM_F_MULTI, sequence, portId, new byte[Integer.BYTES]));
     return replies;
   }
 
-  private static byte[] message(short type, short flags, int sequence, int portId, byte[] content) {
+  private static byte[] encodeNetlinkMessage(
+      short type, short flags, int sequence, int portId, byte[] content) {
     return Structs.allocate(SIZEOF_NLMSGHDR + content.length)
         .putInt(SIZEOF_NLMSGHDR + content.length)
         .putShort(type)
@@ -248,41 +257,42 @@ public final class NetworkInterfaces {
         .array();
   }
 
-  private static byte[] link(Device device) {
+  private static byte[] linkPayload(Device device) {
     ByteBuffer link = Structs.allocate(80);
     link.putShort((short) 0)
-        .putShort(device.type())
+        .putShort(device.hardwareType())
         .putInt(device.index)
         .putInt(IFF_LOWER_UP | device.flags())
         .putInt(0);
-    attribute(link, IFLA_IFNAME, device.name());
-    attribute(link, IFLA_MTU, Structs.allocate(Integer.BYTES).putInt(device.mtu()).array());
-    attribute(link, IFLA_ADDRESS, device.mac());
-    return trim(link);
+    appendAttribute(link, IFLA_IFNAME, device.nulTerminatedName());
+    appendAttribute(link, IFLA_MTU, Structs.allocate(Integer.BYTES).putInt(device.mtu()).array());
+    appendAttribute(link, IFLA_ADDRESS, device.mac());
+    return writtenBytes(link);
   }
 
-  private static byte[] address(Device device, byte[] address, int length) {
+  /** Returns the payload of an RTM_NEWADDR message. */
+  private static byte[] address(Device device, byte[] address, int prefixBits) {
     boolean isIpv4 = address.length == LOOPBACK_IPV4.length;
     ByteBuffer entry = Structs.allocate(80);
-    entry.put((byte) (isIpv4 ? AF_INET : AF_INET6)).put((byte) length);
+    entry.put((byte) (isIpv4 ? AF_INET : AF_INET6)).put((byte) prefixBits);
     entry
         .put((byte) IFA_F_PERMANENT)
         .put((byte) (device.isLoopback() ? RT_SCOPE_HOST : RT_SCOPE_UNIVERSE))
         .putInt(device.index);
-    attribute(entry, IFA_ADDRESS, address);
+    appendAttribute(entry, IFA_ADDRESS, address);
     if (isIpv4) {
-      attribute(entry, IFA_LOCAL, address);
-      attribute(entry, IFA_LABEL, device.name());
+      appendAttribute(entry, IFA_LOCAL, address);
+      appendAttribute(entry, IFA_LABEL, device.nulTerminatedName());
     }
-    return trim(entry);
+    return writtenBytes(entry);
   }
 
-  private static void attribute(ByteBuffer to, int type, byte[] value) {
+  private static void appendAttribute(ByteBuffer to, int type, byte[] value) {
     to.putShort((short) (2 * Short.BYTES + value.length)).putShort((short) type).put(value);
     to.position((to.position() + 3) / 4 * 4);
   }
 
-  private static byte[] trim(ByteBuffer content) {
+  private static byte[] writtenBytes(ByteBuffer content) {
     byte[] trim = new byte[content.position()];
     content.get(0, trim);
     return trim;

@@ -25,7 +25,7 @@ public final class ProcNetTcp {
   public static String of(LinuxNode node, boolean isIpv6) {
     StringBuilder lines = new StringBuilder();
     int number = 0;
-    for (StreamSocket each : sockets(node)) {
+    for (StreamSocket each : openStreamSockets(node)) {
       boolean isConnected = each.isConnected() && !each.isDisconnected();
       if (each.isIpv6() == isIpv6 && (each.isListening() || isConnected)) {
         lines.append(
@@ -42,7 +42,7 @@ public final class ProcNetTcp {
     return lines.toString();
   }
 
-  private static Set<StreamSocket> sockets(LinuxNode node) {
+  private static Set<StreamSocket> openStreamSockets(LinuxNode node) {
     Set<StreamSocket> sockets = new LinkedHashSet<>();
     for (LinuxProcess process : node.processes()) {
       for (int fd : process.fds().fds(0, FdTable.LIMIT)) {

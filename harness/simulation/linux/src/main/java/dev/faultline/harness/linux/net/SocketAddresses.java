@@ -38,8 +38,8 @@ public final class SocketAddresses {
         : call.read(address, length);
   }
 
-  public static int family(byte[] data) {
-    return Structs.of(data).getShort(0);
+  public static int family(byte[] sockaddr) {
+    return Structs.of(sockaddr).getShort(0);
   }
 
   /**

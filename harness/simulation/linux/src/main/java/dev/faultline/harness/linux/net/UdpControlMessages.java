@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
 /** Converts between the IP header of a datagram and ancillary data. See ip(7) and ipv6(7). */
 public final class UdpControlMessages {
 
-  private static final int LOOPBACK_INDEX = 1;
-  private static final int ETHERNET_INDEX = 2;
+  private static final int LOOPBACK_INTERFACE_INDEX = 1;
+  private static final int ETHERNET_INTERFACE_INDEX = 2;
   private static final int SIZEOF_IN_PKTINFO = 12;
   private static final int SIZEOF_IN6_PKTINFO = 20;
   private static final int SIZEOF_IN6_ADDR = 16;
-  private static final int MAX_FIELD_VALUE = 255;
+  private static final int MAX_IP_FIELD_VALUE = 255;
 
   private UdpControlMessages() {}
 
@@ -44,9 +44,11 @@ public final class UdpControlMessages {
       Call call, List<ControlMessage> messages, UdpSocket.IpFields defaults) {
     UdpSocket.IpFields fields = defaults;
     for (ControlMessage each : messages) {
-      boolean isHopLimit = each.is(IPPROTO_IP, IP_TTL) || each.is(IPPROTO_IPV6, IPV6_HOPLIMIT);
-      boolean isTos = each.is(IPPROTO_IP, IP_TOS);
-      if (!isHopLimit && !isTos && !each.is(IPPROTO_IPV6, IPV6_TCLASS)) {
+      boolean isHopLimit =
+          each.hasLevelAndType(IPPROTO_IP, IP_TTL)
+              || each.hasLevelAndType(IPPROTO_IPV6, IPV6_HOPLIMIT);
+      boolean isTos = each.hasLevelAndType(IPPROTO_IP, IP_TOS);
+      if (!isHopLimit && !isTos && !each.hasLevelAndType(IPPROTO_IPV6, IPV6_TCLASS)) {
         each.reportIgnored(call);
         continue;
       }
@@ -55,7 +57,7 @@ public final class UdpControlMessages {
         return null;
       }
       int value = isByte ? Byte.toUnsignedInt(each.data().get(0)) : each.data().getInt(0);
-      if (value < -1 || value > MAX_FIELD_VALUE) {
+      if (value < -1 || value > MAX_IP_FIELD_VALUE) {
         return null;
       }
       if (value >= 0) { // -1 selects the default.
@@ -73,7 +75,7 @@ public final class UdpControlMessages {
     List<ControlMessage> messages = new ArrayList<>();
     InetAddress to = datagram.to();
     UdpSocket.IpFields fields = datagram.fields();
-    int index = to.isLoopbackAddress() ? LOOPBACK_INDEX : ETHERNET_INDEX;
+    int index = to.isLoopbackAddress() ? LOOPBACK_INTERFACE_INDEX : ETHERNET_INTERFACE_INDEX;
     if (socket.getOption(IPPROTO_IPV6, IPV6_RECVPKTINFO) != 0) {
       byte[] name = SocketAddresses.of(new InetSocketAddress(to, 0), true);
       messages.add(

@@ -66,15 +66,20 @@ public final class UnixSocket extends Descriptor {
 
   private final Kind kind;
   private final Queue<Message> received = new ArrayDeque<>();
-  private final Queue<UnixSocket> pending = new ArrayDeque<>();
+  private final Queue<UnixSocket> acceptQueue = new ArrayDeque<>();
   private final Map<Integer, Integer> options = new LinkedHashMap<>();
   private byte[] name = {};
   private @Nullable UnixSocket peer;
   private Ucred ownCredentials = Ucred.UNKNOWN;
   private Ucred peerCredentials = Ucred.UNKNOWN;
   private int receivedBytes;
+
+  /** The backlog of listen(2), or -1 if the socket is not listening. */
   private int backlog = -1;
+
+  /** The pending errno, as for SO_ERROR, or 0. */
   private int error;
+
   private boolean isReadShutdown;
   private boolean isWriteShutdown;
 
@@ -142,10 +147,10 @@ public final class UnixSocket extends Descriptor {
   @Override
   protected int events() {
     if (isListening()) {
-      return pending.isEmpty() ? 0 : POLLIN;
+      return acceptQueue.isEmpty() ? 0 : POLLIN;
     }
     boolean isShutdown = isReadShutdown && isWriteShutdown;
-    boolean hasRoom = !isConnectionOriented() || peer == null || peer.hasRoom();
+    boolean hasRoom = !isConnectionOriented() || peer == null || peer.hasReceiveBufferSpace();
     return (isReadShutdown ? POLLIN | POLLRDHUP : 0)
         | (received.isEmpty() ? 0 : POLLIN)
         | (hasRoom ? POLLOUT : 0)
@@ -153,7 +158,7 @@ public final class UnixSocket extends Descriptor {
         | (error != 0 ? POLLERR : 0);
   }
 
-  private boolean hasRoom() {
+  private boolean hasReceiveBufferSpace() {
     return receivedBytes < BUFFER_BYTES && received.size() < MAX_MESSAGES;
   }
 
@@ -196,14 +201,14 @@ public final class UnixSocket extends Descriptor {
     if (to.isClosed() || !to.isListening()) {
       return -Errno.ECONNREFUSED;
     }
-    if (to.pending.size() > to.backlog) {
+    if (to.acceptQueue.size() > to.backlog) {
       return -Errno.EAGAIN;
     }
     UnixSocket accepted = new UnixSocket(to.owner(), kind);
     accepted.name = to.name;
     pair(this, accepted, to.ownCredentials);
     accepted.peerCredentials = credentials;
-    to.pending.add(accepted);
+    to.acceptQueue.add(accepted);
     to.changed(POLLIN);
     return 0;
   }
@@ -214,7 +219,7 @@ public final class UnixSocket extends Descriptor {
 
   /** Dequeues a pending connection, or returns null. */
   public @Nullable UnixSocket accept() {
-    UnixSocket next = pending.poll();
+    UnixSocket next = acceptQueue.poll();
     if (next != null) {
       changed(POLLOUT); // A connect may be waiting for space in the backlog.
     }
@@ -246,7 +251,7 @@ public final class UnixSocket extends Descriptor {
     if (kind != Kind.STREAM && size > BUFFER_BYTES) {
       return -Errno.EMSGSIZE;
     }
-    int room = target.hasRoom() ? BUFFER_BYTES - target.receivedBytes : 0;
+    int room = target.hasReceiveBufferSpace() ? BUFFER_BYTES - target.receivedBytes : 0;
     if (room <= 0 || (kind != Kind.STREAM && size > room)) {
       return -Errno.EAGAIN;
     }
@@ -315,19 +320,20 @@ public final class UnixSocket extends Descriptor {
     return to.position() - before;
   }
 
-  private void consume(Message first, int count) {
-    boolean hadRoom = hasRoom();
-    int taken = kind == Kind.STREAM ? count : first.size();
-    first.data.position(first.data.position() + taken);
-    first.files = List.of(); // Files are delivered only once.
+  /** Removes the bytes that were read from the queue, or a whole datagram, and wakes senders. */
+  private void consume(Message queueHead, int bytesRead) {
+    boolean hadRoom = hasReceiveBufferSpace();
+    int taken = kind == Kind.STREAM ? bytesRead : queueHead.size();
+    queueHead.data.position(queueHead.data.position() + taken);
+    queueHead.files = List.of(); // Files are delivered only once.
     receivedBytes -= taken;
-    if (first.size() == 0) {
+    if (queueHead.size() == 0) {
       received.remove();
       if (peer != null) {
         peer.changed(POLLOUT);
       }
     }
-    if (!hadRoom && hasRoom()) {
+    if (!hadRoom && hasReceiveBufferSpace()) {
       changed(POLLOUT);
     }
   }
@@ -367,7 +373,7 @@ public final class UnixSocket extends Descriptor {
 
   @Override
   protected void onClose() {
-    for (UnixSocket each : pending) {
+    for (UnixSocket each : acceptQueue) {
       Objects.requireNonNull(each.peer).error = Errno.ECONNRESET;
       each.close();
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UnixSocketNames {
 
-  private static final int SOCKET_FILE = S_IFSOCK | 0777;
+  private static final int SOCKET_FILE_MODE = S_IFSOCK | 0777;
 
   /**
    * A socket file's host device and inode, or an abstract name qualified by node and socket type.
@@ -37,7 +37,7 @@ public final class UnixSocketNames {
     return name[0] != 0;
   }
 
-  private static Key key(Call call, UnixSocket socket, byte[] name) {
+  private static Key abstractNameKey(Call call, UnixSocket socket, byte[] name) {
     return new Key(call.process().nodeName() + socket.kind() + Arrays.toString(name), 0);
   }
 
@@ -50,9 +50,9 @@ public final class UnixSocketNames {
             ? name
             : "\0%05x".formatted(++autobindCount).getBytes(StandardCharsets.US_ASCII);
     boolean isNamed = socket.name().length > 0;
-    Key key = key(call, socket, boundName);
+    Key key = abstractNameKey(call, socket, boundName);
     if (isPathname(boundName)) {
-      long result = call.inject(MKNOD, copyPath(call, boundName), SOCKET_FILE, 0);
+      long result = call.inject(MKNOD, copyPath(call, boundName), SOCKET_FILE_MODE, 0);
       if (result == -Errno.EROFS) {
         String path = new String(boundName, StandardCharsets.UTF_8);
         call.process()
@@ -67,7 +67,7 @@ public final class UnixSocketNames {
         call.inject(UNLINK, copyPath(call, boundName));
         return -Errno.EINVAL;
       }
-      key = find(call, boundName);
+      key = socketFileKey(call, boundName);
     } else if (isNamed) {
       return -Errno.EINVAL;
     } else if (sockets.containsKey(key) && !sockets.get(key).isClosed()) {
@@ -88,7 +88,7 @@ public final class UnixSocketNames {
     return at + SIZEOF_STAT;
   }
 
-  private static @Nullable Key find(Call call, byte[] name) throws BadAddressException {
+  private static @Nullable Key socketFileKey(Call call, byte[] name) throws BadAddressException {
     long path = copyPath(call, name);
     if (call.inject(STAT, path, path - SIZEOF_STAT) < 0) {
       return null;
@@ -100,7 +100,7 @@ public final class UnixSocketNames {
   /** Returns the open socket that {@code from} reaches under {@code name}, or null. */
   public @Nullable UnixSocket get(Call call, UnixSocket from, byte[] name)
       throws BadAddressException {
-    Key key = isPathname(name) ? find(call, name) : key(call, from, name);
+    Key key = isPathname(name) ? socketFileKey(call, name) : abstractNameKey(call, from, name);
     UnixSocket found = key == null ? null : sockets.get(key);
     return found == null || found.isClosed() ? null : found;
   }
@@ -109,6 +109,8 @@ public final class UnixSocketNames {
    * Returns the negated errno for a failed lookup: ENOENT for a missing file, else ECONNREFUSED.
    */
   public long lookupError(Call call, byte[] name) throws BadAddressException {
-    return isPathname(name) && find(call, name) == null ? -Errno.ENOENT : -Errno.ECONNREFUSED;
+    return isPathname(name) && socketFileKey(call, name) == null
+        ? -Errno.ENOENT
+        : -Errno.ECONNREFUSED;
   }
 }

@@ -31,8 +31,8 @@ public final class AddressSpace {
   private record Mapping(long start, long end, long offset, @Nullable Path path) {}
 
   private final UnaryOperator<Path> toHostPath;
-  private final TreeMap<Long, Mapping> mappings = new TreeMap<>();
-  private final Map<Long, Location> locations = new HashMap<>();
+  private final TreeMap<Long, Mapping> mappingsByStart = new TreeMap<>();
+  private final Map<Long, Location> locationsByAddress = new HashMap<>();
 
   /**
    * Creates an address space whose mappings are read when they are first needed.
@@ -50,13 +50,13 @@ public final class AddressSpace {
     if (address >= SharedPage.CODE_ADDRESS && address < SharedPage.DATA_ADDRESS) {
       return SHARED_PAGE;
     }
-    Location location = locations.get(address);
+    Location location = locationsByAddress.get(address);
     if (location != null) {
       return location;
     }
     Mapping mapping = mappingAt(address);
     if (mapping == null) { // The process may have loaded a library since.
-      readMappings(tid);
+      reloadExecutableMappings(tid);
       mapping = mappingAt(address);
     }
     if (mapping == null) {
@@ -67,17 +67,17 @@ public final class AddressSpace {
         binary == null
             ? GENERATED
             : binary.locate(address - mapping.start + mapping.offset, address, memory);
-    locations.put(address, location);
+    locationsByAddress.put(address, location);
     return location;
   }
 
   /** Returns the functions of the mapped file {@code guestPath}, by their first addresses. */
   SortedMap<Long, StackFrame> functions(
       Path guestPath, int tid, Memory memory, Function<Path, @Nullable Binary> binaries) {
-    readMappings(tid);
+    reloadExecutableMappings(tid);
     Path path = toHostPath.apply(guestPath);
     SortedMap<Long, StackFrame> functions = new TreeMap<>();
-    for (Mapping mapping : mappings.values()) {
+    for (Mapping mapping : mappingsByStart.values()) {
       Binary binary = path.equals(mapping.path) ? binaries.apply(path) : null;
       if (binary != null) {
         for (long offset :
@@ -93,18 +93,18 @@ public final class AddressSpace {
   }
 
   private @Nullable Mapping mappingAt(long address) {
-    Map.Entry<Long, Mapping> below = mappings.floorEntry(address);
+    Map.Entry<Long, Mapping> below = mappingsByStart.floorEntry(address);
     return below == null || address >= below.getValue().end ? null : below.getValue();
   }
 
-  private void readMappings(int tid) {
+  private void reloadExecutableMappings(int tid) {
     List<String> lines;
     try {
       lines = Files.readAllLines(Path.of("/proc", Integer.toString(tid), "maps"), ISO_8859_1);
     } catch (IOException _) {
       return; // The process has exited.
     }
-    mappings.clear();
+    mappingsByStart.clear();
     for (String line : lines) {
       if (line.charAt(line.indexOf(' ') + 3) == 'x') {
         String[] fields = line.split(" +", 6);
@@ -113,7 +113,8 @@ public final class AddressSpace {
         long end = Long.parseUnsignedLong(fields[0].substring(dash + 1), 16);
         boolean hasFile = fields.length > 5 && fields[5].startsWith("/");
         Path path = hasFile ? toHostPath.apply(Path.of(fields[5])) : null;
-        mappings.put(start, new Mapping(start, end, Long.parseUnsignedLong(fields[2], 16), path));
+        mappingsByStart.put(
+            start, new Mapping(start, end, Long.parseUnsignedLong(fields[2], 16), path));
       }
     }
   }

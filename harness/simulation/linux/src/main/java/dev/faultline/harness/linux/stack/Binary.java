@@ -17,7 +17,7 @@ final class Binary {
   private final ElfFile file;
   private final Path path;
   private final EhFrame ehFrame;
-  private final Map<Long, Location> locations = new HashMap<>();
+  private final Map<Long, Location> locationsByOffset = new HashMap<>();
   private @Nullable ElfSymbols symbols;
   private @Nullable GoTable goTable;
 
@@ -33,15 +33,17 @@ final class Binary {
 
   /** Describes the code at a file offset, which a process has mapped at {@code mappedAt}. */
   synchronized Location locate(long offset, long mappedAt, Memory memory) {
-    Location location = locations.get(offset);
+    Location location = locationsByOffset.get(offset);
     if (location == null) {
       long address = file.addressOf(offset);
       try {
-        location = lookUp(address, mappedAt - address, memory);
+        location = lookUpInTables(address, mappedAt - address, memory);
       } catch (IndexOutOfBoundsException | IllegalArgumentException _) { // A damaged table.
-        location = new Location(List.of(frame(unnamed(address), address)), UnwindRule.OUTERMOST);
+        location =
+            new Location(
+                List.of(frame(fileNamePlusAddress(address), address)), UnwindRule.OUTERMOST);
       }
-      locations.put(offset, location);
+      locationsByOffset.put(offset, location);
     }
     return location;
   }
@@ -60,27 +62,28 @@ final class Binary {
     return entries.map(file::offsetOf);
   }
 
-  private Location lookUp(long address, long bias, Memory memory) {
+  private Location lookUpInTables(long unrelocatedAddress, long loadBias, Memory memory) {
     if (goTable == null) {
-      goTable = GoTable.of(file, bias, memory);
+      goTable = GoTable.of(file, loadBias, memory);
     }
-    GoTable.Entry go = goTable == null ? null : goTable.find(address, path.toString());
+    GoTable.Entry go = goTable == null ? null : goTable.find(unrelocatedAddress, path.toString());
     if (go != null) {
       return new Location(go.frames(), go.rule());
     }
     if (symbols == null) {
       symbols = new ElfSymbols(file);
     }
-    EhFrame.Entry entry = ehFrame.find(address);
-    String name = symbols.function(address);
+    EhFrame.Entry entry = ehFrame.find(unrelocatedAddress);
+    String name = symbols.function(unrelocatedAddress);
     if (name == null) {
-      name = unnamed(entry == null ? address : entry.function());
+      name = fileNamePlusAddress(entry == null ? unrelocatedAddress : entry.function());
     }
     return new Location(
-        List.of(frame(name, address)), entry == null ? UnwindRule.FRAME_POINTER : entry.rule());
+        List.of(frame(name, unrelocatedAddress)),
+        entry == null ? UnwindRule.FRAME_POINTER : entry.rule());
   }
 
-  private String unnamed(long address) {
+  private String fileNamePlusAddress(long address) {
     return path.getFileName() + "+0x" + Long.toHexString(address);
   }
 

@@ -60,20 +60,22 @@ final class CallFrameRule implements UnwindRule {
       switch (opcode >= 0x40 ? opcode & 0xc0 : opcode) {
         case 0x00 -> {} // nop
         case 0x40 -> location += low * codeAlignment; // advance_loc
-        case 0x02, 0x03, 0x04 -> location += in.unsigned(1 << (opcode - 2)) * codeAlignment;
-        case 0x80 -> setSaved(low, in.unsignedLeb128()); // offset
-        case 0x05 -> setSaved(in.unsignedLeb128(), in.unsignedLeb128()); // offset_extended
-        case 0x11 -> setSaved(in.unsignedLeb128(), in.signedLeb128()); // offset_extended_sf
+        case 0x02, 0x03, 0x04 -> location += in.readUnsigned(1 << (opcode - 2)) * codeAlignment;
+        case 0x80 -> setSavedAtCfaOffset(low, in.unsignedLeb128()); // offset
+        case 0x05 ->
+            setSavedAtCfaOffset(in.unsignedLeb128(), in.unsignedLeb128()); // offset_extended
+        case 0x11 ->
+            setSavedAtCfaOffset(in.unsignedLeb128(), in.signedLeb128()); // offset_extended_sf
         case 0xc0, 0x06 -> { // restore, restore_extended
           int register = opcode == 0x06 ? (int) in.unsignedLeb128() : low;
-          set(register, register < COUNT ? initial[register] : null);
+          setSource(register, register < COUNT ? initial[register] : null);
         }
-        case 0x07 -> set(in.unsignedLeb128(), (_, _, _) -> 0); // undefined
-        case 0x08 -> set(in.unsignedLeb128(), null); // same_value
+        case 0x07 -> setSource(in.unsignedLeb128(), (_, _, _) -> 0); // undefined
+        case 0x08 -> setSource(in.unsignedLeb128(), null); // same_value
         case 0x09 -> { // register
           long register = in.unsignedLeb128();
           int other = (int) in.unsignedLeb128();
-          set(register, (_, registers, _) -> other < COUNT ? registers[other] : 0);
+          setSource(register, (_, registers, _) -> other < COUNT ? registers[other] : 0);
         }
         case 0x0a -> // remember_state
             remembered.push(new Row(cfaRegister, cfaOffset, cfaExpression, sources.clone()));
@@ -87,7 +89,7 @@ final class CallFrameRule implements UnwindRule {
         case 0x10, 0x16 -> { // expression, val_expression
           long register = in.unsignedLeb128();
           ByteBuffer expression = in.block();
-          set(
+          setSource(
               register,
               (cfa, registers, memory) -> {
                 long value = evaluate(expression, cfa, registers, memory);
@@ -106,12 +108,12 @@ final class CallFrameRule implements UnwindRule {
     cfaExpression = null;
   }
 
-  private void setSaved(long register, long factoredOffset) {
+  private void setSavedAtCfaOffset(long register, long factoredOffset) {
     long offset = factoredOffset * dataAlignment;
-    set(register, (cfa, _, memory) -> memory.word(cfa + offset));
+    setSource(register, (cfa, _, memory) -> memory.word(cfa + offset));
   }
 
-  private void set(long register, @Nullable Source source) {
+  private void setSource(long register, @Nullable Source source) {
     if (register < COUNT) { // Vector registers play no part in unwinding.
       sources[(int) register] = source;
     }

@@ -18,10 +18,10 @@ final class Cursor {
   }
 
   /** Reads a signed number of 1, 2, 4 or 8 bytes. */
-  long signed(int size) {
+  long readSigned(int sizeBytes) {
     int at = position;
-    position += size;
-    return switch (size) {
+    position += sizeBytes;
+    return switch (sizeBytes) {
       case 1 -> bytes.get(at);
       case 2 -> bytes.getShort(at);
       case 4 -> bytes.getInt(at);
@@ -29,8 +29,8 @@ final class Cursor {
     };
   }
 
-  long unsigned(int size) {
-    return signed(size) & (-1L >>> (Long.SIZE - size * Byte.SIZE));
+  long readUnsigned(int sizeBytes) {
+    return readSigned(sizeBytes) & (-1L >>> (Long.SIZE - sizeBytes * Byte.SIZE));
   }
 
   /** Reads an unsigned LEB128 number, which Go calls a varint. */

@@ -31,10 +31,10 @@ final class Demangler {
           .buildOrThrow();
 
   /** The length of {@code _Z} and {@code _R}. */
-  private static final int PREFIX = 2;
+  private static final int PREFIX_LENGTH = 2;
 
   private final String symbol;
-  private int at = PREFIX;
+  private int cursor = PREFIX_LENGTH;
 
   private Demangler(String symbol) {
     this.symbol = symbol;
@@ -43,10 +43,10 @@ final class Demangler {
   static String demangle(String symbol) {
     try {
       if (symbol.startsWith("_Z")) {
-        return new Demangler(symbol).itaniumName();
+        return new Demangler(symbol).readItaniumName();
       }
       if (symbol.startsWith("_R")) {
-        return new Demangler(symbol).rustPath();
+        return new Demangler(symbol).readRustPath();
       }
     } catch (IndexOutOfBoundsException | IllegalArgumentException _) {
       return symbol;
@@ -56,16 +56,16 @@ final class Demangler {
   }
 
   private char peek() {
-    return at < symbol.length() ? symbol.charAt(at) : '\0';
+    return cursor < symbol.length() ? symbol.charAt(cursor) : '\0';
   }
 
   private char next() {
-    return symbol.charAt(at++);
+    return symbol.charAt(cursor++);
   }
 
-  private boolean accept(char expected) {
+  private boolean consumeIfNext(char expected) {
     boolean isNext = peek() == expected;
-    at += isNext ? 1 : 0;
+    cursor += isNext ? 1 : 0;
     return isNext;
   }
 
@@ -76,35 +76,36 @@ final class Demangler {
   }
 
   /** Reads a decimal length, and that many characters. Rust's v0 may put {@code _} between. */
-  private String identifier(boolean hasSeparator) {
-    int start = at;
-    if (!accept('0')) {
+  private String readIdentifier(boolean hasSeparator) {
+    int start = cursor;
+    if (!consumeIfNext('0')) {
       while (Character.isDigit(peek())) {
-        at++;
+        cursor++;
       }
     }
-    int length = Integer.parseInt(symbol, start, at, 10);
+    int length = Integer.parseInt(symbol, start, cursor, 10);
     if (hasSeparator) {
-      accept('_');
+      consumeIfNext('_');
     }
-    at += length;
-    return symbol.substring(at - length, at);
+    cursor += length;
+    return symbol.substring(cursor - length, cursor);
   }
 
   // The Itanium C++ ABI, section 5.1.
 
-  private String itaniumName() {
-    if (accept('Z')) { // A lambda or a local class, which is named after the enclosing function.
-      return itaniumName() + "::{local}";
+  private String readItaniumName() {
+    if (consumeIfNext(
+        'Z')) { // A lambda or a local class, which is named after the enclosing function.
+      return readItaniumName() + "::{local}";
     }
-    boolean isNested = accept('N');
+    boolean isNested = consumeIfNext('N');
     while (isNested && "rVKRO".indexOf(peek()) >= 0) {
-      at++;
+      cursor++;
     }
     List<String> parts = new ArrayList<>();
     do {
       readItaniumPart(parts);
-    } while (isNested ? !accept('E') : parts.isEmpty() || parts.equals(List.of("std")));
+    } while (isNested ? !consumeIfNext('E') : parts.isEmpty() || parts.equals(List.of("std")));
     if (parts.getLast().matches("h\\p{XDigit}{16}")) { // Rust's hash changes with each build.
       parts.removeLast();
       parts.replaceAll(Demangler::unescapeRust);
@@ -114,21 +115,21 @@ final class Demangler {
 
   private void readItaniumPart(List<String> parts) {
     if (Character.isDigit(peek())) {
-      String name = identifier(false);
+      String name = readIdentifier(false);
       parts.add(name.startsWith("_GLOBAL__N") ? "(anonymous namespace)" : name);
       return;
     }
     char code = next();
     switch (code) {
       case 'L' -> {} // Internal linkage.
-      case 'B' -> identifier(false); // An ABI tag.
+      case 'B' -> readIdentifier(false); // An ABI tag.
       case 'I' -> skipItaniumArguments();
       case 'S' -> {
-        at++;
+        cursor++;
         parts.add("std");
       }
       case 'C', 'D' -> {
-        at++;
+        cursor++;
         parts.add((code == 'D' ? "~" : "") + parts.get(parts.size() - 1));
       }
       default -> {
@@ -136,23 +137,23 @@ final class Demangler {
           throw new IllegalArgumentException(symbol);
         }
         parts.add(code == 'c' && peek() == 'l' ? "operator()" : "operator");
-        at++;
+        cursor++;
       }
     }
   }
 
   /** Skips past the {@code E} that ends a list of template arguments. */
   private void skipItaniumArguments() {
-    while (!accept('E')) {
+    while (!consumeIfNext('E')) {
       if (Character.isDigit(peek())) {
-        identifier(false);
+        readIdentifier(false);
         continue;
       }
       switch (next()) {
         case 'I', 'J', 'N', 'F', 'X', 'Z' -> skipItaniumArguments();
         case 'L' -> skipItaniumLiteral();
         case 'A', 'T' -> skipPast('_');
-        case 'D' -> at++;
+        case 'D' -> cursor++;
         case 'U' -> { // A lambda or an unnamed type, and its number.
           if (next() == 'l') {
             skipItaniumArguments();
@@ -161,7 +162,7 @@ final class Demangler {
         }
         case 'S' -> {
           if (Character.isLowerCase(peek())) {
-            at++;
+            cursor++;
           } else {
             skipPast('_');
           }
@@ -173,8 +174,8 @@ final class Demangler {
 
   private void skipItaniumLiteral() {
     if (Character.isDigit(peek())) {
-      identifier(false);
-    } else if (accept('N')) {
+      readIdentifier(false);
+    } else if (consumeIfNext('N')) {
       skipItaniumArguments();
     }
     skipPast('E');
@@ -190,68 +191,68 @@ final class Demangler {
 
   // Rust's v0 scheme.
 
-  private String rustPath() {
+  private String readRustPath() {
     char code = next();
     return switch (code) {
-      case 'C' -> rustIdentifier();
+      case 'C' -> readRustIdentifier();
       case 'N' -> {
         boolean isClosure = Character.isUpperCase(next());
-        String parent = rustPath();
-        String name = rustIdentifier();
+        String parent = readRustPath();
+        String name = readRustIdentifier();
         yield isClosure ? parent + "::{closure}" : name.isEmpty() ? parent : parent + "::" + name;
       }
       case 'M', 'X', 'Y' -> { // An impl, which is named after its type.
         if (code != 'Y') {
           skipTagged('s');
-          rustPath();
+          readRustPath();
         }
-        String type = rustType();
-        String trait = code == 'M' ? "" : rustPath();
+        String type = readRustType();
+        String trait = code == 'M' ? "" : readRustPath();
         yield type.isEmpty() ? trait : type;
       }
       case 'I' -> {
-        String path = rustPath();
+        String path = readRustPath();
         skipRustTypes();
         yield path;
       }
-      case 'B' -> rustBackReference();
+      case 'B' -> readRustBackReference();
       default -> throw new IllegalArgumentException(symbol);
     };
   }
 
   /** Reads a type or a generic argument. Returns its path, or empty if it has none. */
-  private String rustType() {
+  private String readRustType() {
     if ("CNMXYIB".indexOf(peek()) >= 0) {
-      return rustPath();
+      return readRustPath();
     }
     switch (next()) {
       case 'R', 'Q', 'P', 'O', 'S' -> {
         skipTagged('L');
-        return rustType();
+        return readRustType();
       }
       case 'L' -> skipPast('_');
       case 'K' -> skipRustConstant();
       case 'A' -> {
-        rustType();
+        readRustType();
         skipRustConstant();
       }
       case 'T' -> skipRustTypes();
       case 'F' -> {
         skipTagged('G');
-        accept('U');
-        if (accept('K') && !accept('C')) {
-          identifier(true);
+        consumeIfNext('U');
+        if (consumeIfNext('K') && !consumeIfNext('C')) {
+          readIdentifier(true);
         }
         skipRustTypes();
-        rustType();
+        readRustType();
       }
       case 'D' -> {
         skipTagged('G');
-        while (!accept('E')) {
-          rustPath();
-          while (accept('p')) {
-            identifier(true);
-            rustType();
+        while (!consumeIfNext('E')) {
+          readRustPath();
+          while (consumeIfNext('p')) {
+            readIdentifier(true);
+            readRustType();
           }
         }
         skipTagged('L');
@@ -262,32 +263,32 @@ final class Demangler {
   }
 
   private void skipRustTypes() {
-    while (!accept('E')) {
-      rustType();
+    while (!consumeIfNext('E')) {
+      readRustType();
     }
   }
 
   private void skipRustConstant() {
-    if (!accept('p')) {
+    if (!consumeIfNext('p')) {
       skipPast('_');
     }
   }
 
-  private String rustIdentifier() {
+  private String readRustIdentifier() {
     skipTagged('s');
-    accept('u');
-    return identifier(true);
+    consumeIfNext('u');
+    return readIdentifier(true);
   }
 
   /** Skips an optional base-62 number that begins with {@code tag}. */
   private void skipTagged(char tag) {
-    if (accept(tag)) {
+    if (consumeIfNext(tag)) {
       skipPast('_');
     }
   }
 
-  private String rustBackReference() {
-    int start = at - 1;
+  private String readRustBackReference() {
+    int start = cursor - 1;
     int position = -1;
     for (char digit = next(); digit != '_'; digit = next()) {
       int value = Character.digit(digit, 36) + (Character.isUpperCase(digit) ? 26 : 0);
@@ -295,7 +296,7 @@ final class Demangler {
     }
     // The copy ends before the reference, so that a cycle of references cannot recurse forever.
     Demangler earlier = new Demangler(symbol.substring(0, start));
-    earlier.at = PREFIX + position + 1;
-    return earlier.rustType();
+    earlier.cursor = PREFIX_LENGTH + position + 1;
+    return earlier.readRustType();
   }
 }

@@ -34,20 +34,20 @@ final class EhFrame {
     for (Segment each : file.segments()) {
       if (each.type() == PT_GNU_EH_FRAME
           && bytes.get((int) each.offset() + 3) == DW_EH_PE_DATAREL_SDATA4) {
-        return search(each, address);
+        return findByBinarySearch(each, address);
       }
     }
     Section section = file.section(".eh_frame"); // A static executable may have no index.
-    return section == null ? null : scan(section, address);
+    return section == null ? null : findByLinearScan(section, address);
   }
 
   /** Searches the sorted table in {@code .eh_frame_hdr}. */
-  private @Nullable Entry search(Segment header, long address) {
+  private @Nullable Entry findByBinarySearch(Segment header, long address) {
     int start = (int) header.offset();
     Cursor in = new Cursor(bytes, start + 4);
-    pointer(in, bytes.get(start + 1));
+    readEncodedPointer(in, bytes.get(start + 1));
     int low = 0;
-    int high = (int) pointer(in, bytes.get(start + 2));
+    int high = (int) readEncodedPointer(in, bytes.get(start + 2));
     while (low < high) {
       int middle = (low + high) >>> 1;
       if (header.address() + bytes.getInt(in.position + 8 * middle) <= address) {
@@ -61,9 +61,11 @@ final class EhFrame {
         : read(file.offsetOf(header.address() + bytes.getInt(in.position + 8 * low - 4)), address);
   }
 
-  private @Nullable Entry scan(Section section, long address) {
+  private @Nullable Entry findByLinearScan(Section section, long address) {
     long end = section.offset() + section.size();
-    for (int at = (int) section.offset(); at < end && bytes.getInt(at) > 0; at = endOf(at)) {
+    for (int at = (int) section.offset();
+        at < end && bytes.getInt(at) > 0;
+        at = entryEndOffset(at)) {
       Entry entry = bytes.getInt(at + 4) == 0 ? null : read(at, address); // A CIE has the id 0.
       if (entry != null) {
         return entry;
@@ -72,8 +74,8 @@ final class EhFrame {
     return null;
   }
 
-  private int endOf(int entry) {
-    return entry + Integer.BYTES + bytes.getInt(entry);
+  private int entryEndOffset(int entryOffset) {
+    return entryOffset + Integer.BYTES + bytes.getInt(entryOffset);
   }
 
   /** Reads the FDE at file offset {@code fde}. Returns null if it does not cover the address. */
@@ -89,14 +91,14 @@ final class EhFrame {
       switch (augmentation.charAt(i)) {
         case 'z' -> common.unsignedLeb128();
         case 'R' -> encoding = common.unsignedByte();
-        case 'P' -> pointer(common, common.unsignedByte());
+        case 'P' -> readEncodedPointer(common, common.unsignedByte());
         case 'L' -> common.unsignedByte();
         default -> {}
       }
     }
     Cursor in = new Cursor(bytes, fde + 8);
-    long function = pointer(in, encoding);
-    if (address < function || address - function >= pointer(in, encoding & 0xf)) {
+    long function = readEncodedPointer(in, encoding);
+    if (address < function || address - function >= readEncodedPointer(in, encoding & 0xf)) {
       return null;
     }
     if (augmentation.startsWith("z")) {
@@ -104,21 +106,21 @@ final class EhFrame {
     }
     CallFrameRule rule =
         new CallFrameRule(codeAlignment, dataAlignment, augmentation.contains("S"));
-    rule.execute(common, endOf(cie), Long.MAX_VALUE);
-    rule.execute(in, endOf(fde), address - function);
+    rule.execute(common, entryEndOffset(cie), Long.MAX_VALUE);
+    rule.execute(in, entryEndOffset(fde), address - function);
     return new Entry(function, rule);
   }
 
-  private long pointer(Cursor in, int encoding) {
+  private long readEncodedPointer(Cursor in, int encoding) {
     long base = (encoding & 0x70) == DW_EH_PE_PCREL ? file.addressOf(in.position) : 0;
     int format = encoding & 0xf;
     return base
         + switch (format) {
           case 0x1 -> in.unsignedLeb128();
           case 0x9 -> in.signedLeb128();
-          case 0x2, 0x3, 0x4 -> in.unsigned(1 << (format - 0x1));
-          case 0xa, 0xb, 0xc -> in.signed(1 << (format - 0x9));
-          default -> in.signed(Long.BYTES);
+          case 0x2, 0x3, 0x4 -> in.readUnsigned(1 << (format - 0x1));
+          case 0xa, 0xb, 0xc -> in.readSigned(1 << (format - 0x9));
+          default -> in.readSigned(Long.BYTES);
         };
   }
 }

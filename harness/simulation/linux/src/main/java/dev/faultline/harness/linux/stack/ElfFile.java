@@ -53,10 +53,12 @@ final class ElfFile {
     }
   }
 
-  private void readSections(int table, int count) {
+  private void readSections(int headerTableOffset, int count) {
     for (int i = 0; i < count; i++) {
-      long names = bytes.getLong(table + bytes.getChar(E_SHSTRNDX) * SIZEOF_ELF64_SHDR + SH_OFFSET);
-      int at = table + i * SIZEOF_ELF64_SHDR;
+      long names =
+          bytes.getLong(
+              headerTableOffset + bytes.getChar(E_SHSTRNDX) * SIZEOF_ELF64_SHDR + SH_OFFSET);
+      int at = headerTableOffset + i * SIZEOF_ELF64_SHDR;
       sections.add(
           new Section(
               string(bytes, (int) names + bytes.getInt(at)),

@@ -22,8 +22,8 @@ final class ElfSymbols {
   private static final int INDEX_BITS = 24;
 
   private final ByteBuffer bytes;
-  private final int table;
-  private final int strings;
+  private final int symbolTableOffset;
+  private final int stringTableOffset;
 
   /** For each function, its address followed by its index in the table. */
   private final long[] sorted;
@@ -36,13 +36,13 @@ final class ElfSymbols {
       }
     }
     bytes = file.bytes();
-    table = symbols == null ? 0 : (int) symbols.offset();
-    strings = symbols == null ? 0 : (int) file.sections().get(symbols.link()).offset();
+    symbolTableOffset = symbols == null ? 0 : (int) symbols.offset();
+    stringTableOffset = symbols == null ? 0 : (int) file.sections().get(symbols.link()).offset();
     long count = symbols == null ? 0 : symbols.size() / SIZEOF_ELF64_SYM;
     long[] functions = new long[Math.clamp(count, 0, 1 << INDEX_BITS)];
     int found = 0;
     for (int index = 0; index < functions.length; index++) {
-      int at = table + index * SIZEOF_ELF64_SYM;
+      int at = symbolTableOffset + index * SIZEOF_ELF64_SYM;
       if ((bytes.get(at + ST_INFO) & 0xf) == STT_FUNC && bytes.getLong(at + ST_SIZE) > 0) {
         functions[found++] = bytes.getLong(at + ST_VALUE) << INDEX_BITS | index;
       }
@@ -61,9 +61,9 @@ final class ElfSymbols {
     int last = -Arrays.binarySearch(sorted, ((address + 1) << INDEX_BITS) - 1) - 2;
     String best = null;
     for (int i = last; i >= 0 && sorted[i] >>> INDEX_BITS == sorted[last] >>> INDEX_BITS; i--) {
-      int at = table + (int) (sorted[i] & ((1 << INDEX_BITS) - 1)) * SIZEOF_ELF64_SYM;
+      int at = symbolTableOffset + (int) (sorted[i] & ((1 << INDEX_BITS) - 1)) * SIZEOF_ELF64_SYM;
       if (address < bytes.getLong(at + ST_VALUE) + bytes.getLong(at + ST_SIZE)) {
-        String name = ElfFile.string(bytes, strings + bytes.getInt(at));
+        String name = ElfFile.string(bytes, stringTableOffset + bytes.getInt(at));
         best = best == null || PREFERENCE.compare(name, best) < 0 ? name : best;
       }
     }

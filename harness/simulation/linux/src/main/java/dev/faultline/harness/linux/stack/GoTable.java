@@ -67,7 +67,7 @@ final class GoTable {
   /** The number of functions on which a candidate for gofunc is tested. */
   private static final int GOFUNC_SAMPLES = 32;
 
-  private static final int MAX_INLINED = 64;
+  private static final int MAX_INLINED_FRAMES = 64;
 
   /** The functions whose caller, if they have one, is not on their stack. */
   private static final List<String> OUTERMOST =
@@ -89,11 +89,11 @@ final class GoTable {
   private final int functionCount;
 
   // The offsets of the parts of the table.
-  private final int names;
-  private final int units;
-  private final int files;
-  private final int values;
-  private final int index;
+  private final int funcnametabOffset;
+  private final int cutabOffset;
+  private final int filetabOffset;
+  private final int pctabOffset;
+  private final int functabOffset;
 
   /** The base of the table's code addresses. */
   private final long textBase;
@@ -102,35 +102,40 @@ final class GoTable {
   private long funcdataBase;
 
   private GoTable(
-      ElfFile file, Format format, long address, long module, long bias, Memory memory) {
+      ElfFile file,
+      Format format,
+      long address,
+      long moduleDataAddress,
+      long loadBias,
+      Memory memory) {
     this.file = file;
     this.format = format;
     int offset = file.offsetOf(address);
     ByteBuffer stored = file.bytes().slice(offset, file.bytes().limit() - offset);
     boolean hasPointers = format.wordBytes == Long.BYTES;
     table =
-        hasPointers && bias != 0
-            ? memory.copy(address + bias, stored.limit())
+        hasPointers && loadBias != 0
+            ? memory.copy(address + loadBias, stored.limit())
             : stored.order(file.bytes().order());
     functionCount = table.getInt(8);
     if (format == Format.GO_1_2) {
-      names = 0;
-      units = 0;
-      values = 0;
-      index = 16;
-      files = table.getInt(index + (2 * functionCount + 1) * Long.BYTES);
+      funcnametabOffset = 0;
+      cutabOffset = 0;
+      pctabOffset = 0;
+      functabOffset = 16;
+      filetabOffset = table.getInt(functabOffset + (2 * functionCount + 1) * Long.BYTES);
     } else {
       int offsets = hasPointers ? 24 : 32;
-      names = table.getInt(offsets);
-      units = table.getInt(offsets + 8);
-      files = table.getInt(offsets + 16);
-      values = table.getInt(offsets + 24);
-      index = table.getInt(offsets + 32);
+      funcnametabOffset = table.getInt(offsets);
+      cutabOffset = table.getInt(offsets + 8);
+      filetabOffset = table.getInt(offsets + 16);
+      pctabOffset = table.getInt(offsets + 24);
+      functabOffset = table.getInt(offsets + 32);
     }
-    textBase = (hasPointers ? 0 : memory.word(module + TEXT * Long.BYTES)) - bias;
-    funcdataBase = -bias;
+    textBase = (hasPointers ? 0 : memory.word(moduleDataAddress + TEXT * Long.BYTES)) - loadBias;
+    funcdataBase = -loadBias;
     for (int word = FIRST_GOFUNC; !hasPointers && word <= LAST_GOFUNC; word++) {
-      funcdataBase = memory.word(module + (long) word * Long.BYTES) - bias;
+      funcdataBase = memory.word(moduleDataAddress + (long) word * Long.BYTES) - loadBias;
       if (hasValidInlineTrees()) {
         break;
       }
@@ -138,10 +143,10 @@ final class GoTable {
   }
 
   /**
-   * Returns the table of a file that is loaded {@code bias} bytes above its addresses, or null if
-   * it has none.
+   * Returns the table of a file that is loaded {@code loadBias} bytes above its addresses, or null
+   * if it has none.
    */
-  static @Nullable GoTable of(ElfFile file, long bias, Memory memory) {
+  static @Nullable GoTable of(ElfFile file, long loadBias, Memory memory) {
     if (file.sections().stream().noneMatch(section -> section.name().matches(GO_SECTIONS))) {
       return null;
     }
@@ -149,18 +154,19 @@ final class GoTable {
       if (segment.type() != PT_LOAD || (segment.flags() & PF_W) == 0) {
         continue;
       }
-      long end = segment.address() + segment.size() + bias;
-      for (long at = (segment.address() + bias) & -Long.BYTES; at < end; at += Long.BYTES) {
-        long address = memory.word(at) - bias;
+      long end = segment.address() + segment.size() + loadBias;
+      for (long at = (segment.address() + loadBias) & -Long.BYTES; at < end; at += Long.BYTES) {
+        long address = memory.word(at) - loadBias;
         Format format = formatAt(file, address);
         if (format != null && isModuleData(at, format, memory)) {
-          return new GoTable(file, format, address, at, bias, memory);
+          return new GoTable(file, format, address, at, loadBias, memory);
         }
       }
     }
     return null;
   }
 
+  /** Returns the format of the table that starts at {@code address}, or null if none does. */
   private static @Nullable Format formatAt(ElfFile file, long address) {
     int offset = file.offsetOf(address);
     if (offset < 0
@@ -184,20 +190,23 @@ final class GoTable {
   }
 
   /** Returns the entry for {@code address}, or null if it is not in a Go function. */
-  @Nullable Entry find(long address, String binary) {
+  @Nullable Entry find(long address, String binaryPath) {
     Function function = functionAt(address);
-    int frameSize = function == null ? -1 : value(function, field(function, PCSP), address);
+    int frameSize =
+        function == null ? -1 : pcValue(function, readFuncField(function, PCSP), address);
     if (function == null || frameSize < 0) { // Functions of C that are linked in have no sizes.
       return null;
     }
     List<StackFrame> frames = new ArrayList<>();
     long pc = address;
-    for (int call; frames.size() < MAX_INLINED && (call = inlinedCall(function, pc)) >= 0; ) {
-      frames.add(frame(inlinedName(call), function, pc, binary, address));
-      pc = function.entry + parentPc(call);
+    for (int inlinedCallOffset;
+        frames.size() < MAX_INLINED_FRAMES
+            && (inlinedCallOffset = inlinedCall(function, pc)) >= 0; ) {
+      frames.add(frame(inlinedName(inlinedCallOffset), function, pc, binaryPath, address));
+      pc = function.entry + callSiteOffsetInFunction(inlinedCallOffset);
     }
-    String name = ElfFile.string(table, names + field(function, 0));
-    frames.add(frame(name, function, pc, binary, address));
+    String name = ElfFile.string(table, funcnametabOffset + readFuncField(function, 0));
+    frames.add(frame(name, function, pc, binaryPath, address));
     String inRuntime = name.startsWith("runtime.") ? name.substring("runtime.".length()) : "";
     return new Entry(
         frames,
@@ -208,66 +217,71 @@ final class GoTable {
                 : UnwindRule.ofFrameSize(frameSize));
   }
 
-  private StackFrame frame(String name, Function function, long pc, String binary, long address) {
-    int number = value(function, field(function, PCFILE), pc);
+  /** Returns a frame at {@code address}, with the source file and line of {@code pc}. */
+  private StackFrame frame(
+      String name, Function function, long pc, String binaryPath, long address) {
+    int number = pcValue(function, readFuncField(function, PCFILE), pc);
     String source = "";
     if (number >= 0 && format == Format.GO_1_2) {
-      source = ElfFile.string(table, table.getInt(files + 4 * number));
+      source = ElfFile.string(table, table.getInt(filetabOffset + 4 * number));
     } else if (number >= 0) {
-      int offset = table.getInt(units + 4 * (field(function, CU_OFFSET) + number));
-      source = offset < 0 ? "" : ElfFile.string(table, files + offset);
+      int offset = table.getInt(cutabOffset + 4 * (readFuncField(function, CU_OFFSET) + number));
+      source = offset < 0 ? "" : ElfFile.string(table, filetabOffset + offset);
     }
-    int line = Math.max(0, value(function, field(function, PCLN), pc));
-    return new StackFrame(name, source, line, binary, address);
+    int line = Math.max(0, pcValue(function, readFuncField(function, PCLN), pc));
+    return new StackFrame(name, source, line, binaryPath, address);
   }
 
   // The index of functions.
 
   /** Returns the first address of each function. */
   LongStream entries() {
-    return IntStream.range(0, functionCount).mapToLong(this::entry);
+    return IntStream.range(0, functionCount).mapToLong(this::entryAddress);
   }
 
-  private long word(int offset) {
-    return new Cursor(table, offset).unsigned(format.wordBytes);
+  private long readTableWord(int offset) {
+    return new Cursor(table, offset).readUnsigned(format.wordBytes);
   }
 
-  private long entry(int number) {
-    return textBase + word(index + 2 * number * format.wordBytes);
+  private long entryAddress(int functionIndex) {
+    return textBase + readTableWord(functabOffset + 2 * functionIndex * format.wordBytes);
   }
 
-  private Function function(int number) {
-    long offset = word(index + (2 * number + 1) * format.wordBytes);
-    int start = (format == Format.GO_1_2 ? 0 : index) + (int) offset;
-    return new Function(entry(number), entry(number + 1) - entry(number), start + format.wordBytes);
+  private Function functionByIndex(int functionIndex) {
+    long offset = readTableWord(functabOffset + (2 * functionIndex + 1) * format.wordBytes);
+    int start = (format == Format.GO_1_2 ? 0 : functabOffset) + (int) offset;
+    return new Function(
+        entryAddress(functionIndex),
+        entryAddress(functionIndex + 1) - entryAddress(functionIndex),
+        start + format.wordBytes);
   }
 
   private @Nullable Function functionAt(long address) {
-    if (address < entry(0) || address >= entry(functionCount)) {
+    if (address < entryAddress(0) || address >= entryAddress(functionCount)) {
       return null;
     }
     int low = 0;
     for (int high = functionCount; high - low > 1; ) {
       int middle = (low + high) >>> 1;
-      if (entry(middle) <= address) {
+      if (entryAddress(middle) <= address) {
         low = middle;
       } else {
         high = middle;
       }
     }
-    return function(low);
+    return functionByIndex(low);
   }
 
-  private int field(Function function, int offset) {
+  private int readFuncField(Function function, int offset) {
     return table.getInt(function.fields + offset);
   }
 
   /** Decodes a table of values by address, and returns the value at {@code pc}, or -1. */
-  private int value(Function function, int offset, long pc) {
+  private int pcValue(Function function, int offset, long pc) {
     if (offset == 0) {
       return -1;
     }
-    Cursor in = new Cursor(table, values + offset);
+    Cursor in = new Cursor(table, pctabOffset + offset);
     int value = -1;
     for (long end = function.entry; ; ) {
       int zigzag = (int) in.unsignedLeb128();
@@ -284,10 +298,15 @@ final class GoTable {
 
   // Inlined calls, which are recorded in this form since Go 1.13.
 
+  /**
+   * Returns the index of {@code pc} in the function's inline tree, or -1 if it is not in inlined
+   * code.
+   */
   private int inlineIndex(Function function, long pc) {
-    return field(function, NPCDATA) <= PCDATA_INL_TREE_INDEX
+    return readFuncField(function, NPCDATA) <= PCDATA_INL_TREE_INDEX
         ? -1
-        : value(function, field(function, format.fieldsBytes + 4 * PCDATA_INL_TREE_INDEX), pc);
+        : pcValue(
+            function, readFuncField(function, format.fieldsBytes + 4 * PCDATA_INL_TREE_INDEX), pc);
   }
 
   /** Returns the file offset of the valid {@code inlinedCall} that covers {@code pc}, or -1. */
@@ -297,38 +316,41 @@ final class GoTable {
     if (number < 0 || table.get(function.fields + format.fieldsBytes - 1) <= slot) {
       return -1;
     }
-    int funcdata = function.fields + format.fieldsBytes + 4 * field(function, NPCDATA);
+    int funcdata = function.fields + format.fieldsBytes + 4 * readFuncField(function, NPCDATA);
     funcdata = (funcdata + format.wordBytes - 1) & -format.wordBytes;
-    long tree = funcdataBase + word(funcdata + slot * format.wordBytes);
-    int call = file.offsetOf(tree + (format == Format.GO_1_20 ? 16L : 20L) * number);
+    long tree = funcdataBase + readTableWord(funcdata + slot * format.wordBytes);
+    int inlinedCallOffset = file.offsetOf(tree + (format == Format.GO_1_20 ? 16L : 20L) * number);
     boolean isValid =
-        call >= 0
-            && parentPc(call) >= 0
-            && parentPc(call) < function.size
-            && inlineIndex(function, function.entry + parentPc(call)) < number
-            && isFunctionName(nameOffset(call));
-    return isValid ? call : -1;
+        inlinedCallOffset >= 0
+            && callSiteOffsetInFunction(inlinedCallOffset) >= 0
+            && callSiteOffsetInFunction(inlinedCallOffset) < function.size
+            && inlineIndex(function, function.entry + callSiteOffsetInFunction(inlinedCallOffset))
+                < number
+            && isFunctionNameOffset(nameOffset(inlinedCallOffset));
+    return isValid ? inlinedCallOffset : -1;
   }
 
-  private int parentPc(int call) {
-    return file.bytes().getInt(call + (format == Format.GO_1_20 ? 8 : 16));
+  private int callSiteOffsetInFunction(int inlinedCallOffset) {
+    return file.bytes().getInt(inlinedCallOffset + (format == Format.GO_1_20 ? 8 : 16));
   }
 
-  private int nameOffset(int call) {
-    return file.bytes().getInt(call + (format == Format.GO_1_20 ? 4 : 12));
+  private int nameOffset(int inlinedCallOffset) {
+    return file.bytes().getInt(inlinedCallOffset + (format == Format.GO_1_20 ? 4 : 12));
   }
 
-  private String inlinedName(int call) {
-    return ElfFile.string(table, names + nameOffset(call));
+  private String inlinedName(int inlinedCallOffset) {
+    return ElfFile.string(table, funcnametabOffset + nameOffset(inlinedCallOffset));
   }
 
-  private boolean isFunctionName(int offset) {
+  private boolean isFunctionNameOffset(int offset) {
     if (format == Format.GO_1_2) {
       return offset > 0
-          && offset < files
+          && offset < filetabOffset
           && ElfFile.string(table, offset).matches("\\p{Graph}+\\.\\p{Graph}+");
     }
-    return offset > 0 && offset < units - names && table.get(names + offset - 1) == 0;
+    return offset > 0
+        && offset < cutabOffset - funcnametabOffset
+        && table.get(funcnametabOffset + offset - 1) == 0;
   }
 
   /** Returns whether {@link #funcdataBase} leads to inline trees, in a sample of functions. */
@@ -336,7 +358,7 @@ final class GoTable {
     int valid = 0;
     int invalid = 0;
     for (int i = 0; i < functionCount && valid + invalid < GOFUNC_SAMPLES; i++) {
-      Function function = function(i);
+      Function function = functionByIndex(i);
       long middle = function.entry + function.size / 2;
       if (inlineIndex(function, middle) >= 0) {
         if (inlinedCall(function, middle) >= 0) {

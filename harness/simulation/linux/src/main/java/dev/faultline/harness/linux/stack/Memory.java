@@ -11,8 +11,8 @@ final class Memory {
 
   private final Tracee tracee;
   private final ByteBuffer window = ByteBuffer.allocate(PAGE_SIZE).order(LITTLE_ENDIAN);
-  private long start;
-  private int length;
+  private long windowAddress;
+  private int windowLength;
 
   Memory(Tracee tracee) {
     this.tracee = tracee;
@@ -23,11 +23,11 @@ final class Memory {
     if (address <= 0) {
       return 0;
     }
-    if (address < start || address - start > length - Long.BYTES) {
-      start = address;
-      length = tracee.readSome(address, window.array());
+    if (address < windowAddress || address - windowAddress > windowLength - Long.BYTES) {
+      windowAddress = address;
+      windowLength = tracee.readSome(address, window.array());
     }
-    return length < Long.BYTES ? 0 : window.getLong((int) (address - start));
+    return windowLength < Long.BYTES ? 0 : window.getLong((int) (address - windowAddress));
   }
 
   /** Returns a copy of a range. The part that is not mapped reads as zeros. */

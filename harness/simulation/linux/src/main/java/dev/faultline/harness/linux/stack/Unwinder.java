@@ -49,7 +49,7 @@ public final class Unwinder {
       long pc = registers[RIP];
       long sp = registers[RSP];
       Location location =
-          space.locate(isAfterCall ? pc - 1 : pc, tracee.tid(), memory, this::binary);
+          space.locate(isAfterCall ? pc - 1 : pc, tracee.tid(), memory, this::cachedBinary);
       if (location == null) {
         break;
       }
@@ -70,14 +70,14 @@ public final class Unwinder {
 
   /** Returns the functions of a file that a thread has mapped, by their first addresses. */
   public SortedMap<Long, StackFrame> functions(Tracee tracee, Path file, AddressSpace space) {
-    return space.functions(file, tracee.tid(), new Memory(tracee), this::binary);
+    return space.functions(file, tracee.tid(), new Memory(tracee), this::cachedBinary);
   }
 
-  private @Nullable Binary binary(Path path) {
-    return binaries.computeIfAbsent(path, Unwinder::open).orElse(null);
+  private @Nullable Binary cachedBinary(Path path) {
+    return binaries.computeIfAbsent(path, Unwinder::tryLoadBinary).orElse(null);
   }
 
-  private static Optional<Binary> open(Path path) {
+  private static Optional<Binary> tryLoadBinary(Path path) {
     try {
       Binary shared = BINARIES.get(path);
       // Frames name their binary, which may have been renamed or have several links.

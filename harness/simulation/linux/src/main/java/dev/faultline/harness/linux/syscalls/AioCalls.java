@@ -213,6 +213,7 @@ final class AioCalls implements SyscallHandler {
     };
   }
 
+  /** Starts an IOCB_CMD_POLL, which completes when one of {@code events} is ready. Returns 0. */
   private static long poll(Descriptor file, int events, AioContext.Request request) {
     Descriptor.Watcher watcher =
         _ -> {

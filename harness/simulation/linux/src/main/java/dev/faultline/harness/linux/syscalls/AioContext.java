@@ -18,15 +18,15 @@ final class AioContext {
 
   /** A submitted {@code struct iocb} that has not completed. */
   final class Request {
-    private final long address;
-    private final long data;
-    private final @Nullable EventFd notification;
+    private final long iocbAddress;
+    private final long userData;
+    private final @Nullable EventFd completionEventFd;
     private @Nullable Runnable onFinish;
 
-    private Request(long address, long data, @Nullable EventFd notification) {
-      this.address = address;
-      this.data = data;
-      this.notification = notification;
+    private Request(long iocbAddress, long userData, @Nullable EventFd completionEventFd) {
+      this.iocbAddress = iocbAddress;
+      this.userData = userData;
+      this.completionEventFd = completionEventFd;
     }
 
     /** Lets io_cancel(2) end this request. {@code cleanup} runs however it ends. */
@@ -41,9 +41,13 @@ final class AioContext {
         onFinish.run();
       }
       events.add(
-          Structs.allocate(SIZEOF_IO_EVENT).putLong(data).putLong(address).putLong(result).array());
-      if (notification != null) {
-        notification.increment();
+          Structs.allocate(SIZEOF_IO_EVENT)
+              .putLong(userData)
+              .putLong(iocbAddress)
+              .putLong(result)
+              .array());
+      if (completionEventFd != null) {
+        completionEventFd.increment();
       }
       waiters.forEach(Call::wake);
     }
@@ -53,14 +57,14 @@ final class AioContext {
   private final List<Request> cancellable = new ArrayList<>();
   private final List<Call> waiters = new ArrayList<>();
 
-  Request newRequest(long address, long data, @Nullable EventFd notification) {
-    return new Request(address, data, notification);
+  Request newRequest(long iocbAddress, long userData, @Nullable EventFd completionEventFd) {
+    return new Request(iocbAddress, userData, completionEventFd);
   }
 
-  /** Completes the cancellable request at {@code address}. Returns false if there is none. */
-  boolean cancel(long address) {
+  /** Completes the cancellable request at {@code iocbAddress}. Returns false if there is none. */
+  boolean cancel(long iocbAddress) {
     Optional<Request> found =
-        cancellable.stream().filter(each -> each.address == address).findFirst();
+        cancellable.stream().filter(each -> each.iocbAddress == iocbAddress).findFirst();
     found.ifPresent(request -> request.complete(0));
     return found.isPresent();
   }

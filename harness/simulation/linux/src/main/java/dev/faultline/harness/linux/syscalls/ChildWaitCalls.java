@@ -53,7 +53,8 @@ final class ChildWaitCalls implements SyscallHandler {
     return call.syscall() == WAIT4 ? wait4(parent, (int) call.argument(0)) : waitid(parent);
   }
 
-  private static boolean matches(LinuxProcess parent, LinuxProcess child, int idType, int id) {
+  private static boolean isUnreapedChildWithId(
+      LinuxProcess parent, LinuxProcess child, int idType, int id) {
     return child.isChildOf(parent)
         && !child.isReaped()
         && switch (idType) {
@@ -71,7 +72,7 @@ final class ChildWaitCalls implements SyscallHandler {
       LinuxThread parent, int idType, int id, int options) {
     boolean hasChild = false;
     for (LinuxProcess each : parent.process().node().processes()) {
-      if (matches(parent.process(), each, idType, id)) {
+      if (isUnreapedChildWithId(parent.process(), each, idType, id)) {
         boolean exists = !each.hasExited() || isZombie(parent, each);
         boolean hasChanged =
             each.hasExited()
@@ -101,8 +102,8 @@ final class ChildWaitCalls implements SyscallHandler {
     return found == 0;
   }
 
-  private static int status(LinuxProcess child) {
-    return child.hasExited() ? child.status() : child.groupStop().unreportedStatus(~0);
+  private static int waitStatus(LinuxProcess child) {
+    return child.hasExited() ? child.waitStatus() : child.groupStop().unreportedStatus(~0);
   }
 
   /** Reaps an exited child, or marks its stop or continuation as reported. */
@@ -128,7 +129,7 @@ final class ChildWaitCalls implements SyscallHandler {
       return -Errno.ECHILD;
     }
     if (parent.argument(1) != 0) {
-      Structs.writeInt(parent, parent.argument(1), status(changed));
+      Structs.writeInt(parent, parent.argument(1), waitStatus(changed));
     }
     if (parent.argument(3) != 0) {
       parent.write(parent.argument(3), new byte[SIZEOF_RUSAGE]);
@@ -169,7 +170,7 @@ final class ChildWaitCalls implements SyscallHandler {
     if (parent.argument(2) != 0) {
       ByteBuffer info = Structs.allocate(SIZEOF_SIGINFO);
       if (changed != null) {
-        fillSiginfo(info, changed.pid(), status(changed));
+        fillSiginfo(info, changed.pid(), waitStatus(changed));
       }
       Structs.write(parent, parent.argument(2), info);
     }

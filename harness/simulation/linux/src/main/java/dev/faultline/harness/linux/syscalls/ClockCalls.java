@@ -39,7 +39,7 @@ final class ClockCalls implements SyscallHandler {
 
   private final LongSupplier now;
 
-  /** Creates the handler. {@code now} supplies the world time. */
+  /** Creates the handler. {@code now} supplies the simulation time. */
   ClockCalls(LongSupplier now) {
     this.now = now;
   }
@@ -92,12 +92,12 @@ final class ClockCalls implements SyscallHandler {
 
   /** Implements clock_gettime(2) for the calls that {@link SharedPage} does not handle. */
   private static long clockGettime(
-      Call call, LinuxClock clock, long time, int clockId, long address)
+      Call call, LinuxClock clock, long simulationNanos, int clockId, long address)
       throws BadAddressException {
     if (clockId > LAST_CLOCK) {
       return -Errno.EINVAL;
     }
-    TimeStructs.writeTimespec(call, address, clock.read(clockId, time));
+    TimeStructs.writeTimespec(call, address, clock.read(clockId, simulationNanos));
     return YIELD; // Most reads avoid this call, so the thread may be spinning on the clock.
   }
 
@@ -130,10 +130,10 @@ final class ClockCalls implements SyscallHandler {
   }
 
   /** Implements gettimeofday(2). The time zone argument is ignored. */
-  private static long gettimeofday(Call call, LinuxClock clock, long time, long address)
+  private static long gettimeofday(Call call, LinuxClock clock, long simulationNanos, long address)
       throws BadAddressException {
     if (address != 0) {
-      TimeStructs.writeTimeval(call, address, clock.realtime(time));
+      TimeStructs.writeTimeval(call, address, clock.realtime(simulationNanos));
     }
     return 0;
   }
@@ -149,17 +149,17 @@ final class ClockCalls implements SyscallHandler {
   }
 
   /** Implements times(2). All CPU time is reported as user time of the process itself. */
-  private static long times(Call call, LinuxClock clock, long time, long address)
+  private static long times(Call call, LinuxClock clock, long simulationNanos, long address)
       throws BadAddressException {
     if (address != 0) {
       call.write(
           address,
           ByteBuffer.allocate(4 * Long.BYTES)
               .order(ByteOrder.LITTLE_ENDIAN)
-              .putLong(LinuxClock.cpuNanos(time) / TICK_NANOS)
+              .putLong(LinuxClock.cpuNanos(simulationNanos) / TICK_NANOS)
               .array());
     }
-    return clock.monotonic(time) / TICK_NANOS;
+    return clock.monotonic(simulationNanos) / TICK_NANOS;
   }
 
   private static byte[] littleEndian(long value) {
@@ -192,16 +192,16 @@ final class ClockCalls implements SyscallHandler {
         call.setDeadline(isPolling ? ((LinuxThread) call).pollingSleepDeadline(end) : end);
       }
       if (!isAbsolute && remainAddress != 0) {
-        long due = clock.monotonic(time) + nanos;
-        call.onCompletion(() -> writeRemaining(call, remainAddress, due));
+        long dueMonotonicNanos = clock.monotonic(time) + nanos;
+        call.onCompletion(() -> writeRemaining(call, remainAddress, dueMonotonicNanos));
       }
     }
     return WAIT;
   }
 
   /** Writes the remaining time of a sleep that a signal interrupted. */
-  private void writeRemaining(Call call, long address, long due) {
-    long remaining = due - call.process().clock().monotonic(now.getAsLong());
+  private void writeRemaining(Call call, long address, long dueMonotonicNanos) {
+    long remaining = dueMonotonicNanos - call.process().clock().monotonic(now.getAsLong());
     if (!call.isTimedOut() && remaining > 0) {
       try {
         TimeStructs.writeTimespec(call, address, remaining);

@@ -34,14 +34,15 @@ final class DirectIoCalls implements SyscallHandler {
   @Override
   public long handle(Call call) throws BadAddressException {
     return switch (call.syscall()) {
-      case OPEN -> observeFlags(call, call.argument(1));
-      case OPENAT -> observeFlags(call, call.argument(2));
-      case FCNTL -> observeFlags(call, (int) call.argument(1) == F_SETFL ? call.argument(2) : 0);
+      case OPEN -> detectDirectIo(call, call.argument(1));
+      case OPENAT -> detectDirectIo(call, call.argument(2));
+      case FCNTL -> detectDirectIo(call, (int) call.argument(1) == F_SETFL ? call.argument(2) : 0);
       default -> call.process().node().disk().hasDirectIo() ? checkAlignment(call) : PASS_THROUGH;
     };
   }
 
-  private static long observeFlags(Call call, long flags) {
+  /** Enables alignment checks if {@code flags} has O_DIRECT. Always returns PASS_THROUGH. */
+  private static long detectDirectIo(Call call, long flags) {
     if ((flags & O_DIRECT) != 0) {
       call.process().node().disk().noteDirectIo();
       ExecSetup.traceRealFds(call);
@@ -49,6 +50,7 @@ final class DirectIoCalls implements SyscallHandler {
     return PASS_THROUGH;
   }
 
+  /** Returns -EINVAL for a misaligned O_DIRECT transfer, and otherwise PASS_THROUGH. */
   private static long checkAlignment(Call call) throws BadAddressException {
     FileTransfer transfer = FileTransfer.of(call);
     return transfer == null || isAligned(transfer, FileTransfer.READS.contains(call.syscall()))
@@ -58,7 +60,7 @@ final class DirectIoCalls implements SyscallHandler {
 
   /** Returns whether a transfer is aligned as far as its file's flags require. */
   static boolean isAligned(FileTransfer transfer, boolean isRead) {
-    if (!transfer.file().has(O_DIRECT) || transfer.length() == 0) {
+    if (!transfer.file().hasFlag(O_DIRECT) || transfer.length() == 0) {
       return true;
     }
     if (isRead && transfer.position() >= transfer.file().sizeBytes()) {

@@ -113,7 +113,7 @@ final class DiskCalls implements SyscallHandler {
   /** Implements fsync(2) and fdatasync(2), which behave alike here. */
   private long fsync(Call call) throws IOException {
     FdInfo file = FdInfo.of(call, call.argument(0));
-    if (file == null || file.has(O_PATH)) {
+    if (file == null || file.hasFlag(O_PATH)) {
       return -Errno.EBADF;
     }
     disk(call).noteSync(file.name());
@@ -190,6 +190,9 @@ final class DiskCalls implements SyscallHandler {
     return WAIT;
   }
 
+  /**
+   * Returns the descriptor of the file that the call syncs, or NO_FD if it names no single file.
+   */
   private static int syncedFd(Call call) {
     return switch (call.syscall()) {
       case SYNC, SYNCFS, MSYNC -> WritebackErrors.NO_FD;
@@ -242,7 +245,7 @@ final class DiskCalls implements SyscallHandler {
    */
   private static long roomInLastBlock(FileTransfer write) {
     long size = write.file().sizeBytes();
-    boolean appends = write.position() == size && !write.file().has(O_DIRECT);
+    boolean appends = write.position() == size && !write.file().hasFlag(O_DIRECT);
     return appends ? Math.floorMod(-size, BLOCK_BYTES) : 0;
   }
 
@@ -281,12 +284,13 @@ final class DiskCalls implements SyscallHandler {
       return -ENOSPC;
     }
 
-    if (file.has(O_DSYNC)) {
+    if (file.hasFlag(O_DSYNC)) {
       // A write that is not reported is durable, unless an earlier one is undone.
       disk.model().complete(disk.syncOfFile(file.link()));
     } else {
       long position = offset < 0 ? file.position() : offset;
-      disk.model().beforeWrite(file.link(), file.has(O_APPEND) ? END_OF_FILE : position, length);
+      disk.model()
+          .beforeWrite(file.link(), file.hasFlag(O_APPEND) ? END_OF_FILE : position, length);
     }
     disk.countWrite();
     return 0;

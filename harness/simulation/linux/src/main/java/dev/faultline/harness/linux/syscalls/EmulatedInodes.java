@@ -41,34 +41,35 @@ final class EmulatedInodes {
           case PipeEnd _ -> S_IFIFO | 0600;
           default -> FdCalls.isSocket(file) ? S_IFSOCK | 0777 : 0600;
         };
-    return writeStatus(call, file, mode);
+    return writeStatStruct(call, file, mode);
   }
 
   /** Like {@link #stat}, for the file's link in {@code /proc/PID/fd}. */
   static long statLink(Call call, Descriptor file) throws BadAddressException {
-    return writeStatus(call, file, S_IFLNK | S_IRWXU);
+    return writeStatStruct(call, file, S_IFLNK | S_IRWXU);
   }
 
   /** Returns the contents of the file's link in {@code /proc/PID/fd}. */
   static String linkTarget(Call call, Descriptor file) {
     return switch (file) {
       case DevRandom _ -> "/dev/urandom";
-      case PipeEnd _ -> "pipe:[" + number(call, file) + "]";
+      case PipeEnd _ -> "pipe:[" + inodeNumber(call, file) + "]";
       case Epoll _ -> "anon_inode:[eventpoll]";
       case EventFd _ -> "anon_inode:[eventfd]";
       case TimerFd _ -> "anon_inode:[timerfd]";
       case SignalFd _ -> "anon_inode:[signalfd]";
       case PidFd _ -> "anon_inode:[pidfd]";
       case Inotify _ -> "anon_inode:inotify";
-      default -> "socket:[" + number(call, file) + "]";
+      default -> "socket:[" + inodeNumber(call, file) + "]";
     };
   }
 
-  private static long number(Call call, Descriptor file) {
+  private static long inodeNumber(Call call, Descriptor file) {
     return call.process().node().inodeNumber(file instanceof PipeEnd end ? end.pipe() : file);
   }
 
-  private static long writeStatus(Call call, Descriptor file, int mode) throws BadAddressException {
+  private static long writeStatStruct(Call call, Descriptor file, int mode)
+      throws BadAddressException {
     ByteBuffer statx =
         Structs.allocate(SIZEOF_STATX)
             .putInt(STX_MASK, STATX_BASIC_STATS)
@@ -77,7 +78,7 @@ final class EmulatedInodes {
             .putInt(STX_UID, FileMetadata.UID)
             .putInt(STX_GID, FileMetadata.UID)
             .putShort(STX_MODE, (short) mode)
-            .putLong(STX_INO, number(call, file));
+            .putLong(STX_INO, inodeNumber(call, file));
     switch (call.syscall()) {
       case STATX -> Structs.write(call, call.argument(4), statx);
       case NEWFSTATAT -> Structs.write(call, call.argument(2), FileMetadata.toStat(statx));

@@ -69,6 +69,7 @@ final class FifoCalls implements SyscallHandler {
     };
   }
 
+  /** Lets the kernel create a FIFO, and refuses every other file type with EPERM. */
   private long mknod(Call call, long mode) {
     if ((mode & S_IFMT) != S_IFIFO) {
       return call.refuse("mknod for anything but FIFOs", Errno.EPERM);
@@ -77,9 +78,10 @@ final class FifoCalls implements SyscallHandler {
     return PASS_THROUGH;
   }
 
+  /** Opens a FIFO as an emulated pipe. Returns PASS_THROUGH for other files. */
   private long open(Call call, long flags) throws BadAddressException {
     if (call.savedState() instanceof PendingOpen pending) {
-      return finishOpen(call, pending, flags);
+      return installFdOrWaitForPeer(call, pending, flags);
     }
     boolean opensForIo =
         (flags & (O_PATH | O_DIRECTORY)) == 0 && (flags & (O_CREAT | O_EXCL)) != (O_CREAT | O_EXCL);
@@ -104,10 +106,10 @@ final class FifoCalls implements SyscallHandler {
       pending.file.release();
     });
     call.saveState(pending);
-    return finishOpen(call, pending, flags);
+    return installFdOrWaitForPeer(call, pending, flags);
   }
 
-  private static long finishOpen(Call call, PendingOpen pending, long flags) {
+  private static long installFdOrWaitForPeer(Call call, PendingOpen pending, long flags) {
     return pending.end.hasPeerOpened() || pending.file.isNonBlocking()
         ? FdAllocator.install(call, pending.file, (flags & O_CLOEXEC) != 0)
         : WAIT;

@@ -71,14 +71,14 @@ record FileTransfer(int fd, FdInfo file, long position, IoVector buffers, boolea
     long flags = syscall == PWRITEV2 ? arguments[5] : 0;
     // O_APPEND overrides even the offset of a pwrite(2).
     boolean appends =
-        (file.has(O_APPEND) && (flags & RWF_NOAPPEND) == 0 && !READS.contains(syscall))
+        (file.hasFlag(O_APPEND) && (flags & RWF_NOAPPEND) == 0 && !READS.contains(syscall))
             || (flags & RWF_APPEND) != 0;
     return new FileTransfer(
         (int) fd,
         file,
         appends ? file.sizeBytes() : offset == CURRENT_OFFSET ? file.position() : offset,
         buffers,
-        file.has(O_DSYNC) || (flags & (RWF_DSYNC | RWF_SYNC)) != 0); // O_SYNC includes O_DSYNC.
+        file.hasFlag(O_DSYNC) || (flags & (RWF_DSYNC | RWF_SYNC)) != 0); // O_SYNC includes O_DSYNC.
   }
 
   long length() {

@@ -48,7 +48,7 @@ final class GetdentsCalls implements SyscallHandler {
 
   private final LongSupplier now;
 
-  /** Creates the handler. {@code now} supplies the world time. */
+  /** Creates the handler. {@code now} supplies the simulation time. */
   GetdentsCalls(LongSupplier now) {
     this.now = now;
   }

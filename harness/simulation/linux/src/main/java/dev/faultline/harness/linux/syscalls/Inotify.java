@@ -33,7 +33,10 @@ final class Inotify extends Descriptor {
   private final CLibrary libc = new CLibrary();
   private final Scheduler scheduler;
   private final int hostFd;
+
+  /** The queued bytes of which watchers already know. They are notified when there are more. */
   private int reportedBytes;
+
   private boolean isPolling;
 
   /** Creates an instance without watches. */
@@ -64,7 +67,7 @@ final class Inotify extends Descriptor {
     long wd = libc.call(SystemCall.INOTIFY_ADD_WATCH, hostFd, text.address(), mask);
     if (wd >= 0 && !isPolling) {
       isPolling = true;
-      poll();
+      pollAndReschedule();
     }
     return wd;
   }
@@ -74,14 +77,14 @@ final class Inotify extends Descriptor {
     return libc.call(SystemCall.INOTIFY_RM_WATCH, hostFd, wd, 0);
   }
 
-  private void poll() {
+  private void pollAndReschedule() {
     if (!isClosed()) {
       int queuedBytes = available();
       if (queuedBytes > reportedBytes) {
         reportedBytes = queuedBytes;
         changed(POLLIN);
       }
-      scheduler.after(POLL_INTERVAL_NANOS, this::poll);
+      scheduler.after(POLL_INTERVAL_NANOS, this::pollAndReschedule);
     }
   }
 

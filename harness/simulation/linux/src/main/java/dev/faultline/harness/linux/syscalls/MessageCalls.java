@@ -134,7 +134,7 @@ final class MessageCalls implements SyscallHandler {
     if (file.descriptor() instanceof NetlinkSocket socket) {
       byte[] next = socket.next((flags & MSG_PEEK) != 0);
       return next == null
-          ? await(call, file, flags)
+          ? awaitReadableOrEagain(call, file, flags)
           : copyOut(call, header, flags, next, NetlinkSocket.kernelAddress(), received);
     }
     if (!(file.descriptor() instanceof UdpSocket udpSocket)) {
@@ -146,7 +146,7 @@ final class MessageCalls implements SyscallHandler {
     }
     UdpSocket.Datagram next = udpSocket.next((flags & MSG_PEEK) != 0);
     if (next == null) {
-      return await(call, file, flags);
+      return awaitReadableOrEagain(call, file, flags);
     }
     for (ControlMessage each : UdpControlMessages.of(udpSocket, next)) {
       each.deliver(call, header, received);
@@ -155,7 +155,7 @@ final class MessageCalls implements SyscallHandler {
     return copyOut(call, header, flags, next.data(), sender, received);
   }
 
-  private static long await(Call call, OpenDescriptor file, int flags) {
+  private static long awaitReadableOrEagain(Call call, OpenDescriptor file, int flags) {
     return call.isTimedOut() || ReadWriteCalls.isNonBlocking(file, flags)
         ? -Errno.EAGAIN
         : file.await(call, POLLIN, ReadWriteCalls.timeoutNanos(file, /* isSend= */ false));

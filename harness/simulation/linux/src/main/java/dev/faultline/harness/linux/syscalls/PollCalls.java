@@ -56,7 +56,7 @@ final class PollCalls implements SyscallHandler {
 
   private final LongSupplier now;
 
-  /** Creates the handler. {@code now} supplies the world time. */
+  /** Creates the handler. {@code now} supplies the simulation time. */
   PollCalls(LongSupplier now) {
     this.now = now;
   }
@@ -92,6 +92,7 @@ final class PollCalls implements SyscallHandler {
     };
   }
 
+  /** Converts a timeout in milliseconds to nanoseconds. Returns -1 for an infinite one. */
   private static long millisTimeout(int timeout) {
     return timeout < 0 ? -1 : TimeUnit.MILLISECONDS.toNanos(timeout);
   }
@@ -100,6 +101,7 @@ final class PollCalls implements SyscallHandler {
     return !call.isRetry() && address != 0 && TimeStructs.readTimespec(call, address) < 0;
   }
 
+  /** Reads a timeout in nanoseconds. Returns -1, which means infinite, for a null pointer. */
   private static long timespecTimeout(Call call, long address) throws BadAddressException {
     return address == 0 ? -1 : TimeStructs.readTimespec(call, address);
   }
@@ -118,7 +120,7 @@ final class PollCalls implements SyscallHandler {
     return false;
   }
 
-  private static void watch(Call call, Descriptor target, int events) {
+  private static void wakeOnEvents(Call call, Descriptor target, int events) {
     if (!call.isRetry()) {
       Descriptor.Watcher watcher = OpenDescriptor.waker(call, events);
       target.watch(watcher);
@@ -224,7 +226,8 @@ final class PollCalls implements SyscallHandler {
       for (int i = 0; i < count; i++) {
         OpenDescriptor file = OpenDescriptor.find(call, pollfds.getInt(SIZEOF_POLLFD * i));
         if (file != null) {
-          watch(call, file.descriptor(), pollfds.getShort(SIZEOF_POLLFD * i + POLLFD_EVENTS));
+          wakeOnEvents(
+              call, file.descriptor(), pollfds.getShort(SIZEOF_POLLFD * i + POLLFD_EVENTS));
         }
       }
       return WAIT;
@@ -266,6 +269,10 @@ final class PollCalls implements SyscallHandler {
     return result;
   }
 
+  /**
+   * Writes back the ready sets of select(2). Returns the ready count, {@code WAIT} or a negated
+   * errno.
+   */
   private static long scanFdSets(Call call, long timeoutNanos) throws BadAddressException {
     int count = (int) call.argument(0);
     if (count < 0 || count > MAX_SELECT_FDS) {
@@ -296,7 +303,7 @@ final class PollCalls implements SyscallHandler {
         for (int fd : readFdSet(call, i, length, count).stream().toArray()) {
           OpenDescriptor file = OpenDescriptor.find(call, fd);
           if (file != null) {
-            watch(call, file.descriptor(), FD_SET_EVENTS[i]);
+            wakeOnEvents(call, file.descriptor(), FD_SET_EVENTS[i]);
           }
         }
       }
@@ -312,11 +319,12 @@ final class PollCalls implements SyscallHandler {
     return readyCount;
   }
 
-  private static BitSet readFdSet(Call call, int set, int length, int count)
+  /** Reads select(2)'s readfds, writefds or exceptfds, for a {@code setIndex} of 0, 1 or 2. */
+  private static BitSet readFdSet(Call call, int setIndex, int sizeBytes, int nfds)
       throws BadAddressException {
-    long address = call.argument(1 + set);
-    BitSet requested = address == 0 ? new BitSet() : BitSet.valueOf(call.read(address, length));
-    requested.clear(count, Math.max(count, requested.length()));
+    long address = call.argument(1 + setIndex);
+    BitSet requested = address == 0 ? new BitSet() : BitSet.valueOf(call.read(address, sizeBytes));
+    requested.clear(nfds, Math.max(nfds, requested.length()));
     return requested;
   }
 }

@@ -65,7 +65,7 @@ final class SchedulingCalls implements SyscallHandler {
   @Override
   public long handle(Call call) throws BadAddressException {
     int id = (int) call.argument(0);
-    LinuxThread thread = thread(call, id);
+    LinuxThread thread = threadOrCaller(call, id);
     if (thread == null) {
       return id < 0 && call.syscall() != SCHED_GETAFFINITY && call.syscall() != SCHED_SETAFFINITY
           ? -Errno.EINVAL
@@ -93,10 +93,11 @@ final class SchedulingCalls implements SyscallHandler {
     };
   }
 
-  private static @Nullable LinuxThread thread(Call call, int id) {
-    return id == 0 ? (LinuxThread) call : call.process().node().thread(id);
+  private static @Nullable LinuxThread threadOrCaller(Call call, int tidOrZero) {
+    return tidOrZero == 0 ? (LinuxThread) call : call.process().node().thread(tidOrZero);
   }
 
+  /** Returns {@code realTimeBound} for a real-time policy, 0 for others, and -EINVAL if unknown. */
   private static int priorityBound(int policy, int realTimeBound) {
     return switch (policy) {
       case SCHED_FIFO, SCHED_RR -> realTimeBound;
@@ -105,6 +106,7 @@ final class SchedulingCalls implements SyscallHandler {
     };
   }
 
+  /** Stores an ordinary policy, and reports a real-time one as ignored. Returns 0 or -EINVAL. */
   private long setPolicy(LinuxThread thread, int policy, int priority) {
     int maxPriority = priorityBound(policy & ~SCHED_RESET_ON_FORK, MAX_REAL_TIME_PRIORITY);
     if (maxPriority < 0 || priority > maxPriority || priority < Math.min(1, maxPriority)) {
@@ -124,7 +126,7 @@ final class SchedulingCalls implements SyscallHandler {
     if (which < PRIO_PROCESS || which > PRIO_USER) {
       return -Errno.EINVAL;
     }
-    LinuxThread thread = thread(call, which == PRIO_PROCESS ? (int) call.argument(1) : 0);
+    LinuxThread thread = threadOrCaller(call, which == PRIO_PROCESS ? (int) call.argument(1) : 0);
     if (thread == null) {
       return -Errno.ESRCH;
     }

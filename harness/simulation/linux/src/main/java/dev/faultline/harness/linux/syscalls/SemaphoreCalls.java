@@ -52,7 +52,7 @@ final class SemaphoreCalls implements SyscallHandler {
 
   private final LongSupplier now;
 
-  /** Creates the handler. {@code now} supplies the world time. */
+  /** Creates the handler. {@code now} supplies the simulation time. */
   SemaphoreCalls(LongSupplier now) {
     this.now = now;
   }
@@ -176,6 +176,7 @@ final class SemaphoreCalls implements SyscallHandler {
     };
   }
 
+  /** Implements SETVAL and SETALL. Returns 0, or -ERANGE if a value is out of range. */
   private static long setValues(Call call, SemaphoreSet set, int firstIndex, int... values) {
     if (Arrays.stream(values).anyMatch(value -> value < 0 || value > SEMVMX)) {
       return -Errno.ERANGE;

@@ -65,7 +65,7 @@ final class SocketCalls implements SyscallHandler {
       case ACCEPT, ACCEPT4 ->
           socket instanceof StreamSocket stream ? accept(call, file, stream) : -Errno.EOPNOTSUPP;
       case SHUTDOWN -> shutdown(socket, (int) call.argument(1));
-      case GETSOCKNAME -> writeAddress(call, socket, socket.local());
+      case GETSOCKNAME -> copyAddressToCaller(call, socket, socket.local());
       case GETPEERNAME -> getpeername(call, socket);
       default -> -Errno.ENOSYS;
     };
@@ -78,7 +78,7 @@ final class SocketCalls implements SyscallHandler {
             || (stream.isConnected() && !stream.isDisconnected());
     return socket.remote() == null || !isConnected
         ? -Errno.ENOTCONN
-        : writeAddress(call, socket, socket.remote());
+        : copyAddressToCaller(call, socket, socket.remote());
   }
 
   /** Implements socket(2) for TCP, UDP and NETLINK_ROUTE. socketpair(2) fails for these. */
@@ -141,12 +141,13 @@ final class SocketCalls implements SyscallHandler {
     return socket.bind(localAddress.getAddress(), localAddress.getPort());
   }
 
-  private static boolean matchesFamily(NetworkSocket socket, byte[] name) {
-    return SocketAddresses.family(name) == (socket.isIpv6() ? AF_INET6 : AF_INET);
+  private static boolean matchesFamily(NetworkSocket socket, byte[] sockaddr) {
+    return SocketAddresses.family(sockaddr) == (socket.isIpv6() ? AF_INET6 : AF_INET);
   }
 
-  private static long writeAddress(Call call, NetworkSocket socket, InetSocketAddress address)
-      throws BadAddressException {
+  /** Stores {@code address} in the call's sockaddr and length arguments. Returns 0. */
+  private static long copyAddressToCaller(
+      Call call, NetworkSocket socket, InetSocketAddress address) throws BadAddressException {
     SocketAddresses.write(
         call, SocketAddresses.of(address, socket.isIpv6()), call.argument(1), call.argument(2));
     return 0;
@@ -208,7 +209,7 @@ final class SocketCalls implements SyscallHandler {
     }
     InetSocketAddress remote = next.remote();
     if (remote != null) {
-      writeAddress(call, next, remote);
+      copyAddressToCaller(call, next, remote);
     }
     return OpenDescriptor.open(call, next, call.syscall() == ACCEPT4 ? call.argument(3) : 0);
   }

@@ -75,10 +75,10 @@ final class SocketOptions implements SyscallHandler {
     if (file.descriptor() instanceof UnixSocket socket) {
       return call.syscall() == SystemCall.SETSOCKOPT
           ? setUnixOption(call, socket, level, name)
-          : writeOption(call, getsockopt(socket, level, name));
+          : copyOptionToCaller(call, getsockopt(socket, level, name));
     }
     if (file.descriptor() instanceof NetlinkSocket) {
-      return call.syscall() == SystemCall.SETSOCKOPT ? 0 : writeOption(call, intValue(0));
+      return call.syscall() == SystemCall.SETSOCKOPT ? 0 : copyOptionToCaller(call, encodeInt(0));
     }
     if (!(file.descriptor() instanceof NetworkSocket socket)) {
       return -Errno.ENOTSOCK;
@@ -86,15 +86,15 @@ final class SocketOptions implements SyscallHandler {
     if (call.syscall() == SystemCall.SETSOCKOPT) {
       int length = (int) call.argument(4);
       if (length >= 0 && isUnsupported(level, name)) {
-        return refuse(call, level, name);
+        return refuseUnsupportedOption(call, level, name);
       }
       return length < 0
           ? -Errno.EINVAL
           : setsockopt(socket, level, name, readValue(call, level, name));
     }
     return level == IPPROTO_UDP
-        ? refuse(call, level, name)
-        : writeOption(call, getsockopt(socket, level, name));
+        ? refuseUnsupportedOption(call, level, name)
+        : copyOptionToCaller(call, getsockopt(socket, level, name));
   }
 
   /** Returns the value that a program sets, and reports if that enables an ignored option. */
@@ -128,11 +128,11 @@ final class SocketOptions implements SyscallHandler {
             TimeUnit.SECONDS.toMicros(timeval.getLong()) + timeval.getLong(), Integer.MAX_VALUE);
   }
 
-  private static long refuse(Call call, int level, int name) {
+  private static long refuseUnsupportedOption(Call call, int level, int name) {
     return call.refuse("socket option " + name + " of level " + level, Errno.ENOPROTOOPT);
   }
 
-  private static long writeOption(Call call, byte[] value) throws BadAddressException {
+  private static long copyOptionToCaller(Call call, byte[] value) throws BadAddressException {
     int capacity = Structs.readInt(call, call.argument(4));
     if (capacity < 0) {
       return -Errno.EINVAL;
@@ -156,35 +156,35 @@ final class SocketOptions implements SyscallHandler {
     };
   }
 
-  private static byte[] intValue(int value) {
+  private static byte[] encodeInt(int value) {
     return Structs.allocate(Integer.BYTES).putInt(value).array();
   }
 
   private static byte[] getsockopt(UnixSocket socket, int level, int name) {
     if (level != SOL_SOCKET) {
-      return intValue(0);
+      return encodeInt(0);
     }
     return switch (name) {
       case SO_TYPE ->
-          intValue(
+          encodeInt(
               switch (socket.kind()) {
                 case STREAM -> SOCK_STREAM;
                 case DGRAM -> SOCK_DGRAM;
                 case SEQPACKET -> SOCK_SEQPACKET;
               });
-      case SO_ERROR -> intValue(socket.takeError());
-      case SO_ACCEPTCONN -> intValue(socket.isListening() ? 1 : 0);
-      case SO_DOMAIN -> intValue(AF_UNIX);
+      case SO_ERROR -> encodeInt(socket.takeError());
+      case SO_ACCEPTCONN -> encodeInt(socket.isListening() ? 1 : 0);
+      case SO_DOMAIN -> encodeInt(AF_UNIX);
       case SO_PEERCRED ->
           Structs.allocate(3 * Integer.BYTES)
               .putInt(socket.peerCredentials().pid())
               .putInt(socket.peerCredentials().uid())
               .putInt(socket.peerCredentials().gid())
               .array();
-      case SO_SNDBUF, SO_RCVBUF -> intValue(UnixSocket.BUFFER_BYTES);
+      case SO_SNDBUF, SO_RCVBUF -> encodeInt(UnixSocket.BUFFER_BYTES);
       case SO_RCVTIMEO, SO_SNDTIMEO ->
           TimeStructs.timeval(TimeUnit.MICROSECONDS.toNanos(socket.getOption(name)));
-      default -> intValue(socket.getOption(name));
+      default -> encodeInt(socket.getOption(name));
     };
   }
 
@@ -193,19 +193,19 @@ final class SocketOptions implements SyscallHandler {
     int value = socket.getOption(level, name);
     if (level == SOL_SOCKET) {
       return switch (name) {
-        case SO_TYPE -> intValue(isStream ? SOCK_STREAM : SOCK_DGRAM);
-        case SO_ERROR -> intValue(socket.takeError());
-        case SO_ACCEPTCONN -> intValue(socket.isListening() ? 1 : 0);
-        case SO_PROTOCOL -> intValue(isStream ? IPPROTO_TCP : IPPROTO_UDP);
-        case SO_DOMAIN -> intValue(socket.isIpv6() ? AF_INET6 : AF_INET);
+        case SO_TYPE -> encodeInt(isStream ? SOCK_STREAM : SOCK_DGRAM);
+        case SO_ERROR -> encodeInt(socket.takeError());
+        case SO_ACCEPTCONN -> encodeInt(socket.isListening() ? 1 : 0);
+        case SO_PROTOCOL -> encodeInt(isStream ? IPPROTO_TCP : IPPROTO_UDP);
+        case SO_DOMAIN -> encodeInt(socket.isIpv6() ? AF_INET6 : AF_INET);
         case SO_RCVTIMEO, SO_SNDTIMEO -> TimeStructs.timeval(TimeUnit.MICROSECONDS.toNanos(value));
-        case SO_SNDBUF, SO_RCVBUF -> intValue(2 * value);
+        case SO_SNDBUF, SO_RCVBUF -> encodeInt(2 * value);
         case SO_LINGER ->
             Structs.allocate(2 * Integer.BYTES)
                 .putInt(value < 0 ? 0 : 1)
                 .putInt(Math.max(value, 0))
                 .array();
-        default -> intValue(value);
+        default -> encodeInt(value);
       };
     }
     if (level == IPPROTO_TCP && name == TCP_INFO) {
@@ -217,7 +217,7 @@ final class SocketOptions implements SyscallHandler {
     if (level == IPPROTO_TCP && name == TCP_CONGESTION) {
       return Arrays.copyOf("cubic".getBytes(StandardCharsets.US_ASCII), TCP_CA_NAME_MAX);
     }
-    return intValue(value);
+    return encodeInt(value);
   }
 
   /** Implements setsockopt(2) for TCP and UDP. Timeouts are stored in microseconds. */
@@ -242,7 +242,7 @@ final class SocketOptions implements SyscallHandler {
     if (data.length < Integer.BYTES) {
       return level == SOL_SOCKET || data.length == 0
           ? -Errno.EINVAL
-          : setsockopt(socket, level, name, intValue(data[0]));
+          : setsockopt(socket, level, name, encodeInt(data[0]));
     }
     ByteBuffer value = Structs.of(data);
     if (level == SOL_SOCKET) {

@@ -200,6 +200,10 @@ final class SpliceCalls implements SyscallHandler {
     return moved < 0 ? ReadWriteCalls.raiseIfBrokenPipe(call, (int) moved, 0) : moved;
   }
 
+  /**
+   * Writes without blocking, and advances a real file's offset. Returns the byte count or a negated
+   * errno.
+   */
   private static long write(Call call, Endpoint to, ByteBuffer data) throws BadAddressException {
     if (to.emulated != null) {
       return to.emulated.descriptor().write(data);

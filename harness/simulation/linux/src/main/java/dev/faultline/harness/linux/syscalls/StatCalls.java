@@ -34,7 +34,7 @@ final class StatCalls implements SyscallHandler {
 
   private final LongSupplier now;
 
-  /** Creates the handler. {@code now} supplies the world time. */
+  /** Creates the handler. {@code now} supplies the simulation time. */
   StatCalls(LongSupplier now) {
     this.now = now;
   }
@@ -65,7 +65,7 @@ final class StatCalls implements SyscallHandler {
     };
   }
 
-  private long nowNanos(Call call) {
+  private long nodeRealtimeNanos(Call call) {
     return call.process().clock().realtime(now.getAsLong());
   }
 
@@ -109,7 +109,7 @@ final class StatCalls implements SyscallHandler {
       FileMetadata.markAsProjectFile(statx);
     }
     FileMetadata metadata = call.process().node().disk().metadata();
-    long nanos = nowNanos(call);
+    long nanos = nodeRealtimeNanos(call);
     if (metadata.hasHostMtime(statx)) {
       byte[] time = TimeStructs.timespec(nanos);
       call.write(scratch, time);

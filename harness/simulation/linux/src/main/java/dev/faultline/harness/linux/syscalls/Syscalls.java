@@ -17,25 +17,26 @@ public final class Syscalls {
   private Syscalls() {}
 
   /**
-   * Creates a world whose programs use {@code network}. The other parameters are those of {@link
-   * SimulatedKernel}.
+   * Creates a simulated kernel whose programs use {@code network}. The other parameters are those
+   * of {@link SimulatedKernel}.
    */
   public static SimulatedKernel createKernel(
       VirtualScheduler scheduler,
       LoopbackNetwork network,
       RandomGenerator random,
       NodeWatch watch,
-      Path folder)
+      Path clusterDirectory)
       throws IOException {
     EmulatedFds files = new EmulatedFds(network);
     SyscallTable calls = new SyscallTable(files);
     files.registerIn(calls);
-    SimulatedKernel kernel = new SimulatedKernel(scheduler, random, watch, calls, folder);
+    SimulatedKernel kernel = new SimulatedKernel(scheduler, random, watch, calls, clusterDirectory);
     calls.register(kernel.futexes(), SystemCall.FUTEX);
     new ClockCalls(scheduler::nowNanos).registerIn(calls);
     new SignalTimers(scheduler, kernel.lifecycle().signals()).registerIn(calls);
     new SystemInfoCalls(scheduler::nowNanos, network).registerIn(calls);
-    new SystemInfoFiles(scheduler::nowNanos, network, new LoaderCache(folder)).registerIn(calls);
+    new SystemInfoFiles(scheduler::nowNanos, network, new LoaderCache(clusterDirectory))
+        .registerIn(calls);
     new StatCalls(scheduler::nowNanos).registerIn(calls);
     new SchedulingCalls().registerIn(calls);
     new UserCalls().registerIn(calls);

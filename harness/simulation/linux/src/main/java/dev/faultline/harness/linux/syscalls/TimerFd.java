@@ -23,8 +23,8 @@ final class TimerFd extends Descriptor {
   /** The clock that measures the current setting. */
   private int clockId;
 
-  private Scheduler.@Nullable Timer cancelOnSet;
-  private boolean isCancelled;
+  private Scheduler.@Nullable Timer clockSetSubscription;
+  private boolean isCancelledByClockSet;
   private Scheduler.@Nullable Timer timer;
 
   /** The next expiration on the timer's clock, or 0 if it is disarmed. */
@@ -43,7 +43,7 @@ final class TimerFd extends Descriptor {
     this.clockId = clockId;
   }
 
-  private long now() {
+  private long timerClockNanos() {
     return clock.read(clockId, scheduler.nowNanos());
   }
 
@@ -57,30 +57,30 @@ final class TimerFd extends Descriptor {
   void set(long nanos, long flags, long intervalNanos) {
     boolean isAbsolute = (flags & TFD_TIMER_ABSTIME) != 0;
     clockId = Time.timerClock(createdClockId, isAbsolute);
-    stopWatchingClock();
+    clearCancelOnClockSet();
     if (Time.isRealtime(clockId) && (flags & TFD_TIMER_CANCEL_ON_SET) != 0) {
-      cancelOnSet = clock.onSet(this::cancel);
+      clockSetSubscription = clock.onSet(this::onClockSet);
     }
     this.intervalNanos = intervalNanos;
     expirations = 0;
-    dueNanos = nanos == 0 ? 0 : isAbsolute ? nanos : now() + nanos;
-    schedule();
+    dueNanos = nanos == 0 ? 0 : isAbsolute ? nanos : timerClockNanos() + nanos;
+    rescheduleExpiration();
   }
 
-  private void cancel() {
-    isCancelled = true;
+  private void onClockSet() {
+    isCancelledByClockSet = true;
     changed(POLLIN);
   }
 
-  private void stopWatchingClock() {
-    isCancelled = false;
-    if (cancelOnSet != null) {
-      cancelOnSet.cancel();
-      cancelOnSet = null;
+  private void clearCancelOnClockSet() {
+    isCancelledByClockSet = false;
+    if (clockSetSubscription != null) {
+      clockSetSubscription.cancel();
+      clockSetSubscription = null;
     }
   }
 
-  private void schedule() {
+  private void rescheduleExpiration() {
     if (timer != null) {
       timer.cancel();
       timer = null;
@@ -92,8 +92,8 @@ final class TimerFd extends Descriptor {
 
   private void expire() {
     timer = null;
-    if (now() < dueNanos) { // The clock has slowed down.
-      schedule();
+    if (timerClockNanos() < dueNanos) { // The clock has slowed down.
+      rescheduleExpiration();
       return;
     }
     expirations = 1;
@@ -107,17 +107,17 @@ final class TimerFd extends Descriptor {
         dueNanos = 0;
         return;
       }
-      long missed = Math.max(0, now() - dueNanos) / intervalNanos;
+      long missed = Math.max(0, timerClockNanos() - dueNanos) / intervalNanos;
       expirations += missed;
       dueNanos += (missed + 1) * intervalNanos;
-      schedule();
+      rescheduleExpiration();
     }
   }
 
   /** Returns the time until the next expiration, or 0 if the timer is disarmed. */
   long remainingNanos() {
     catchUp();
-    return dueNanos == 0 ? 0 : Math.max(dueNanos - now(), 1);
+    return dueNanos == 0 ? 0 : Math.max(dueNanos - timerClockNanos(), 1);
   }
 
   long intervalNanos() {
@@ -126,7 +126,7 @@ final class TimerFd extends Descriptor {
 
   @Override
   protected int events() {
-    return expirations > 0 || isCancelled ? POLLIN : 0;
+    return expirations > 0 || isCancelledByClockSet ? POLLIN : 0;
   }
 
   @Override
@@ -134,8 +134,8 @@ final class TimerFd extends Descriptor {
     if (to.remaining() < Long.BYTES) {
       return -Errno.EINVAL;
     }
-    if (isCancelled) {
-      isCancelled = false;
+    if (isCancelledByClockSet) {
+      isCancelledByClockSet = false;
       expirations = 0;
       return -Errno.ECANCELED;
     }
@@ -150,7 +150,7 @@ final class TimerFd extends Descriptor {
 
   @Override
   protected void onClose() {
-    stopWatchingClock();
+    clearCancelOnClockSet();
     if (timer != null) {
       timer.cancel();
     }

@@ -48,14 +48,14 @@ final class UnixMessages {
       List<ControlMessage> control,
       int flags)
       throws BadAddressException {
-    List<OpenFile> files = retainPassedFiles(call, control);
-    if (files == null) {
+    List<OpenFile> passedFiles = retainPassedFiles(call, control);
+    if (passedFiles == null) {
       return -Errno.EBADF;
     }
     try {
-      return send(call, file, socket, header, flags, files);
+      return send(call, file, socket, header, flags, passedFiles);
     } finally {
-      files.forEach(OpenFile::release); // A queued message holds its own references.
+      passedFiles.forEach(OpenFile::release); // A queued message holds its own references.
     }
   }
 
@@ -65,9 +65,9 @@ final class UnixMessages {
       UnixSocket socket,
       MessageHeader header,
       int flags,
-      List<OpenFile> files)
+      List<OpenFile> passedFiles)
       throws BadAddressException {
-    if (socket.kind() == UnixSocket.Kind.STREAM && files.isEmpty()) {
+    if (socket.kind() == UnixSocket.Kind.STREAM && passedFiles.isEmpty()) {
       return transfers.write(call, file, header.data(), flags);
     }
     UnixSocket to = socket.peer();
@@ -79,7 +79,7 @@ final class UnixMessages {
       }
     }
     byte[] data = header.data().gather(call, 0, MAX_MESSAGE_BYTES);
-    int result = socket.send(ByteBuffer.wrap(data), files, to);
+    int result = socket.send(ByteBuffer.wrap(data), passedFiles, to);
     if (result == -Errno.EAGAIN && to != null && !ReadWriteCalls.isNonBlocking(file, flags)) {
       return call.isTimedOut()
           ? result
@@ -96,7 +96,7 @@ final class UnixMessages {
       Call call, List<ControlMessage> control) {
     List<Integer> fds = new ArrayList<>();
     for (ControlMessage each : control) {
-      if (each.is(SOL_SOCKET, SCM_RIGHTS)) {
+      if (each.hasLevelAndType(SOL_SOCKET, SCM_RIGHTS)) {
         while (each.data().remaining() >= Integer.BYTES) {
           fds.add(each.data().getInt());
         }
@@ -151,12 +151,12 @@ final class UnixMessages {
             ? new byte[0]
             : SocketAddresses.ofPath(message.sender);
     if (!peek && !message.files.isEmpty()) {
-      installFds(call, header, flags, message.files, received);
+      deliverPassedFiles(call, header, flags, message.files, received);
     }
     return isTruncated && (flags & MSG_TRUNC) != 0 ? message.length : count;
   }
 
-  private static void installFds(
+  private static void deliverPassedFiles(
       Call call,
       MessageHeader header,
       int flags,

@@ -62,9 +62,9 @@ final class UnixSocketCalls implements SyscallHandler {
       case CONNECT -> connect(call, file, socket);
       case ACCEPT, ACCEPT4 -> accept(call, file, socket);
       case SHUTDOWN -> shutdown(call, socket);
-      case GETSOCKNAME -> writeName(call, socket.name());
+      case GETSOCKNAME -> copyAddressToCaller(call, socket.name());
       case GETPEERNAME ->
-          socket.peer() == null ? -Errno.ENOTCONN : writeName(call, socket.peer().name());
+          socket.peer() == null ? -Errno.ENOTCONN : copyAddressToCaller(call, socket.peer().name());
       default -> -Errno.ENOSYS;
     };
   }
@@ -108,8 +108,9 @@ final class UnixSocketCalls implements SyscallHandler {
         : SocketAddresses.path(data);
   }
 
-  private static long writeName(Call call, byte[] name) throws BadAddressException {
-    SocketAddresses.write(call, SocketAddresses.ofPath(name), call.argument(1), call.argument(2));
+  private static long copyAddressToCaller(Call call, byte[] socketPath) throws BadAddressException {
+    SocketAddresses.write(
+        call, SocketAddresses.ofPath(socketPath), call.argument(1), call.argument(2));
     return 0;
   }
 
@@ -154,7 +155,7 @@ final class UnixSocketCalls implements SyscallHandler {
           : file.await(call, POLLIN, ReadWriteCalls.timeoutNanos(file, /* isSend= */ false));
     }
     UnixSocket peer = next.peer();
-    writeName(call, peer == null ? new byte[0] : peer.name());
+    copyAddressToCaller(call, peer == null ? new byte[0] : peer.name());
     return OpenDescriptor.open(call, next, call.syscall() == ACCEPT4 ? call.argument(3) : 0);
   }
 }

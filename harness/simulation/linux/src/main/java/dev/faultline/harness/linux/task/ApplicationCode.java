@@ -48,7 +48,7 @@ final class ApplicationCode {
     return frame.file().endsWith(".s") || STANDARD_LIBRARY.matcher(frame.function()).find();
   }
 
-  boolean contains(StackFrame frame) {
+  boolean isApplicationFrame(StackFrame frame) {
     if (!frame.binary().equals(executable) || isStandardLibrary(frame)) {
       return false;
     }

@@ -67,7 +67,11 @@ final class BusyLoopWatchdog implements AutoCloseable {
   /** The CPU time of a thread in user mode and in the kernel, in ticks. */
   private record Ticks(long user, long system) {}
 
-  /** A SIGSTOP that its thread has not received yet. */
+  /**
+   * A SIGSTOP that its thread has not received yet.
+   *
+   * @param hasDelayedCall whether the thread has already had to repeat a system call to receive it
+   */
   private record PendingStop(Interruption reason, boolean hasDelayedCall) {}
 
   private final CLibrary libc = new CLibrary();
@@ -88,7 +92,7 @@ final class BusyLoopWatchdog implements AutoCloseable {
   }
 
   /** Starts watching {@code thread}, which is about to be resumed. */
-  void begin(LinuxThread thread) {
+  void beginSlice(LinuxThread thread) {
     long budgetNanos =
         !thread.process().node().hasBusyLoops()
             ? BUDGET_NANOS
@@ -97,7 +101,7 @@ final class BusyLoopWatchdog implements AutoCloseable {
         new Slice(++sliceCount, thread.process().hostPid(), thread.tracee.tid(), budgetNanos);
   }
 
-  void end() {
+  void endSlice() {
     currentSlice = null;
   }
 
@@ -172,19 +176,19 @@ final class BusyLoopWatchdog implements AutoCloseable {
         continue;
       }
       if (cpuNanos(slice) - startNanos >= slice.budgetNanos()) {
-        interrupt(slice, new Interruption(MAX_STEPS, true));
+        sendSigstopIfStillRunning(slice, new Interruption(MAX_STEPS, true));
       } else if (now.system() != base.system()) {
         base = now; // A signal could cut short a long call, such as fallocate(2).
       } else if (now.user() - base.user() >= examinationTicks) {
         int steps = (int) Math.min(MAX_STEPS, examinationTicks * STEPS_PER_TICK);
-        interrupt(slice, new Interruption(steps, false));
+        sendSigstopIfStillRunning(slice, new Interruption(steps, false));
         base = now;
         examinationTicks *= steps < MAX_STEPS ? 2 : 1;
       }
     }
   }
 
-  private synchronized void interrupt(Slice slice, Interruption reason) {
+  private synchronized void sendSigstopIfStillRunning(Slice slice, Interruption reason) {
     if (slice.equals(currentSlice)) {
       pendingStops.put(slice.hostTid(), new PendingStop(reason, false));
       libc.call(SystemCall.TGKILL, slice.hostPid(), slice.hostTid(), SIGSTOP);

@@ -44,7 +44,8 @@ public interface Call extends StoppedThread {
   boolean isRetry();
 
   /**
-   * Wakes the call at the given world time. Ignored on a retry, or if a deadline is already set.
+   * Wakes the call at the given simulation time. Ignored on a retry, or if a deadline is already
+   * set.
    */
   void setDeadline(long trueTimeNanos);
 

@@ -61,7 +61,7 @@ final class CallEvents {
     if (result == SyscallHandler.PASS_THROUGH && !REPORTED_AT_ENTRY.contains(thread.syscall())) {
       deferred.put(thread, call);
     } else {
-      emit(thread, call + SyscallFormatter.result(thread, result));
+      emitSyscallReturned(thread, call + SyscallFormatter.result(thread, result));
     }
   }
 
@@ -92,19 +92,22 @@ final class CallEvents {
       }
       tracee.readRegisters();
     }
-    emit(thread, call + SyscallFormatter.result(thread, tracee.get(RAX)));
+    emitSyscallReturned(thread, call + SyscallFormatter.result(thread, tracee.get(RAX)));
   }
 
   /** Reports a write that went through the {@link GoIoFastPath}. */
   void onFastPathWrite(LinuxThread thread, int fd, byte[] data) {
     if (isEnabled) {
-      emit(thread, SyscallFormatter.ofWrite(thread, fd, data));
+      emitSyscallReturned(thread, SyscallFormatter.ofWrite(thread, fd, data));
     }
   }
 
-  private void emit(LinuxThread thread, String call) {
+  private void emitSyscallReturned(LinuxThread thread, String callAndResultText) {
     watch.onEvent(
         new NodeEvent.SyscallReturned(
-            nowNanos.getAsLong(), thread.process().nodeName(), "" + thread.tid(), call));
+            nowNanos.getAsLong(),
+            thread.process().nodeName(),
+            "" + thread.tid(),
+            callAndResultText));
   }
 }

@@ -46,7 +46,7 @@ final class CallSiteMonitor {
   private static final String DELETED = " (deleted)";
 
   private final SyscallTable table;
-  private final Map<LinuxThread, TriggeringCall> triggering = new HashMap<>();
+  private final Map<LinuxThread, TriggeringCall> triggeringCalls = new HashMap<>();
 
   CallSiteMonitor(SyscallTable table) {
     this.table = table;
@@ -56,10 +56,10 @@ final class CallSiteMonitor {
   long dispatch(LinuxThread thread) {
     Trigger trigger = thread.isRetry() ? null : report(thread);
     if (trigger != null) {
-      triggering.put(thread, new TriggeringCall(trigger));
-      thread.onCompletion(() -> triggering.remove(thread));
+      triggeringCalls.put(thread, new TriggeringCall(trigger));
+      thread.onCompletion(() -> triggeringCalls.remove(thread));
     }
-    TriggeringCall call = triggering.isEmpty() ? null : triggering.get(thread);
+    TriggeringCall call = triggeringCalls.isEmpty() ? null : triggeringCalls.get(thread);
     try {
       return call == null ? table.dispatch(thread) : advanceFailpoint(thread, call);
     } catch (IOException e) {
@@ -69,6 +69,10 @@ final class CallSiteMonitor {
 
   // Failpoints.
 
+  /**
+   * Fires the call's failpoint once it is due. Returns the call's result, or {@code WAIT} while it
+   * is blocked.
+   */
   private long advanceFailpoint(LinuxThread thread, TriggeringCall call) throws IOException {
     if (!call.hasFired) {
       Timing timing = call.trigger.failpoint().timing();
@@ -82,13 +86,13 @@ final class CallSiteMonitor {
         return call.result;
       }
       if (!call.trigger.fire(thread::wake)) {
-        triggering.remove(thread);
+        triggeringCalls.remove(thread);
         return timing == Timing.BEFORE ? table.dispatch(thread) : call.result;
       }
       call.hasFired = true;
       thread.setUninterruptible();
       if (call.trigger.failpoint().action() == Action.ERROR) {
-        return fail(thread, call.trigger);
+        return injectError(thread, call.trigger);
       }
       if (call.trigger.interruptsWrite()) {
         disk(thread).interruptWrite(FdInfo.procLink(thread, thread.argument(0)));
@@ -100,10 +104,13 @@ final class CallSiteMonitor {
     return call.result == WAIT ? table.dispatch(thread) : call.result;
   }
 
-  private long fail(LinuxThread thread, Trigger trigger) throws IOException {
+  /**
+   * Fails a file call with ENOSPC or EIO, or resets a send's connection. Returns the call's result.
+   */
+  private long injectError(LinuxThread thread, Trigger trigger) throws IOException {
     SiteCall kind = trigger.failpoint().site().call();
     if (kind == SiteCall.SEND) { // TCP never loses a part of a stream, so the connection must end.
-      StreamSocket socket = socket(thread);
+      StreamSocket socket = streamSocketArgument(thread);
       if (socket != null) {
         socket.resetBothEnds();
       }
@@ -131,13 +138,15 @@ final class CallSiteMonitor {
   static @Nullable Trigger report(LinuxThread thread) {
     CallSites sites = thread.process().node().callSites();
     SiteCall kind =
-        sites != null && sites.isCounting() && thread.isKnownSyscall() ? kind(thread) : null;
+        sites != null && sites.isCounting() && thread.isKnownSyscall()
+            ? siteCallKind(thread)
+            : null;
     if (sites == null || kind == null) {
       return null;
     }
     String node = thread.process().nodeName();
     if (kind == SiteCall.SEND) {
-      StreamSocket socket = socket(thread);
+      StreamSocket socket = streamSocketArgument(thread);
       return socket == null ? null : sites.onSend(node, socket.peerName(), thread::stack);
     }
     try {
@@ -151,7 +160,7 @@ final class CallSiteMonitor {
     }
   }
 
-  private static @Nullable SiteCall kind(LinuxThread thread) {
+  private static @Nullable SiteCall siteCallKind(LinuxThread thread) {
     return switch (thread.syscall()) {
       case WRITE, WRITEV -> OpenDescriptor.of(thread) == null ? SiteCall.WRITE : SiteCall.SEND;
       case SENDTO, SENDMSG, SENDFILE -> SiteCall.SEND;
@@ -188,7 +197,7 @@ final class CallSiteMonitor {
     return file == null ? null : file.name();
   }
 
-  private static @Nullable StreamSocket socket(LinuxThread thread) {
+  private static @Nullable StreamSocket streamSocketArgument(LinuxThread thread) {
     OpenDescriptor file = OpenDescriptor.of(thread);
     return file != null && file.descriptor() instanceof StreamSocket socket ? socket : null;
   }

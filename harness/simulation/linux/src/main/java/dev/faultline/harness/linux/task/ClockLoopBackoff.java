@@ -18,19 +18,19 @@ final class ClockLoopBackoff {
 
   private static final long MAX_DELAYED_GAP_NANOS = Duration.ofMillis(10).toNanos();
 
-  private int calls;
+  private int callsInSeries;
   private long delayNanos;
   private long lastCallNanos;
 
   /** Notes a clock_gettime(2) that has stopped. Returns how long its thread must sleep, or 0. */
   long delayAfterCall(long nowNanos) {
     if (nowNanos - lastCallNanos > (delayNanos > 0 ? MAX_DELAYED_GAP_NANOS : MAX_GAP_NANOS)) {
-      calls = 0;
+      callsInSeries = 0;
       delayNanos = 0;
     }
     lastCallNanos = nowNanos;
-    if (calls < MAX_UNDELAYED_CALLS) {
-      calls++;
+    if (callsInSeries < MAX_UNDELAYED_CALLS) {
+      callsInSeries++;
     } else {
       delayNanos = PollingBackoff.nextDelay(delayNanos);
     }

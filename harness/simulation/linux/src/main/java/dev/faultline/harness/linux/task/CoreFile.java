@@ -57,11 +57,14 @@ final class CoreFile {
 
   private final LinuxProcess process;
   private final Tracee tracee;
-  private final Path dataCopy;
+  private final Path dataDirectoryCopy;
 
-  /** Creates a writer. Mapped data files are referred to by their copies in {@code dataCopy}. */
-  CoreFile(LinuxProcess process, Path dataCopy) {
-    this.dataCopy = dataCopy;
+  /**
+   * Creates a writer. Mapped data files are referred to by their copies in {@code
+   * dataDirectoryCopy}.
+   */
+  CoreFile(LinuxProcess process, Path dataDirectoryCopy) {
+    this.dataDirectoryCopy = dataDirectoryCopy;
     this.process = process;
     this.tracee = process.threads().getFirst().tracee;
   }
@@ -73,7 +76,7 @@ final class CoreFile {
         MemoryRegion.of(tracee.tid()).stream()
             .filter(each -> each.start() > 0 && each.isReadable())
             .toList();
-    byte[] notes = notes(regions);
+    byte[] notes = buildNoteSegment(regions);
     ByteBuffer headers =
         Structs.allocate(SIZEOF_ELF64_EHDR + (regions.size() + 1) * SIZEOF_ELF64_PHDR);
     headers
@@ -119,7 +122,8 @@ final class CoreFile {
     if (!region.name().startsWith("/") && !region.name().equals("[vdso]") && !region.isShared()) {
       long size = 0;
       for (MemoryRegion.Pages each : region.touchedPages(tracee.tid())) {
-        copy(each.address(), each.length(), file, offset + each.address() - region.start());
+        copyMemorySparsely(
+            each.address(), each.length(), file, offset + each.address() - region.start());
         size = region.length();
       }
       return size;
@@ -130,28 +134,30 @@ final class CoreFile {
         isChanged || !hasPersistentFile(region)
             ? region.length()
             : region.offset() == 0 ? PAGE_SIZE : 0;
-    copy(region.start(), size, file, offset);
+    copyMemorySparsely(region.start(), size, file, offset);
     return size;
   }
 
-  private void copy(long address, long length, RandomAccessFile file, long offset)
+  private void copyMemorySparsely(long address, long length, RandomAccessFile file, long fileOffset)
       throws IOException {
     for (long done = 0; done < length; done += CHUNK_BYTES) {
       byte[] chunk = new byte[(int) Math.min(CHUNK_BYTES, length - done)];
       tracee.readSome(address + done, chunk);
       if (!Arrays.equals(chunk, new byte[chunk.length])) {
-        file.seek(offset + done);
+        file.seek(fileOffset + done);
         file.write(chunk);
       }
     }
   }
 
-  private byte[] notes(List<MemoryRegion> regions) throws IOException {
+  private byte[] buildNoteSegment(List<MemoryRegion> regions) throws IOException {
     ByteArrayOutputStream notes = new ByteArrayOutputStream();
-    addNote(notes, NT_PRPSINFO, processInfo());
+    addNote(notes, NT_PRPSINFO, prpsinfoNote());
     addNote(notes, NT_AUXV, readProcFile("auxv"));
     addNote(
-        notes, NT_FILE, mappedFiles(regions.stream().filter(CoreFile::hasPersistentFile).toList()));
+        notes,
+        NT_FILE,
+        mappedFilesNote(regions.stream().filter(CoreFile::hasPersistentFile).toList()));
     for (LinuxThread thread : process.threads()) {
       ByteBuffer status = Structs.allocate(SIZEOF_PRSTATUS).putInt(PRSTATUS_PID, thread.tid());
       status.position(PRSTATUS_REG).asLongBuffer().put(registers(thread));
@@ -198,7 +204,7 @@ final class CoreFile {
     }
   }
 
-  private byte[] processInfo() throws IOException {
+  private byte[] prpsinfoNote() throws IOException {
     byte[] name = new String(readProcFile("comm"), ISO_8859_1).strip().getBytes(ISO_8859_1);
     byte[] command =
         new String(readProcFile("cmdline"), ISO_8859_1).replace('\0', ' ').getBytes(ISO_8859_1);
@@ -209,7 +215,7 @@ final class CoreFile {
         .array();
   }
 
-  private byte[] mappedFiles(List<MemoryRegion> files) {
+  private byte[] mappedFilesNote(List<MemoryRegion> files) {
     ByteBuffer ranges =
         Structs.allocate((2 + 3 * files.size()) * Long.BYTES)
             .putLong(files.size())
@@ -222,10 +228,13 @@ final class CoreFile {
     return note.toByteArray();
   }
 
+  /**
+   * Returns the path at which a debugger finds a region's file: for a data file, that of its copy.
+   */
   private String persistentPath(MemoryRegion region) {
-    String data = process.node().view().data() + "/";
+    String data = process.node().view().dataDirectory() + "/";
     return region.name().startsWith(data)
-        ? dataCopy + "/" + region.name().substring(data.length())
+        ? dataDirectoryCopy + "/" + region.name().substring(data.length())
         : region.name();
   }
 

@@ -88,23 +88,23 @@ public final class ExecSetup {
       tracee.readRegisters();
       long[] addresses = rewriteAuxv(tracee, thread.process().node().random());
       long vdsoBase = addresses[0];
-      Vdso functions = vdso(tracee, vdsoBase);
+      Vdso functions = cachedVdso(tracee, vdsoBase);
       SyscallInjector injector = new SyscallInjector(tracee, vdsoBase + functions.syscallOffset());
       if (directory != null) {
-        injector.inject(SystemCall.CHDIR, injector.copyString(directory.toString()));
+        injector.inject(SystemCall.CHDIR, injector.copyToScratch(directory.toString()));
         injector.inject(
             SystemCall.CLOSE_RANGE, STANDARD_FDS, Integer.MAX_VALUE, 0); // Those of this JVM.
 
         // Descendants inherit this. If it fails, the patches still cover most uses.
         tracee.inject(/* isBeforeCall= */ false, SystemCall.PRCTL, PR_SET_TSC, PR_TSC_SIGSEGV);
       }
-      mapSharedPage(tracee, injector, thread.process().node().pageSlot());
+      mapSharedPage(tracee, injector, thread.process().node().sharedPageSlot());
       patchVdso(tracee, vdsoBase, functions);
       thread.cpuidMask().apply(tracee);
       recordMappedFiles(thread);
       patchProgram(thread, addresses[1]);
       if (directory != null) {
-        long scratch = injector.scratch();
+        long scratch = injector.scratchAddress();
         tracee.write(
             scratch, SeccompFilter.base(scratch, thread.process().node().view().confinement()));
         injector.inject(SystemCall.SECCOMP, SECCOMP_SET_MODE_FILTER, 0, scratch);
@@ -113,7 +113,7 @@ public final class ExecSetup {
           injector.inject(SystemCall.SECCOMP, SECCOMP_SET_MODE_FILTER, 0, scratch);
         }
       }
-      injector.finish();
+      injector.returnToEntryPoint();
     } catch (BadAddressException e) {
       throw new IllegalStateException("cannot access the initial stack of a new program", e);
     }
@@ -150,8 +150,8 @@ public final class ExecSetup {
     }
   }
 
-  private static void traceFdsBelow(Call thread, int end) {
-    byte[] filter = SeccompFilter.forFdsBelow(end, thread.scratch(0));
+  private static void traceFdsBelow(Call thread, int fdLimit) {
+    byte[] filter = SeccompFilter.forFdsBelow(fdLimit, thread.scratch(0));
     try {
       thread.write(thread.scratch(filter.length), filter);
     } catch (BadAddressException e) {
@@ -166,7 +166,7 @@ public final class ExecSetup {
     if (error != 0) {
       throw new IllegalStateException("cannot add a seccomp filter: errno " + -error);
     }
-    thread.process().setTracedFdLimit(end);
+    thread.process().setTracedFdLimit(fdLimit);
   }
 
   /**
@@ -208,7 +208,7 @@ public final class ExecSetup {
         .getLong();
   }
 
-  private Vdso vdso(Tracee tracee, long address) {
+  private Vdso cachedVdso(Tracee tracee, long address) {
     Vdso cached = vdso;
     if (cached == null) {
       byte[] image = new byte[MAX_VDSO_PAGES * PAGE_SIZE];
@@ -225,7 +225,7 @@ public final class ExecSetup {
   }
 
   /** Maps the code of the {@link SharedPage} and the node's data area into the program. */
-  private void mapSharedPage(Tracee tracee, SyscallInjector injector, int slot)
+  private void mapSharedPage(Tracee tracee, SyscallInjector injector, int sharedPageSlot)
       throws BadAddressException {
     injector.inject(
         SystemCall.MMAP,
@@ -238,7 +238,7 @@ public final class ExecSetup {
     tracee.patch(SharedPage.CODE_ADDRESS, SharedPage.machineCode());
     long file =
         injector.inject(
-            SystemCall.OPENAT, AT_FDCWD, injector.copyString(page.file().toString()), O_RDWR);
+            SystemCall.OPENAT, AT_FDCWD, injector.copyToScratch(page.file().toString()), O_RDWR);
     injector.inject(
         SystemCall.MMAP,
         SharedPage.DATA_ADDRESS,
@@ -246,7 +246,7 @@ public final class ExecSetup {
         PROT_READ | PROT_WRITE,
         MAP_SHARED | MAP_FIXED,
         file,
-        SharedPage.offsetOf(slot));
+        SharedPage.offsetOf(sharedPageSlot));
     injector.inject(SystemCall.CLOSE, file);
   }
 
@@ -297,10 +297,10 @@ public final class ExecSetup {
   }
 
   /** Assembles {@code movabs rax, function; jmp rax}. */
-  private static byte[] assembleJump(int function) {
+  private static byte[] assembleJump(int functionOffset) {
     return codeBuffer(12)
         .putShort((short) 0xb848)
-        .putLong(SharedPage.CODE_ADDRESS + function)
+        .putLong(SharedPage.CODE_ADDRESS + functionOffset)
         .putShort((short) 0xe0ff)
         .array();
   }
@@ -331,10 +331,10 @@ public final class ExecSetup {
     private final Tracee tracee;
     private final long entryPoint;
 
-    SyscallInjector(Tracee tracee, long address) {
+    SyscallInjector(Tracee tracee, long syscallInstructionAddress) {
       this.tracee = tracee;
       this.entryPoint = tracee.get(RIP);
-      tracee.set(RIP, address + Tracee.SYSCALL_BYTES);
+      tracee.set(RIP, syscallInstructionAddress + Tracee.SYSCALL_INSTRUCTION_BYTES);
     }
 
     long inject(SystemCall call, long... arguments) {
@@ -346,16 +346,16 @@ public final class ExecSetup {
       return result;
     }
 
-    long scratch() {
+    long scratchAddress() {
       return tracee.get(RSP) - SCRATCH_OFFSET;
     }
 
-    long copyString(String text) throws BadAddressException {
-      tracee.write(scratch(), (text + '\0').getBytes(StandardCharsets.UTF_8));
-      return scratch();
+    long copyToScratch(String text) throws BadAddressException {
+      tracee.write(scratchAddress(), (text + '\0').getBytes(StandardCharsets.UTF_8));
+      return scratchAddress();
     }
 
-    void finish() {
+    void returnToEntryPoint() {
       tracee.set(RIP, entryPoint);
       tracee.set(RAX, 0);
       tracee.set(ORIG_RAX, -1);

@@ -156,6 +156,10 @@ public final class FdAllocator {
 
   // Unified tables.
 
+  /**
+   * Returns whether the kernel must enforce RLIMIT_NOFILE: the table is unified, or the limit is
+   * low.
+   */
   private static boolean needsKernelLimit(Call call) {
     return call.process().fds().isUnified() || call.process().limits().maxOpenFiles() < SPLIT_LIMIT;
   }
@@ -185,6 +189,9 @@ public final class FdAllocator {
     return process.node().realFds().call(process, FCNTL, fd, F_GETFL, 0) >= 0;
   }
 
+  /**
+   * Opens {@code /dev/null} as {@code fd} to reserve that number. Returns it, or a negated errno.
+   */
   private static long putPlaceholder(Call call, int fd, boolean isCloseOnExec) {
     int opened = openPlaceholder(call, isCloseOnExec);
     if (opened < 0 || opened == fd) {
@@ -195,6 +202,7 @@ public final class FdAllocator {
     return result;
   }
 
+  /** Opens {@code /dev/null} in the program. Returns the descriptor or a negated errno. */
   private static int openPlaceholder(Call call, boolean isCloseOnExec) {
     long name = call.scratch(DEV_NULL.length);
     try {

@@ -64,10 +64,12 @@ final class FdFormatter {
     InetSocketAddress remote = socket.remote();
     return (socket instanceof StreamSocket ? "TCP" : "UDP")
         + (socket.local().getPort() == 0 ? "" : " :" + socket.local().getPort())
-        + (remote == null ? "" : " to " + peer(socket, remote) + ":" + remote.getPort());
+        + (remote == null
+            ? ""
+            : " to " + peerNameOrAddress(socket, remote) + ":" + remote.getPort());
   }
 
-  private static String peer(NetworkSocket socket, InetSocketAddress remote) {
+  private static String peerNameOrAddress(NetworkSocket socket, InetSocketAddress remote) {
     String name = socket instanceof StreamSocket stream ? stream.peerName() : null;
     return name != null ? name : InetAddresses.toUriString(remote.getAddress());
   }
@@ -75,7 +77,7 @@ final class FdFormatter {
   /** Returns a path without the parts that depend on the host, and without control characters. */
   static String ofPath(LinuxThread thread, String path) {
     LinuxNode node = thread.process().node();
-    Path data = node.view().data();
+    Path data = node.view().dataDirectory();
     return path.replace(data + "/", "{data}/")
         .replaceFirst("^" + Pattern.quote(data.toString()) + "$", "{data}")
         .replace(data.resolveSibling("").toString(), "{data}/..")

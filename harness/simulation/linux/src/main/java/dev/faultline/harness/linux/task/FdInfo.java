@@ -51,7 +51,7 @@ public record FdInfo(
     return procPath(call.process(), "fd").resolve(Integer.toString((int) fd));
   }
 
-  public boolean has(int flag) {
+  public boolean hasFlag(int flag) {
     return (flags & flag) != 0;
   }
 }

@@ -20,7 +20,7 @@ public final class FdLinks {
 
   private static final List<String> STANDARD_STREAMS =
       List.of("/dev/stdin", "/dev/stdout", "/dev/stderr");
-  private static final Pattern ENTRY = Pattern.compile("/fd/(\\d{1,9})");
+  private static final Pattern FD_SUBPATH = Pattern.compile("/fd/(\\d{1,9})");
 
   private FdLinks() {}
 
@@ -41,7 +41,7 @@ public final class FdLinks {
     boolean readsLinks =
         call.process().fds().lowFdLimit() > 0 && PathArgument.writes(call) && followsLink(call);
     for (int links = 0; path != null && !path.isEmpty() && links < MAXSYMLINKS; links++) {
-      OpenDescriptor file = findEntry(call, dirfd, path);
+      OpenDescriptor file = emulatedFileAtPath(call, dirfd, path);
       if (file != null || !readsLinks) {
         return file;
       }
@@ -50,7 +50,7 @@ public final class FdLinks {
     return null;
   }
 
-  private static @Nullable OpenDescriptor findEntry(Call call, int dirfd, String path)
+  private static @Nullable OpenDescriptor emulatedFileAtPath(Call call, int dirfd, String path)
       throws BadAddressException {
     if (STANDARD_STREAMS.contains(path)) {
       return followsLink(call) ? OpenDescriptor.find(call, STANDARD_STREAMS.indexOf(path)) : null;
@@ -66,7 +66,7 @@ public final class FdLinks {
     if (proc == null || proc.process() == null) {
       return null;
     }
-    Matcher entry = ENTRY.matcher(proc.subpath());
+    Matcher entry = FD_SUBPATH.matcher(proc.subpath());
     return entry.matches()
             && proc.process().fds().get(Integer.parseInt(entry.group(1)))
                 instanceof OpenDescriptor file

@@ -38,14 +38,15 @@ final class FunctionBreakpoints {
    */
   private record Program(Map<Long, Byte> firstBytes, ApplicationCode applicationCode) {}
 
+  /** A window whose breakpoints have been set in one address space. */
   private record ArmedWindow(CallWindow window, LinuxNode incarnation, int addressSpace) {}
 
   private final Tracer tracer;
   private final ThreadStacks stacks;
 
   // None of these maps and sets is iterated in an order that could affect the run.
-  private final Map<String, Program> programs = new HashMap<>();
-  private final Set<ArmedWindow> armed = new HashSet<>();
+  private final Map<String, Program> programsByNodeAndExecutable = new HashMap<>();
+  private final Set<ArmedWindow> armedWindows = new HashSet<>();
 
   FunctionBreakpoints(Tracer tracer, ThreadStacks stacks) {
     this.tracer = tracer;
@@ -57,8 +58,9 @@ final class FunctionBreakpoints {
     LinuxProcess process = thread.process();
     for (CallWindow window : tracer.callWindows()) {
       if (window.contains(process.nodeName(), nanos)
-          && armed.add(new ArmedWindow(window, process.node(), process.addressSpace()))) {
-        Program program = programs.computeIfAbsent(key(thread), _ -> load(thread));
+          && armedWindows.add(new ArmedWindow(window, process.node(), process.addressSpace()))) {
+        Program program =
+            programsByNodeAndExecutable.computeIfAbsent(programKey(thread), _ -> load(thread));
         if (program != null) {
           program
               .firstBytes
@@ -69,7 +71,7 @@ final class FunctionBreakpoints {
     }
   }
 
-  private static String key(LinuxThread thread) {
+  private static String programKey(LinuxThread thread) {
     return thread.process().nodeName() + " " + executable(thread);
   }
 
@@ -103,7 +105,10 @@ final class FunctionBreakpoints {
    * must be resumed without the signal.
    */
   boolean onTrap(LinuxThread thread, long nanos) {
-    Program program = programs.isEmpty() ? null : programs.get(key(thread));
+    Program program =
+        programsByNodeAndExecutable.isEmpty()
+            ? null
+            : programsByNodeAndExecutable.get(programKey(thread));
     if (program == null) {
       return false;
     }
@@ -131,8 +136,8 @@ final class FunctionBreakpoints {
     for (int i = 0; i < stack.size(); i++) {
       StackFrame frame = stack.get(i);
       boolean isCalledByApplication =
-          i + 1 < stack.size() && applicationCode.contains(stack.get(i + 1));
-      if (applicationCode.contains(frame)
+          i + 1 < stack.size() && applicationCode.isApplicationFrame(stack.get(i + 1));
+      if (applicationCode.isApplicationFrame(frame)
           || (isCalledByApplication && !ApplicationCode.isStandardLibrary(frame))) {
         frames.add(frame);
       }

@@ -32,7 +32,7 @@ final class FutexWord {
 
     @Override
     public int hashCode() {
-      return 31 * (31 * node.pageSlot() + addressSpace) + Long.hashCode(address);
+      return 31 * (31 * node.sharedPageSlot() + addressSpace) + Long.hashCode(address);
     }
   }
 

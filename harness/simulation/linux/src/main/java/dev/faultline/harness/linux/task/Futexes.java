@@ -78,7 +78,7 @@ final class Futexes implements SyscallHandler {
   /** The wait queue of each futex, oldest waiter first. */
   private final Map<FutexWord.QueueKey, List<Waiter>> waiters = new LinkedHashMap<>();
 
-  /** Creates the handler. {@code now} supplies the world time. */
+  /** Creates the handler. {@code now} supplies the simulation time. */
   Futexes(LongSupplier now) {
     this.now = now;
   }
@@ -86,7 +86,7 @@ final class Futexes implements SyscallHandler {
   @Override
   public long handle(Call call) throws BadAddressException {
     int operation = (int) call.argument(1);
-    FutexWord word = word(call, 0);
+    FutexWord word = futexWordAtArgument(call, 0);
     int maxWoken = (int) call.argument(2);
     int command = operation & ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME);
     boolean usesUaddr2 =
@@ -123,9 +123,11 @@ final class Futexes implements SyscallHandler {
     };
   }
 
-  private static FutexWord word(Call call, int argument) {
+  private static FutexWord futexWordAtArgument(Call call, int argumentIndex) {
     return new FutexWord(
-        (LinuxThread) call, call.argument(argument), (call.argument(1) & FUTEX_PRIVATE_FLAG) != 0);
+        (LinuxThread) call,
+        call.argument(argumentIndex),
+        (call.argument(1) & FUTEX_PRIVATE_FLAG) != 0);
   }
 
   private static int readWord(Call call, long address) throws BadAddressException {
@@ -234,7 +236,7 @@ final class Futexes implements SyscallHandler {
       return -Errno.EINVAL;
     }
     int woken = maxWoken == 0 ? 0 : futexWake(word, maxWoken, FUTEX_BITSET_MATCH_ANY);
-    FutexWord to = word(call, 4);
+    FutexWord to = futexWordAtArgument(call, 4);
     int requeued = 0;
     for (Waiter each : waitersOn(word)) {
       if (requeued == maxRequeued) {
@@ -292,7 +294,9 @@ final class Futexes implements SyscallHandler {
         };
     int woken = futexWake(word, (int) call.argument(2), FUTEX_BITSET_MATCH_ANY);
     return comparisonHolds
-        ? (long) woken + futexWake(word(call, 4), (int) call.argument(3), FUTEX_BITSET_MATCH_ANY)
+        ? (long) woken
+            + futexWake(
+                futexWordAtArgument(call, 4), (int) call.argument(3), FUTEX_BITSET_MATCH_ANY)
         : woken;
   }
 }

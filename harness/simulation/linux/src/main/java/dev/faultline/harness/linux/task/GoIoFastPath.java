@@ -30,7 +30,7 @@ import java.util.List;
  */
 public final class GoIoFastPath {
 
-  private static final int MAX_FDS = 16;
+  private static final int MAX_CACHED_FDS = 16;
 
   /** The virtual time that page.s charges for a read or a write. */
   private static final long CALL_NANOS = 200;
@@ -42,7 +42,10 @@ public final class GoIoFastPath {
   private static final int QUEUE_OFFSET = 1 << 15;
   private static final int QUEUE_BYTES = 1 << 15;
   private static final int MAX_QUEUED_WRITE_BYTES = 8192;
+
+  /** The highest offset in the write queue at which another write may be appended. */
   private static final int MAX_QUEUE_START = 24_560;
+
   private static final int INPUT_OFFSET = 1 << 16;
   private static final int INPUT_BYTES = 1 << 12;
 
@@ -54,14 +57,19 @@ public final class GoIoFastPath {
   private static final int HAS_DATA = 0;
   private static final int IS_EMPTY = 1;
   private static final int WAS_READ = 2;
+
+  /**
+   * The read state of a descriptor whose data is not in the page, so that a read needs a system
+   * call.
+   */
   private static final int IS_UNKNOWN = 3;
 
-  private static final int NONE = -1;
-  private static final int[] EMPTY_TABLE = new int[MAX_FDS * INTS_PER_ENTRY];
+  private static final int NO_FD = -1;
+  private static final int[] EMPTY_TABLE = new int[MAX_CACHED_FDS * INTS_PER_ENTRY];
   private static final int CLOSED_EVENTS = POLLRDHUP | POLLHUP | POLLERR;
 
   static {
-    Arrays.fill(EMPTY_TABLE, NONE);
+    Arrays.fill(EMPTY_TABLE, NO_FD);
   }
 
   /** Receives each queued write after it has been applied. */
@@ -70,13 +78,13 @@ public final class GoIoFastPath {
   }
 
   /** A cached descriptor and the file that it referred to. */
-  private record CachedFd(int fd, OpenDescriptor file) {}
+  private record CachedFd(int fd, OpenDescriptor cachedDescriptor) {}
 
   private final FdTable files;
   private final Refusals refusals;
 
   /** The cached descriptors, least recently used first. */
-  private final List<CachedFd> cachedFds = new ArrayList<>(MAX_FDS + 1);
+  private final List<CachedFd> cachedFds = new ArrayList<>(MAX_CACHED_FDS + 1);
 
   /** The version of {@link #files} against which the cache was last validated. */
   private int seenVersion;
@@ -85,7 +93,7 @@ public final class GoIoFastPath {
    * A heap copy of the page's descriptor table. It is copied in bulk, which costs about as much as
    * a single off-heap access.
    */
-  private final int[] table = new int[MAX_FDS * INTS_PER_ENTRY];
+  private final int[] table = new int[MAX_CACHED_FDS * INTS_PER_ENTRY];
 
   /** The descriptors whose writes stop for {@link #queueTrappedWrite} instead of being queued. */
   private final List<Integer> trappedFds = new ArrayList<>();
@@ -109,7 +117,7 @@ public final class GoIoFastPath {
     }
     if (files.get(fd) instanceof OpenDescriptor file && file.isNonBlocking()) {
       cachedFds.add(new CachedFd(fd, file));
-      if (cachedFds.size() > MAX_FDS) {
+      if (cachedFds.size() > MAX_CACHED_FDS) {
         cachedFds.removeFirst();
       }
     }
@@ -120,13 +128,13 @@ public final class GoIoFastPath {
     trappedFds.clear();
     if (seenVersion != files.version()) {
       seenVersion = files.version();
-      cachedFds.removeIf(each -> files.get(each.fd) != each.file);
+      cachedFds.removeIf(each -> files.get(each.fd) != each.cachedDescriptor);
     }
     System.arraycopy(EMPTY_TABLE, 0, table, 0, table.length);
     for (int index = 0; index < cachedFds.size(); ) {
       CachedFd each = cachedFds.get(index);
-      if (each.file.isNonBlocking()) {
-        Descriptor file = each.file.descriptor();
+      if (each.cachedDescriptor.isNonBlocking()) {
+        Descriptor file = each.cachedDescriptor.descriptor();
         int entry = index * INTS_PER_ENTRY;
         table[entry] = each.fd;
         table[entry + STATE_FIELD] = publishInput(page, index, file);
@@ -141,6 +149,7 @@ public final class GoIoFastPath {
     MemorySegment.copy(table, 0, page, JAVA_INT, FD_TABLE_OFFSET, table.length);
   }
 
+  /** Copies a file's readable data to the page if possible, and returns the entry's read state. */
   private int publishInput(MemorySegment page, int index, Descriptor file) {
     int ready = file.readyEvents();
     if ((ready & (POLLIN | CLOSED_EVENTS)) == 0) {
@@ -195,6 +204,7 @@ public final class GoIoFastPath {
     return true;
   }
 
+  /** Returns the size of a write in the queue, including its header and padding. */
   private static int queuedBytes(int length) {
     return (2 * Integer.BYTES + length + Long.BYTES - 1) & -Long.BYTES;
   }
@@ -209,10 +219,10 @@ public final class GoIoFastPath {
   void apply(MemorySegment page, WriteListener listener) {
     MemorySegment.copy(page, JAVA_INT, FD_TABLE_OFFSET, table, 0, table.length);
     for (int entry = 0; entry < table.length; entry += INTS_PER_ENTRY) {
-      if (table[entry] != NONE && table[entry + STATE_FIELD] == WAS_READ) {
+      if (table[entry] != NO_FD && table[entry + STATE_FIELD] == WAS_READ) {
         page.set(
             JAVA_INT, FD_TABLE_OFFSET + (long) (entry + STATE_FIELD) * Integer.BYTES, IS_EMPTY);
-        Descriptor file = file(table[entry]);
+        Descriptor file = cachedDescriptor(table[entry]);
         file.read(ByteBuffer.allocate(table[entry + LENGTH_FIELD]));
         if (file instanceof StreamSocket) {
           refusals.countNetworkRead();
@@ -229,16 +239,16 @@ public final class GoIoFastPath {
       int length = page.get(JAVA_INT, QUEUE_OFFSET + offset + Integer.BYTES);
       byte[] data =
           page.asSlice(QUEUE_OFFSET + offset + 2L * Integer.BYTES, length).toArray(JAVA_BYTE);
-      file(fd).write(ByteBuffer.wrap(data));
+      cachedDescriptor(fd).write(ByteBuffer.wrap(data));
       listener.onWrite(fd, data);
       offset += queuedBytes(length);
     }
   }
 
-  private Descriptor file(int fd) {
+  private Descriptor cachedDescriptor(int fd) {
     for (CachedFd each : cachedFds) {
       if (each.fd == fd) {
-        return each.file.descriptor();
+        return each.cachedDescriptor.descriptor();
       }
     }
     throw new IllegalStateException(

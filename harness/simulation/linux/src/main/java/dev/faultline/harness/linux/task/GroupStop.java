@@ -16,7 +16,7 @@ public final class GroupStop {
 
   private final List<LinuxThread> parked = new ArrayList<>();
   private boolean isStopped;
-  private int status;
+  private int unreportedWaitStatus;
 
   public boolean isStopped() {
     return isStopped;
@@ -27,15 +27,15 @@ public final class GroupStop {
     parked.add(thread);
   }
 
-  void begin(int signal) {
+  void markStoppedBy(int signal) {
     isStopped = true;
-    status = signal << Byte.SIZE | W_STOPPED;
+    unreportedWaitStatus = signal << Byte.SIZE | W_STOPPED;
   }
 
   /** Continues the process, and returns the threads that were parked. */
   List<LinuxThread> end() {
     isStopped = false;
-    status = W_CONTINUED;
+    unreportedWaitStatus = W_CONTINUED;
     List<LinuxThread> runnable = List.copyOf(parked);
     parked.clear();
     return runnable;
@@ -48,12 +48,12 @@ public final class GroupStop {
    * else 0.
    */
   public int unreportedStatus(int options) {
-    int option = status == W_CONTINUED ? WCONTINUED : WSTOPPED;
-    return (options & option) != 0 ? status : 0;
+    int option = unreportedWaitStatus == W_CONTINUED ? WCONTINUED : WSTOPPED;
+    return (options & option) != 0 ? unreportedWaitStatus : 0;
   }
 
   /** Clears the status after the parent has waited for it. */
   public void markReported() {
-    status = 0;
+    unreportedWaitStatus = 0;
   }
 }

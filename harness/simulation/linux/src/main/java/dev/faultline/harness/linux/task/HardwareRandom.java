@@ -64,7 +64,7 @@ final class HardwareRandom {
         String name = Files.readSymbolicLink(program).toString();
         for (MemoryRegion each : MemoryRegion.of(thread.tracee.tid())) {
           if (each.isExecutable() && each.name().equals(name)) {
-            patchFile(thread, program, each.start(), each.length(), each.offset());
+            patchFileMapping(thread, program, each.start(), each.length(), each.offset());
           }
         }
       }
@@ -96,7 +96,7 @@ final class HardwareRandom {
       if (call == MMAP && !isShared && mapsFileToPatch(thread)) {
         long address = thread.inject(MMAP, thread.arguments());
         if (address >= 0) {
-          patchFile(
+          patchFileMapping(
               thread,
               FdInfo.procLink(thread, thread.argument(4)),
               address,
@@ -122,11 +122,12 @@ final class HardwareRandom {
     return file != null && file.type() == S_IFREG && !OFFSETS.get(file.link()).isEmpty();
   }
 
-  private static void patchFile(
-      LinuxThread thread, Path file, long address, long length, long offset) throws IOException {
+  private static void patchFileMapping(
+      LinuxThread thread, Path file, long mappingAddress, long length, long fileOffset)
+      throws IOException {
     for (long each : OFFSETS.get(file)) {
-      if (each >= offset && each + 1 < offset + length) {
-        patch(thread, address + each - offset);
+      if (each >= fileOffset && each + 1 < fileOffset + length) {
+        replaceWithUd1(thread, mappingAddress + each - fileOffset);
       }
     }
   }
@@ -141,21 +142,22 @@ final class HardwareRandom {
       return; // The kernel rejects the call.
     }
     long end = address + Math.ceilDiv(length, PAGE_SIZE) * PAGE_SIZE;
-    for (long each : findInstructions(thread, new MemoryRegion(address, end, "rw-p", 0, ""))) {
-      patch(thread, each);
+    for (long each :
+        findRdrandAndRdseedAddresses(thread, new MemoryRegion(address, end, "rw-p", 0, ""))) {
+      replaceWithUd1(thread, each);
     }
   }
 
-  private static void patch(LinuxThread thread, long instruction) {
-    long word = (instruction + 1) & -Long.BYTES; // An aligned word cannot leave the mapping.
+  private static void replaceWithUd1(LinuxThread thread, long instructionAddress) {
+    long word = (instructionAddress + 1) & -Long.BYTES; // An aligned word cannot leave the mapping.
     byte[] code = new byte[Long.BYTES];
     if (thread.tracee.readSome(word, code) == code.length) {
-      code[(int) (instruction + 1 - word)] = UD1_OPCODE;
+      code[(int) (instructionAddress + 1 - word)] = UD1_OPCODE;
       thread.tracee.patch(word, code);
     }
   }
 
-  private static List<Long> findInstructions(LinuxThread thread, MemoryRegion region)
+  private static List<Long> findRdrandAndRdseedAddresses(LinuxThread thread, MemoryRegion region)
       throws IOException {
     List<Long> addresses = new ArrayList<>();
     for (MemoryRegion.Pages pages : region.touchedPages(thread.tracee.tid())) {
@@ -176,7 +178,7 @@ final class HardwareRandom {
       for (MemoryRegion each : MemoryRegion.of(thread.tracee.tid())) {
         if (each.isExecutable()
             && (each.isWritable() || each.isShared())
-            && !findInstructions(thread, each).isEmpty()) {
+            && !findRdrandAndRdseedAddresses(thread, each).isEmpty()) {
           process.node().reportNondeterminism("generated code contains rdrand or rdseed");
           return;
         }

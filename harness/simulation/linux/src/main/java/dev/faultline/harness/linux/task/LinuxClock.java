@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The POSIX clocks of one node, derived from world time. All values are in nanoseconds. The
+ * The POSIX clocks of one node, derived from simulation time. All values are in nanoseconds. The
  * monotonic clock never goes backwards. See clock_gettime(2).
  */
 public final class LinuxClock {
@@ -25,7 +25,8 @@ public final class LinuxClock {
       TimeUnit.SECONDS.toNanos(ProgramCluster.EPOCH.getEpochSecond());
 
   /**
-   * CPU time is reported as an eighth of world time, because the real value is not deterministic.
+   * CPU time is reported as an eighth of simulation time, because the real value is not
+   * deterministic.
    */
   private static final int CPU_TIME_DIVISOR = 8;
 
@@ -38,12 +39,12 @@ public final class LinuxClock {
     this.clock = clock;
   }
 
-  /** Returns CLOCK_MONOTONIC at the given world time. */
+  /** Returns CLOCK_MONOTONIC at the given simulation time. */
   public long monotonic(long trueTimeNanos) {
     return Math.max(clock.monotonicAt(trueTimeNanos) + INITIAL_UPTIME_NANOS, lastObservedNanos);
   }
 
-  /** Returns CLOCK_REALTIME at the given world time. */
+  /** Returns CLOCK_REALTIME at the given simulation time. */
   public long realtime(long trueTimeNanos) {
     return clock.wallAt(trueTimeNanos) + EPOCH_NANOS;
   }
@@ -53,7 +54,7 @@ public final class LinuxClock {
     lastObservedNanos = monotonicNanos;
   }
 
-  /** Returns the value of a clock at the given world time. */
+  /** Returns the value of a clock at the given simulation time. */
   public long read(int clockId, long trueTimeNanos) {
     return Time.isRealtime(clockId)
         ? realtime(trueTimeNanos)
@@ -67,14 +68,18 @@ public final class LinuxClock {
     return trueTimeNanos / CPU_TIME_DIVISOR;
   }
 
-  /** Returns the world time at which the monotonic clock will have advanced by {@code nanos}. */
+  /**
+   * Returns the simulation time at which the monotonic clock will have advanced by {@code nanos}.
+   */
   public long deadlineAfter(long nanos, long trueTimeNanos) {
     return Math.max(
         trueTimeNanos,
         clock.whenMonotonicReaches(clock.monotonicAt(trueTimeNanos) + Math.max(nanos, 0)));
   }
 
-  /** Returns the world time at which a clock will reach {@code timeNanos}, at its current rate. */
+  /**
+   * Returns the simulation time at which a clock will reach {@code timeNanos}, at its current rate.
+   */
   public long deadlineAt(int clockId, long timeNanos, long trueTimeNanos) {
     return Time.isRealtime(clockId)
         ? clock.whenWallReaches(timeNanos - EPOCH_NANOS, trueTimeNanos)

@@ -29,11 +29,11 @@ public final class LinuxNode implements DescriptorOwner {
   private static final int FIRST_PID = 100;
 
   private final String name;
-  private final int pageSlot;
+  private final int sharedPageSlot;
   private final LinuxClock clock;
   private final RandomGenerator random;
   private final RandomGenerator hardwareRandom;
-  private final Set<String> nondeterminism = new LinkedHashSet<>();
+  private final Set<String> nondeterminismReasons = new LinkedHashSet<>();
   private final Set<String> ignoredFeatures = new LinkedHashSet<>();
   private final Set<Path> hostFiles = new LinkedHashSet<>();
   private final LinuxDisk disk;
@@ -42,7 +42,7 @@ public final class LinuxNode implements DescriptorOwner {
   private final Path log;
   private final IntConsumer exitListener;
   private final List<LinuxProcess> processes = new ArrayList<>();
-  private final List<LinuxThread> parked = new ArrayList<>();
+  private final List<LinuxThread> threadsAwaitingResume = new ArrayList<>();
   private final Refusals refusals;
   private final RealFds realFds = new RealFds();
   private final TimeStampCounter tsc;
@@ -50,7 +50,7 @@ public final class LinuxNode implements DescriptorOwner {
   private final Map<Object, Long> inodeNumbers = new WeakHashMap<>();
   private long lastInodeNumber;
   private int lastPid;
-  private int lastAddressSpace;
+  private int lastAddressSpaceId;
   private boolean hasBusyLoops;
   private boolean hasReportedBusyLoop;
   private boolean isPaused;
@@ -59,17 +59,17 @@ public final class LinuxNode implements DescriptorOwner {
   /**
    * Creates a node without processes.
    *
-   * @param pageSlot its slot in the {@link SharedPage}
+   * @param sharedPageSlot its slot in the {@link SharedPage}
    * @param incarnation which start of the node this is, from 1; each gets a different range of pids
    * @param random the source of the randomness that its programs get from the kernel
    * @param hardwareRandom the source of RDRAND and RDSEED
-   * @param nowNanos supplies the world time
+   * @param nowNanos supplies the simulation time
    * @param log the file that receives standard output and standard error
    * @param exitListener receives the main process's wait status if it exits by itself
    */
   public LinuxNode(
       String name,
-      int pageSlot,
+      int sharedPageSlot,
       int incarnation,
       LinuxClock clock,
       RandomGenerator random,
@@ -80,14 +80,14 @@ public final class LinuxNode implements DescriptorOwner {
       Path log,
       IntConsumer exitListener) {
     this.name = name;
-    this.pageSlot = pageSlot;
+    this.sharedPageSlot = sharedPageSlot;
     this.clock = clock;
     this.random = random;
     this.hardwareRandom = hardwareRandom;
     this.disk = disk;
     this.view = view;
     this.log = log;
-    this.refusals = new Refusals(nowNanos, pageSlot == SharedPage.COMMAND_SLOT);
+    this.refusals = new Refusals(nowNanos, sharedPageSlot == SharedPage.COMMAND_SLOT);
     this.writeMonitor = new WriteMonitor(view, refusals, this::appendToLog);
     this.tsc = new TimeStampCounter(nowNanos);
     this.exitListener = exitListener;
@@ -99,8 +99,8 @@ public final class LinuxNode implements DescriptorOwner {
     return name;
   }
 
-  int pageSlot() {
-    return pageSlot;
+  int sharedPageSlot() {
+    return sharedPageSlot;
   }
 
   LinuxClock clock() {
@@ -160,8 +160,8 @@ public final class LinuxNode implements DescriptorOwner {
     return inodeNumbers.computeIfAbsent(file, _ -> ++lastInodeNumber);
   }
 
-  int newAddressSpace() {
-    return ++lastAddressSpace;
+  int newAddressSpaceId() {
+    return ++lastAddressSpaceId;
   }
 
   /** Returns all processes in order of creation, including those that have exited. */
@@ -227,7 +227,7 @@ public final class LinuxNode implements DescriptorOwner {
 
   /** Holds a runnable thread until the node is resumed. */
   void park(LinuxThread thread) {
-    parked.add(thread);
+    threadsAwaitingResume.add(thread);
   }
 
   public void pause() {
@@ -237,8 +237,8 @@ public final class LinuxNode implements DescriptorOwner {
   /** Ends the pause, and returns the threads that were parked. */
   List<LinuxThread> resume() {
     isPaused = false;
-    List<LinuxThread> runnable = List.copyOf(parked);
-    parked.clear();
+    List<LinuxThread> runnable = List.copyOf(threadsAwaitingResume);
+    threadsAwaitingResume.clear();
     return runnable;
   }
 
@@ -297,14 +297,14 @@ public final class LinuxNode implements DescriptorOwner {
 
   /** Records and logs, once, a reason why the seed may not reproduce this run. */
   void reportNondeterminism(String reason) {
-    if (nondeterminism.add(reason)) {
+    if (nondeterminismReasons.add(reason)) {
       appendToLog(reason + "; this run may not be reproducible from its seed");
     }
   }
 
   /** Returns the reasons why the seed may not reproduce what this node did. */
-  public List<String> nondeterminism() {
-    return List.copyOf(nondeterminism);
+  public List<String> nondeterminismReasons() {
+    return List.copyOf(nondeterminismReasons);
   }
 
   /** Returns the unsupported features and the writes that this node was refused. */

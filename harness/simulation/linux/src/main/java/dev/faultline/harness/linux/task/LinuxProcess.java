@@ -33,7 +33,7 @@ public final class LinuxProcess {
   private int pgid;
   private int sid;
   private @Nullable Tracee leader;
-  private Map<Long, Integer> rdtscLengths;
+  private Map<Long, Integer> rdtscLengthsByAddress;
   private @Nullable Epoll lastEpoll;
   private int lastEpollFd;
   private final GoIoFastPath goFastPath;
@@ -45,7 +45,7 @@ public final class LinuxProcess {
   private final Map<Integer, List<DirectoryEntry>> directoryListings = new LinkedHashMap<>();
   private int tracedFdLimit;
   private boolean hasExited;
-  private int status;
+  private int waitStatus;
   private boolean isReaped;
 
   private LinuxProcess(
@@ -56,7 +56,7 @@ public final class LinuxProcess {
     this.fds = fds;
     this.goFastPath = new GoIoFastPath(fds, node.refusals());
     this.addressSpace = addressSpace;
-    this.rdtscLengths = parent == null ? Map.of() : parent.rdtscLengths;
+    this.rdtscLengthsByAddress = parent == null ? Map.of() : parent.rdtscLengthsByAddress;
     this.isGo = parent != null && parent.isGo;
     this.generatesCode = parent != null && parent.generatesCode;
     this.pgid = parent == null ? pid : parent.pgid;
@@ -67,7 +67,7 @@ public final class LinuxProcess {
 
   /** Creates the main process of a node. */
   static LinuxProcess createMain(LinuxNode node) {
-    return new LinuxProcess(node, node.newPid(), null, new FdTable(), node.newAddressSpace());
+    return new LinuxProcess(node, node.newPid(), null, new FdTable(), node.newAddressSpaceId());
   }
 
   /** Creates a child process. The arguments correspond to CLONE_FILES and CLONE_VM. */
@@ -77,7 +77,7 @@ public final class LinuxProcess {
         node.newPid(),
         this,
         sharesFdTable ? fds.share() : fds.fork(),
-        sharesMemory ? addressSpace : node.newAddressSpace());
+        sharesMemory ? addressSpace : node.newAddressSpaceId());
   }
 
   public String nodeName() {
@@ -117,8 +117,8 @@ public final class LinuxProcess {
     return tracedFdLimit;
   }
 
-  void setTracedFdLimit(int end) {
-    tracedFdLimit = end;
+  void setTracedFdLimit(int limit) {
+    tracedFdLimit = limit;
   }
 
   int addressSpace() {
@@ -127,7 +127,7 @@ public final class LinuxProcess {
 
   /** Applies an execve(2): starts a new address space and closes the close-on-exec descriptors. */
   void exec() {
-    addressSpace = node.newAddressSpace();
+    addressSpace = node.newAddressSpaceId();
     fds.exec();
     node.realFds().forget(this);
     directoryListings.clear();
@@ -230,7 +230,7 @@ public final class LinuxProcess {
    * @param isGo whether the executable was built by Go
    */
   void setProgram(Map<Long, Integer> lengths, boolean isGo) {
-    this.rdtscLengths = lengths;
+    this.rdtscLengthsByAddress = lengths;
     this.isGo = isGo;
   }
 
@@ -242,7 +242,7 @@ public final class LinuxProcess {
    * Returns the length of the replaced RDTSC or RDTSCP at {@code address}, or 0 if there is none.
    */
   int rdtscLengthAt(long address) {
-    return rdtscLengths.getOrDefault(address, 0);
+    return rdtscLengthsByAddress.getOrDefault(address, 0);
   }
 
   /** Returns whether the process has had executable memory that it can write to. */
@@ -318,17 +318,17 @@ public final class LinuxProcess {
   }
 
   /** Stores the wait(2) status and closes the emulated descriptors. */
-  void markExited(int status) {
+  void markExited(int waitStatus) {
     this.hasExited = true;
-    this.status = status;
+    this.waitStatus = waitStatus;
     fds.closeAll();
 
     node.disk().semaphores().values().forEach(set -> set.undo(pid));
     pidFds.forEach(PidFd::onExit);
   }
 
-  public int status() {
-    return status;
+  public int waitStatus() {
+    return waitStatus;
   }
 
   /**

@@ -28,7 +28,10 @@ public final class LinuxSnapshots {
               String title =
                   "thread %d of process %d (%s): %s"
                       .formatted(
-                          thread.tid(), process.pid(), core.program().getFileName(), state(thread));
+                          thread.tid(),
+                          process.pid(),
+                          core.program().getFileName(),
+                          describeState(thread));
               stacks.add(new NodeSnapshot.ThreadStack(title, thread.stack()));
             }
           }
@@ -40,8 +43,8 @@ public final class LinuxSnapshots {
     return new NodeSnapshot(stacks, cores);
   }
 
-  private static String state(LinuxThread thread) {
-    return thread.isBlocked() && !thread.isReady()
+  private static String describeState(LinuxThread thread) {
+    return thread.isBlocked() && !thread.isOnRunQueue()
         ? "blocked in " + SyscallFormatter.call(thread)
         : "runnable";
   }

@@ -38,9 +38,19 @@ public final class LinuxThread implements Call {
           SystemCall.PPOLL);
 
   private static final int STRING_CHUNK_BYTES = 256;
+
+  /**
+   * After this many polling sleeps, a Go thread is taken for sysmon and its sleeps are extended.
+   */
   private static final int POLLS_BEFORE_BACKOFF = 8;
+
+  /** How many sleeps of Go's sysmon thread are kept short because of one blocked call. */
   private static final int MAX_PROMPT_SYSMON_CHECKS = 1;
+
+  /** How much a sleep of Go's sysmon thread is extended while another thread needs it. */
   private static final long SHORT_SLACK_NANOS = Duration.ofMillis(1).toNanos();
+
+  /** How much a polling sleep of Go's sysmon thread is extended while no thread needs it. */
   private static final long LONG_SLACK_NANOS = Duration.ofMillis(500).toNanos();
 
   /** Where the tracee is stopped, relative to its current call. */
@@ -62,10 +72,10 @@ public final class LinuxThread implements Call {
   private StopPoint stopPoint = StopPoint.AFTER_CALL;
   private @Nullable SystemCall syscall;
   private boolean isInCall;
-  private boolean hasDeferredCall;
+  private boolean hasDeferredMonitoredCall;
   private boolean hasDeferredExec;
   private boolean hasBlocked;
-  private boolean isReady;
+  private boolean isOnRunQueue;
   private boolean isTimedOut;
   private boolean isUninterruptible;
   private Scheduler.@Nullable Timer deadline;
@@ -90,7 +100,7 @@ public final class LinuxThread implements Call {
    */
   private int pollingSleeps;
 
-  private boolean isBackingOff;
+  private boolean isDeadlineExtended;
 
   /** How often Go's sysmon thread has checked on this thread since its call blocked. */
   private int sysmonChecks;
@@ -213,12 +223,12 @@ public final class LinuxThread implements Call {
     kernel.makeReady(this);
   }
 
-  boolean isReady() {
-    return isReady;
+  boolean isOnRunQueue() {
+    return isOnRunQueue;
   }
 
-  void setReady(boolean isReady) {
-    this.isReady = isReady;
+  void setOnRunQueue(boolean isOnRunQueue) {
+    this.isOnRunQueue = isOnRunQueue;
   }
 
   /** Returns whether the thread is stopped in a system call that has not completed. */
@@ -260,7 +270,7 @@ public final class LinuxThread implements Call {
 
   /** Returns how long the thread must sleep after its call has returned {@code result}, or 0. */
   long pollingDelay(long result) {
-    boolean wasDelayed = isPolling();
+    boolean wasDelayed = isDelayedForPolling();
     long delayNanos = syscall == null ? 0 : pollingBackoff.delayAfter(syscall, result, hasBlocked);
     if (syscall == SystemCall.CLOCK_GETTIME && process.isGo()) {
       delayNanos =
@@ -273,7 +283,7 @@ public final class LinuxThread implements Call {
     return delayNanos;
   }
 
-  private boolean isPolling() {
+  private boolean isDelayedForPolling() {
     return pollingBackoff.isDelaying()
         || process.clockLoopBackoff().isDelaying(kernel.scheduler().nowNanos());
   }
@@ -302,7 +312,7 @@ public final class LinuxThread implements Call {
    * another call was injected in between.
    */
   boolean passThrough() {
-    hasDeferredCall = needsWriteMonitor();
+    hasDeferredMonitoredCall = callNeedsWriteMonitor();
     hasDeferredExec = syscall == SystemCall.EXECVE || syscall == SystemCall.EXECVEAT;
     boolean isRepeated = stopPoint == StopPoint.AFTER_CALL;
     if (isRepeated) {
@@ -312,7 +322,7 @@ public final class LinuxThread implements Call {
     return isRepeated;
   }
 
-  private boolean needsWriteMonitor() {
+  private boolean callNeedsWriteMonitor() {
     if (process.node().view().confinement() == Confinement.LANDLOCK) {
       return !PathArgument.of(syscall()).isEmpty();
     }
@@ -327,16 +337,16 @@ public final class LinuxThread implements Call {
    * Returns, once, whether the call that was left to the kernel must go through the {@link
    * WriteMonitor}. Like any call left to the kernel, it takes effect when the thread next runs.
    */
-  boolean takeDeferredCall() {
-    boolean taken = hasDeferredCall;
-    hasDeferredCall = false;
+  boolean takeDeferredMonitoredCall() {
+    boolean taken = hasDeferredMonitoredCall;
+    hasDeferredMonitoredCall = false;
     return taken;
   }
 
   /** Rewinds the instruction pointer, so that the thread repeats the call when it resumes. */
   void restartCall() {
     tracee.set(RAX, syscall == null ? callNumber() : syscall.number());
-    tracee.set(RIP, tracee.get(RIP) - Tracee.SYSCALL_BYTES);
+    tracee.set(RIP, tracee.get(RIP) - Tracee.SYSCALL_INSTRUCTION_BYTES);
     tracee.set(ORIG_RAX, -1);
     tracee.writeRegisters();
     endCall();
@@ -354,7 +364,7 @@ public final class LinuxThread implements Call {
     pendingSignal = 0;
     isTimedOut = false;
     isUninterruptible = false;
-    isBackingOff = false;
+    isDeadlineExtended = false;
     sysmonChecks = 0;
     savedState = null;
     partialResult = 0;
@@ -463,8 +473,8 @@ public final class LinuxThread implements Call {
    * a millisecond if a sibling needs its attention. Other threads get {@code endNanos} unchanged.
    */
   long withSlack(long endNanos, long maxSlackNanos) {
-    isBackingOff = process.isGo() && pollingSleeps >= POLLS_BEFORE_BACKOFF;
-    if (!isBackingOff) {
+    isDeadlineExtended = process.isGo() && pollingSleeps >= POLLS_BEFORE_BACKOFF;
+    if (!isDeadlineExtended) {
       return endNanos;
     }
     for (LinuxThread each : process.threads()) {
@@ -481,13 +491,13 @@ public final class LinuxThread implements Call {
    */
   private boolean needsSysmon() {
     return isSpinning
-        || isPolling()
+        || isDelayedForPolling()
         || (isBlocked() && !isIdleWait() && sysmonChecks++ < MAX_PROMPT_SYSMON_CHECKS);
   }
 
   /** Ends an extended sleep within a millisecond, because a sibling has blocked or is spinning. */
   void cutBackoffShort() {
-    if (isBackingOff && isBlocked() && deadline != null) {
+    if (isDeadlineExtended && isBlocked() && deadline != null) {
       deadline.cancel();
       deadline = scheduleTimeout(kernel.scheduler().nowNanos() + SHORT_SLACK_NANOS);
     }

@@ -61,7 +61,7 @@ public final class MappingMonitor {
   /** Observes an mprotect(2) with PROT_WRITE. */
   private static void mprotect(Call call) throws IOException {
     for (SharedMapping mapping : mappings(call, call.argument(0), call.argument(1))) {
-      reportWritable(call, mapping, mapping.length());
+      reportWritableToCrashModel(call, mapping, mapping.length());
     }
   }
 
@@ -69,12 +69,12 @@ public final class MappingMonitor {
   private static void mremap(Call call) throws IOException {
     for (SharedMapping mapping : mappings(call, call.argument(0), 1)) {
       if (mapping.isWritable()) {
-        reportWritable(call, mapping, call.argument(2));
+        reportWritableToCrashModel(call, mapping, call.argument(2));
       }
     }
   }
 
-  private static void reportWritable(Call call, SharedMapping mapping, long length)
+  private static void reportWritableToCrashModel(Call call, SharedMapping mapping, long length)
       throws IOException {
     if (Files.isRegularFile(mapping.file(), NOFOLLOW_LINKS)) {
       call.process().node().disk().model().beforeMap(mapping.file(), mapping.position(), length);

@@ -125,12 +125,12 @@ public final class OpenDescriptor extends OpenFile {
   /** Saves the call's progress, which becomes its result if a signal interrupts it. */
   public void setTransferred(Call call, long transferred) {
     if (transferred > 0) {
-      pending(call).transferred = transferred;
+      getOrCreateBlockedTransfer(call).transferred = transferred;
       call.setPartialResult(transferred);
     }
   }
 
-  private BlockedTransfer pending(Call call) {
+  private BlockedTransfer getOrCreateBlockedTransfer(Call call) {
     if (call.savedState() instanceof BlockedTransfer present) {
       return present;
     }
@@ -147,7 +147,7 @@ public final class OpenDescriptor extends OpenFile {
    */
   public long await(Call call, int events, long timeoutNanos) {
     if (!call.isRetry()) {
-      pending(call);
+      getOrCreateBlockedTransfer(call);
       retain();
       Descriptor.Watcher watcher = waker(call, events);
       descriptor.watch(watcher);

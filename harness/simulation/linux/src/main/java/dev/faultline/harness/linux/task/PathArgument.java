@@ -59,9 +59,9 @@ public record PathArgument(int dirfdIndex, int pathIndex) {
           EXECVE,
           EXECVEAT);
 
-  private static final Map<SystemCall, List<PathArgument>> TABLE = table();
+  private static final Map<SystemCall, List<PathArgument>> PATH_ARGUMENTS_BY_CALL = buildTable();
 
-  private static Map<SystemCall, List<PathArgument>> table() {
+  private static Map<SystemCall, List<PathArgument>> buildTable() {
     Map<SystemCall, List<PathArgument>> table = new EnumMap<>(SystemCall.class);
     PathArgument first = new PathArgument(NONE, 0);
     PathArgument second = new PathArgument(NONE, 1);
@@ -124,12 +124,12 @@ public record PathArgument(int dirfdIndex, int pathIndex) {
 
   /** Returns the files that a call names. A rename or a link names two, the source first. */
   public static List<PathArgument> of(SystemCall call) {
-    return TABLE.getOrDefault(call, List.of());
+    return PATH_ARGUMENTS_BY_CALL.getOrDefault(call, List.of());
   }
 
   /** Returns whether a call names a file and, for some arguments, changes it. */
   static boolean mayWrite(SystemCall call) {
-    return TABLE.containsKey(call) && !READ_ONLY_CALLS.contains(call);
+    return PATH_ARGUMENTS_BY_CALL.containsKey(call) && !READ_ONLY_CALLS.contains(call);
   }
 
   /** Returns whether the call that a thread is stopped at would change a file that it names. */

@@ -80,43 +80,43 @@ final class PollingBackoff {
   /** The virtual time charged to a thread that was preempted in a busy loop. */
   static final long PREEMPTION_NANOS = Duration.ofMillis(1).toNanos();
 
-  private int preemptions;
-  private int rdtscs;
+  private int preemptionsSinceLastCall;
+  private int rdtscsSinceLastCall;
   private long spinDelayNanos;
-  private int polls;
+  private int consecutivePolls;
   private long delayNanos;
 
   /**
    * Notes the result of a call's handler. Returns how long the thread must sleep afterwards, or 0.
    */
   long delayAfter(SystemCall call, long result, boolean hasBlocked) {
-    rdtscs = 0;
-    preemptions = 0;
+    rdtscsSinceLastCall = 0;
+    preemptionsSinceLastCall = 0;
     spinDelayNanos = 0;
     boolean isPoll =
         result == -Errno.EAGAIN
             || result == SyscallHandler.YIELD
             || (result == 0 && POLLING_CALLS.contains(call));
     if (hasBlocked || !isPoll) {
-      if (polls > 0 && !IGNORED_CALLS.contains(call)) {
-        polls = 0;
+      if (consecutivePolls > 0 && !IGNORED_CALLS.contains(call)) {
+        consecutivePolls = 0;
         delayNanos = 0;
       }
       return 0;
     }
-    return countPoll();
+    return countPollAndGetDelayNanos();
   }
 
   /** Returns how long the thread must sleep after it has read the time-stamp counter, or 0. */
   long delayAfterRdtsc() {
-    return ++rdtscs % RDTSCS_PER_POLL == 0 ? countPoll() : 0;
+    return ++rdtscsSinceLastCall % RDTSCS_PER_POLL == 0 ? countPollAndGetDelayNanos() : 0;
   }
 
   /**
    * Returns how long the thread must sleep after {@link BusyLoopWatchdog} has preempted it, or 0.
    */
   long delayAfterPreemption() {
-    if (++preemptions > MAX_UNDELAYED_PREEMPTIONS) {
+    if (++preemptionsSinceLastCall > MAX_UNDELAYED_PREEMPTIONS) {
       spinDelayNanos = Math.clamp(2 * spinDelayNanos, PREEMPTION_NANOS, MAX_SPIN_DELAY_NANOS);
     }
     return spinDelayNanos;
@@ -127,16 +127,19 @@ final class PollingBackoff {
     return delayNanos > 0;
   }
 
-  private long countPoll() {
-    if (polls < MAX_UNDELAYED_POLLS) {
-      polls++;
+  private long countPollAndGetDelayNanos() {
+    if (consecutivePolls < MAX_UNDELAYED_POLLS) {
+      consecutivePolls++;
       return 0;
     }
     delayNanos = nextDelay(delayNanos);
     return delayNanos;
   }
 
-  static long nextDelay(long nanos) {
-    return Math.clamp(nanos + nanos / GROWTH_DIVISOR, FIRST_DELAY_NANOS, MAX_DELAY_NANOS);
+  static long nextDelay(long previousDelayNanos) {
+    return Math.clamp(
+        previousDelayNanos + previousDelayNanos / GROWTH_DIVISOR,
+        FIRST_DELAY_NANOS,
+        MAX_DELAY_NANOS);
   }
 }

@@ -42,7 +42,7 @@ public record ProcPath(
 
   private static final Pattern PATH =
       Pattern.compile("/proc/(self|thread-self|\\d{1,9})(?:/task/(\\d{1,9}))?(|/.*)");
-  private static final Pattern ID = Pattern.compile("(^|^/proc/|task/)\\d+(/|$)");
+  private static final Pattern NUMERIC_ID_COMPONENT = Pattern.compile("(^|^/proc/|task/)\\d+(/|$)");
 
   /**
    * Parses a path that is absolute or relative to {@code dirfd}. Returns null for any other file.
@@ -68,7 +68,7 @@ public record ProcPath(
       thread = node.thread(Integer.parseInt(match.group(2)));
       process = thread != null && thread.process() == process ? process : null;
     }
-    return new ProcPath(process, thread, match.group(3), ID.matcher(text).find());
+    return new ProcPath(process, thread, match.group(3), NUMERIC_ID_COMPONENT.matcher(text).find());
   }
 
   /** Returns the path of an open directory, with virtual ids if it is in {@code /proc}. */

@@ -85,7 +85,7 @@ public final class ProcessLifecycle {
    */
   boolean runToNextCall(LinuxThread thread) {
     LinuxNode node = thread.process().node();
-    if (thread.takeDeferredCall()) {
+    if (thread.takeDeferredMonitoredCall()) {
       thread.beginCall();
       node.writeMonitor().run(thread);
     }
@@ -219,6 +219,10 @@ public final class ProcessLifecycle {
     }
   }
 
+  /**
+   * Runs {@code SpinDetector.examine} with the watchdog suspended, and returns its verdict or the
+   * next ptrace stop.
+   */
   private int checkForSpin(Tracee tracee, Interruption reason) {
     return kernel
         .watchdog()
@@ -334,6 +338,7 @@ public final class ProcessLifecycle {
         /* isCloseOnExec= */ true);
   }
 
+  /** The saved state of a clone call: the real pidfd to close when the call ends. */
   private record KernelPidfd(int fd) {}
 
   /** Lets the parent's clone call return, with the child's virtual id as its result. */

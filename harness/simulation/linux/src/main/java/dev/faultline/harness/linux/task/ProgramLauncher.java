@@ -99,10 +99,12 @@ public final class ProgramLauncher {
       MemorySegment line = libc.buffer(1);
       line.set(JAVA_BYTE, 0, (byte) '\n');
       requireSuccess(libc.call(SystemCall.WRITE, output, line.address(), 1), "start a program");
-      String failure = "cannot start " + command.getFirst() + "; see " + log + " for the reason";
-      runUntil(SIGUSR1, tracee, tracee.await(), failure);
-      confine(tracee, view, writableFiles);
-      runUntil(Tracee.EXEC_STOP, tracee, tracee.resume(Tracee.Until.SECCOMP, 0), failure);
+      String failureMessage =
+          "cannot start " + command.getFirst() + "; see " + log + " for the reason";
+      resumeUntilStop(SIGUSR1, tracee, tracee.await(), failureMessage);
+      confineOrKill(tracee, view, writableFiles);
+      resumeUntilStop(
+          Tracee.EXEC_STOP, tracee, tracee.resume(Tracee.Until.SECCOMP, 0), failureMessage);
       return tracee;
     } finally {
       libc.call(SystemCall.CLOSE, input, 0, 0);
@@ -110,17 +112,17 @@ public final class ProgramLauncher {
     }
   }
 
-  private static void runUntil(int expectedStop, Tracee shell, int firstStop, String failure)
-      throws IOException {
-    for (int stop = firstStop; stop != expectedStop; ) {
+  private static void resumeUntilStop(
+      int expectedStop, Tracee shell, int currentStop, String failureMessage) throws IOException {
+    for (int stop = currentStop; stop != expectedStop; ) {
       if (stop < 0) {
-        throw new IOException(failure);
+        throw new IOException(failureMessage);
       }
       stop = shell.resume(Tracee.Until.SECCOMP, stop >> Byte.SIZE == 0 ? stop : 0);
     }
   }
 
-  private void confine(Tracee shell, FileSystemView view, List<Path> writableFiles)
+  private void confineOrKill(Tracee shell, FileSystemView view, List<Path> writableFiles)
       throws IOException {
     try {
       InjectedCalls calls = new InjectedCalls(shell);

@@ -35,7 +35,7 @@ public final class RealFds {
   private record Paths(long device, long inode, Path link, Path name) {}
 
   private final CLibrary libc = new CLibrary();
-  private final MemorySegment status = libc.arena().allocate(SIZEOF_STAT, Long.BYTES);
+  private final MemorySegment statBuffer = libc.arena().allocate(SIZEOF_STAT, Long.BYTES);
   private final Map<LinuxProcess, Long> pidfds = new HashMap<>();
 
   /** The key has the host pid in its upper half, and the descriptor in its lower half. */
@@ -47,13 +47,13 @@ public final class RealFds {
     if (borrowed < 0) {
       return null;
     }
-    libc.call(SystemCall.FSTAT, borrowed, status.address(), 0);
+    libc.call(SystemCall.FSTAT, borrowed, statBuffer.address(), 0);
     int flags = (int) libc.call(SystemCall.FCNTL, borrowed, F_GETFL, 0);
     long position = Math.max(0, libc.call(SystemCall.LSEEK, borrowed, 0, SEEK_CUR));
     libc.call(SystemCall.CLOSE, borrowed, 0, 0);
 
-    ByteBuffer stat = Structs.of(status.toArray(JAVA_BYTE));
-    Paths file = paths(process, fd, stat.getLong(ST_DEV), stat.getLong(ST_INO));
+    ByteBuffer stat = Structs.of(statBuffer.toArray(JAVA_BYTE));
+    Paths file = cachedPaths(process, fd, stat.getLong(ST_DEV), stat.getLong(ST_INO));
     return new FdInfo(
         file.link,
         file.name,
@@ -64,18 +64,18 @@ public final class RealFds {
         flags);
   }
 
-  private Paths paths(LinuxProcess process, int fd, long device, long inode) {
+  private Paths cachedPaths(LinuxProcess process, int fd, long device, long inode) {
     long key = (long) process.hostPid() << Integer.SIZE | fd;
     Paths known = paths.get(key);
     if (known == null || known.device != device || known.inode != inode) {
       Path link = FdInfo.procPath(process, "fd/" + fd);
-      known = new Paths(device, inode, link, targetOf(link));
+      known = new Paths(device, inode, link, linkTargetOrSelf(link));
       paths.put(key, known);
     }
     return known;
   }
 
-  private static Path targetOf(Path link) {
+  private static Path linkTargetOrSelf(Path link) {
     try {
       return Files.readSymbolicLink(link);
     } catch (IOException _) {
@@ -97,6 +97,10 @@ public final class RealFds {
     return result;
   }
 
+  /**
+   * Duplicates {@code fd} into this JVM. Returns the copy, which must be closed, or a negated
+   * errno.
+   */
   private long borrow(LinuxProcess process, int fd) {
     long pidfd = pidfds.computeIfAbsent(process, this::openPidfd);
     long borrowed = pidfd < 0 ? pidfd : libc.call(SystemCall.PIDFD_GETFD, pidfd, fd, 0);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class Refusals {
 
   /** The time and the number of network reads after a refusal that show that it was survived. */
-  private record SurvivalThreshold(Duration time, int reads) {}
+  private record SurvivalThreshold(Duration time, int networkReads) {}
 
   /** For a refusal before the first network read, which is when programs probe for features. */
   private static final SurvivalThreshold AT_STARTUP =
@@ -42,7 +42,8 @@ public final class Refusals {
   /** A program that has survived a refusal, and has met it this often, evidently has a fallback. */
   private static final int MIN_REPEATS_FOR_FALLBACK = 20;
 
-  private record Progress(long nanos, long reads) {}
+  /** A point in a program's run: the time, and the number of network reads until then. */
+  private record Progress(long nanos, long networkReads) {}
 
   private record Refusal(Progress first, Progress latest, long count) {}
 
@@ -55,7 +56,7 @@ public final class Refusals {
   /** The start-up refusals that earlier programs under the same name have survived. */
   private final Set<String> knownProbes = new LinkedHashSet<>();
 
-  private long reads;
+  private long networkReads;
 
   /** Creates an empty record. {@code isCommand} is set for a test command instead of a server. */
   Refusals(LongSupplier nowNanos, boolean isCommand) {
@@ -65,7 +66,7 @@ public final class Refusals {
 
   /** Records that {@code feature} was refused. Returns true the first time. */
   boolean add(String feature) {
-    Progress now = new Progress(nowNanos.getAsLong(), reads);
+    Progress now = new Progress(nowNanos.getAsLong(), networkReads);
     Refusal earlier = refusals.get(feature);
     refusals.putLast(
         feature,
@@ -77,13 +78,14 @@ public final class Refusals {
 
   /** Records that the program has read data from a TCP or UDP socket. */
   public void countNetworkRead() {
-    reads++;
+    networkReads++;
   }
 
   /** Returns the refusals that the program met before its first network read, and has survived. */
   public List<String> survivedProbes() {
     return refusals.entrySet().stream()
-        .filter(each -> each.getValue().first.reads == 0 && isSurvived(each.getValue().first))
+        .filter(
+            each -> each.getValue().first.networkReads == 0 && isSurvived(each.getValue().first))
         .map(Map.Entry::getKey)
         .toList();
   }
@@ -99,7 +101,8 @@ public final class Refusals {
   public @Nullable String possibleExitCause() {
     for (Map.Entry<String, Refusal> each : refusals.reversed().entrySet()) {
       Refusal refusal = each.getValue();
-      boolean isKnownProbe = refusal.latest.reads == 0 && knownProbes.contains(each.getKey());
+      boolean isKnownProbe =
+          refusal.latest.networkReads == 0 && knownProbes.contains(each.getKey());
       if (!isKnownProbe
           && !isSurvived(
               refusal.count >= MIN_REPEATS_FOR_FALLBACK ? refusal.first : refusal.latest)) {
@@ -111,9 +114,10 @@ public final class Refusals {
 
   private boolean isSurvived(Progress atRefusal) {
     SurvivalThreshold threshold =
-        isCommand ? IN_COMMAND : atRefusal.reads == 0 ? AT_STARTUP : WHILE_SERVING;
+        isCommand ? IN_COMMAND : atRefusal.networkReads == 0 ? AT_STARTUP : WHILE_SERVING;
     long elapsedNanos = nowNanos.getAsLong() - atRefusal.nanos;
     return elapsedNanos >= IDLE_NANOS
-        || (elapsedNanos >= threshold.time.toNanos() && reads - atRefusal.reads >= threshold.reads);
+        || (elapsedNanos >= threshold.time.toNanos()
+            && networkReads - atRefusal.networkReads >= threshold.networkReads);
   }
 }

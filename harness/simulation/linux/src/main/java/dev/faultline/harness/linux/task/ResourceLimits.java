@@ -35,10 +35,10 @@ public final class ResourceLimits {
     Arrays.fill(hardLimits, RLIM_INFINITY);
     softLimits[RLIMIT_STACK] = 8 << 20;
     softLimits[RLIMIT_CORE] = 0;
-    set(RLIMIT_NPROC, 1 << 14);
-    set(RLIMIT_NOFILE, 1 << 16);
-    set(RLIMIT_NICE, 0);
-    set(RLIMIT_RTPRIO, 0);
+    setSoftAndHard(RLIMIT_NPROC, 1 << 14);
+    setSoftAndHard(RLIMIT_NOFILE, 1 << 16);
+    setSoftAndHard(RLIMIT_NICE, 0);
+    setSoftAndHard(RLIMIT_RTPRIO, 0);
   }
 
   /** Copies the parent's limits for a child. */
@@ -47,7 +47,7 @@ public final class ResourceLimits {
     System.arraycopy(parent.hardLimits, 0, hardLimits, 0, RLIM_NLIMITS);
   }
 
-  private void set(int resource, long value) {
+  private void setSoftAndHard(int resource, long value) {
     softLimits[resource] = value;
     hardLimits[resource] = value;
   }

@@ -56,7 +56,7 @@ final class RobustList {
   static List<HeldFutex> handToKernel(LinuxProcess process) {
     List<HeldFutex> held = new ArrayList<>();
     for (LinuxThread thread : process.threads()) {
-      forEach(
+      forEachFutexWord(
           thread,
           (address, _) -> {
             int value = Structs.readInt(thread, address);
@@ -79,10 +79,11 @@ final class RobustList {
    * The thread's memory must still exist.
    */
   static void release(LinuxThread thread, Futexes futexes) {
-    forEach(thread, (address, isPending) -> releaseWord(thread, futexes, address, isPending));
+    forEachFutexWord(
+        thread, (address, isPending) -> markOwnerDiedAndWake(thread, futexes, address, isPending));
   }
 
-  private static void forEach(LinuxThread thread, Visitor visitor) {
+  private static void forEachFutexWord(LinuxThread thread, Visitor visitor) {
     long head = thread.tracee.robustList();
     if (head == 0) {
       return;
@@ -110,7 +111,7 @@ final class RobustList {
     return Structs.readLong(thread, address) & ~1L;
   }
 
-  private static void releaseWord(
+  private static void markOwnerDiedAndWake(
       LinuxThread thread, Futexes futexes, long address, boolean isPending)
       throws BadAddressException {
     int value = Structs.readInt(thread, address);

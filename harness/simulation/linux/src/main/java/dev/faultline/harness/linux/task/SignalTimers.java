@@ -58,10 +58,10 @@ public final class SignalTimers implements SyscallHandler {
   final class Timer {
 
     private final LinuxProcess process;
-    private final int createdClock;
+    private final int createdClockId;
 
     /** The clock that measures the current setting. */
-    private int clock;
+    private int clockId;
 
     private long overruns;
     private final int signal;
@@ -76,10 +76,10 @@ public final class SignalTimers implements SyscallHandler {
      * @param signal the signal to send, or 0 for none
      * @param thread the thread to signal, or null to signal the process
      */
-    Timer(LinuxProcess process, int clock, int signal, @Nullable LinuxThread thread) {
+    Timer(LinuxProcess process, int clockId, int signal, @Nullable LinuxThread thread) {
       this.process = process;
-      this.createdClock = clock;
-      this.clock = clock;
+      this.createdClockId = clockId;
+      this.clockId = clockId;
       this.signal = signal;
       this.thread = thread;
     }
@@ -93,7 +93,7 @@ public final class SignalTimers implements SyscallHandler {
       this.dueNanos = atNanos;
       this.intervalNanos = intervalNanos;
       if (atNanos != 0) {
-        next = process.clock().schedule(scheduler, clock, atNanos, this::expire);
+        next = process.clock().schedule(scheduler, clockId, atNanos, this::expire);
       }
     }
 
@@ -103,7 +103,9 @@ public final class SignalTimers implements SyscallHandler {
       }
       // Periods that the clock has skipped count as overruns, not as separate signals.
       overruns =
-          intervalNanos == 0 ? 0 : Math.max(0, nowOf(process, clock) - dueNanos) / intervalNanos;
+          intervalNanos == 0
+              ? 0
+              : Math.max(0, readClockNanos(process, clockId) - dueNanos) / intervalNanos;
       set(intervalNanos == 0 ? 0 : dueNanos + (overruns + 1) * intervalNanos, intervalNanos);
       if (signal != 0) {
         signals.sendFromTimer(process, thread, signal);
@@ -112,19 +114,19 @@ public final class SignalTimers implements SyscallHandler {
 
     /** Returns the time until the next expiration, or 0 if the timer is disarmed. */
     long remainingNanos() {
-      return dueNanos == 0 ? 0 : Math.max(1, dueNanos - nowOf(process, clock));
+      return dueNanos == 0 ? 0 : Math.max(1, dueNanos - readClockNanos(process, clockId));
     }
   }
 
-  private long nowOf(LinuxProcess process, int clock) {
-    return process.clock().read(clock, scheduler.nowNanos());
+  private long readClockNanos(LinuxProcess process, int clockId) {
+    return process.clock().read(clockId, scheduler.nowNanos());
   }
 
   private static NavigableMap<Integer, Timer> timers(Call call) {
     return call.process().timers();
   }
 
-  private Timer realTimer(Call call) {
+  private Timer getOrCreateItimerReal(Call call) {
     return timers(call)
         .computeIfAbsent(
             REAL_TIMER_ID, _ -> new Timer(call.process(), CLOCK_MONOTONIC, SIGALRM, null));
@@ -162,23 +164,24 @@ public final class SignalTimers implements SyscallHandler {
     if (interval < 0 || initial < 0) {
       return -Errno.EINVAL;
     }
-    Timer alarm = realTimer(call);
+    Timer alarm = getOrCreateItimerReal(call);
     writeItimerval(call, call.argument(2), alarm);
-    alarm.set(initial == 0 ? 0 : nowOf(call.process(), CLOCK_MONOTONIC) + initial, interval);
+    alarm.set(
+        initial == 0 ? 0 : readClockNanos(call.process(), CLOCK_MONOTONIC) + initial, interval);
     return 0;
   }
 
   /** Implements getitimer(2). Timers other than ITIMER_REAL are always disarmed. */
   private long getitimer(Call call, int which, long address) throws BadAddressException {
-    writeItimerval(call, address, which == ITIMER_REAL ? realTimer(call) : null);
+    writeItimerval(call, address, which == ITIMER_REAL ? getOrCreateItimerReal(call) : null);
     return 0;
   }
 
   /** Implements alarm(2). Returns the seconds left of the previous alarm, rounded up. */
   private long alarm(Call call, int seconds) {
-    Timer alarm = realTimer(call);
+    Timer alarm = getOrCreateItimerReal(call);
     long remainingNanos = alarm.remainingNanos();
-    long now = nowOf(call.process(), CLOCK_MONOTONIC);
+    long now = readClockNanos(call.process(), CLOCK_MONOTONIC);
     alarm.set(seconds == 0 ? 0 : now + seconds * 1_000_000_000L, 0);
     return (remainingNanos + 999_999_999) / 1_000_000_000;
   }
@@ -193,7 +196,7 @@ public final class SignalTimers implements SyscallHandler {
   }
 
   /** Implements timer_create(2). */
-  private long timerCreate(Call call, int clock, long eventAddress, long idAddress)
+  private long timerCreate(Call call, int clockId, long eventAddress, long idAddress)
       throws BadAddressException {
     int signal = SIGALRM;
     LinuxThread thread = null;
@@ -211,7 +214,7 @@ public final class SignalTimers implements SyscallHandler {
       }
     }
     int id = timers(call).isEmpty() ? 0 : Math.max(0, timers(call).lastKey() + 1);
-    timers(call).put(id, new Timer(call.process(), clock, signal, thread));
+    timers(call).put(id, new Timer(call.process(), clockId, signal, thread));
     Structs.writeInt(call, idAddress, id);
     return 0;
   }
@@ -227,8 +230,8 @@ public final class SignalTimers implements SyscallHandler {
         }
         writeItimerspec(call, call.argument(3), timer);
         boolean isAbsolute = (call.argument(1) & TIMER_ABSTIME) != 0;
-        timer.clock = Time.timerClock(timer.createdClock, isAbsolute);
-        long from = isAbsolute ? 0 : nowOf(call.process(), timer.clock);
+        timer.clockId = Time.timerClock(timer.createdClockId, isAbsolute);
+        long from = isAbsolute ? 0 : readClockNanos(call.process(), timer.clockId);
         timer.set(initial == 0 ? 0 : from + initial, interval);
       }
       case TIMER_GETTIME -> writeItimerspec(call, call.argument(1), timer);

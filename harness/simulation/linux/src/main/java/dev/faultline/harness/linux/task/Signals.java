@@ -125,7 +125,7 @@ public final class Signals {
       threads.getFirst().process().signalFds().forEach(file -> file.onSignal(signal));
     }
     for (LinuxThread each : threads) {
-      if (each.isInCall() && each.isReady()) {
+      if (each.isInCall() && each.isOnRunQueue()) {
         each.noteSignal(signal); // Its retry comes first, and may complete the call.
         if (!isMasked(each, signal) && !isMaskedByCall(each, signal)) {
           return;
@@ -194,8 +194,9 @@ public final class Signals {
     return pending & ~ignored;
   }
 
-  private static long parseSigset(String line) {
-    return Long.parseUnsignedLong(line.substring(line.indexOf(':') + 1).strip(), 16);
+  private static long parseSigset(String procStatusLine) {
+    return Long.parseUnsignedLong(
+        procStatusLine.substring(procStatusLine.indexOf(':') + 1).strip(), 16);
   }
 
   /**

@@ -52,19 +52,19 @@ public final class SimulatedKernel implements AutoCloseable {
   private volatile boolean isClosed;
 
   /**
-   * Creates a world without programs.
+   * Creates a kernel without programs.
    *
    * @param random makes the scheduling decisions
    * @param watch receives an event for each system call
    * @param calls the handlers, which must be registered before a program starts
-   * @param folder where the file of the {@link SharedPage} is created
+   * @param sharedPageDirectory where the file of the {@link SharedPage} is created
    */
   public SimulatedKernel(
       VirtualScheduler scheduler,
       RandomGenerator random,
       NodeWatch watch,
       SyscallTable calls,
-      Path folder)
+      Path sharedPageDirectory)
       throws IOException {
     this.scheduler = scheduler;
     this.random = random;
@@ -73,7 +73,7 @@ public final class SimulatedKernel implements AutoCloseable {
         watch instanceof Tracer observer ? new ThreadTracer(observer, stacks, scheduler) : null;
     this.calls = new CallSiteMonitor(calls);
     this.events = new CallEvents(watch, scheduler::nowNanos);
-    this.page = SharedPage.create(folder);
+    this.page = SharedPage.create(sharedPageDirectory);
     this.lifecycle = new ProcessLifecycle(this, page, calls);
     tracerThread.run(cpu::pin);
     this.futexes = new Futexes(scheduler::nowNanos);
@@ -112,8 +112,8 @@ public final class SimulatedKernel implements AutoCloseable {
 
   /** Puts {@code thread} on the run queue, or parks it if it is stopped or paused. */
   void makeReady(LinuxThread thread) {
-    if (!thread.isReady() && thread.isSchedulable()) {
-      thread.setReady(true);
+    if (!thread.isOnRunQueue() && thread.isSchedulable()) {
+      thread.setOnRunQueue(true);
       if (!thread.process().parkIfStopped(thread)) {
         runQueue.add(thread);
         scheduleTurn();
@@ -145,11 +145,11 @@ public final class SimulatedKernel implements AutoCloseable {
   private void scheduleTurn() {
     if (!isTurnScheduled && !runQueue.isEmpty()) {
       isTurnScheduled = true;
-      var _ = scheduler.forAnyThread().at(scheduler.nowNanos(), this::runOnTracerThread);
+      var _ = scheduler.forAnyThread().at(scheduler.nowNanos(), this::runBatchOnTracerThread);
     }
   }
 
-  private void runOnTracerThread() {
+  private void runBatchOnTracerThread() {
     if (!isClosed) { // Another thread may close a cluster that fails to start.
       tracerThread.run(this::runBatch);
     }
@@ -189,7 +189,7 @@ public final class SimulatedKernel implements AutoCloseable {
       if (next.process().parkIfStopped(next)) {
         continue;
       }
-      next.setReady(false);
+      next.setOnRunQueue(false);
       if (threadTracer == null) {
         runTurn(next);
       } else {
@@ -249,7 +249,7 @@ public final class SimulatedKernel implements AutoCloseable {
   /** Applies the reads, writes and futex wakes that a thread made through the shared page. */
   void applyFastPathEffects(LinuxThread thread) {
     LinuxProcess process = thread.process();
-    int slot = process.node().pageSlot();
+    int slot = process.node().sharedPageSlot();
     if (process.isGo()) {
       process
           .goFastPath()
@@ -271,13 +271,14 @@ public final class SimulatedKernel implements AutoCloseable {
   /** Handles a stop that only a tracer has caused, and returns whether {@code stop} was one. */
   boolean handleTracerStop(LinuxThread thread, int stop) {
     return threadTracer != null
-        && threadTracer.handleStop(thread, stop, page.data(thread.process().node().pageSlot()));
+        && threadTracer.handleStop(
+            thread, stop, page.data(thread.process().node().sharedPageSlot()));
   }
 
   /** Makes all reads and writes stop until the next slice, since descriptors may have changed. */
   void disableFastPath(LinuxThread thread) {
     if (thread.process().isGo()) {
-      thread.process().goFastPath().clear(page.data(thread.process().node().pageSlot()));
+      thread.process().goFastPath().clear(page.data(thread.process().node().sharedPageSlot()));
     }
   }
 
@@ -289,20 +290,21 @@ public final class SimulatedKernel implements AutoCloseable {
     LinuxNode node = thread.process().node();
     long wallNanos = node.clock().realtime(scheduler.nowNanos());
     long monotonicNanos = node.clock().monotonic(scheduler.nowNanos());
-    page.beginSlice(node.pageSlot(), wallNanos, monotonicNanos, thread.process().idleEpollFd());
+    page.beginSlice(
+        node.sharedPageSlot(), wallNanos, monotonicNanos, thread.process().idleEpollFd());
     if (thread.process().isGo()) {
-      thread.process().goFastPath().publish(page.data(node.pageSlot()));
+      thread.process().goFastPath().publish(page.data(node.sharedPageSlot()));
     }
     if (CallSiteMonitor.needsAllSends(node)) {
       disableFastPath(thread);
     }
     if (threadTracer != null) {
-      threadTracer.beforeResume(thread, page.data(node.pageSlot()));
+      threadTracer.beforeResume(thread, page.data(node.sharedPageSlot()));
     }
-    watchdog.begin(thread);
+    watchdog.beginSlice(thread);
     boolean keepsRunning = lifecycle.runToNextCall(thread);
-    watchdog.end();
-    long elapsedNanos = page.elapsedNanos(node.pageSlot());
+    watchdog.endSlice();
+    long elapsedNanos = page.elapsedNanos(node.sharedPageSlot());
     if (elapsedNanos > 0) {
       node.clock().markObserved(monotonicNanos + elapsedNanos);
       scheduler.advance(elapsedNanos);

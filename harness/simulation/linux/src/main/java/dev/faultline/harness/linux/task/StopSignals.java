@@ -38,24 +38,24 @@ final class StopSignals {
     if (signal == SIGCONT) {
       if (process.groupStop().isStopped()) {
         for (LinuxThread each : process.groupStop().end()) {
-          each.setReady(false);
+          each.setOnRunQueue(false);
           kernel.makeReady(each);
         }
         notifyParent(process, signal);
       }
       return false; // The program may also have a handler for it.
     }
-    if (signal != SIGSTOP && !isStoppedByTerminal(process, signal)) {
+    if (signal != SIGSTOP && !wouldStopOnTerminalSignal(process, signal)) {
       return false;
     }
     if (!process.groupStop().isStopped()) {
-      process.groupStop().begin(signal);
+      process.groupStop().markStoppedBy(signal);
       notifyParent(process, signal);
     }
     return true;
   }
 
-  private static boolean isStoppedByTerminal(LinuxProcess process, int signal) {
+  private static boolean wouldStopOnTerminalSignal(LinuxProcess process, int signal) {
     return signal >= SIGTSTP
         && signal <= SIGTTOU
         && !process.isInOrphanedGroup()

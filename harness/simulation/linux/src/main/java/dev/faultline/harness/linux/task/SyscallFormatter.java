@@ -25,7 +25,7 @@ final class SyscallFormatter {
    */
   private static final long MIN_PRINTED_VALUE = -4096;
 
-  private static final int MAX_BYTES = 1 << 20;
+  private static final int MAX_CHECKSUMMED_BYTES = 1 << 20;
   private static final int SHOWN_BYTES = 80;
 
   private SyscallFormatter() {}
@@ -38,7 +38,7 @@ final class SyscallFormatter {
     StringJoiner text = new StringJoiner(", ", call.syscall() + "(", ")");
     for (int i = 0; i < argumentCount(call.syscall()); i++) {
       try {
-        text.add(argument(call, i));
+        text.add(formatArgument(call, i));
       } catch (BadAddressException _) {
         text.add("...");
       }
@@ -95,7 +95,7 @@ final class SyscallFormatter {
     };
   }
 
-  private static String argument(LinuxThread call, int index) throws BadAddressException {
+  private static String formatArgument(LinuxThread call, int index) throws BadAddressException {
     SystemCall syscall = call.syscall();
     long value = call.argument(index);
     for (PathArgument each : PathArgument.of(syscall)) {
@@ -145,7 +145,7 @@ final class SyscallFormatter {
             ? "..."
             : isAccept ? FdFormatter.ofFd(call, (int) result) : Long.toString(result));
     try {
-      IoVector data = result > 0 && result < MAX_BYTES ? writtenBuffers(call) : null;
+      IoVector data = result > 0 && result < MAX_CHECKSUMMED_BYTES ? writtenBuffers(call) : null;
       if (data != null) {
         text.append(", bytes ").append(summarize(data.gather(call, 0, (int) result)));
       }

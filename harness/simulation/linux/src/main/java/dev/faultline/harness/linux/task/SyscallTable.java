@@ -68,7 +68,7 @@ public final class SyscallTable {
           INOTIFY_ADD_WATCH,
           INOTIFY_RM_WATCH);
 
-  private static final SyscallHandler UNKNOWN = SyscallTable::refuse;
+  private static final SyscallHandler UNSUPPORTED_CALL_HANDLER = SyscallTable::refuse;
 
   /** The handlers, indexed by {@link SystemCall#ordinal}. */
   private final SyscallHandler[] handlers = new SyscallHandler[SystemCall.values().length];
@@ -84,7 +84,7 @@ public final class SyscallTable {
    */
   public SyscallTable(SyscallHandler emulatedFds) {
     this.emulatedFds = emulatedFds;
-    Arrays.fill(handlers, UNKNOWN);
+    Arrays.fill(handlers, UNSUPPORTED_CALL_HANDLER);
     register(call -> SyscallHandler.PASS_THROUGH, FD_CALLS.toArray(SystemCall[]::new));
     // Another thread may have replaced an emulated file since the call stopped.
     register(SeccompFilter::restrict, FCNTL, IOCTL);
@@ -119,7 +119,7 @@ public final class SyscallTable {
             long result = first.handle(call);
             return result == SyscallHandler.PASS_THROUGH ? handler.handle(call) : result;
           };
-      handlers[each.ordinal()] = first.equals(UNKNOWN) ? handler : chained;
+      handlers[each.ordinal()] = first.equals(UNSUPPORTED_CALL_HANDLER) ? handler : chained;
     }
   }
 

@@ -24,15 +24,15 @@ final class ThreadStacks {
     if (registers.length == 0) {
       return List.of();
     }
-    return unwinder.unwind(thread.tracee, registers, thread.isInCall(), space(thread));
+    return unwinder.unwind(thread.tracee, registers, thread.isInCall(), addressSpaceOf(thread));
   }
 
   /** Returns the functions of a file that {@code thread} has mapped, by their first addresses. */
   SortedMap<Long, StackFrame> functions(LinuxThread thread, Path file) {
-    return unwinder.functions(thread.tracee, file, space(thread));
+    return unwinder.functions(thread.tracee, file, addressSpaceOf(thread));
   }
 
-  private AddressSpace space(LinuxThread thread) {
+  private AddressSpace addressSpaceOf(LinuxThread thread) {
     LinuxNode node = thread.process().node();
     return spaces
         .computeIfAbsent(node, _ -> new HashMap<>())

@@ -75,6 +75,9 @@ final class ThreadTracer {
         : stop == Tracee.SECCOMP_STOP && thread.process().isGo() && tryQueueWrite(thread, page);
   }
 
+  /**
+   * Queues a trapped fast-path write with its stack, and skips the call. Returns whether it did.
+   */
   private boolean tryQueueWrite(LinuxThread thread, MemorySegment page) {
     Tracee tracee = thread.tracee;
     tracee.readRegisters();

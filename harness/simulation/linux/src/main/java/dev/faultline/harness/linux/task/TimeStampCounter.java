@@ -16,7 +16,7 @@ import java.util.Arrays;
 import java.util.function.LongSupplier;
 
 /**
- * Emulates RDTSC and RDTSCP for one node. The counter is the world time, so it runs at 1 GHz.
+ * Emulates RDTSC and RDTSCP for one node. The counter is the simulation time, so it runs at 1 GHz.
  *
  * <p>With PR_SET_TSC, these instructions raise SIGSEGV wherever they are, including libraries and
  * generated code. Not every host honors that, so {@link CodePatches} also replaces their common
@@ -50,7 +50,7 @@ final class TimeStampCounter {
       return false;
     }
     // Libraries divide by differences, so readings increase. Go seeds its generators with patched
-    // readings, and known seeds reproduce only if those stay equal to the world time.
+    // readings, and known seeds reproduce only if those stay equal to the simulation time.
     lastReading = Math.max(nowNanos.getAsLong(), signal == SIGSEGV ? lastReading + 1 : lastReading);
     tracee.set(RAX, lastReading & 0xffffffffL);
     tracee.set(RDX, lastReading >>> Integer.SIZE);

@@ -40,8 +40,12 @@ public final class WriteMonitor {
   private final FileSystemView view;
   private final Refusals refusals;
   private final Consumer<String> log;
-  private final Set<String> logged = new LinkedHashSet<>();
+  private final Set<String> loggedRefusals = new LinkedHashSet<>();
 
+  /**
+   * Whether a removal of the data directory was reported as successful, so that recreating it must
+   * succeed too.
+   */
   private boolean isDataRemoved;
 
   WriteMonitor(FileSystemView view, Refusals refusals, Consumer<String> log) {
@@ -68,6 +72,10 @@ public final class WriteMonitor {
     }
   }
 
+  /**
+   * Runs or refuses a call and returns its result, or returns {@code PASS_THROUGH} to leave it to
+   * the kernel.
+   */
   private long execute(LinuxThread thread) throws BadAddressException {
     SystemCall call = thread.syscall();
     boolean isEmulated = view.confinement() == Confinement.LANDLOCK;
@@ -113,7 +121,7 @@ public final class WriteMonitor {
     }
     if (removesDirectory(call) && targetsDataDirectory(call)) {
       // The data directory is a mount point, but `rm -rf DATA && mkdir DATA` has to work.
-      boolean isEmpty = isEmpty(view.data());
+      boolean isEmpty = isEmpty(view.dataDirectory());
       isDataRemoved |= isEmpty;
       return isEmpty ? 0 : -Errno.ENOTEMPTY;
     }
@@ -134,9 +142,9 @@ public final class WriteMonitor {
     if (!path.contains("/__pycache__")) { // Python tries this on each import and ignores errors.
       refusals.add("write access to " + path + " (" + call + ")");
     }
-    if (logged.size() <= MAX_LOGGED && logged.add(call + path)) {
+    if (loggedRefusals.size() <= MAX_LOGGED && loggedRefusals.add(call + path)) {
       log.accept(
-          logged.size() > MAX_LOGGED
+          loggedRefusals.size() > MAX_LOGGED
               ? "further refused writes are not logged"
               : "refused %s %s: read-only; write to {data}, $HOME or /tmp".formatted(call, path));
     }
@@ -150,7 +158,7 @@ public final class WriteMonitor {
   private boolean targetsDataDirectory(Call call) throws BadAddressException {
     Lookup file =
         PathArgument.of(call.syscall()).getFirst().resolve(call, call.syscall(), call.arguments());
-    return file != null && file.path().equals(view.data());
+    return file != null && file.path().equals(view.dataDirectory());
   }
 
   private static boolean isEmpty(Path directory) {

@@ -44,13 +44,14 @@ public final class WritebackErrors {
     Set<Long> inodes = sync.inodes();
     for (LinuxProcess process : caller.node().processes()) {
       if (!process.hasExited() && !inodes.isEmpty()) {
-        markDescriptions(process, inodes);
+        setPendingErrorOnOpenFiles(process, inodes);
       }
     }
     takeError(caller, fd);
   }
 
-  private static void markDescriptions(LinuxProcess process, Set<Long> inodes) throws IOException {
+  private static void setPendingErrorOnOpenFiles(LinuxProcess process, Set<Long> inodes)
+      throws IOException {
     LinuxNode node = process.node();
     try (Stream<Path> links = Files.list(FdInfo.procPath(process, "fd"))) {
       for (Path link : links.toList()) {
@@ -65,6 +66,7 @@ public final class WritebackErrors {
     }
   }
 
+  /** Clears the pending write-back error of {@code fd}, and returns whether it had one. */
   private static boolean takeError(LinuxProcess process, int fd) {
     RealFds files = process.node().realFds();
     return files.call(process, FCNTL, fd, F_GETSIG, 0) == SIGIO

@@ -32,32 +32,36 @@ public final class CLibrary {
 
   /** A handle for syscall(2), which covers everything except posix_spawn(3). */
   private static final MethodHandle SYSCALL_HANDLE =
-      downcall("syscall", SYSCALL_DESCRIPTOR, Linker.Option.firstVariadicArg(1));
+      downcallCapturingErrno("syscall", SYSCALL_DESCRIPTOR, Linker.Option.firstVariadicArg(1));
 
   private static final MethodHandle SPAWN =
-      downcall(
+      downcallCapturingErrno(
           "posix_spawn",
           FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS));
 
-  private static final MethodHandle SPAWN_ACTIONS =
-      downcall("posix_spawn_file_actions_init", FunctionDescriptor.of(JAVA_INT, ADDRESS));
+  private static final MethodHandle SPAWN_FILE_ACTIONS_INIT =
+      downcallCapturingErrno(
+          "posix_spawn_file_actions_init", FunctionDescriptor.of(JAVA_INT, ADDRESS));
 
-  private static final MethodHandle SPAWN_DUP =
-      downcall(
+  private static final MethodHandle SPAWN_FILE_ACTIONS_ADDDUP2 =
+      downcallCapturingErrno(
           "posix_spawn_file_actions_adddup2",
           FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT));
 
   private static final MethodHandle SPAWN_ATTR_INIT =
-      downcall("posix_spawnattr_init", FunctionDescriptor.of(JAVA_INT, ADDRESS));
+      downcallCapturingErrno("posix_spawnattr_init", FunctionDescriptor.of(JAVA_INT, ADDRESS));
 
-  private static final MethodHandle SPAWN_FLAGS =
-      downcall("posix_spawnattr_setflags", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_SHORT));
+  private static final MethodHandle SPAWN_ATTR_SETFLAGS =
+      downcallCapturingErrno(
+          "posix_spawnattr_setflags", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_SHORT));
 
-  private static final MethodHandle SPAWN_MASK =
-      downcall("posix_spawnattr_setsigmask", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
+  private static final MethodHandle SPAWN_ATTR_SETSIGMASK =
+      downcallCapturingErrno(
+          "posix_spawnattr_setsigmask", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
 
-  private static final MethodHandle SPAWN_DEFAULTS =
-      downcall("posix_spawnattr_setsigdefault", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
+  private static final MethodHandle SPAWN_ATTR_SETSIGDEFAULT =
+      downcallCapturingErrno(
+          "posix_spawnattr_setsigdefault", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
 
   /**
    * Gives the child default signal dispositions, an empty signal mask and a session of its own, so
@@ -76,7 +80,7 @@ public final class CLibrary {
 
   private MemorySegment buffer = arena.allocate(1 << 16, Long.BYTES);
 
-  private static MethodHandle downcall(
+  private static MethodHandle downcallCapturingErrno(
       String name, FunctionDescriptor type, Linker.Option... options) {
     Linker.Option[] all = new Linker.Option[options.length + 1];
     System.arraycopy(options, 0, all, 1, options.length);
@@ -126,14 +130,14 @@ public final class CLibrary {
       MemorySegment actions = temporary.allocate(STRUCTURE_BYTES, Long.BYTES);
       MemorySegment attributes = temporary.allocate(STRUCTURE_BYTES, Long.BYTES);
       MemorySegment noSignals = temporary.allocate(STRUCTURE_BYTES, Long.BYTES);
-      int failed = (int) SPAWN_ACTIONS.invokeExact(errnoBuffer, actions);
-      failed |= (int) SPAWN_DUP.invokeExact(errnoBuffer, actions, input, 0);
+      int failed = (int) SPAWN_FILE_ACTIONS_INIT.invokeExact(errnoBuffer, actions);
+      failed |= (int) SPAWN_FILE_ACTIONS_ADDDUP2.invokeExact(errnoBuffer, actions, input, 0);
       failed |= (int) SPAWN_ATTR_INIT.invokeExact(errnoBuffer, attributes);
-      failed |= (int) SPAWN_FLAGS.invokeExact(errnoBuffer, attributes, SPAWN_ATTR_FLAGS);
-      failed |= (int) SPAWN_MASK.invokeExact(errnoBuffer, attributes, noSignals);
+      failed |= (int) SPAWN_ATTR_SETFLAGS.invokeExact(errnoBuffer, attributes, SPAWN_ATTR_FLAGS);
+      failed |= (int) SPAWN_ATTR_SETSIGMASK.invokeExact(errnoBuffer, attributes, noSignals);
       failed |=
           (int)
-              SPAWN_DEFAULTS.invokeExact(
+              SPAWN_ATTR_SETSIGDEFAULT.invokeExact(
                   errnoBuffer, attributes, temporary.allocate(128).fill((byte) -1));
       if (failed != 0) {
         return -failed;

@@ -62,31 +62,33 @@ public record CodePatches(long entry, boolean isGo, List<Patch> patches) {
       if (isRdtsc()) {
         return UD2.clone();
       }
-      long distance = SharedPage.CODE_ADDRESS + functionOffset - (relocatedAddress + CALL_BYTES);
+      long distance =
+          SharedPage.CODE_ADDRESS + functionOffset - (relocatedAddress + CALL_INSTRUCTION_BYTES);
       return (int) distance != distance
           ? new byte[0]
           : ByteBuffer.allocate(length)
               .order(ByteOrder.LITTLE_ENDIAN)
               .put((byte) 0xe8)
               .putInt((int) distance)
-              .put(NOPS[length - CALL_BYTES])
+              .put(NOPS[length - CALL_INSTRUCTION_BYTES])
               .array();
     }
   }
 
+  /** The {@code functionOffset} of a patch that makes an RDTSC or RDTSCP trap. */
   private static final int RDTSC = -1;
 
   /** The x86 instruction that always raises an invalid opcode exception. */
   private static final byte[] UD2 = {0x0f, 0x0b};
 
-  private static final int CALL_BYTES = 5;
+  private static final int CALL_INSTRUCTION_BYTES = 5;
 
   /** No-op instructions, indexed by their length in bytes. */
   private static final byte[][] NOPS = {{}, {(byte) 0x90}, {0x66, (byte) 0x90}, {0x0f, 0x1f, 0x00}};
 
   /**
    * A byte pattern to search for. It includes neighboring instructions to avoid matching data. Only
-   * the {@code length} bytes at offset {@code at} are replaced.
+   * the {@code length} bytes at {@code offset} are replaced.
    */
   private static final class Signature {
 
@@ -124,7 +126,7 @@ public record CodePatches(long entry, boolean isGo, List<Patch> patches) {
   /** The type and name of the ELF note that holds a Go build id. */
   private static final byte[] GO_NOTE = HexFormat.of().parseHex("04000000476f0000");
 
-  private static final int HEAD_BYTES = 1 << 14;
+  private static final int GO_NOTE_SEARCH_BYTES = 1 << 14;
 
   /** Scans the executable segments of an ELF file. Any other file has no patches. */
   public static CodePatches of(Path file) {
@@ -135,7 +137,7 @@ public record CodePatches(long entry, boolean isGo, List<Patch> patches) {
         return new CodePatches(0, false, List.of());
       }
       List<Patch> patches = new ArrayList<>();
-      byte[] head = new byte[Math.min(HEAD_BYTES, elf.capacity())];
+      byte[] head = new byte[Math.min(GO_NOTE_SEARCH_BYTES, elf.capacity())];
       elf.get(0, head);
       boolean isGo = indexOf(head, 0, GO_NOTE) >= 0;
       for (int i = 0; i < elf.getShort(E_PHNUM); i++) {
@@ -161,25 +163,27 @@ public record CodePatches(long entry, boolean isGo, List<Patch> patches) {
    * Adds all matches to {@code patches}. It makes one pass, since code can be tens of megabytes.
    */
   private static void find(
-      byte[] code, List<Signature> signatures, long address, List<Patch> patches) {
+      byte[] code, List<Signature> signatures, long segmentAddress, List<Patch> patches) {
     Signature[] candidates = signatures.toArray(Signature[]::new);
     boolean[] mayMatch = new boolean[1 << Short.SIZE];
-    signatures.forEach(signature -> mayMatch[twoBytes(signature.code, 0)] = true);
+    signatures.forEach(signature -> mayMatch[bigEndianUnsignedShortAt(signature.code, 0)] = true);
     for (int i = 0; i < code.length - MAX_SIGNATURE_BYTES; i++) {
-      if (mayMatch[twoBytes(code, i)]) {
+      if (mayMatch[bigEndianUnsignedShortAt(code, i)]) {
         for (Signature signature : candidates) {
           if (Arrays.equals(
               code, i, i + signature.code.length, signature.code, 0, signature.code.length)) {
             patches.add(
                 new Patch(
-                    address + i + signature.offset, signature.length, signature.functionOffset));
+                    segmentAddress + i + signature.offset,
+                    signature.length,
+                    signature.functionOffset));
           }
         }
       }
     }
   }
 
-  private static int twoBytes(byte[] code, int offset) {
+  private static int bigEndianUnsignedShortAt(byte[] code, int offset) {
     return (code[offset] & 0xff) << Byte.SIZE | (code[offset + 1] & 0xff);
   }
 

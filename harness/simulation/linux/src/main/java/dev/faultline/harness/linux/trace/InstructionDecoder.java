@@ -32,13 +32,13 @@ final class InstructionDecoder {
       """
           .replaceAll("\\s", "");
 
-  static final int MAX_BYTES = 15;
+  static final int MAX_INSTRUCTION_BYTES = 15;
 
   static final int EVEX = 0x62;
   private static final int VEX2 = 0xc5;
   private static final int VEX3 = 0xc4;
-  private static final int OPERAND_SIZE = 0x66;
-  private static final int ADDRESS_SIZE = 0x67;
+  private static final int OPERAND_SIZE_PREFIX = 0x66;
+  private static final int ADDRESS_SIZE_PREFIX = 0x67;
   private static final int GS_PREFIX = 0x65;
   private static final int REX_W = 0x08;
 
@@ -52,9 +52,10 @@ final class InstructionDecoder {
     int offset = start;
     int operandBytes = 4;
     for (;
-        ONE_BYTE_OPCODES.charAt(byteAt(code, offset)) == 'p' && offset - start < MAX_BYTES;
+        ONE_BYTE_OPCODES.charAt(byteAt(code, offset)) == 'p'
+            && offset - start < MAX_INSTRUCTION_BYTES;
         offset++) {
-      operandBytes = byteAt(code, offset) == OPERAND_SIZE ? 2 : operandBytes;
+      operandBytes = byteAt(code, offset) == OPERAND_SIZE_PREFIX ? 2 : operandBytes;
     }
     if (ONE_BYTE_OPCODES.charAt(byteAt(code, offset)) == 'r') {
       operandBytes = (byteAt(code, offset++) & REX_W) != 0 ? 8 : operandBytes;
@@ -73,7 +74,8 @@ final class InstructionDecoder {
       form = vectorForm(map, byteAt(code, offset++));
     }
     int trailingBytes = operandLength(code, offset, form, opcode, operandBytes);
-    return trailingBytes < 0 || offset + trailingBytes > Math.min(code.length, start + MAX_BYTES)
+    return trailingBytes < 0
+            || offset + trailingBytes > Math.min(code.length, start + MAX_INSTRUCTION_BYTES)
         ? 0
         : offset + trailingBytes - start;
   }
@@ -110,7 +112,7 @@ final class InstructionDecoder {
     int offset = opcodeIndex(code);
     int modRm = modRmIndex(code);
     for (int i = 0; i < offset; i++) {
-      if (byteAt(code, i) == GS_PREFIX || (byteAt(code, i) == ADDRESS_SIZE && modRm > 0)) {
+      if (byteAt(code, i) == GS_PREFIX || (byteAt(code, i) == ADDRESS_SIZE_PREFIX && modRm > 0)) {
         return false;
       }
     }
@@ -149,8 +151,9 @@ final class InstructionDecoder {
     return opcode == VEX2 ? 1 : opcode == VEX3 ? 2 : 3;
   }
 
-  private static char vectorForm(int map, int opcode) {
-    return switch (map) {
+  /** Returns what follows a VEX or EVEX opcode, as a character of the opcode tables. */
+  private static char vectorForm(int opcodeMap, int opcode) {
+    return switch (opcodeMap) {
       case 1 -> opcode == 0x77 ? '.' : TWO_BYTE_OPCODES.charAt(opcode) == 'B' ? 'B' : 'm';
       case 2, 5, 6 -> 'm';
       case 3 -> 'B';
@@ -160,9 +163,9 @@ final class InstructionDecoder {
 
   /** Returns the number of bytes that follow an opcode, or -1 if it is invalid. */
   private static int operandLength(
-      byte[] code, int offset, char form, int opcode, int operandBytes) {
+      byte[] code, int offset, char opcodeTableEntry, int opcode, int operandBytes) {
     int immediateBytes = Math.min(operandBytes, 4);
-    return switch (form) {
+    return switch (opcodeTableEntry) {
       case '.' -> 0;
       case 'b' -> 1;
       case 'w' -> 2;

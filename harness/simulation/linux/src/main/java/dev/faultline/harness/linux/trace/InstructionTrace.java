@@ -39,7 +39,7 @@ final class InstructionTrace {
   InstructionTrace(Tracee tracee) {
     this.tracee = tracee;
     this.firstExtendedRegisters = tracee.extendedRegisters();
-    states.add(readState());
+    states.add(readNormalizedRegisters());
   }
 
   /** Returns the general registers at the start and after each step. */
@@ -58,7 +58,7 @@ final class InstructionTrace {
   int step() {
     int stop = recordOperands(lastState()) ? tracee.resume(Tracee.Until.STEP, 0) : 0;
     if (stop == SIGTRAP) {
-      states.add(readState());
+      states.add(readNormalizedRegisters());
     }
     return stop;
   }
@@ -70,7 +70,7 @@ final class InstructionTrace {
         && Arrays.equals(tracee.extendedRegisters(), firstExtendedRegisters);
   }
 
-  private long[] readState() {
+  private long[] readNormalizedRegisters() {
     tracee.readRegisters();
     long[] state = tracee.cachedRegisters();
     state[EFLAGS] &= ~DEBUG_FLAGS;
@@ -80,19 +80,19 @@ final class InstructionTrace {
 
   /** Records the memory that the next instruction may write. Returns false if that is not known. */
   private boolean recordOperands(long[] state) {
-    byte[] code = new byte[2 * InstructionDecoder.MAX_BYTES];
+    byte[] code = new byte[2 * InstructionDecoder.MAX_INSTRUCTION_BYTES];
     tracee.readSome(state[RIP], code);
     int length = InstructionDecoder.length(code, 0);
     if (length == 0 || !InstructionDecoder.writesOnlyOperandAndStack(code)) {
       return false;
     }
-    record(state[RSP] - Long.BYTES);
+    saveOriginalBlocks(state[RSP] - Long.BYTES);
     int modRm = InstructionDecoder.modRmIndex(code);
     if (modRm > 0 && (code[modRm] & 0xc0) != 0xc0) {
       // EVEX scales an 8-bit displacement by a size that depends on the instruction. Cover all.
       boolean isScaled = code[InstructionDecoder.opcodeIndex(code)] == InstructionDecoder.EVEX;
       for (int scale = 1; scale <= (isScaled ? OPERAND_BYTES : 1); scale *= 2) {
-        record(operandAddress(code, modRm, scale, state[RIP] + length, state));
+        saveOriginalBlocks(operandAddress(code, modRm, scale, state[RIP] + length, state));
       }
     }
     return true;
@@ -102,16 +102,16 @@ final class InstructionTrace {
    * Computes the address that a ModRM byte refers to. See the Intel SDM, volume 2, section 2.2.1.
    */
   private static long operandAddress(
-      byte[] code, int modRm, int scale, long nextInstruction, long[] state) {
+      byte[] code, int modRmIndex, int displacementScale, long nextInstruction, long[] state) {
     int rex = InstructionDecoder.addressExtensions(code);
     long address = 0;
     for (int i = 0; i < InstructionDecoder.opcodeIndex(code); i++) {
 
       address = code[i] == FS_PREFIX ? state[FS_BASE] : address;
     }
-    int mod = code[modRm] >> 6 & 3;
-    boolean hasSib = (code[modRm] & 7) == 4;
-    int last = hasSib ? modRm + 1 : modRm;
+    int mod = code[modRmIndex] >> 6 & 3;
+    boolean hasSib = (code[modRmIndex] & 7) == 4;
+    int last = hasSib ? modRmIndex + 1 : modRmIndex;
     if (hasSib) {
       int index = (rex & 2) << 2 | (code[last] >> 3 & 7);
       address += index == 4 ? 0 : state[Tracee.registerIndex(index)] << (code[last] >> 6 & 3);
@@ -122,10 +122,10 @@ final class InstructionTrace {
       return address + displacement + (hasSib ? 0 : nextInstruction);
     }
     address += state[Tracee.registerIndex((rex & 1) << 3 | base)];
-    return address + (mod == 0 ? 0 : mod == 1 ? code[last + 1] * scale : displacement);
+    return address + (mod == 0 ? 0 : mod == 1 ? code[last + 1] * displacementScale : displacement);
   }
 
-  private void record(long address) {
+  private void saveOriginalBlocks(long address) {
     originalBlocks.computeIfAbsent(address & -OPERAND_BYTES, this::readBlock);
     originalBlocks.computeIfAbsent((address + OPERAND_BYTES - 1) & -OPERAND_BYTES, this::readBlock);
   }

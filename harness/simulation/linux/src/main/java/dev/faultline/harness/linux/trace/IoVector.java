@@ -22,9 +22,9 @@ public record IoVector(List<Part> parts) {
   }
 
   /** Reads an array of {@code count} {@code struct iovec} from the program. */
-  public static IoVector read(StoppedThread call, long address, int count)
+  public static IoVector read(StoppedThread thread, long address, int count)
       throws BadAddressException {
-    ByteBuffer data = Structs.read(call, address, count * SIZEOF_IOVEC);
+    ByteBuffer data = Structs.read(thread, address, count * SIZEOF_IOVEC);
     List<Part> parts = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       parts.add(new Part(data.getLong(), data.getLong()));
@@ -36,12 +36,12 @@ public record IoVector(List<Part> parts) {
    * Reads the buffers of a {@code struct msghdr}. Returns null if {@code msg_iovlen} is out of
    * range.
    */
-  public static @Nullable IoVector ofMessage(StoppedThread call, ByteBuffer header)
+  public static @Nullable IoVector ofMessage(StoppedThread thread, ByteBuffer header)
       throws BadAddressException {
     long count = header.getLong(MSG_IOVLEN);
     return count < 0 || count > UIO_MAXIOV
         ? null
-        : read(call, header.getLong(MSG_IOV), (int) count);
+        : read(thread, header.getLong(MSG_IOV), (int) count);
   }
 
   public long size() {
@@ -49,10 +49,10 @@ public record IoVector(List<Part> parts) {
   }
 
   /** Copies up to {@code maxBytes} out of the buffers, starting {@code skip} bytes in. */
-  public byte[] gather(StoppedThread call, long skip, int maxBytes) throws BadAddressException {
+  public byte[] gather(StoppedThread thread, long skip, int maxBytes) throws BadAddressException {
     if (parts.size() == 1) {
       Part only = parts.getFirst();
-      return call.read(only.address + skip, (int) Math.min(only.length - skip, maxBytes));
+      return thread.read(only.address + skip, (int) Math.min(only.length - skip, maxBytes));
     }
     byte[] data = new byte[(int) Math.min(size() - skip, maxBytes)];
     int copied = 0;
@@ -62,7 +62,7 @@ public record IoVector(List<Part> parts) {
       toSkip -= from;
       int count = (int) Math.min(part.length - from, data.length - copied);
       if (count > 0) {
-        System.arraycopy(call.read(part.address + from, count), 0, data, copied, count);
+        System.arraycopy(thread.read(part.address + from, count), 0, data, copied, count);
         copied += count;
       }
     }
@@ -72,7 +72,7 @@ public record IoVector(List<Part> parts) {
   /**
    * Copies {@code count} bytes of {@code data} into the buffers, starting {@code skip} bytes in.
    */
-  public void scatter(StoppedThread call, long skip, byte[] data, int count)
+  public void scatter(StoppedThread thread, long skip, byte[] data, int count)
       throws BadAddressException {
     int copied = 0;
     long toSkip = skip;
@@ -81,7 +81,7 @@ public record IoVector(List<Part> parts) {
       toSkip -= from;
       int length = (int) Math.min(part.length - from, count - copied);
       if (length > 0) {
-        call.write(part.address + from, Arrays.copyOfRange(data, copied, copied + length));
+        thread.write(part.address + from, Arrays.copyOfRange(data, copied, copied + length));
         copied += length;
       }
     }

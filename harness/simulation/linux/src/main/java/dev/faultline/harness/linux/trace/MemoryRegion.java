@@ -79,15 +79,15 @@ public record MemoryRegion(long start, long end, String permissions, long offset
    * gigabytes that they never use. See proc_pid_pagemap(5).
    */
   public List<Pages> touchedPages(int tid) throws IOException {
-    return pages(tid, 0);
+    return touchedPagesExcluding(tid, 0);
   }
 
   /** Returns whether the process has changed its private copy of any page. */
   public boolean hasPrivatePages(int tid) throws IOException {
-    return !pages(tid, FILE_OR_SHARED).isEmpty();
+    return !touchedPagesExcluding(tid, FILE_OR_SHARED).isEmpty();
   }
 
-  private List<Pages> pages(int tid, long excludedBits) throws IOException {
+  private List<Pages> touchedPagesExcluding(int tid, long excludedPagemapBits) throws IOException {
     List<Pages> touched = new ArrayList<>();
     ByteBuffer entries = Structs.allocate(PAGES_PER_READ * Long.BYTES);
     try (FileChannel pagemap =
@@ -99,7 +99,7 @@ public record MemoryRegion(long start, long end, String permissions, long offset
         int count = pagemap.read(entries, from / PAGE_SIZE * Long.BYTES) / Long.BYTES;
         for (int first = 0, i = 0; i <= count; i++) {
           long entry = i == count ? 0 : entries.getLong(i * Long.BYTES);
-          if ((entry & PRESENT_OR_SWAPPED) == 0 || (entry & excludedBits) != 0) {
+          if ((entry & PRESENT_OR_SWAPPED) == 0 || (entry & excludedPagemapBits) != 0) {
             if (i > first) {
               touched.add(new Pages(from + (long) first * PAGE_SIZE, (i - first) * PAGE_SIZE));
             }

@@ -103,19 +103,19 @@ public final class RdrandScanner {
     return found;
   }
 
-  private static boolean isInstruction(byte[] code, int match) {
+  private static boolean isInstruction(byte[] code, int opcodeOffset) {
     // The earliest start from which valid code leads to the match has had longest to fall into
     // step.
-    for (int start = Math.max(0, match - CONTEXT_BYTES); start <= match; start++) {
+    for (int start = Math.max(0, opcodeOffset - CONTEXT_BYTES); start <= opcodeOffset; start++) {
       int offset = start;
       int length = InstructionDecoder.length(code, offset);
-      while (length > 0 && offset + length <= match) {
+      while (length > 0 && offset + length <= opcodeOffset) {
         offset += length;
         length = InstructionDecoder.length(code, offset);
       }
       if (length > 0) {
-        return match == offset + prefixLength(code, offset)
-            && (start == 0 || validEnd(code, offset) - start >= MIN_VALID_BYTES);
+        return opcodeOffset == offset + prefixLength(code, offset)
+            && (start == 0 || endOfValidCode(code, offset) - start >= MIN_VALID_BYTES);
       }
     }
     return false;
@@ -129,7 +129,7 @@ public final class RdrandScanner {
     return (code[start + length] & 0xf0) == 0x40 ? length + 1 : length;
   }
 
-  private static int validEnd(byte[] code, int start) {
+  private static int endOfValidCode(byte[] code, int start) {
     int offset = start;
     for (int length;
         offset - start < CONTEXT_BYTES

@@ -43,6 +43,7 @@ public final class SharedPage implements AutoCloseable {
 
   public static final String FILE_NAME = "faultline.page";
 
+  /** The number of data areas in the backing file. A <em>slot</em> is the index of one. */
   private static final int SLOTS = 64;
 
   /** The slot shared by programs that are not nodes, such as test commands. */
@@ -93,7 +94,7 @@ public final class SharedPage implements AutoCloseable {
   private static final int WAKE_COUNT_OFFSET = 80;
 
   private static final int WAKE_QUEUE_OFFSET = 1024;
-  private static final int WAKE_BYTES = 16;
+  private static final int WAKE_ENTRY_BYTES = 16;
 
   /** The offset of an epoll descriptor that is known to have no ready events. */
   private static final int IDLE_EPOLL_OFFSET = 88;
@@ -184,8 +185,8 @@ public final class SharedPage implements AutoCloseable {
     if (count > 0) {
       data.set(JAVA_INT, WAKE_COUNT_OFFSET, 0);
       for (long offset = WAKE_QUEUE_OFFSET;
-          offset < WAKE_QUEUE_OFFSET + (long) count * WAKE_BYTES;
-          offset += WAKE_BYTES) {
+          offset < WAKE_QUEUE_OFFSET + (long) count * WAKE_ENTRY_BYTES;
+          offset += WAKE_ENTRY_BYTES) {
         handler.wake(data.get(JAVA_LONG, offset), data.get(JAVA_INT, offset + Long.BYTES));
       }
     }

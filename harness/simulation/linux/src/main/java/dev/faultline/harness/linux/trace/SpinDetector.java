@@ -76,6 +76,10 @@ public final class SpinDetector {
     return busyLoopAddresses.contains(address);
   }
 
+  /**
+   * Steps until the thread returns to its first state or repeats a known busy loop. Returns a
+   * result of {@code examine}.
+   */
   private int findLoop(InstructionTrace trace, int maxSteps) {
     long[] stateAtBusyLoop = null;
     for (int i = 0; i < maxSteps; i++) {

@@ -26,27 +26,27 @@ public final class Structs {
   }
 
   /** Writes the whole buffer to the program's memory. */
-  public static void write(StoppedThread call, long address, ByteBuffer structure)
+  public static void write(StoppedThread thread, long address, ByteBuffer structure)
       throws BadAddressException {
-    call.write(address, bytes(structure));
+    thread.write(address, bytes(structure));
   }
 
   /** Reads {@code length} bytes of the program's memory into a little-endian buffer. */
-  public static ByteBuffer read(StoppedThread call, long address, int length)
+  public static ByteBuffer read(StoppedThread thread, long address, int length)
       throws BadAddressException {
-    return of(call.read(address, length));
+    return of(thread.read(address, length));
   }
 
-  public static int readInt(StoppedThread call, long address) throws BadAddressException {
-    return read(call, address, Integer.BYTES).getInt();
+  public static int readInt(StoppedThread thread, long address) throws BadAddressException {
+    return read(thread, address, Integer.BYTES).getInt();
   }
 
-  public static long readLong(StoppedThread call, long address) throws BadAddressException {
-    return read(call, address, Long.BYTES).getLong();
+  public static long readLong(StoppedThread thread, long address) throws BadAddressException {
+    return read(thread, address, Long.BYTES).getLong();
   }
 
-  public static void writeInt(StoppedThread call, long address, int value)
+  public static void writeInt(StoppedThread thread, long address, int value)
       throws BadAddressException {
-    write(call, address, allocate(Integer.BYTES).putInt(value));
+    write(thread, address, allocate(Integer.BYTES).putInt(value));
   }
 }

@@ -18,35 +18,35 @@ public final class TimeStructs {
   private TimeStructs() {}
 
   /** Reads a {@code struct timespec} as nanoseconds. Returns -1 if it is invalid. */
-  public static long readTimespec(StoppedThread call, long address) throws BadAddressException {
-    return read(call, address, 1);
+  public static long readTimespec(StoppedThread thread, long address) throws BadAddressException {
+    return readNanos(thread, address, 1);
   }
 
   /** Reads a {@code struct timeval} as nanoseconds. Returns -1 if it is invalid. */
-  public static long readTimeval(StoppedThread call, long address) throws BadAddressException {
-    return read(call, address, MICRO_NANOS);
+  public static long readTimeval(StoppedThread thread, long address) throws BadAddressException {
+    return readNanos(thread, address, MICRO_NANOS);
   }
 
-  private static long read(StoppedThread call, long address, long unitNanos)
+  private static long readNanos(StoppedThread thread, long address, long fractionUnitNanos)
       throws BadAddressException {
     ByteBuffer data =
-        ByteBuffer.wrap(call.read(address, SIZEOF_TIMESPEC)).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer.wrap(thread.read(address, SIZEOF_TIMESPEC)).order(ByteOrder.LITTLE_ENDIAN);
     long seconds = data.getLong();
     long fraction = data.getLong();
-    if (seconds < 0 || fraction < 0 || fraction >= SECOND_NANOS / unitNanos) {
+    if (seconds < 0 || fraction < 0 || fraction >= SECOND_NANOS / fractionUnitNanos) {
       return -1;
     }
-    return Math.min(seconds, MAX_SECONDS) * SECOND_NANOS + fraction * unitNanos;
+    return Math.min(seconds, MAX_SECONDS) * SECOND_NANOS + fraction * fractionUnitNanos;
   }
 
-  public static void writeTimespec(StoppedThread call, long address, long nanos)
+  public static void writeTimespec(StoppedThread thread, long address, long nanos)
       throws BadAddressException {
-    call.write(address, timespec(nanos));
+    thread.write(address, timespec(nanos));
   }
 
-  public static void writeTimeval(StoppedThread call, long address, long nanos)
+  public static void writeTimeval(StoppedThread thread, long address, long nanos)
       throws BadAddressException {
-    call.write(address, timeval(nanos));
+    thread.write(address, timeval(nanos));
   }
 
   public static byte[] timespec(long nanos) {

@@ -114,7 +114,7 @@ public final class Tracee {
           | PTRACE_O_TRACESECCOMP
           | PTRACE_O_EXITKILL;
 
-  public static final int SYSCALL_BYTES = 2;
+  public static final int SYSCALL_INSTRUCTION_BYTES = 2;
 
   private static final int MAX_XSAVE_BYTES = 1 << 14;
 
@@ -141,14 +141,14 @@ public final class Tracee {
    */
   private final long[] vectors = new long[4];
 
-  private final MemorySegment kernelVectors;
+  private final MemorySegment nativeIovecs;
 
   public Tracee(CLibrary libc, int tid) {
     this.libc = libc;
     this.tid = tid;
     this.kernelRegisters = libc.arena().allocate(REGISTER_COUNT * (long) Long.BYTES, Long.BYTES);
     this.result = libc.arena().allocate(SIZEOF_SIGINFO, Long.BYTES);
-    this.kernelVectors = libc.arena().allocate(vectors.length * (long) Long.BYTES, Long.BYTES);
+    this.nativeIovecs = libc.arena().allocate(vectors.length * (long) Long.BYTES, Long.BYTES);
   }
 
   /** Returns the thread id on the host. */
@@ -304,10 +304,10 @@ public final class Tracee {
   /** Returns the x87, SSE and AVX registers as an XSAVE area, with its header zeroed. */
   byte[] extendedRegisters() {
     MemorySegment buffer = libc.buffer(MAX_XSAVE_BYTES).asSlice(0, MAX_XSAVE_BYTES).fill((byte) 0);
-    kernelVectors.set(JAVA_LONG, 0, buffer.address());
-    kernelVectors.set(JAVA_LONG, Long.BYTES, MAX_XSAVE_BYTES);
+    nativeIovecs.set(JAVA_LONG, 0, buffer.address());
+    nativeIovecs.set(JAVA_LONG, Long.BYTES, MAX_XSAVE_BYTES);
     if (libc.call(
-            SystemCall.PTRACE, PTRACE_GETREGSET, tid, NT_X86_XSTATE, kernelVectors.address(), 0, 0)
+            SystemCall.PTRACE, PTRACE_GETREGSET, tid, NT_X86_XSTATE, nativeIovecs.address(), 0, 0)
         < 0) {
       return floatingPointRegisters(); // The processor has no XSAVE, and so no AVX.
     }
@@ -355,7 +355,7 @@ public final class Tracee {
     if (isBeforeCall) {
       set(ORIG_RAX, call.number());
     } else {
-      set(RIP, get(RIP) - SYSCALL_BYTES);
+      set(RIP, get(RIP) - SYSCALL_INSTRUCTION_BYTES);
       set(RAX, call.number());
       set(ORIG_RAX, -1);
     }
@@ -413,7 +413,8 @@ public final class Tracee {
   /** Reads up to {@code data.length} bytes. Returns the number read, or a negated errno. */
   public int readSome(long address, byte[] data) {
     MemorySegment localBuffer = libc.buffer(data.length);
-    int count = (int) transfer(SystemCall.PROCESS_VM_READV, localBuffer, address, data.length);
+    int count =
+        (int) transferMemory(SystemCall.PROCESS_VM_READV, localBuffer, address, data.length);
     MemorySegment.copy(localBuffer, JAVA_BYTE, 0, data, 0, Math.max(count, 0));
     return count;
   }
@@ -422,7 +423,7 @@ public final class Tracee {
     if (data.length > 0) {
       MemorySegment localBuffer = libc.buffer(data.length);
       MemorySegment.copy(data, 0, localBuffer, JAVA_BYTE, 0, data.length);
-      if (transfer(SystemCall.PROCESS_VM_WRITEV, localBuffer, address, data.length)
+      if (transferMemory(SystemCall.PROCESS_VM_WRITEV, localBuffer, address, data.length)
           != data.length) {
         throw new BadAddressException(address);
       }
@@ -449,13 +450,15 @@ public final class Tracee {
     }
   }
 
-  private long transfer(SystemCall call, MemorySegment localBuffer, long address, long length) {
+  /** Calls process_vm_readv or process_vm_writev. Returns the bytes copied, or a negated errno. */
+  private long transferMemory(
+      SystemCall call, MemorySegment localBuffer, long remoteAddress, long length) {
     vectors[0] = localBuffer.address();
     vectors[1] = length;
-    vectors[2] = address;
+    vectors[2] = remoteAddress;
     vectors[3] = length;
-    MemorySegment.copy(vectors, 0, kernelVectors, JAVA_LONG, 0, vectors.length);
-    long iovecAddress = kernelVectors.address();
+    MemorySegment.copy(vectors, 0, nativeIovecs, JAVA_LONG, 0, vectors.length);
+    long iovecAddress = nativeIovecs.address();
     return libc.call(call, tid, iovecAddress, 1, iovecAddress + 2 * Long.BYTES, 1, 0);
   }
 }

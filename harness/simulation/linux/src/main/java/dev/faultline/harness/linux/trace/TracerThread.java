@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TracerThread implements AutoCloseable, DelegateThread {
 
-  private final Thread thread = new Thread(this::serve, "programs");
+  private final Thread thread = new Thread(this::serveRequests, "programs");
   private final LongSupplier traceeCpuNanos;
   private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
   private volatile boolean isClosed;
-  private volatile boolean hasEnded;
+  private volatile boolean hasThreadExited;
 
   private static final class Request {
 
@@ -57,7 +57,7 @@ public final class TracerThread implements AutoCloseable, DelegateThread {
     Request request = new Request(task);
     requests.add(request);
     LockSupport.unpark(thread);
-    if (hasEnded) { // The thread may have exited without seeing the request.
+    if (hasThreadExited) { // The thread may have exited without seeing the request.
       failPending();
     }
     while (!request.isDone) {
@@ -77,21 +77,21 @@ public final class TracerThread implements AutoCloseable, DelegateThread {
         + traceeCpuNanos.getAsLong();
   }
 
-  private void serve() {
+  private void serveRequests() {
     while (!isClosed) {
       Request next = requests.poll();
       if (next == null) {
         LockSupport.park(this);
       } else {
-        execute(next, next.task);
+        runAndWakeCaller(next, next.task);
       }
     }
-    hasEnded = true;
+    hasThreadExited = true;
     failPending();
   }
 
   @SuppressWarnings("CatchThrowable") // The caller rethrows it.
-  private static void execute(Request request, Runnable task) {
+  private static void runAndWakeCaller(Request request, Runnable task) {
     try {
       task.run();
     } catch (Throwable e) {
@@ -104,7 +104,7 @@ public final class TracerThread implements AutoCloseable, DelegateThread {
   /** Fails all queued requests, so that their callers do not wait forever. */
   private void failPending() {
     for (Request next; (next = requests.poll()) != null; ) {
-      execute(
+      runAndWakeCaller(
           next,
           () -> {
             throw new IllegalStateException("the tracer thread has already stopped");

@@ -41,7 +41,7 @@ public record Vdso(Map<String, Integer> functions, int syscallOffset) {
         int end = from + (int) elf.getLong(section + SH_SIZE);
         for (int symbol = from; symbol < end; symbol += SIZEOF_ELF64_SYM) {
           functions.put(
-              name(image, names + elf.getInt(symbol)), (int) elf.getLong(symbol + ST_VALUE));
+              readCString(image, names + elf.getInt(symbol)), (int) elf.getLong(symbol + ST_VALUE));
         }
       }
     }
@@ -52,7 +52,7 @@ public record Vdso(Map<String, Integer> functions, int syscallOffset) {
     return new Vdso(functions, offset);
   }
 
-  private static String name(byte[] image, int from) {
+  private static String readCString(byte[] image, int from) {
     int end = from;
     while (image[end] != 0) {
       end++;
