@@ -42,7 +42,7 @@ class LooksAtTheClockTest {
   @Test
   void aQueue() {
     show("queue", LongHistories.of(OneKey.model("queue"), MANY, 4, new Random(1)));
-    assertThat(looking).contains("Operations.callOf", "Operations.isLinearization");
+    assertThat(looking).contains("ModelSpace.callOf", "Operations.isLinearization");
   }
 
   @Test
@@ -50,19 +50,19 @@ class LooksAtTheClockTest {
     show(
         "set",
         sequential(i -> i < MANY - 2 ? ok("add", i, "null") : ok("contains", i - 2, "true")));
-    assertThat(looking).contains("Operations.callOf", "Operations.isLinearization");
+    assertThat(looking).contains("ModelSpace.callOf", "Operations.isLinearization");
   }
 
   @Test
   void aMutex() {
     show("mutex", sequential(i -> ok(i % 2 == 0 ? "acquire" : "release", "null", "null")));
-    assertThat(looking).contains("Operations.callOf", "Operations.isLinearization");
+    assertThat(looking).contains("ModelSpace.callOf", "Operations.isLinearization");
   }
 
   @Test
   void aFencedLock() {
     show("fenced-lock", sequential(i -> i % 2 == 0 ? ok("acquire", i) : ok("release", "null")));
-    assertThat(looking).contains("Operations.callOf");
+    assertThat(looking).contains("ModelSpace.callOf");
   }
 
   @Test
@@ -73,13 +73,13 @@ class LooksAtTheClockTest {
             i % 2 == 0
                 ? ok("write", i, "[" + (i / 2 + 1) + "," + i + "]")
                 : ok("read", "null", "[" + (i / 2 + 1) + "," + (i - 1) + "]")));
-    assertThat(looking).contains("Operations.callOf");
+    assertThat(looking).contains("ModelSpace.callOf");
   }
 
   @Test
   void etcdsStore() {
     show("etcd-kv", LongHistories.of(OneKey.model("etcd-kv"), MANY, 4, new Random(1)));
-    assertThat(looking).contains("Operations.callOf", "Timeline.<init>");
+    assertThat(looking).contains("ModelSpace.callOf", "Timeline.<init>");
   }
 
   @Test
@@ -87,7 +87,7 @@ class LooksAtTheClockTest {
     show("counter", sequential(i -> i % 2 == 0 ? ok("add", 1, "null") : ok("read", i / 2 + 1)));
     assertThat(looking)
         .contains(
-            "Operations.callOf",
+            "ModelSpace.callOf",
             "Timeline.<init>",
             "Timeline.assignSlots",
             "Operations.events",
