@@ -184,7 +184,7 @@ public record FindingKind(
   }
 
   /** Reports whether this kind names an invariant or a crash, which any workload can trigger. */
-  public boolean isWorkloadIndependent() {
+  public boolean appliesToAllWorkloads() {
     return exitCause().filter(ExitCause::isSpecific).isPresent();
   }
 

@@ -108,12 +108,12 @@ public final class AssertionReader {
    *     #filesIn other files} in its directory are read too
    */
   public List<Assertion> readNew(Map<String, Path> files) throws IOException {
-    return readNewReports(files, /* isLast= */ false);
+    return readNewReports(files, /* isFinalRead= */ false);
   }
 
   /** Like {@link #readNew}, for the last call. It also reads last lines that have no line end. */
   public List<Assertion> readRemaining(Map<String, Path> files) throws IOException {
-    return readNewReports(files, /* isLast= */ true);
+    return readNewReports(files, /* isFinalRead= */ true);
   }
 
   private List<Assertion> readNewReports(Map<String, Path> files, boolean isFinalRead)

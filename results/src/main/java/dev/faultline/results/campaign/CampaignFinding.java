@@ -88,7 +88,7 @@ public record CampaignFinding(
 
   /**
    * The identity of a finding in hunts and campaigns. Equality and the identifier ignore the
-   * system's version, and the workload if the kind {@linkplain FindingKind#isWorkloadIndependent
+   * system's version, and the workload if the kind {@linkplain FindingKind#appliesToAllWorkloads
    * spans workloads}. The components keep both, because the identifiers of earlier releases
    * included them.
    */
@@ -111,7 +111,7 @@ public record CampaignFinding(
 
     /** Returns the workload to which the identifier applies, or {@code any}. */
     public String workloadScope() {
-      return kind.isWorkloadIndependent() ? "any" : workload;
+      return kind.appliesToAllWorkloads() ? "any" : workload;
     }
 
     /** Returns {@code etcd with bug} for {@code etcd:3.4.23 with bug}. */

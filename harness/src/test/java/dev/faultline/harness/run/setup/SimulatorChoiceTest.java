@@ -67,7 +67,8 @@ class SimulatorChoiceTest {
     assertThat(simulator("sh\nclient: " + BlockingDriver.class.getName()).needsPatchedJvm())
         .isTrue();
     assertThat(
-            SimulatorChoice.of(system("sh"), SystemOptions.STANDARD, /* hasCustomFaults= */ true)
+            SimulatorChoice.of(
+                    system("sh"), SystemOptions.STANDARD, /* hasBlockingCustomFaults= */ true)
                 .needsPatchedJvm())
         .isTrue();
   }

@@ -93,7 +93,9 @@ final class UnsyncedEntries {
     if (exists(path)) {
       pendingAttempt =
           new Attempt(
-              path, inodeAt(path), List.of(backUpForRemoval(path, /* isReplaced= */ false)));
+              path,
+              inodeAt(path),
+              List.of(backUpForRemoval(path, /* isReplacedByRename= */ false)));
     }
   }
 
@@ -103,7 +105,7 @@ final class UnsyncedEntries {
       List<Change> changes =
           isExchange || !exists(to)
               ? List.of(rename)
-              : List.of(backUpForRemoval(to, /* isReplaced= */ true), rename);
+              : List.of(backUpForRemoval(to, /* isReplacedByRename= */ true), rename);
       pendingAttempt = new Attempt(from, inodeAt(from), changes);
     }
   }

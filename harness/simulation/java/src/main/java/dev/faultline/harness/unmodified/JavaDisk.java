@@ -245,7 +245,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
 
   @Override
   public void beforeOpen(String path, boolean creates, boolean truncates) throws IOException {
-    Path real = resolve(path, /* followsLink= */ true);
+    Path real = resolve(path, /* followsFinalLink= */ true);
     if (real == null) {
       return;
     }
@@ -258,7 +258,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
 
   @Override
   public void beforeCreate(String path) throws IOException {
-    Path realPath = resolve(path, /* followsLink= */ false);
+    Path realPath = resolve(path, /* followsFinalLink= */ false);
     if (realPath != null) {
       beforeCreate(path, realPath);
     }
@@ -273,7 +273,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
 
   @Override
   public void beforeRemove(String path) throws IOException {
-    Path real = resolve(path, /* followsLink= */ false);
+    Path real = resolve(path, /* followsFinalLink= */ false);
     if (real != null) {
       updateModel(() -> model().beforeRemove(real));
     }
@@ -281,8 +281,8 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
 
   @Override
   public void beforeRename(String from, String to) throws IOException {
-    Path source = resolve(from, /* followsLink= */ false);
-    Path target = resolve(to, /* followsLink= */ false);
+    Path source = resolve(from, /* followsFinalLink= */ false);
+    Path target = resolve(to, /* followsFinalLink= */ false);
     if (source != null && target != null) {
       updateModel(() -> model().beforeRename(source, target));
     } else if (source != null || target != null) {
@@ -291,12 +291,12 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
   }
 
   /** Returns the real path, or null unless changes to it must be reported to the model. */
-  private @Nullable Path resolve(String path, boolean followsLink) {
+  private @Nullable Path resolve(String path, boolean followsFinalLink) {
     if (!tracksWrites()) {
       return null;
     }
     try {
-      Path real = JavaProcess.realPath(Path.of(path).toAbsolutePath(), followsLink);
+      Path real = JavaProcess.realPath(Path.of(path).toAbsolutePath(), followsFinalLink);
       return model().contains(real) ? real : null;
     } catch (IOException unused) {
       return null; // Such as /dev/stdout, if that is a pipe.

@@ -184,7 +184,7 @@ final class JavaSiteMonitor implements FileHooks.Disk {
       Path file;
       int steps = suspendPreemption();
       try {
-        file = JavaProcess.realPath(Path.of(path).toAbsolutePath(), /* followsLink= */ false);
+        file = JavaProcess.realPath(Path.of(path).toAbsolutePath(), /* followsFinalLink= */ false);
       } catch (IOException unused) {
         return; // The call fails by itself.
       } finally {

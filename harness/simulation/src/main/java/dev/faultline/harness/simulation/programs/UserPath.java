@@ -48,7 +48,7 @@ final class UserPath {
   }
 
   static Launch addTo(Launch launch, String path) throws IOException {
-    return with(launch, neededDirectories(launch, path), path);
+    return withPathIfUnset(launch, neededDirectories(launch, path), path);
   }
 
   /** Like {@link #addTo(Launch)}, but only if the program would otherwise find other programs. */
@@ -58,7 +58,7 @@ final class UserPath {
 
   static Launch addIfNeeded(Launch launch, String path) throws IOException {
     List<String> needed = neededDirectories(launch, path);
-    return needed.isEmpty() ? launch : with(launch, needed, path);
+    return needed.isEmpty() ? launch : withPathIfUnset(launch, needed, path);
   }
 
   /** Like {@link #addIfNeeded(Launch)}, for a launch that runs {@code script} through a wrapper. */
@@ -68,35 +68,35 @@ final class UserPath {
 
   static Launch addIfNeededBy(Path script, Launch launch, String path) throws IOException {
     List<String> needed = neededDirectories(Launch.of(List.of(script.toString())), path);
-    return needed.isEmpty() ? launch : with(launch, needed, path);
+    return needed.isEmpty() ? launch : withPathIfUnset(launch, needed, path);
   }
 
   private static String userPath() {
     return System.getenv().getOrDefault(PATH, "");
   }
 
-  private static Launch with(Launch launch, List<String> needed, String path) {
-    List<String> fallback = new ArrayList<>(directories(path));
+  private static Launch withPathIfUnset(Launch launch, List<String> needed, String path) {
+    List<String> fallback = new ArrayList<>(withStandardDirectories(path));
     fallback.removeAll(STANDARD_DIRECTORIES);
     return launch.environment().containsKey(PATH)
         ? launch
         : launch.with(
             ImmutableMap.of(
                 PATH,
-                String.join(":", directories(String.join(":", needed))),
+                String.join(":", withStandardDirectories(String.join(":", needed))),
                 NodePrograms.FALLBACK_PATH,
                 String.join(":", fallback)));
   }
 
   /** Returns the entries of {@code path} without which {@code launch} would find other programs. */
   private static List<String> neededDirectories(Launch launch, String path) throws IOException {
-    List<String> userDirectories = directories(path);
+    List<String> userDirectories = withStandardDirectories(path);
     Set<String> commands = new LinkedHashSet<>();
     addCommands(launch, commands, new LinkedHashSet<>());
     Set<String> needed = new LinkedHashSet<>();
     while (true) { // An added directory may hide a standard program that the user would find first.
       List<String> ordered = userDirectories.stream().filter(needed::contains).toList();
-      List<String> searched = directories(String.join(":", ordered));
+      List<String> searched = withStandardDirectories(String.join(":", ordered));
       for (String command : commands) {
         Optional<String> wanted = find(command, userDirectories);
         Optional<String> found = find(command, searched);
@@ -155,7 +155,7 @@ final class UserPath {
         : interpreter;
   }
 
-  private static List<String> directories(String path) {
+  private static List<String> withStandardDirectories(String path) {
     return Stream.concat(Splitter.on(':').splitToStream(path), STANDARD_DIRECTORIES.stream())
         .filter(directory -> directory.startsWith("/"))
         .distinct()
