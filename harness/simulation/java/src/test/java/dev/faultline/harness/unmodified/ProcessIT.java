@@ -207,7 +207,7 @@ class ProcessIT {
             "FreeMemorySize " + 3 * (1L << 28),
             "SystemLoadAverage 0.0",
             "CpuLoad 0.0",
-            "OpenFileDescriptorCount 0",
+            "OpenFileDescriptorCount 64",
             "load 0.0",
             "collections 0",
             "threads 1",
