@@ -336,6 +336,14 @@ public final class Hunt {
       }
     }
 
+    /** Only a violation is reported. A resumed hunt executes all runs after the gap again. */
+    @Override
+    public void acceptAfterGap(HuntedRun run) throws IOException, EnvironmentException {
+      if (!hasFoundViolation && run.hasUnacceptedViolation()) {
+        report(run.afterGap(), commonOptions);
+      }
+    }
+
     @Override
     public void abort() {
       stop();

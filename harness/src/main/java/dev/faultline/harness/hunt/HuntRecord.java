@@ -38,8 +38,8 @@ public final class HuntRecord {
    * The totals of a hunt.
    *
    * @param elapsedMillis the elapsed real time
-   * @param lastRunNumber the number of the last run; repeated runs from earlier hunts have no
-   *     number
+   * @param lastRunNumber the number of the run after which the hunt resumes; repeated runs from
+   *     earlier hunts have no number
    * @param runs the number of runs executed, including repeated ones
    * @param operations the number of client operations
    * @param simulatedMillis the total simulated time
@@ -60,7 +60,7 @@ public final class HuntRecord {
       Verdict verdict = run.run().verdict();
       return new Totals(
           0,
-          run.number(),
+          run.isAfterGap() ? 0 : run.number(),
           1,
           run.run().history().size() / 2,
           run.run().virtualNanos() / 1_000_000,

@@ -36,6 +36,8 @@ import java.util.TreeMap;
  *     empty if it was not compared
  * @param exercised its workload and faults
  * @param triage which of its violations are accepted
+ * @param isAfterGap whether an earlier run was abandoned, so that the hunt must resume before this
+ *     one
  */
 public record HuntedRun(
     long number,
@@ -44,7 +46,8 @@ public record HuntedRun(
     Optional<Path> storedDirectory,
     Optional<String> baselineOutcome,
     ExercisedCounts exercised,
-    Triage triage) {
+    Triage triage,
+    boolean isAfterGap) {
   /** The stored name of the determinism check, which is part of the kind of its finding. */
   private static final String DETERMINISM_CHECKER = "repetition";
 
@@ -58,17 +61,30 @@ public record HuntedRun(
         Optional.empty(),
         Optional.empty(),
         ExercisedCounts.EMPTY,
-        Triage.NONE);
+        Triage.NONE,
+        false);
   }
 
   HuntedRun storedIn(Optional<Path> directory, Optional<String> baselineSummary) {
     return new HuntedRun(
-        number, generatedOptions, run, directory, baselineSummary, exercised, triage);
+        number, generatedOptions, run, directory, baselineSummary, exercised, triage, isAfterGap);
   }
 
   HuntedRun with(ExercisedCounts newExercised, Triage newTriage) {
     return new HuntedRun(
-        number, generatedOptions, run, storedDirectory, baselineOutcome, newExercised, newTriage);
+        number,
+        generatedOptions,
+        run,
+        storedDirectory,
+        baselineOutcome,
+        newExercised,
+        newTriage,
+        isAfterGap);
+  }
+
+  HuntedRun afterGap() {
+    return new HuntedRun(
+        number, generatedOptions, run, storedDirectory, baselineOutcome, exercised, triage, true);
   }
 
   /**
@@ -195,7 +211,8 @@ public record HuntedRun(
         storedDirectory,
         baselineOutcome,
         exercised,
-        triage);
+        triage,
+        isAfterGap);
   }
 
   /**

@@ -48,13 +48,16 @@ public final class RunSeries {
     /** Consumes the result of a run. Results arrive in the order in which the runs were started. */
     void accept(T outcome) throws IOException, EnvironmentException;
 
+    /** Consumes the result of a run that finished although an earlier one was abandoned. */
+    default void acceptAfterGap(T outcome) throws IOException, EnvironmentException {}
+
     /** Called if the series ends with an exception, before it waits for the runs in progress. */
     default void abort() {}
   }
 
   /**
    * Executes the runs of {@code plan}, up to {@code parallelism} in parallel. The series ends at
-   * the first run that throws or is abandoned, and the results of later runs are discarded.
+   * the first run that throws or is abandoned; see {@link Plan#acceptAfterGap}.
    *
    * @param maxPending the maximum number of runs that have been submitted but whose results have
    *     not been consumed
@@ -82,6 +85,8 @@ public final class RunSeries {
           noneAbandoned &= outcome.isPresent();
           if (noneAbandoned) {
             plan.accept(outcome.orElseThrow());
+          } else if (outcome.isPresent()) {
+            plan.acceptAfterGap(outcome.get());
           }
         }
       } catch (Exception e) {

@@ -47,6 +47,17 @@ class HuntTest {
   }
 
   @Test
+  void aViolationAfterAnAbandonedRunCountsButDoesNotAdvanceTheHunt() throws Exception {
+    HuntedRun run =
+        hunt(Map.of(ClusterSettings.ARGUMENTS, "--max-inflight 0"), 1, true, 1).getFirst();
+    HuntRecord record = new HuntRecord();
+
+    assertThat(record.add(run.afterGap())).isTrue();
+    assertThat(record.totals().invalidRuns()).isOne();
+    assertThat(record.totals().lastRunNumber()).isZero();
+  }
+
+  @Test
   void aClusterThatDoesNotComeUpIsAFinding() throws Exception {
     HuntedRun run =
         hunt(Map.of(ClusterSettings.ARGUMENTS, "--max-inflight 0"), 1, true, 1).getFirst();
