@@ -30,8 +30,12 @@ public record SimulationTask(
     return new SimulationTask(request, Optional.of(test), Optional.empty());
   }
 
-  /** Executes the run in this JVM. {@code onDirectory} receives its directory before it starts. */
-  SimulationResult execute(CompletableFuture<?> cancellation, Consumer<Path> onDirectory)
+  /**
+   * Executes the run in this JVM. {@code onDirectory} receives its directory before it starts, and
+   * {@code beforeDeletion} is called if the run gives that directory up.
+   */
+  SimulationResult execute(
+      CompletableFuture<?> cancellation, Consumer<Path> onDirectory, Runnable beforeDeletion)
       throws IOException, EnvironmentException {
     Optional<StorableRun> storable =
         shouldStore.isEmpty() ? Optional.empty() : Optional.of(new StorableRun(request));
@@ -39,7 +43,7 @@ public record SimulationTask(
     try {
       Optional<SimulatedRun> run;
       if (storable.isPresent()) {
-        run = storable.get().execute(cancellation, shouldStore.orElseThrow());
+        run = storable.get().execute(cancellation, shouldStore.orElseThrow(), beforeDeletion);
       } else if (logs.isPresent()) {
         run = SimulatedRun.of(request, logs.get(), cancellation);
       } else {

@@ -8,7 +8,6 @@ import dev.faultline.harness.run.events.RunListener;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.results.RunDirectory;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +23,7 @@ final class StorableRun {
   private final RunRequest request;
   private final RunStore store;
   private final RunDirectory directory;
+  private boolean isDeleted;
 
   /**
    * Creates the run's directory.
@@ -41,7 +41,7 @@ final class StorableRun {
    * valid, of no interest, or abandoned.
    */
   Optional<Path> directory() {
-    return Files.exists(directory.path()) ? Optional.of(directory.path()) : Optional.empty();
+    return isDeleted ? Optional.empty() : Optional.of(directory.path());
   }
 
   /**
@@ -49,25 +49,34 @@ final class StorableRun {
    *
    * @param cancellation abandons the run when it completes
    * @param shouldStore whether a run that is not valid is stored
+   * @param beforeDeletion called before the directory is deleted, after which another run may take
+   *     its name
    * @return the finished run; empty if it was abandoned
    * @throws EnvironmentException if the cluster does not start; its logs are kept
    */
   Optional<SimulatedRun> execute(
-      CompletableFuture<?> cancellation, Predicate<SimulatedRun> shouldStore)
+      CompletableFuture<?> cancellation,
+      Predicate<SimulatedRun> shouldStore,
+      Runnable beforeDeletion)
       throws EnvironmentException, IOException {
     try (SimulatedData data = new SimulatedData()) {
-      return execute(cancellation, shouldStore, data);
+      return execute(cancellation, shouldStore, beforeDeletion, data);
     }
   }
 
   private Optional<SimulatedRun> execute(
-      CompletableFuture<?> cancellation, Predicate<SimulatedRun> shouldStore, SimulatedData data)
+      CompletableFuture<?> cancellation,
+      Predicate<SimulatedRun> shouldStore,
+      Runnable beforeDeletion,
+      SimulatedData data)
       throws EnvironmentException, IOException {
     SimulatedEnvironment environment =
         new SimulatedEnvironment(request, directory.logs(), cancellation).retaining(data);
     Optional<RunRecord> record = SimulatedRun.execute(request, environment, cancellation);
     Optional<SimulatedRun> run = record.map(checked -> SimulatedRun.of(checked, environment));
     if (run.isEmpty() || run.get().foundNothing() || !shouldStore.test(run.get())) {
+      beforeDeletion.run();
+      isDeleted = true;
       FileTree.delete(directory.path());
     } else {
       writeHistoryAndMarkLatest(run.get().history());

@@ -82,12 +82,20 @@ record WorkerFiles(Path directory) {
     }
   }
 
+  /** Must precede the deletion of the run's directory, whose name another run may then take. */
+  void forgetRunDirectory() {
+    try {
+      Files.deleteIfExists(directory.resolve(RUN_DIRECTORY));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** Returns the run's directory; empty if it never had one, or the worker has deleted it. */
   Optional<Path> readRunDirectory() throws IOException {
     Path file = directory.resolve(RUN_DIRECTORY);
     return Files.exists(file)
         ? Optional.of(Path.of(JsonFiles.read(file, Location.class, VERSION).path))
-            .filter(Files::exists)
         : Optional.empty();
   }
 

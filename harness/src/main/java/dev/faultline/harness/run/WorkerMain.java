@@ -77,7 +77,8 @@ final class WorkerMain {
                   files.writeRun(run);
                   return control.shouldStore();
                 });
-    return switch (task.execute(control.cancellation(), files::writeRunDirectory)) {
+    return switch (task.execute(
+        control.cancellation(), files::writeRunDirectory, files::forgetRunDirectory)) {
       case SimulationResult.Checked checked -> {
         files.writeRun(checked.run());
         yield new WorkerReply(WorkerFiles.VERSION, Status.CHECKED, null, newCoverage());

@@ -120,7 +120,7 @@ public final class Workers implements Closeable {
   public SimulationResult simulate(SimulationTask task, CompletableFuture<?> cancellation)
       throws IOException, EnvironmentException {
     if (!task.request().simulatesPrograms()) {
-      return task.execute(cancellation, unused -> {});
+      return task.execute(cancellation, unused -> {}, () -> {});
     }
     return inOwnJvm(
         task.request(),
@@ -130,7 +130,7 @@ public final class Workers implements Closeable {
           }
           SimulationResult result =
               lease.isLocal()
-                  ? task.execute(cancellation, unused -> {})
+                  ? task.execute(cancellation, unused -> {}, () -> {})
                   : new RemoteRun(lease.process()).simulate(task, cancellation, methodCoverage);
           if (result instanceof SimulationResult.Failed failed) {
             if (failed.cause() instanceof WorkerLostException lost) {
