@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,13 +17,17 @@ import java.util.stream.Stream;
 /**
  * Finds the files that a stored run refers to, after the run or its project has moved.
  *
- * <p>The project is looked for at its original position relative to the run, then in the working
- * directory, and then above either. Parents to which everyone may write, such as {@code /tmp}, are
- * left out, because the files that are found will be executed.
+ * <p>The order of the search is described in docs/reference/run-directory.md. Parents to which
+ * everyone may write, such as {@code /tmp}, are left out, because the files that are found will be
+ * executed.
  */
 public final class MovedFiles {
   private final Optional<Path> originalProject;
-  private final boolean hasRunMoved;
+
+  /** The directory in which the run has the position that it had in the original project. */
+  private final Optional<Path> presentProject;
+
+  private final Path workingDirectory;
   private final Set<Path> candidateProjectDirectories = new LinkedHashSet<>();
   private final Map<String, String> recordedChecksumsByPath;
 
@@ -35,12 +40,13 @@ public final class MovedFiles {
     Path location = run.path().toRealPath();
     Optional<RunOrigin> origin = RunOrigin.read(run);
     originalProject = origin.map(known -> Path.of(known.workingDirectory()));
-    hasRunMoved = origin.isPresent() && !location.equals(Path.of(origin.get().run()));
+    this.workingDirectory = workingDirectory;
     recordedChecksumsByPath = Checksums.read(run.checksums());
-    origin
-        .flatMap(known -> known.projectOf(location))
-        .filter(project -> !isWorldWritable(project))
-        .ifPresent(candidateProjectDirectories::add);
+    presentProject =
+        origin
+            .flatMap(known -> known.projectOf(location))
+            .filter(project -> !isWorldWritable(project));
+    presentProject.ifPresent(candidateProjectDirectories::add);
     candidateProjectDirectories.add(workingDirectory);
     for (Path start : List.of(location, workingDirectory)) {
       for (Path each = start.getParent(); each != null; each = each.getParent()) {
@@ -68,16 +74,17 @@ public final class MovedFiles {
   public Optional<Path> find(Path recorded) {
     Path original =
         originalProject.orElse(Path.of("")).resolve(recorded).toAbsolutePath().normalize();
-    Optional<Path> inPlace = Optional.of(original).filter(Files::exists);
-    if (inPlace.isPresent() && !hasRunMoved) {
-      return inPlace;
-    }
+    return presentProject
+        .flatMap(project -> findInProject(project, original))
+        .or(() -> Optional.of(original).filter(Files::exists))
+        .or(() -> findByChecksums(original));
+  }
+
+  private Optional<Path> findInProject(Path project, Path original) {
     return originalProject
-        .filter(project ->
-            project.getNameCount() > 0 && original.startsWith(project) && !original.equals(project))
-        .flatMap(project -> existingInCandidateProjects(project.relativize(original)).findFirst())
-        .or(() -> inPlace)
-        .or(() -> findByTrailingNames(original));
+        .filter(old -> wasInProject(original) && !original.equals(old))
+        .map(old -> project.resolve(old.relativize(original)))
+        .filter(Files::exists);
   }
 
   /** Returns whether {@code recorded} was in the run's original working directory. */
@@ -88,18 +95,34 @@ public final class MovedFiles {
   }
 
   /**
-   * Tries ever shorter ends of a path. A name is weak evidence, so the checksum must match too.
-   * Only a run of an earlier release may lack one.
+   * Finds a file or directory for which checksums were recorded. At its relative path in the
+   * working directory it may differ, which a replay reports. Elsewhere, ever shorter ends of its
+   * path are tried, and the checksums must match.
    */
-  private Optional<Path> findByTrailingNames(Path original) {
-    String checksum = recordedChecksumsByPath.get(original.toString());
+  private Optional<Path> findByChecksums(Path original) {
+    Map<Path, String> checksums = new LinkedHashMap<>();
+    recordedChecksumsByPath.forEach((name, checksum) -> {
+      Path file = Path.of(name).normalize();
+      if (file.startsWith(original)) {
+        checksums.put(original.relativize(file), checksum);
+      }
+    });
+    if (checksums.isEmpty()) {
+      return Optional.empty();
+    }
     int names = original.getNameCount();
-    return IntStream.range(0, names)
-        .mapToObj(first -> original.subpath(first, names))
-        .flatMap(this::existingInCandidateProjects)
-        .filter(file ->
-            checksum == null ? originalProject.isEmpty() : checksum.equals(Checksums.of(file)))
-        .findFirst();
+    return findInProject(workingDirectory, original)
+        .or(() ->
+            IntStream.range(0, names)
+                .mapToObj(first -> original.subpath(first, names))
+                .flatMap(this::existingInCandidateProjects)
+                .filter(candidate -> matches(candidate, checksums))
+                .findFirst());
+  }
+
+  private static boolean matches(Path candidate, Map<Path, String> checksumsByRelativePath) {
+    return checksumsByRelativePath.entrySet().stream()
+        .allMatch(file -> file.getValue().equals(Checksums.of(candidate.resolve(file.getKey()))));
   }
 
   private Stream<Path> existingInCandidateProjects(Path relative) {

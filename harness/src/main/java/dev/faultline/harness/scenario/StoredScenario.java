@@ -44,7 +44,7 @@ public final class StoredScenario {
       }
     }
     Files.writeString(run.scenarioYaml(), yaml);
-    RunOrigin.write(run);
+    RunOrigin.write(run, scenario.faults().plan());
   }
 
   /**
@@ -66,12 +66,17 @@ public final class StoredScenario {
     rewriteValuesOfKeys(values, FILE_KEYS, text -> text.startsWith("/") ? find.apply(text) : text);
     rewriteValuesOfKeys(values, List.of(HostSettings.SSH_CONFIG), findInProject);
     String plan = run.planJson().toRealPath().toString(); // The link 'latest' is about to move.
+    // Any other value is an inline plan, or the user has edited it.
+    String originalPlan = RunOrigin.read(run).map(RunOrigin::planFile).orElse(null);
     rewriteValuesOfKeys(
-        values, List.of(FaultSettings.PLAN), text -> text.startsWith("{") ? text : plan);
+        values, List.of(FaultSettings.PLAN), text -> text.equals(originalPlan) ? plan : text);
     ClusterKind cluster = ClusterSettings.CLUSTER.read(options);
     if (cluster == ClusterKind.PROCESS || cluster == ClusterKind.SIMULATED) {
       rewriteValuesOfKeys(
-          values, PROGRAM_KEYS, text -> text.contains("/") ? find.apply(text) : text);
+          values,
+          PROGRAM_KEYS,
+          text ->
+              text.contains("/") && !isInWorkingDirectory(Path.of(text)) ? find.apply(text) : text);
     }
     if (cluster == ClusterKind.SIMULATED) { // A real process might write to what an argument names.
       rewriteValuesOfKeys(
@@ -83,6 +88,10 @@ public final class StoredScenario {
                   .replaceAll(path -> Matcher.quoteReplacement(findInProject.apply(path.group()))));
     }
     return new GivenOptions(values);
+  }
+
+  private static boolean isInWorkingDirectory(Path program) {
+    return !program.isAbsolute() && Files.exists(program);
   }
 
   private static void rewriteValuesOfKeys(

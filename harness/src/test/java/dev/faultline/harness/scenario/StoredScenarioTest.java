@@ -12,8 +12,6 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class StoredScenarioTest {
   private static final String RUN = "results/runs/one";
@@ -39,7 +37,13 @@ class StoredScenarioTest {
                 .with(ClusterSettings.TLS, "false")
                 .with(FaultSettings.PLAN, "deleted.json")),
         run);
-    JsonFiles.write(run.originJson(), new RunOrigin(1, run.path().toString(), original.toString()));
+    JsonFiles.write(
+        run.originJson(),
+        new RunOrigin(
+            1,
+            run.path().toString(),
+            original.toString(),
+            RunOrigin.read(run).orElseThrow().planFile()));
     Files.createFile(run.planJson());
     Files.createFile(run.historyNdjson());
     Files.writeString(
@@ -61,11 +65,10 @@ class StoredScenarioTest {
     return new RunDirectory(directory);
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {RUN, "artifact"})
-  void aRunUsesTheCheckoutInWhichItWasUnpacked(String place) throws IOException {
+  @Test
+  void aRunUsesTheCheckoutInWhichItWasUnpacked() throws IOException {
     Path other = checkout("other");
-    RunDirectory run = unpackIn(other.resolve(place));
+    RunDirectory run = unpackIn(other.resolve(RUN));
 
     Scenario scenario = Scenario.resolve(StoredScenario.read(run, null));
 
@@ -78,13 +81,50 @@ class StoredScenarioTest {
   }
 
   @Test
-  void aRunOutsideAnyCheckoutUsesTheWorkingDirectoryOrElseTheOriginal() throws IOException {
+  void aRunOutsideAnyCheckoutUsesTheOriginalOrElseTheWorkingDirectory() throws IOException {
     Path other = checkout("other");
     RunDirectory run = unpackIn(root.resolve("downloads/one"));
     Path system = original.resolve(SYSTEM);
 
+    assertThat(new MovedFiles(run, other).find(system)).contains(system);
+    Files.delete(system);
     assertThat(new MovedFiles(run, other).find(system)).contains(other.resolve(SYSTEM));
-    assertThat(new MovedFiles(run, root).find(system)).contains(system);
+  }
+
+  @Test
+  void aFileAboveTheRunNeedsAMatchingChecksum() throws IOException {
+    Path other = checkout("other");
+    RunDirectory run = unpackIn(other.resolve("artifact"));
+    Files.move(original, root.resolve("gone"));
+    MovedFiles files = new MovedFiles(run, root);
+    assertThat(files.find(original.resolve(SYSTEM))).contains(other.resolve(SYSTEM));
+    assertThat(files.find(original.resolve("chaos"))).contains(other.resolve("chaos"));
+
+    Files.writeString(other.resolve(SYSTEM), "name: another\n");
+    assertThat(files.find(original.resolve(SYSTEM))).isEmpty();
+
+    Files.delete(run.originJson());
+    assertThat(new MovedFiles(run, root).find(original.resolve("server"))).isEmpty();
+  }
+
+  @Test
+  void anEditedPlanTakesEffect() throws IOException {
+    assertThat(readEdited("deleted.json", "edited.json").text(FaultSettings.PLAN))
+        .contains("edited.json");
+  }
+
+  @Test
+  void aRelativeProgramMeansTheFileInTheWorkingDirectory() throws IOException {
+    Files.createFile(original.resolve("pom.xml"));
+    assertThat(readEdited("./server", "./pom.xml").text(ClusterSettings.PROGRAM))
+        .contains("./pom.xml");
+  }
+
+  private GivenOptions readEdited(String text, String replacement) throws IOException {
+    RunDirectory run = new RunDirectory(original.resolve(RUN));
+    Files.writeString(
+        run.scenarioYaml(), Files.readString(run.scenarioYaml()).replace(text, replacement));
+    return StoredScenario.read(run, null);
   }
 
   @Test
