@@ -7,6 +7,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +68,12 @@ public final class ScratchFolder implements AutoCloseable {
   // The entries of a locked directory.
   private static final String LOCK_FILE = "lock";
   private static final String RUN_FOLDER = "run";
+
+  // A sweep locks only the first byte of a lock file, so that others can tell it from a simulation.
+  private static final long SWEEP_LOCK_BYTES = 1;
+  private static final long SIMULATION_LOCK_BYTES = Long.MAX_VALUE;
+
+  private static final int MAX_SWEEP_WAIT_MILLIS = 5_000;
 
   private static final int FIRST_FOLDER_NUMBER = 10;
 
@@ -221,7 +229,7 @@ public final class ScratchFolder implements AutoCloseable {
       throws IOException {
     for (int number = first; ; number++) {
       Path folder = folderForNumber.apply(number);
-      Optional<LockedFolder> locked = tryLock(folder);
+      Optional<LockedFolder> locked = tryLock(folder, SIMULATION_LOCK_BYTES);
       if (locked.isPresent()) {
         return locked.get();
       }
@@ -230,10 +238,12 @@ public final class ScratchFolder implements AutoCloseable {
 
   /**
    * Tries to lock a directory, and returns empty if it is unavailable. Another JVM that holds it
-   * may delete it at any time.
+   * may delete it at any time. A simulation waits for another JVM's sweep, because a different path
+   * could change its run.
    */
-  private static Optional<LockedFolder> tryLock(Path folder) throws IOException {
+  private static Optional<LockedFolder> tryLock(Path folder, long lockBytes) throws IOException {
     Path lockFile = folder.resolve(LOCK_FILE);
+    int remainingWaitMillis = lockBytes == SWEEP_LOCK_BYTES ? 0 : MAX_SWEEP_WAIT_MILLIS;
     while (!LOCKED_FOLDERS.contains(folder) && !isForeign(folder)) {
       try {
         Files.createDirectories(folder);
@@ -241,8 +251,13 @@ public final class ScratchFolder implements AutoCloseable {
         Object originalKey = fileKey(lockFile);
         FileChannel lock = FileChannel.open(lockFile, StandardOpenOption.WRITE);
         try {
-          if (lock.tryLock() == null) {
-            return Optional.empty();
+          if (lock.tryLock(0, lockBytes, false) == null) {
+            if (remainingWaitMillis == 0 || isHeldBySimulation(lock)) {
+              return Optional.empty();
+            }
+            remainingWaitMillis--;
+            LockSupport.parkNanos(1_000_000);
+            continue;
           }
           // Otherwise the previous holder deleted the file before it released the lock.
           if (Objects.equals(originalKey, fileKey(lockFile))) {
@@ -264,6 +279,12 @@ public final class ScratchFolder implements AutoCloseable {
       }
     }
     return Optional.empty();
+  }
+
+  private static boolean isHeldBySimulation(FileChannel lock) throws IOException {
+    try (FileLock probe = lock.tryLock(SWEEP_LOCK_BYTES, 1, false)) {
+      return probe == null;
+    }
   }
 
   private static @Nullable Object fileKey(Path file) throws IOException {
@@ -293,7 +314,7 @@ public final class ScratchFolder implements AutoCloseable {
     try (DirectoryStream<Path> leftovers =
         Files.newDirectoryStream(parent, ScratchFolder::isSeedFolder)) {
       for (Path each : leftovers) {
-        Optional<LockedFolder> locked = tryLock(each);
+        Optional<LockedFolder> locked = tryLock(each, SWEEP_LOCK_BYTES);
         if (locked.isPresent()) {
           release(locked.get());
         }

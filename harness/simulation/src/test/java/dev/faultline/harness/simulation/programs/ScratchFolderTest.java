@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.faultline.harness.Seed;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -76,5 +79,45 @@ class ScratchFolderTest {
   void aLongPlaceStillLeavesRoomForTheNumber() {
     Path place = Path.of("/" + "a".repeat(60));
     assertThat(ScratchFolder.seedFolder(place, 123)).isEqualTo(place.resolve("faultline-0123"));
+  }
+
+  @Tag("nightly")
+  @Test
+  void aSweepOfAnotherJvmDoesNotChangeThePathOfASeed() throws Exception {
+    Seed seed = new Seed(4713);
+    Path usual;
+    try (ScratchFolder scratch = ScratchFolder.open(seed)) {
+      usual = scratch.path();
+    }
+    Process sweeper =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                Path.of(SlowSweep.class.getProtectionDomain().getCodeSource().getLocation().toURI())
+                    .toString(),
+                SlowSweep.class.getName(),
+                usual.resolveSibling("").toString())
+            .start();
+    assertThat(sweeper.getInputStream().read()).isNotNegative();
+
+    try (ScratchFolder scratch = ScratchFolder.open(seed)) {
+      assertThat(scratch.path()).isEqualTo(usual);
+    }
+    assertThat(sweeper.waitFor()).isZero();
+  }
+
+  /** Holds the lock of a sweep for a moment. */
+  static final class SlowSweep {
+    private SlowSweep() {}
+
+    public static void main(String[] arguments) throws Exception {
+      Path file = Files.createDirectories(Path.of(arguments[0])).resolve("lock");
+      try (FileChannel channel =
+          FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        channel.lock(0, 1, false);
+        System.out.println("locked");
+        Thread.sleep(200);
+      }
+    }
   }
 }
