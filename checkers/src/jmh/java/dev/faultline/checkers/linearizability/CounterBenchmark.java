@@ -52,14 +52,15 @@ public class CounterBenchmark {
   @Setup(Level.Trial)
   public void prepare() {
     Counter counter = new Counter();
-    List<Operation> made = LongHistories.of(counter, operations, PROCESSES, lost, new Random(1));
+    List<TimedOperation> made =
+        LongHistories.of(counter, operations, PROCESSES, lost, new Random(1));
     int wrong = operations / 2;
     while (!made.get(wrong).call().f().equals(Counter.READ)) {
       wrong++;
     }
-    Operation read = made.get(wrong);
+    TimedOperation read = made.get(wrong);
     Call lie = new Call(Counter.READ, Json.NULL, Json.of(TOO_MUCH), Call.Answer.OK);
-    made.set(wrong, new Operation(read.invocation(), read.completion(), lie));
+    made.set(wrong, new TimedOperation(read.invocation(), read.completion(), lie));
     history = OperationEncoder.encode(counter, made);
   }
 

@@ -2,7 +2,7 @@ package dev.faultline.checkers.linearizability;
 
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
-import dev.faultline.checkers.linearizability.Violation.Explanation;
+import dev.faultline.checkers.linearizability.ModelViolation.Explanation;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import dev.faultline.checkers.recognition.FencingToken;
 import java.util.Map;
@@ -105,7 +105,7 @@ record FencedLock() implements Lock<FencedLock.State> {
   }
 
   @Override
-  public Optional<Explanation> explain(Violation violation) {
+  public Optional<Explanation> explain(ModelViolation violation) {
     return LockViolationText.FENCED.explain(violation);
   }
 

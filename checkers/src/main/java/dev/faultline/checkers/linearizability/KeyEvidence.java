@@ -5,8 +5,8 @@ import dev.faultline.checkers.Explanations;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.FindingFactory;
 import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.linearizability.ModelViolation.Explanation;
 import dev.faultline.checkers.linearizability.ObjectAlgorithm.Contradiction;
-import dev.faultline.checkers.linearizability.Violation.Explanation;
 import dev.faultline.checkers.linearizability.operations.Limits;
 import dev.faultline.checkers.linearizability.operations.Limits.BudgetExceededException;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
@@ -106,7 +106,7 @@ final class KeyEvidence {
     } catch (BudgetExceededException | OutOfMemoryError unused) {
       // Fall back to reporting only the operation that cannot be linearized.
     }
-    Operation blocked = keyHistory.operation(keyHistory.history().counterpart(completion));
+    TimedOperation blocked = keyHistory.operation(keyHistory.history().counterpart(completion));
     String sentence =
         formatter(operations).describe(blocked)
             + ", which is impossible; give the check more time or memory to see why";
@@ -121,11 +121,11 @@ final class KeyEvidence {
       Operations operations, int completion, BiConsumer<Integer, Long> onShrunk) {
     Shrinker.Result shrunk = Shrinker.shrink(operations, completion);
     onShrunk.accept(shrunk.retained().size(), shrunk.statesExplored());
-    List<Operation> counterexample = toOperationList(shrunk.retained());
-    Operation blocked = counterexample.get(shrunk.retained().completedBy(completion));
+    List<TimedOperation> counterexample = toOperationList(shrunk.retained());
+    TimedOperation blocked = counterexample.get(shrunk.retained().completedBy(completion));
     OperationFormatter formatter = formatter(operations);
-    Violation violation =
-        new Violation(counterexample, blocked, keyHistory.all(operations.limits()), formatter);
+    ModelViolation violation =
+        new ModelViolation(counterexample, blocked, keyHistory.all(operations.limits()), formatter);
     boolean isRegister = operations.space() instanceof RegisterSpace;
     Optional<Explanation> specific =
         isRegister
@@ -150,10 +150,10 @@ final class KeyEvidence {
     return finding(counterexample, blocked, explanation, isRegister);
   }
 
-  private List<Operation> toOperationList(Operations counterexample) {
+  private List<TimedOperation> toOperationList(Operations counterexample) {
     return IntStream.range(0, counterexample.size())
         .mapToObj(i -> {
-          Operation recorded = keyHistory.operation(counterexample.invocation(i));
+          TimedOperation recorded = keyHistory.operation(counterexample.invocation(i));
           return counterexample.isIndeterminate(i) ? recorded.asIndeterminate() : recorded;
         })
         .toList();
@@ -171,17 +171,17 @@ final class KeyEvidence {
    * @param namesKey whether the sentence already names the key, as those about registers do
    */
   private Finding finding(
-      List<Operation> counterexample,
-      Operation blocked,
+      List<TimedOperation> counterexample,
+      TimedOperation blocked,
       Explanation explanation,
       boolean namesKey) {
-    List<Operation> evidence =
+    List<TimedOperation> evidence =
         Stream.concat(counterexample.stream(), explanation.additionalOperations().stream())
             .toList();
     History history = keyHistory.history();
     String name = history.key(keyHistory.invocations()[0]);
     TreeSet<Integer> events = new TreeSet<>();
-    for (Operation operation : evidence) {
+    for (TimedOperation operation : evidence) {
       int completion = history.counterpart(operation.invocation());
       events.add(history.place(operation.invocation()));
       if (completion >= 0) {
@@ -227,7 +227,7 @@ final class KeyEvidence {
         : Optional.empty();
   }
 
-  private List<Operation> nonFailedOperations(Limits limits) {
+  private List<TimedOperation> nonFailedOperations(Limits limits) {
     return keyHistory.all(limits).stream().filter(operation -> !operation.isFailed()).toList();
   }
 }

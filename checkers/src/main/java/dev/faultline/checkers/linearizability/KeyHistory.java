@@ -57,8 +57,8 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
         model, invocations.length, i -> validatedOperationIfConstraining(invocations[i]), limits);
   }
 
-  private @Nullable Operation validatedOperationIfConstraining(int invocation) {
-    Operation operation = operation(invocation);
+  private @Nullable TimedOperation validatedOperationIfConstraining(int invocation) {
+    TimedOperation operation = operation(invocation);
     String problem = model.problem(operation.call());
     if (problem != null) {
       throw new UnsupportedCallException(history.place(invocation), problem);
@@ -70,7 +70,7 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
    * Returns whether {@code operation} must be linearized, or is indeterminate and could change the
    * state.
    */
-  private boolean constrains(Operation operation) {
+  private boolean constrains(TimedOperation operation) {
     return !operation.isFailed()
         && !(operation.isIndeterminate() && model.isReadOnly(operation.call()));
   }
@@ -79,8 +79,8 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
    * Returns all operations in invocation order, including those that {@linkplain Operation#isFailed
    * failed}.
    */
-  public List<Operation> all(Limits limits) {
-    List<Operation> all = new ArrayList<>(invocations.length);
+  public List<TimedOperation> all(Limits limits) {
+    List<TimedOperation> all = new ArrayList<>(invocations.length);
     for (int invocation : invocations) {
       limits.checkPeriodically(all.size());
       all.add(operation(invocation));
@@ -92,7 +92,7 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
    * Returns the operation invoked at index {@code invocation}, even if it {@linkplain
    * Operation#isFailed failed}.
    */
-  public Operation operation(int invocation) {
+  public TimedOperation operation(int invocation) {
     int completion = history.counterpart(invocation);
     EventType completionType = completion < 0 ? EventType.INFO : history.type(completion);
     Json value = completionType == EventType.OK ? history.value(completion) : Json.NULL;
@@ -107,10 +107,10 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
     Call recorded = new Call(history.f(invocation), history.value(invocation), observed, answer);
     Call call = normalize(model, recorded, history.process(invocation));
     boolean isIgnored = answer == Call.Answer.REFUSED && !model.observesRefusals(call);
-    return new Operation(
+    return new TimedOperation(
         invocation,
         completionType == EventType.INFO ? Operations.NEVER : completion,
-        isIgnored ? Operation.asIndeterminate(call) : call);
+        isIgnored ? TimedOperation.asIndeterminate(call) : call);
   }
 
   /**

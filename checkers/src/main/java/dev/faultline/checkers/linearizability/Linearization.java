@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  * Decides whether the operations of one key are linearizable. Uses the model's specialized
  * algorithm if it can decide the history, and {@link Search} otherwise.
  */
-public final class Linearization {
+final class Linearization {
 
   /** The number of likely completions to try before falling back to binary search. */
   private static final int GUESSES = 3;

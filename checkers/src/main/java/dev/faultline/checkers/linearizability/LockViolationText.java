@@ -1,7 +1,7 @@
 package dev.faultline.checkers.linearizability;
 
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.linearizability.Violation.Explanation;
+import dev.faultline.checkers.linearizability.ModelViolation.Explanation;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import java.util.Collections;
 import java.util.Comparator;
@@ -56,9 +56,9 @@ record LockViolationText(
         "a permit", "one", "when none was left", illegalReleasePhrase, false);
   }
 
-  Optional<Explanation> explain(Violation violation) {
-    Operation blocked = culprit(violation);
-    List<Operation> others =
+  Optional<Explanation> explain(ModelViolation violation) {
+    TimedOperation blocked = culprit(violation);
+    List<TimedOperation> others =
         violation.counterexample().stream().filter(other -> !other.equals(blocked)).toList();
     boolean isHeld =
         others.size() == 1
@@ -83,13 +83,13 @@ record LockViolationText(
    * Returns the operation to blame: the blocked one, or the last to complete if all are completed
    * acquisitions.
    */
-  private static Operation culprit(Violation violation) {
+  private static TimedOperation culprit(ModelViolation violation) {
     boolean allAcquisitions =
         violation.counterexample().stream()
             .allMatch(each -> acquires(each) && !each.isIndeterminate());
     return allAcquisitions
         ? Collections.max(
-            violation.counterexample(), Comparator.comparingInt(Operation::completion))
+            violation.counterexample(), Comparator.comparingInt(TimedOperation::completion))
         : violation.blocked();
   }
 
@@ -98,7 +98,7 @@ record LockViolationText(
    * explain the violation.
    */
   private @Nullable String describeHolder(
-      Operation blocked, Operation holder, OperationFormatter formatter) {
+      TimedOperation blocked, TimedOperation holder, OperationFormatter formatter) {
     Long before = token(holder);
     Long after = token(blocked);
     if (before != null && after != null && (!acquires(blocked) || after <= before)) {
@@ -112,7 +112,7 @@ record LockViolationText(
             .formatted(isSame ? "it" : owner, pronoun, formatter.timeOf(holder.completion()));
   }
 
-  private String describe(List<Operation> others, OperationFormatter formatter) {
+  private String describe(List<TimedOperation> others, OperationFormatter formatter) {
     return others.size() >= MAX_LISTED
         ? "no order of these %d operations allows that".formatted(others.size() + 1)
         : others.stream()
@@ -120,7 +120,8 @@ record LockViolationText(
             .collect(Collectors.joining(" and "));
   }
 
-  private String describe(Operation operation, String nounOrPronoun, OperationFormatter formatter) {
+  private String describe(
+      TimedOperation operation, String nounOrPronoun, OperationFormatter formatter) {
     Long token = token(operation);
     String phrase = nounOrPronoun + (token == null ? "" : " with token " + token);
     if (acquires(operation)) {
@@ -131,12 +132,12 @@ record LockViolationText(
     return formatter.describeAt(operation.invocation(), "released " + phrase);
   }
 
-  private static boolean acquires(Operation operation) {
+  private static boolean acquires(TimedOperation operation) {
     return operation.call().f().equals(Lock.ACQUIRE);
   }
 
   /** Returns the fencing token of an operation, or null if it has none. */
-  private @Nullable Long token(Operation operation) {
+  private @Nullable Long token(TimedOperation operation) {
     Json tokenValue = acquires(operation) ? operation.call().result() : operation.call().argument();
     return hasTokens && tokenValue instanceof Json.Int(long token) ? token : null;
   }

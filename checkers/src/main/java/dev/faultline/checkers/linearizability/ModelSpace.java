@@ -45,7 +45,7 @@ final class ModelSpace<S> implements StateSpace {
     // The result of a blind call is irrelevant, so calls that differ only in it share a number.
     Call canonical =
         call.answer() == Call.Answer.OK && model.isBlind(call)
-            ? Operation.asIndeterminate(call)
+            ? TimedOperation.asIndeterminate(call)
             : call;
     return callNumbers.computeIfAbsent(
         canonical,
@@ -85,7 +85,7 @@ final class ModelSpace<S> implements StateSpace {
 
   @Override
   public int asIndeterminate(int call) {
-    return number(Operation.asIndeterminate(calls.get(call)));
+    return number(TimedOperation.asIndeterminate(calls.get(call)));
   }
 
   @Override

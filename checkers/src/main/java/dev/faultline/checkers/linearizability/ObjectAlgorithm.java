@@ -1,6 +1,6 @@
 package dev.faultline.checkers.linearizability;
 
-import dev.faultline.checkers.linearizability.Violation.Explanation;
+import dev.faultline.checkers.linearizability.ModelViolation.Explanation;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import java.util.Arrays;
@@ -39,7 +39,7 @@ public interface ObjectAlgorithm {
    * Explains a violation, whichever algorithm found it. Returns empty if the generic list of
    * operations is the best explanation.
    */
-  default Optional<Explanation> explain(Violation violation) {
+  default Optional<Explanation> explain(ModelViolation violation) {
     return Optional.empty();
   }
 
@@ -59,7 +59,8 @@ public interface ObjectAlgorithm {
    *     identify them
    * @param explainer explains the violation, or returns empty if a list of the operations is enough
    */
-  record Contradiction(List<Integer> witness, Function<Violation, Optional<Explanation>> explainer)
+  record Contradiction(
+      List<Integer> witness, Function<ModelViolation, Optional<Explanation>> explainer)
       implements Conclusion {
 
     public static Contradiction of(int... operations) {
@@ -82,7 +83,8 @@ public interface ObjectAlgorithm {
     }
 
     /** Returns a copy that is explained by {@code newExplainer}. */
-    public Contradiction withExplainer(Function<Violation, Optional<Explanation>> newExplainer) {
+    public Contradiction withExplainer(
+        Function<ModelViolation, Optional<Explanation>> newExplainer) {
       return new Contradiction(witness, newExplainer);
     }
   }

@@ -21,7 +21,7 @@ public final class OperationEncoder {
   private OperationEncoder() {}
 
   /** Encodes {@code operations}, which must be sorted by invocation. */
-  public static Operations encode(Model<?> model, List<Operation> operations) {
+  public static Operations encode(Model<?> model, List<TimedOperation> operations) {
     return encode(model, operations.size(), operations::get, Limits.NONE);
   }
 
@@ -31,7 +31,7 @@ public final class OperationEncoder {
    * not a register access.
    */
   static Operations encode(
-      Model<?> model, int count, IntFunction<@Nullable Operation> operations, Limits limits) {
+      Model<?> model, int count, IntFunction<@Nullable TimedOperation> operations, Limits limits) {
     if (model.initial() instanceof Json initial) {
       RegisterSpace space = new RegisterSpace(initial);
       Operations register =
@@ -63,7 +63,7 @@ public final class OperationEncoder {
       StateSpace space,
       ToIntFunction<Call> callToNumber,
       int count,
-      IntFunction<@Nullable Operation> operations,
+      IntFunction<@Nullable TimedOperation> operations,
       Limits limits) {
     int size = 0;
     int[] invocations = new int[count];
@@ -71,7 +71,7 @@ public final class OperationEncoder {
     int[] calls = new int[count];
     for (int i = 0; i < count; i++) {
       limits.checkPeriodically(i);
-      Operation operation = operations.apply(i);
+      TimedOperation operation = operations.apply(i);
       if (operation != null) {
         invocations[size] = operation.invocation();
         completions[size] = operation.completion();

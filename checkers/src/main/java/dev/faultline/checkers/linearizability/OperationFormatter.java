@@ -36,7 +36,7 @@ final class OperationFormatter {
   }
 
   /** Returns, for example, {@code client 2 read k1=17 at 12.402 s}. */
-  public String describe(Operation operation) {
+  public String describe(TimedOperation operation) {
     return describeAt(operation.invocation(), verbPhrase(operation));
   }
 
@@ -52,7 +52,7 @@ final class OperationFormatter {
    * Says that the result of {@code blocked} is impossible together with the other operations of
    * {@code counterexample}, and describes those if they are few.
    */
-  public String describeImpossible(Operation blocked, List<Operation> counterexample) {
+  public String describeImpossible(TimedOperation blocked, List<TimedOperation> counterexample) {
     String impossible = describe(blocked) + ", which is impossible ";
     if (counterexample.size() > MAX_DESCRIBED) {
       return impossible + "in every order of these " + counterexample.size() + " operations";
@@ -69,7 +69,7 @@ final class OperationFormatter {
   /**
    * Returns the value that a write to a register stored: {@code k1=8}, or {@code the write of 8}.
    */
-  public String describeWrite(Operation write) {
+  public String describeWrite(TimedOperation write) {
     Json value = Objects.requireNonNullElse(write.access(model).leaves(), Json.NULL);
     String key = key(write);
     if (value instanceof Json.Null) {
@@ -81,11 +81,11 @@ final class OperationFormatter {
   }
 
   /** Returns the key of {@code operation}, or {@code the register} if it has none. */
-  public String registerName(Operation operation) {
+  public String registerName(TimedOperation operation) {
     return Objects.requireNonNullElse(key(operation), "the register");
   }
 
-  private @Nullable String key(Operation operation) {
+  private @Nullable String key(TimedOperation operation) {
     return history.key(operation.invocation());
   }
 
@@ -115,7 +115,7 @@ final class OperationFormatter {
   }
 
   /** Returns, for example, {@code failed at 0.042 s with error leader-changed}. */
-  public String describeFailure(Operation operation) {
+  public String describeFailure(TimedOperation operation) {
     OperationError error = history.error(operation.completion());
     return "failed at "
         + timeOf(operation.completion())
@@ -129,7 +129,7 @@ final class OperationFormatter {
         : text.substring(0, MAX_VALUE_CHARACTERS) + "… (" + text.length() + " characters)";
   }
 
-  private String verbPhrase(Operation operation) {
+  private String verbPhrase(TimedOperation operation) {
     Call call = operation.call();
     RegisterAccess access = isRegister ? model.access(call) : null;
     if (access == null) {
@@ -157,7 +157,7 @@ final class OperationFormatter {
   }
 
   /** Returns {@code k1=8} or {@code k1 as empty}; the value alone if there is no key. */
-  private String keyWithValue(Operation operation, Json value) {
+  private String keyWithValue(TimedOperation operation, Json value) {
     if (value instanceof Json.Null) {
       return registerName(operation) + " as empty";
     }

@@ -67,10 +67,10 @@ record Register(String name, boolean withCas, Json initial, Json deletedValue)
     }
     KeyHistory recorded = new KeyHistory(history, this, invocations);
     Map<Json, Integer> written = new HashMap<>();
-    List<Operation> observations = new ArrayList<>();
+    List<TimedOperation> observations = new ArrayList<>();
     int firstWriteCompletion = Operations.NEVER;
     for (int invocation : invocations) {
-      Operation operation = recorded.operation(invocation);
+      TimedOperation operation = recorded.operation(invocation);
       Call call = operation.call();
       if (operation.isFailed() || problem(call) != null) {
         continue;
@@ -84,8 +84,8 @@ record Register(String name, boolean withCas, Json initial, Json deletedValue)
         observations.add(operation);
       }
     }
-    observations.sort(Comparator.comparingInt(Operation::completion));
-    for (Operation observation : observations) {
+    observations.sort(Comparator.comparingInt(TimedOperation::completion));
+    for (TimedOperation observation : observations) {
       Json value = access(observation.call()).needs();
       if (value != null
           && observation.invocation() < firstWriteCompletion

@@ -2,7 +2,7 @@ package dev.faultline.checkers.linearizability;
 
 import dev.faultline.checkers.faults.Disruptions;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.linearizability.Violation.Explanation;
+import dev.faultline.checkers.linearizability.ModelViolation.Explanation;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,14 +29,14 @@ final class RegisterAnomalies {
   private static final int MAX_COUNTEREXAMPLE_SIZE = 100;
 
   private final Model<?> model;
-  private final List<Operation> nonFailedOperations;
-  private final Violation violation;
+  private final List<TimedOperation> nonFailedOperations;
+  private final ModelViolation violation;
   private final OperationFormatter formatter;
-  private final Operation blocked;
+  private final TimedOperation blocked;
   private final Json observed;
   private final boolean observedInitialValue;
 
-  private RegisterAnomalies(Model<?> model, Violation violation) {
+  private RegisterAnomalies(Model<?> model, ModelViolation violation) {
     this.model = model;
     this.violation = violation;
     nonFailedOperations = violation.nonFailed();
@@ -49,7 +49,7 @@ final class RegisterAnomalies {
   /**
    * Returns an explanation for the most specific anomaly that matches {@code violation}, if any.
    */
-  public static Optional<Explanation> find(Model<?> model, Violation violation) {
+  public static Optional<Explanation> find(Model<?> model, ModelViolation violation) {
     return violation.counterexample().size() > MAX_COUNTEREXAMPLE_SIZE
         ? Optional.empty()
         : new RegisterAnomalies(model, violation).find();
@@ -79,9 +79,11 @@ final class RegisterAnomalies {
     // The kept operations lack results that arrived after the blocked one completed, so look them
     // up in the full list.
     Set<Integer> counterexample =
-        violation.counterexample().stream().map(Operation::invocation).collect(Collectors.toSet());
-    Map<Json, List<Operation>> changes = new LinkedHashMap<>();
-    for (Operation operation : nonFailedOperations) {
+        violation.counterexample().stream()
+            .map(TimedOperation::invocation)
+            .collect(Collectors.toSet());
+    Map<Json, List<TimedOperation>> changes = new LinkedHashMap<>();
+    for (TimedOperation operation : nonFailedOperations) {
       Json found = requiredValue(operation);
       if (counterexample.contains(operation.invocation())
           && found != null
@@ -103,9 +105,10 @@ final class RegisterAnomalies {
    * Explains that both operations replaced {@code value}, or returns empty if the register may have
    * held it twice.
    */
-  private Optional<Explanation> lostUpdate(Json value, Operation first, Operation second) {
+  private Optional<Explanation> lostUpdate(
+      Json value, TimedOperation first, TimedOperation second) {
     int lastCompletion = Math.max(first.completion(), second.completion());
-    List<Operation> writers =
+    List<TimedOperation> writers =
         writers(value).filter(o -> o.invocation() < lastCompletion).limit(2).toList();
     if (writers.size() + (value.equals(model.initial()) ? 1 : 0) > 1) {
       return Optional.empty();
@@ -117,7 +120,7 @@ final class RegisterAnomalies {
                 formatter.describe(second),
                 formatter.registerName(first),
                 OperationFormatter.formatContent(value));
-    Operation later = first.completion() > second.completion() ? first : second;
+    TimedOperation later = first.completion() > second.completion() ? first : second;
     return Optional.of(new Explanation(ObjectAnomaly.LOST_UPDATE, sentence, writers, later));
   }
 
@@ -125,7 +128,7 @@ final class RegisterAnomalies {
   private Optional<Explanation> abortedRead() {
     return violation.failed().stream()
         .filter(o -> observed.equals(writtenValue(o)) && o.invocation() < blocked.completion())
-        .max(Comparator.comparingInt(Operation::invocation))
+        .max(Comparator.comparingInt(TimedOperation::invocation))
         .map(failed ->
             new Explanation(
                 ObjectAnomaly.ABORTED_READ,
@@ -139,7 +142,7 @@ final class RegisterAnomalies {
 
   private Optional<Explanation> explainFutureRead() {
     return writers()
-        .min(Comparator.comparingInt(Operation::invocation))
+        .min(Comparator.comparingInt(TimedOperation::invocation))
         .map(writer ->
             new Explanation(
                 ObjectAnomaly.FUTURE_READ,
@@ -154,21 +157,22 @@ final class RegisterAnomalies {
    * Names a read that missed the acknowledged {@code write}. It is a stale read unless the history
    * shows that the register itself went back, and not merely one replica.
    */
-  private Explanation missedWrite(Operation write) {
+  private Explanation missedWrite(TimedOperation write) {
     int rewritten =
         writers()
             .filter(o -> !o.precedes(write))
-            .mapToInt(Operation::invocation)
+            .mapToInt(TimedOperation::invocation)
             .min()
             .orElse(Integer.MAX_VALUE);
-    List<Operation> misses =
+    List<TimedOperation> misses =
         successfulReadersOf(observed)
             .filter(o -> write.precedes(o) && o.completion() < rewritten)
             .toList();
     boolean wasRead = successfulReadersOf(requireWrittenValue(write)).findAny().isPresent();
     boolean othersMissed =
         misses.stream().anyMatch(o -> !clientName(o).equals(clientName(blocked)));
-    Optional<Operation> nextObservation = observationAfterRevival(write).filter(misses::contains);
+    Optional<TimedOperation> nextObservation =
+        observationAfterRevival(write).filter(misses::contains);
     // Earlier releases considered neither nodes nor restarts.
     ObjectAnomaly legacyKind =
         !wasRead && othersMissed && !alternates(write)
@@ -192,7 +196,7 @@ final class RegisterAnomalies {
       return new Explanation(ObjectAnomaly.LOST_WRITE, sentence, lastWriter(), null, legacyKind);
     }
     if (nextObservation.isPresent() && staleNodes.size() >= Math.min(2, nodes.size())) {
-      List<Operation> writer = lastWriter();
+      List<TimedOperation> writer = lastWriter();
       sentence +=
           ", and later operations saw the old value too; "
               + (writer.isEmpty()
@@ -201,7 +205,7 @@ final class RegisterAnomalies {
                       ? "a node had restarted in between"
                       : formatter.describeWrite(writer.getFirst())
                           + " seems to have been applied twice");
-      List<Operation> additional =
+      List<TimedOperation> additional =
           Stream.concat(writer.stream(), nextObservation.stream()).toList();
       return new Explanation(ObjectAnomaly.REVIVED_VALUE, sentence, additional, null, legacyKind);
     }
@@ -209,7 +213,7 @@ final class RegisterAnomalies {
   }
 
   /** Returns whether nothing that the blocked operation missed was observed from then on. */
-  private boolean isNeverObservedAgain(Operation write) {
+  private boolean isNeverObservedAgain(TimedOperation write) {
     Set<Json> missed =
         nonFailedOperations.stream()
             .filter(o ->
@@ -225,14 +229,14 @@ final class RegisterAnomalies {
   }
 
   /** Returns the nodes to which the successful {@code operations} were sent. */
-  private Set<String> nodesOf(List<Operation> operations) {
+  private Set<String> nodesOf(List<TimedOperation> operations) {
     return operations.stream()
         .filter(o -> o.call().answer() == Call.Answer.OK)
         .flatMap(o -> Stream.ofNullable(formatter.history().node(o.invocation())))
         .collect(Collectors.toSet());
   }
 
-  private long countNodesRestartedSince(Operation write, Set<String> nodes) {
+  private long countNodesRestartedSince(TimedOperation write, Set<String> nodes) {
     Disruptions faults = Disruptions.of(formatter.history());
     return nodes.stream()
         .filter(node -> faults.mayHaveRestarted(node, write.completion(), blocked.completion()))
@@ -243,7 +247,7 @@ final class RegisterAnomalies {
    * Returns the next observation of {@code observed}, if that value came back and stayed after
    * {@code write} had been observed.
    */
-  private Optional<Operation> observationAfterRevival(Operation write) {
+  private Optional<TimedOperation> observationAfterRevival(TimedOperation write) {
     if (countSourcesOfObserved() > 1
         || successfulReadersOf(requireWrittenValue(write)).noneMatch(o -> o.precedes(blocked))
         || successfulReadersOf(requireWrittenValue(write)).anyMatch(blocked::precedes)
@@ -252,7 +256,7 @@ final class RegisterAnomalies {
     }
     return successfulReadersOf(observed)
         .filter(blocked::precedes)
-        .min(Comparator.comparingInt(Operation::invocation));
+        .min(Comparator.comparingInt(TimedOperation::invocation));
   }
 
   /**
@@ -260,12 +264,12 @@ final class RegisterAnomalies {
    * again. That suggests that one node still has the old value, not that the register reverted to
    * it.
    */
-  private boolean alternates(Operation since) {
+  private boolean alternates(TimedOperation since) {
     int other =
         nonFailedOperations.stream()
             .filter(o -> since.precedes(o) && o.call().answer() == Call.Answer.OK)
             .filter(this::observesOtherValue)
-            .mapToInt(Operation::completion)
+            .mapToInt(TimedOperation::completion)
             .min()
             .orElse(Integer.MAX_VALUE);
     return successfulReadersOf(observed).anyMatch(o -> o.invocation() > other);
@@ -281,7 +285,7 @@ final class RegisterAnomalies {
     }
     return violation.counterexample().stream()
         .filter(o -> o.precedes(blocked) && observesOtherValue(o) && isOlderThan(o))
-        .max(Comparator.comparingInt(Operation::completion))
+        .max(Comparator.comparingInt(TimedOperation::completion))
         .map(other ->
             new Explanation(
                 ObjectAnomaly.NONMONOTONIC_READ,
@@ -289,16 +293,16 @@ final class RegisterAnomalies {
                 lastWriter()));
   }
 
-  private String describeBlockedAfterAck(Operation write) {
+  private String describeBlockedAfterAck(TimedOperation write) {
     return describeBlockedAfter(write, formatter.describeWrite(write) + " was acknowledged");
   }
 
-  private String describeBlockedAfter(Operation earlier, String earlierDescription) {
+  private String describeBlockedAfter(TimedOperation earlier, String earlierDescription) {
     String time = formatter.timeBetween(earlier.completion(), blocked.invocation());
     return formatter.describe(blocked) + ", " + time + " after " + earlierDescription;
   }
 
-  private String clientName(Operation operation) {
+  private String clientName(TimedOperation operation) {
     return formatter.client(operation.invocation());
   }
 
@@ -306,14 +310,14 @@ final class RegisterAnomalies {
    * Returns the latest acknowledged write of another value that follows the writes of {@code
    * observed} and precedes the blocked operation.
    */
-  private Optional<Operation> overwriter() {
+  private Optional<TimedOperation> overwriter() {
     // If the value was written only once, its first observation proves that the write had taken
     // effect, even if that write is indeterminate.
     int firstSeen =
         countSourcesOfObserved() > 1
             ? Integer.MAX_VALUE
             : successfulReadersOf(observed)
-                .mapToInt(Operation::completion)
+                .mapToInt(TimedOperation::completion)
                 .min()
                 .orElse(Integer.MAX_VALUE);
     return violation.counterexample().stream()
@@ -322,10 +326,10 @@ final class RegisterAnomalies {
         .filter(o ->
             firstSeen < o.invocation()
                 || possibleSourcesOfObserved().allMatch(writer -> writer.precedes(o)))
-        .max(Comparator.comparingInt(Operation::completion));
+        .max(Comparator.comparingInt(TimedOperation::completion));
   }
 
-  private boolean observesOtherValue(Operation operation) {
+  private boolean observesOtherValue(TimedOperation operation) {
     Json found = requiredValue(operation);
     return found != null && !found.equals(observed) && !observed.equals(writtenValue(operation));
   }
@@ -334,7 +338,7 @@ final class RegisterAnomalies {
    * Returns whether the register certainly held {@code observed} before {@code other} observed a
    * different value.
    */
-  private boolean isOlderThan(Operation other) {
+  private boolean isOlderThan(TimedOperation other) {
     return observedInitialValue
         || possibleSourcesOfObserved().allMatch(writer -> writer.precedes(other))
         || successfulReadersOf(observed).anyMatch(o -> o.precedes(other));
@@ -348,42 +352,44 @@ final class RegisterAnomalies {
    * Returns the last write of {@code observed}, to show where the value came from, or an empty list
    * if it is only the initial value.
    */
-  private List<Operation> lastWriter() {
-    return possibleSourcesOfObserved().max(Comparator.comparingInt(Operation::invocation)).stream()
+  private List<TimedOperation> lastWriter() {
+    return possibleSourcesOfObserved()
+        .max(Comparator.comparingInt(TimedOperation::invocation))
+        .stream()
         .toList();
   }
 
-  private Stream<Operation> possibleSourcesOfObserved() {
+  private Stream<TimedOperation> possibleSourcesOfObserved() {
     return writers().filter(o -> o.invocation() < blocked.completion());
   }
 
   /**
    * Returns the operations, other than the blocked one, that may have written the observed value.
    */
-  private Stream<Operation> writers() {
+  private Stream<TimedOperation> writers() {
     return writers(observed).filter(o -> o.invocation() != blocked.invocation());
   }
 
-  private Stream<Operation> writers(Json value) {
+  private Stream<TimedOperation> writers(Json value) {
     // A compare-and-set from a value to itself does not count as a write.
     return nonFailedOperations.stream()
         .filter(o -> value.equals(writtenValue(o)) && !value.equals(requiredValue(o)));
   }
 
-  private @Nullable Json requiredValue(Operation operation) {
+  private @Nullable Json requiredValue(TimedOperation operation) {
     return operation.access(model).needs();
   }
 
-  private @Nullable Json writtenValue(Operation operation) {
+  private @Nullable Json writtenValue(TimedOperation operation) {
     return operation.access(model).leaves();
   }
 
-  private Stream<Operation> successfulReadersOf(Json value) {
+  private Stream<TimedOperation> successfulReadersOf(Json value) {
     return nonFailedOperations.stream()
         .filter(o -> value.equals(requiredValue(o)) && o.call().answer() == Call.Answer.OK);
   }
 
-  private Json requireWrittenValue(Operation write) {
+  private Json requireWrittenValue(TimedOperation write) {
     return Objects.requireNonNull(writtenValue(write));
   }
 }

@@ -1,7 +1,7 @@
 package dev.faultline.checkers.linearizability;
 
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.linearizability.Violation.Explanation;
+import dev.faultline.checkers.linearizability.ModelViolation.Explanation;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -95,7 +95,7 @@ record Semaphore(String name, boolean dependsOnProcess, int maxOwners, int maxPe
   }
 
   @Override
-  public Optional<Explanation> explain(Violation violation) {
+  public Optional<Explanation> explain(ModelViolation violation) {
     return LockViolationText.of(this).explain(violation);
   }
 

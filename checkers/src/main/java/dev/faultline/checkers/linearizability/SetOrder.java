@@ -1,10 +1,10 @@
 package dev.faultline.checkers.linearizability;
 
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.linearizability.ModelViolation.Explanation;
 import dev.faultline.checkers.linearizability.ObjectAlgorithm.Conclusion;
 import dev.faultline.checkers.linearizability.ObjectAlgorithm.Contradiction;
 import dev.faultline.checkers.linearizability.ObjectAlgorithm.Ordered;
-import dev.faultline.checkers.linearizability.Violation.Explanation;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import java.util.ArrayList;
@@ -220,7 +220,7 @@ final class SetOrder {
    * invoked only after {@code completing} completed.
    */
   private Optional<Explanation> explainNotAdded(
-      Violation violation, int observer, int completing, int element) {
+      ModelViolation violation, int observer, int completing, int element) {
     OperationFormatter formatter = violation.formatter();
     Json value = elementWithId(element);
     int observerCompletion = operations.completion(observer);
@@ -229,7 +229,7 @@ final class SetOrder {
                 operations.invocation(observer),
                 "read element " + OperationFormatter.abbreviatedJson(value))
             + ", ";
-    List<Operation> adds =
+    List<TimedOperation> adds =
         violation.nonFailed().stream()
             .filter(o -> o.call().f().equals(SetOfValues.ADD) && o.call().argument().equals(value))
             .limit(1)

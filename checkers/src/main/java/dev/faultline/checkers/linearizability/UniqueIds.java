@@ -1,7 +1,7 @@
 package dev.faultline.checkers.linearizability;
 
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.linearizability.Violation.Explanation;
+import dev.faultline.checkers.linearizability.ModelViolation.Explanation;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import java.util.Collections;
@@ -82,8 +82,8 @@ record UniqueIds() implements BuiltInModel<Set<Json>>, ObjectAlgorithm {
   }
 
   @Override
-  public Optional<Explanation> explain(Violation violation) {
-    Operation duplicate = violation.blocked();
+  public Optional<Explanation> explain(ModelViolation violation) {
+    TimedOperation duplicate = violation.blocked();
     return violation.counterexample().stream()
         .filter(other -> !other.equals(duplicate))
         .findFirst()

@@ -4,7 +4,7 @@ import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.json.Members;
-import dev.faultline.checkers.linearizability.Violation.Explanation;
+import dev.faultline.checkers.linearizability.ModelViolation.Explanation;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import java.util.ArrayList;
@@ -169,10 +169,10 @@ record UnorderedQueue(boolean redelivers)
    * @param operations all operations that did not definitely fail
    */
   public static Optional<Explanation> findLoss(
-      List<Operation> operations, OperationFormatter formatter) {
-    Operation drain = null;
+      List<TimedOperation> operations, OperationFormatter formatter) {
+    TimedOperation drain = null;
     long indeterminateDequeues = 0;
-    for (Operation operation : operations) {
+    for (TimedOperation operation : operations) {
       boolean drains = isDrain(operation.call().f());
       if (drains && !operation.isIndeterminate()) {
         drain = operation;
@@ -183,8 +183,8 @@ record UnorderedQueue(boolean redelivers)
       }
     }
     Map<Json, Integer> unmatchedDequeues = dequeued(operations);
-    List<Operation> lostEnqueues = new ArrayList<>();
-    for (Operation put : operations) {
+    List<TimedOperation> lostEnqueues = new ArrayList<>();
+    for (TimedOperation put : operations) {
       if (drain != null
           && isEnqueue(put)
           && put.precedes(drain)
@@ -198,7 +198,7 @@ record UnorderedQueue(boolean redelivers)
   }
 
   /** Returns the number of deliveries in excess of one per enqueue. */
-  public static long redeliveries(List<Operation> operations) {
+  public static long redeliveries(List<TimedOperation> operations) {
     Map<Json, Integer> surplus = dequeued(operations);
     operations.stream()
         .filter(UnorderedQueue::isEnqueue)
@@ -206,22 +206,22 @@ record UnorderedQueue(boolean redelivers)
     return surplus.values().stream().mapToLong(count -> Math.max(0, count)).sum();
   }
 
-  private static boolean isEnqueue(Operation operation) {
+  private static boolean isEnqueue(TimedOperation operation) {
     return operation.call().f().equals(ENQUEUE);
   }
 
   /** Returns how many times each value was dequeued. */
-  private static Map<Json, Integer> dequeued(List<Operation> operations) {
+  private static Map<Json, Integer> dequeued(List<TimedOperation> operations) {
     Map<Json, Integer> dequeued = new HashMap<>();
-    for (Operation operation : operations) {
+    for (TimedOperation operation : operations) {
       dequeued(operation.call()).forEach(value -> dequeued.merge(value, 1, Integer::sum));
     }
     return dequeued;
   }
 
   private static Explanation explainLoss(
-      List<Operation> lostEnqueues, Operation drain, OperationFormatter formatter) {
-    Operation first = lostEnqueues.getFirst();
+      List<TimedOperation> lostEnqueues, TimedOperation drain, OperationFormatter formatter) {
+    TimedOperation first = lostEnqueues.getFirst();
     String countSuffix =
         lostEnqueues.size() == 1 ? "" : " (" + Plurals.of(lostEnqueues.size(), "value") + " lost)";
     String sentence =

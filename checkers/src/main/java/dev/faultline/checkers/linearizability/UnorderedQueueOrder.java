@@ -1,10 +1,10 @@
 package dev.faultline.checkers.linearizability;
 
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.linearizability.ModelViolation.Explanation;
 import dev.faultline.checkers.linearizability.ObjectAlgorithm.Conclusion;
 import dev.faultline.checkers.linearizability.ObjectAlgorithm.Contradiction;
 import dev.faultline.checkers.linearizability.ObjectAlgorithm.Ordered;
-import dev.faultline.checkers.linearizability.Violation.Explanation;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import java.util.Arrays;
@@ -67,8 +67,8 @@ record UnorderedQueueOrder(String put, boolean redelivers) {
   /**
    * Explains a value that was dequeued without being enqueued, or more often than it was enqueued.
    */
-  private Optional<Explanation> explanation(Violation violation, Json value) {
-    Operation blocked = violation.blocked();
+  private Optional<Explanation> explanation(ModelViolation violation, Json value) {
+    TimedOperation blocked = violation.blocked();
     OperationFormatter formatter = violation.formatter();
     String clause =
         formatter.describeAt(

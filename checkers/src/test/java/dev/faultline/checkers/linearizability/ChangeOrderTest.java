@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** What versions and revisions contradict, whatever else happened. */
 class ChangeOrderTest {
 
-  private final List<Operation> operations = new ArrayList<>();
+  private final List<TimedOperation> operations = new ArrayList<>();
 
   @Nested
   class AVersion {
@@ -150,7 +150,7 @@ class ChangeOrderTest {
   }
 
   private ChangeOrderTest during(int invocation, int completion, String call) {
-    operations.add(new Operation(invocation, completion, Told.call(call)));
+    operations.add(new TimedOperation(invocation, completion, Told.call(call)));
     return this;
   }
 

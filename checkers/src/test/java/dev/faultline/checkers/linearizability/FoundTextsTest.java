@@ -28,7 +28,8 @@ class FoundTextsTest {
   @ValueSource(doubles = {0, 0.1})
   void decidesWhatManyClientsAppendAtOnce(double lost) {
     for (int seed = 0; seed < 10; seed++) {
-      List<Operation> operations = LongHistories.of(model, 400, CLIENTS, lost, new Random(seed));
+      List<TimedOperation> operations =
+          LongHistories.of(model, 400, CLIENTS, lost, new Random(seed));
       assertThat(decided(operations))
           .as("seed " + seed)
           .isInstanceOf(SearchResult.Linearizable.class);
@@ -40,11 +41,11 @@ class FoundTextsTest {
   }
 
   /** Lets the last get that was answered find a text that nobody can have made. */
-  private static void lie(List<Operation> operations) {
+  private static void lie(List<TimedOperation> operations) {
     for (int i = operations.size() - 1; i >= 0; i--) {
-      Operation honest = operations.get(i);
+      TimedOperation honest = operations.get(i);
       if (honest.call().f().equals("get") && honest.completion() != Operations.NEVER) {
-        operations.set(i, new Operation(honest.invocation(), honest.completion(), got("<1")));
+        operations.set(i, new TimedOperation(honest.invocation(), honest.completion(), got("<1")));
         return;
       }
     }
@@ -90,7 +91,7 @@ class FoundTextsTest {
     return new Call("get", Json.NULL, Json.of(text), Call.Answer.OK);
   }
 
-  private SearchResult decided(List<Operation> operations) {
+  private SearchResult decided(List<TimedOperation> operations) {
     Limits limits = new Limits(System.nanoTime() + Duration.ofMinutes(1).toNanos(), 256 << 20);
     return Linearization.decide(OperationEncoder.encode(model, operations), limits);
   }

@@ -98,8 +98,8 @@ class LinearizationTest {
 
   private static int blocked(Ticks ticks, Limits limits) {
     Call tick = new Call("tick", Json.NULL, Json.NULL, Call.Answer.OK);
-    List<Operation> operations =
-        IntStream.range(0, 100).mapToObj(i -> new Operation(2 * i, 2 * i + 1, tick)).toList();
+    List<TimedOperation> operations =
+        IntStream.range(0, 100).mapToObj(i -> new TimedOperation(2 * i, 2 * i + 1, tick)).toList();
     ticks.runs.set(-1);
     SearchResult result = Linearization.decide(OperationEncoder.encode(ticks, operations), limits);
     return ((SearchResult.NotLinearizable) result).completion();

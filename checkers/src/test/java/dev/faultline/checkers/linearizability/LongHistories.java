@@ -45,18 +45,18 @@ public final class LongHistories {
   }
 
   /** Returns the operations of one history, by invocation; now and then an answer is lost. */
-  public static List<Operation> of(Model<?> model, int count, int processes, Random random) {
+  public static List<TimedOperation> of(Model<?> model, int count, int processes, Random random) {
     return of(model, count, processes, 0.01, random);
   }
 
   /** Returns the same with another share of answers that are {@code lost}. */
-  public static List<Operation> of(
+  public static List<TimedOperation> of(
       Model<?> model, int count, int processes, double lost, Random random) {
     return new LongHistories(model, lost, random).next(model, count, processes);
   }
 
-  private <S> List<Operation> next(Model<S> same, int count, int processes) {
-    List<Operation> operations = new ArrayList<>();
+  private <S> List<TimedOperation> next(Model<S> same, int count, int processes) {
+    List<TimedOperation> operations = new ArrayList<>();
     List<Pending> pending = new ArrayList<>();
     S state = same.initial();
     int event = 0;
@@ -81,18 +81,21 @@ public final class LongHistories {
         boolean isLost = random.nextInt(100) < 100 * lost && !same.isReadOnly(chosen.call);
         operations.add(
             isLost
-                ? new Operation(
-                    chosen.invocation, Operations.NEVER, Operation.asIndeterminate(chosen.call))
-                : new Operation(chosen.invocation, event++, chosen.call));
+                ? new TimedOperation(
+                    chosen.invocation,
+                    Operations.NEVER,
+                    TimedOperation.asIndeterminate(chosen.call))
+                : new TimedOperation(chosen.invocation, event++, chosen.call));
       }
     }
     for (Pending left : pending) {
       if (!same.isReadOnly(left.call)) {
         operations.add(
-            new Operation(left.invocation, Operations.NEVER, Operation.asIndeterminate(left.call)));
+            new TimedOperation(
+                left.invocation, Operations.NEVER, TimedOperation.asIndeterminate(left.call)));
       }
     }
-    operations.sort(Comparator.comparingInt(Operation::invocation));
+    operations.sort(Comparator.comparingInt(TimedOperation::invocation));
     return operations;
   }
 
@@ -155,7 +158,7 @@ public final class LongHistories {
   /** Returns how etcd answers to a transaction of one part. */
   private static Json txn(Call asked, EtcdKv.Store store) {
     EtcdKv.Store after =
-        Objects.requireNonNull(new EtcdKv().step(store, Operation.asIndeterminate(asked)));
+        Objects.requireNonNull(new EtcdKv().step(store, TimedOperation.asIndeterminate(asked)));
     EtcdKv.Step part = EtcdKv.parseSteps(asked).getFirst();
     EtcdKv.Entry entry = store.entries().get(part.key());
     Json seen =

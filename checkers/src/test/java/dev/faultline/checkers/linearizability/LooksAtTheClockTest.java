@@ -138,7 +138,7 @@ class LooksAtTheClockTest {
   }
 
   /** Decides, and has an order shown. */
-  private void show(String model, List<Operation> operations) {
+  private void show(String model, List<TimedOperation> operations) {
     Operations all = limited(OperationEncoder.encode(OneKey.model(model), operations));
     assertThat(Linearization.order(all, limits)).as("an order of a valid history").isPresent();
   }
@@ -153,9 +153,9 @@ class LooksAtTheClockTest {
         limits);
   }
 
-  private static List<Operation> sequential(IntFunction<Call> call) {
+  private static List<TimedOperation> sequential(IntFunction<Call> call) {
     return IntStream.range(0, MANY)
-        .mapToObj(i -> new Operation(2 * i, 2 * i + 1, call.apply(i)))
+        .mapToObj(i -> new TimedOperation(2 * i, 2 * i + 1, call.apply(i)))
         .toList();
   }
 

@@ -22,14 +22,14 @@ class LostTransactionsTest {
   private static final String NOT_LINEARIZABLE = "no order";
 
   private final EtcdKv model = new EtcdKv();
-  private final List<Operation> operations = new ArrayList<>();
+  private final List<TimedOperation> operations = new ArrayList<>();
 
   @Tag("nightly")
   @ParameterizedTest
   @ValueSource(doubles = {0.01, 0.1, 0.2})
   void decidesWhereAnswersWereLost(double lost) {
     for (int seed = 0; seed < 10; seed++) {
-      List<Operation> honest = LongHistories.of(model, 400, 12, lost, new Random(seed));
+      List<TimedOperation> honest = LongHistories.of(model, 400, 12, lost, new Random(seed));
       assertThat(decided(honest)).as("seed " + seed).isInstanceOf(SearchResult.Linearizable.class);
       assertThat(decided(withOnePutTooMany(honest)))
           .as("seed " + seed)
@@ -38,8 +38,8 @@ class LostTransactionsTest {
   }
 
   /** Lets the last get that found something find a version that nobody can have reached. */
-  private static List<Operation> withOnePutTooMany(List<Operation> honest) {
-    List<Operation> spoilt = new ArrayList<>(honest);
+  private static List<TimedOperation> withOnePutTooMany(List<TimedOperation> honest) {
+    List<TimedOperation> spoilt = new ArrayList<>(honest);
     for (int i = honest.size() - 1; i >= 0; i--) {
       Call call = honest.get(i).call();
       EtcdKv.Entry found =
@@ -53,7 +53,7 @@ class LostTransactionsTest {
         Json result = Json.array(EtcdKv.revision(call), answer);
         spoilt.set(
             i,
-            new Operation(
+            new TimedOperation(
                 honest.get(i).invocation(),
                 honest.get(i).completion(),
                 new Call(call.f(), call.argument(), result, Call.Answer.OK)));
@@ -117,7 +117,7 @@ class LostTransactionsTest {
   void aRejectedTransactionIsOrderedWhereItsConditionFails() {
     did(0, 1, put("x", 1), 2);
     String call = "txn [[\"if-value\",\"x\",1],[\"put\",\"x\",5]] refused";
-    operations.add(new Operation(2, 5, Told.call(call)));
+    operations.add(new TimedOperation(2, 5, Told.call(call)));
     assertThat(conclusion()).as("it held").isEqualTo(NOT_LINEARIZABLE);
     did(3, 4, put("x", 2), 3);
     assertThat(conclusion()).isEqualTo(ORDERED);
@@ -126,23 +126,24 @@ class LostTransactionsTest {
   @Test
   void aChangeNeedNotReportItsRevision() {
     operations.add(
-        new Operation(0, 1, Told.call("txn " + put("x", 1) + " -> [null," + put("x", 1) + "]")));
+        new TimedOperation(
+            0, 1, Told.call("txn " + put("x", 1) + " -> [null," + put("x", 1) + "]")));
     assertThat(conclusion()).isEqualTo(ORDERED);
   }
 
   private void did(int invocation, int completion, String parts, int revision) {
     String call = "txn " + parts + " -> [" + revision + "," + parts + "]";
-    operations.add(new Operation(invocation, completion, Told.call(call)));
+    operations.add(new TimedOperation(invocation, completion, Told.call(call)));
   }
 
   private void lost(int invocation, String parts) {
     operations.add(
-        new Operation(invocation, Operations.NEVER, Told.call("txn " + parts + " lost")));
+        new TimedOperation(invocation, Operations.NEVER, Told.call("txn " + parts + " lost")));
   }
 
-  private static Operation got(
+  private static TimedOperation got(
       int invocation, int completion, String key, String seen, int revision) {
-    return new Operation(
+    return new TimedOperation(
         invocation,
         completion,
         Told.call(
@@ -158,7 +159,7 @@ class LostTransactionsTest {
     return decided(operations) instanceof SearchResult.Linearizable ? ORDERED : NOT_LINEARIZABLE;
   }
 
-  private SearchResult decided(List<Operation> some) {
+  private SearchResult decided(List<TimedOperation> some) {
     Limits limits = new Limits(System.nanoTime() + Duration.ofMinutes(1).toNanos(), 64 << 20);
     return Linearization.decide(OperationEncoder.encode(model, some), limits);
   }

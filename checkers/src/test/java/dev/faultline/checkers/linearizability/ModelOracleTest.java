@@ -64,7 +64,7 @@ class ModelOracleTest {
     Model<?> model = Models.named(name).orElseThrow();
     Random random = new Random(name.hashCode() + 2L);
     for (int i = 0; i < HISTORIES / 25; i++) {
-      List<Operation> operations =
+      List<TimedOperation> operations =
           Vocabulary.of(name)
               .history(
                   model, random, 1 + random.nextInt(6), model.dependsOnProcess() ? 1 : 4, 0.3, 0.1);
@@ -87,16 +87,16 @@ class ModelOracleTest {
         assertThat(result.verdict())
             .as(text)
             .isEqualTo(
-                operations.stream().allMatch(Operation::isIndeterminate)
+                operations.stream().allMatch(TimedOperation::isIndeterminate)
                     ? Report.NOTHING_TESTED
                     : Verdict.valid());
       }
     }
   }
 
-  private static String text(Model<?> model, List<Operation> operations) {
+  private static String text(Model<?> model, List<TimedOperation> operations) {
     Map<Integer, Event> events = new TreeMap<>();
-    for (Operation operation : operations) {
+    for (TimedOperation operation : operations) {
       Call call = operation.call();
       Event invocation =
           model.dependsOnProcess() && call.argument() instanceof Json.Int(long owner)
@@ -139,7 +139,7 @@ class ModelOracleTest {
     for (int i = 0; i < HISTORIES / PARTS; i++) {
       double lies = random.nextInt(3) * 0.35;
       double infos = random.nextInt(3) * 0.15;
-      List<Operation> operations =
+      List<TimedOperation> operations =
           vocabulary.history(model, random, 1 + random.nextInt(6), 4, lies, infos);
       boolean expected = Permutations.anyFits(model, operations);
       invalid += expected ? 0 : 1;
@@ -160,7 +160,7 @@ class ModelOracleTest {
     Random random = new Random(name.hashCode() + 1L);
     int compared = 0;
     for (int i = 0; i < HISTORIES / 100; i++) {
-      List<Operation> operations =
+      List<TimedOperation> operations =
           vocabulary.history(model, random, 4 + random.nextInt(9), 5, 0.05, 0.1);
       int expected = PlainSearch.blocked(model, operations);
       if (expected == PlainSearch.TOO_MANY) {

@@ -170,12 +170,12 @@ class NeedfulOrdersTest {
 
   /** Decides the operations that are told as "invocation completion function value". */
   private static SearchResult decide(String... told) {
-    List<Operation> operations = Stream.of(told).map(NeedfulOrdersTest::operation).toList();
+    List<TimedOperation> operations = Stream.of(told).map(NeedfulOrdersTest::operation).toList();
     Limits limits = new Limits(System.nanoTime() + Duration.ofSeconds(20).toNanos(), 64 << 20);
     return Search.run(OperationEncoder.encode(REGISTER, operations), limits);
   }
 
-  private static Operation operation(String told) {
+  private static TimedOperation operation(String told) {
     Scanner words = new Scanner(told);
     int invocation = words.nextInt();
     String completed = words.next();
@@ -184,7 +184,7 @@ class NeedfulOrdersTest {
     String f = words.next();
     boolean reads = f.equals("read");
     Json value = JsonReader.parse(words.next());
-    return new Operation(
+    return new TimedOperation(
         invocation,
         completion,
         new Call(

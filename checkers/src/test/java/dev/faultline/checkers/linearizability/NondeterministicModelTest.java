@@ -139,7 +139,7 @@ class NondeterministicModelTest {
     Random random = new Random(single ? 1 : 2);
     int invalid = 0;
     for (int i = 0; i < HISTORIES; i++) {
-      List<Operation> operations =
+      List<TimedOperation> operations =
           Vocabulary.of(dice.name()).history(silent, random, 1 + random.nextInt(6), 4, 0.9, 0.2);
       boolean expected = Permutations.anyFits(silent, operations);
       invalid += expected ? 0 : 1;
@@ -159,7 +159,7 @@ class NondeterministicModelTest {
     Model<Set<List<Long>>> silent = new Silent(dice).asModel();
     Random random = new Random(single ? 3 : 4);
     for (int i = 0; i < HISTORIES / 20; i++) {
-      List<Operation> operations =
+      List<TimedOperation> operations =
           Vocabulary.of(dice.name()).history(silent, random, 4 + random.nextInt(6), 5, 0.1, 0.1);
       SearchResult reduced =
           Search.run(OperationEncoder.encode(dice.asModel(), operations), limits());

@@ -40,7 +40,7 @@ class ObjectAlgorithmTest {
     Random random = new Random(model.name().hashCode() * 31L + part);
     int invalid = 0;
     for (int i = 0; i < HISTORIES / PARTS; i++) {
-      List<Operation> operations =
+      List<TimedOperation> operations =
           RowHistories.next(
               model,
               random,
@@ -63,7 +63,7 @@ class ObjectAlgorithmTest {
     int decided = 0;
     for (int i = 0; i < HISTORIES / 10; i++) {
       double infos = random.nextInt(3) == 0 ? 0.2 : 0;
-      List<Operation> operations =
+      List<TimedOperation> operations =
           RowHistories.next(model, random, 4 + random.nextInt(5), 3, 0.1, infos, 0.5);
       decided += holds(model, operations, Permutations.anyFits(model, operations)) ? 1 : 0;
     }
@@ -92,7 +92,7 @@ class ObjectAlgorithmTest {
     Random random = new Random(model.name().hashCode());
     int undecided = 0;
     for (int i = 0; i < HISTORIES / 200; i++) {
-      List<Operation> operations =
+      List<TimedOperation> operations =
           RowHistories.next(
               model,
               random,
@@ -109,7 +109,7 @@ class ObjectAlgorithmTest {
   }
 
   /** Tells whether the algorithm decided; if it did, it must have said {@code expected}. */
-  private static boolean holds(Sequence model, List<Operation> operations, boolean expected) {
+  private static boolean holds(Sequence model, List<TimedOperation> operations, boolean expected) {
     Operations encoded = OperationEncoder.encode(model, operations);
     return switch (Linearization.decideWithoutSearch(encoded)) {
       case ObjectAlgorithm.Ordered unused -> {
@@ -118,7 +118,7 @@ class ObjectAlgorithmTest {
       }
       case ObjectAlgorithm.Contradiction(List<Integer> witness, var unused) -> {
         assertThat(expected).as(operations::toString).isFalse();
-        List<Operation> part = witness.stream().sorted().map(operations::get).toList();
+        List<TimedOperation> part = witness.stream().sorted().map(operations::get).toList();
         assertThat(Search.run(OperationEncoder.encode(model, part), limits()))
             .as(() -> part + " of " + operations)
             .isInstanceOf(SearchResult.NotLinearizable.class);
@@ -177,7 +177,7 @@ class ObjectAlgorithmTest {
   private static int decidedOf(Model<?> model, String vocabulary, Random random) {
     int decided = 0;
     for (int i = 0; i < HISTORIES / PARTS; i++) {
-      List<Operation> operations =
+      List<TimedOperation> operations =
           Vocabulary.of(vocabulary)
               .history(
                   model,
@@ -196,7 +196,7 @@ class ObjectAlgorithmTest {
       }
       if (conclusion instanceof ObjectAlgorithm.Contradiction(List<Integer> witness, var unused)
           && !witness.isEmpty()) {
-        List<Operation> part = witness.stream().sorted().map(operations::get).toList();
+        List<TimedOperation> part = witness.stream().sorted().map(operations::get).toList();
         assertThat(Permutations.anyFits(model, part))
             .as(() -> part + " of " + operations)
             .isFalse();
@@ -217,7 +217,7 @@ class ObjectAlgorithmTest {
     Random random = new Random(vocabulary.hashCode());
     int violations = 0;
     for (int i = 0; i < HISTORIES / 20; i++) {
-      List<Operation> operations =
+      List<TimedOperation> operations =
           model instanceof Sequence sequence
               ? RowHistories.next(sequence, random, 6, 4, 0.3, 0.1, 0)
               : Vocabulary.of(vocabulary).history(model, random, 6, 4, 0.3, 0.1);
@@ -230,7 +230,7 @@ class ObjectAlgorithmTest {
             .as(() -> blocked + " in " + operations)
             .isFalse();
         operations.stream()
-            .mapToInt(Operation::completion)
+            .mapToInt(TimedOperation::completion)
             .filter(completion -> completion < blocked)
             .filter(earlier -> isDecided(encoded.prefixUpTo(earlier)))
             .forEach(earlier ->
@@ -246,10 +246,12 @@ class ObjectAlgorithmTest {
     return !(Linearization.decideWithoutSearch(operations) instanceof ObjectAlgorithm.Undecided);
   }
 
-  private static List<Operation> knownAt(Model<?> model, List<Operation> operations, int event) {
-    List<Operation> known = new ArrayList<>();
-    for (Operation operation : operations) {
-      Operation then = operation.completion() <= event ? operation : operation.asIndeterminate();
+  private static List<TimedOperation> knownAt(
+      Model<?> model, List<TimedOperation> operations, int event) {
+    List<TimedOperation> known = new ArrayList<>();
+    for (TimedOperation operation : operations) {
+      TimedOperation then =
+          operation.completion() <= event ? operation : operation.asIndeterminate();
       if (operation.invocation() < event
           && !(then.isIndeterminate() && model.isReadOnly(then.call()))) {
         known.add(then);

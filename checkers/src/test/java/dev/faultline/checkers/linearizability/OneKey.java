@@ -15,7 +15,7 @@ public final class OneKey {
   private OneKey() {}
 
   /** Returns the operations of {@code history} as {@code model} is told of them. */
-  public static List<Operation> operations(Model<?> model, History history) {
+  public static List<TimedOperation> operations(Model<?> model, History history) {
     return first(model, history).all(Limits.NONE).stream()
         .filter(operation -> !operation.isFailed())
         .filter(operation -> !operation.isIndeterminate() || !model.isReadOnly(operation.call()))
@@ -28,11 +28,11 @@ public final class OneKey {
     return new KeyHistory(history, model, keys[0]);
   }
 
-  public static List<Operation> operations(Script script) {
+  public static List<TimedOperation> operations(Script script) {
     return operations("cas-register", script);
   }
 
-  public static List<Operation> operations(String model, Script script) {
+  public static List<TimedOperation> operations(String model, Script script) {
     return operations(model(model), script.history());
   }
 
@@ -63,12 +63,12 @@ public final class OneKey {
   }
 
   /** Returns the same of {@code operations}, by invocation. */
-  public static String conclusion(Model<?> model, List<Operation> operations) {
+  public static String conclusion(Model<?> model, List<TimedOperation> operations) {
     return conclusion(Linearization::decideWithoutSearch, model, operations);
   }
 
   /** Returns whether {@code operations}, by invocation, are {@code ordered} or have no order. */
-  public static String decided(Model<?> model, List<Operation> operations) {
+  public static String decided(Model<?> model, List<TimedOperation> operations) {
     return switch (Linearization.decide(OperationEncoder.encode(model, operations), Limits.NONE)) {
       case SearchResult.Linearizable unused -> "ordered";
       case SearchResult.NotLinearizable unused -> "no order";
@@ -78,7 +78,7 @@ public final class OneKey {
 
   /** Returns what {@code algorithm} concludes. */
   public static String conclusion(
-      Function<Operations, Conclusion> algorithm, Model<?> model, List<Operation> operations) {
+      Function<Operations, Conclusion> algorithm, Model<?> model, List<TimedOperation> operations) {
     return switch (algorithm.apply(OperationEncoder.encode(model, operations))) {
       case ObjectAlgorithm.Ordered unused -> "ordered";
       case ObjectAlgorithm.Undecided unused -> "undecided";

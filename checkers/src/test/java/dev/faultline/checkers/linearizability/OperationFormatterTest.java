@@ -56,7 +56,7 @@ class OperationFormatterTest {
   void spansGoFromACompletionToAnInvocation() {
     Script script = new Script().did(0, "write", "1").at(20).did(1, "read", "1");
     History history = script.history();
-    List<Operation> operations = OneKey.operations(script);
+    List<TimedOperation> operations = OneKey.operations(script);
     OperationFormatter wording = new OperationFormatter(history, OneKey.model("register"), true);
     assertThat(between(wording, operations.get(0), operations.get(1))).isEqualTo("18 ms");
     assertThat(wording.describeAt(operations.get(1).invocation(), "tried"))
@@ -74,7 +74,7 @@ class OperationFormatterTest {
     }
     History history = builder.build();
     Model<?> model = OneKey.model("register");
-    List<Operation> operations = OneKey.operations(model, history);
+    List<TimedOperation> operations = OneKey.operations(model, history);
     OperationFormatter wording = new OperationFormatter(history, model, true);
     assertThat(wording.describe(operations.get(1))).isEqualTo("client 1 wrote k=1 at #2");
     assertThat(between(wording, operations.get(0), operations.get(1))).isEqualTo("1 event");
@@ -87,13 +87,14 @@ class OperationFormatterTest {
     script.did(1, "write", "2");
     History history = script.history();
     Model<?> model = OneKey.model("register");
-    List<Operation> all = OneKey.first(model, history).all(Limits.NONE);
+    List<TimedOperation> all = OneKey.first(model, history).all(Limits.NONE);
     OperationFormatter wording = new OperationFormatter(history, model, true);
     assertThat(wording.describeFailure(all.getFirst())).endsWith(" with error unavailable");
     assertThat(wording.describeFailure(all.getLast())).isEqualTo("failed at 0.004 s");
   }
 
-  private static String between(OperationFormatter wording, Operation first, Operation second) {
+  private static String between(
+      OperationFormatter wording, TimedOperation first, TimedOperation second) {
     return wording.timeBetween(first.completion(), second.invocation());
   }
 

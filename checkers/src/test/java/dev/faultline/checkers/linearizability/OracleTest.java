@@ -85,7 +85,7 @@ class OracleTest {
     int invalid = 0;
     int histories = 300;
     for (int i = 0; i < histories; i++) {
-      List<Operation> operations =
+      List<TimedOperation> operations =
           operations(new RandomHistories(random, 6, 4, 0.02, 0.05, true).next(40));
       int expected = PlainSearch.blocked(model, operations);
       assertThat(expected).isNotEqualTo(PlainSearch.TOO_MANY);
@@ -201,7 +201,7 @@ class OracleTest {
     return histories.next(2 + random.nextInt(7));
   }
 
-  private List<Operation> operations(History history) {
+  private List<TimedOperation> operations(History history) {
     return OneKey.operations(model, history);
   }
 

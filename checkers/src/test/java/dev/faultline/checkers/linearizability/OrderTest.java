@@ -50,7 +50,7 @@ class OrderTest {
     Random random = new Random(model.name().hashCode());
     int orders = 0;
     for (int i = 0; i < HISTORIES; i++) {
-      List<Operation> operations =
+      List<TimedOperation> operations =
           vocabulary.history(
               model, random, 1 + random.nextInt(12), 5, random.nextInt(2) * 0.1, 0.2);
       Limits limits = new Limits(System.nanoTime() + Duration.ofMinutes(1).toNanos(), 64 << 20);
@@ -87,7 +87,7 @@ class OrderTest {
     Random random = new Random(3);
     int orders = 0;
     for (int i = 0; i < HISTORIES; i++) {
-      List<Operation> operations =
+      List<TimedOperation> operations =
           RowHistories.next(Sequence.QUEUE, random, 1 + i % 12, 4, 0.02, i % 3 * 0.1, 0);
       orders += checkOwnOrder(Sequence.QUEUE, operations);
     }
@@ -95,7 +95,7 @@ class OrderTest {
   }
 
   /** Returns 1 if the object's own algorithm made an order, which then is one. */
-  private static int checkOwnOrder(Model<?> model, List<Operation> operations) {
+  private static int checkOwnOrder(Model<?> model, List<TimedOperation> operations) {
     if (operations.isEmpty()) {
       return 0;
     }
@@ -115,7 +115,7 @@ class OrderTest {
   void ofALongHistoryIsMadeWithoutSearch() {
     for (String name : List.of("queue", "mutex", "set", "register")) {
       Model<?> model = OneKey.model(name);
-      List<Operation> operations = LongHistories.of(model, 3_000, 40, new Random(1));
+      List<TimedOperation> operations = LongHistories.of(model, 3_000, 40, new Random(1));
       assertThat(checkOwnOrder(model, operations)).as(name).isOne();
     }
   }
@@ -137,7 +137,7 @@ class OrderTest {
     for (int i = 0; i < HISTORIES; i++) {
       Predicate<Call> inPlace = Objects.requireNonNull(object.newReplayer());
       S state = model.initial();
-      for (Operation operation :
+      for (TimedOperation operation :
           Vocabulary.of(model.name()).history(model, random, 12, 3, 0.05, 0.2)) {
         Call call = operation.call();
         S next = model.step(state, call);
@@ -160,7 +160,7 @@ class OrderTest {
       script.ok(1).ok(0);
       script.did(2, "add", Integer.toString(i % 3));
     }
-    List<Operation> operations = OneKey.operations("set", script);
+    List<TimedOperation> operations = OneKey.operations("set", script);
     Operations encoded = OneKey.encoded("set", script);
     assertThat(Linearization.partitions(encoded)).hasSize(5);
     Optional<int[]> order = Linearization.order(encoded, new Limits(LATER, 1 << 26));
@@ -181,7 +181,7 @@ class OrderTest {
   }
 
   private static Optional<int[]> shownBy(Misled model, Script script) {
-    List<Operation> operations = OneKey.operations(model, script.history());
+    List<TimedOperation> operations = OneKey.operations(model, script.history());
     return Linearization.order(
         OperationEncoder.encode(model, operations), new Limits(LATER, 1 << 20));
   }
@@ -236,14 +236,16 @@ class OrderTest {
     }
   }
 
-  private static <S> void assertIsOrder(Model<S> model, List<Operation> operations, int[] order) {
-    Map<Integer, Operation> byInvocation =
-        operations.stream().collect(Collectors.toMap(Operation::invocation, Function.identity()));
+  private static <S> void assertIsOrder(
+      Model<S> model, List<TimedOperation> operations, int[] order) {
+    Map<Integer, TimedOperation> byInvocation =
+        operations.stream()
+            .collect(Collectors.toMap(TimedOperation::invocation, Function.identity()));
     Set<Integer> placed = new HashSet<>();
     S state = model.initial();
     int latestInvocation = -1;
     for (int invocation : order) {
-      Operation operation = Objects.requireNonNull(byInvocation.get(invocation));
+      TimedOperation operation = Objects.requireNonNull(byInvocation.get(invocation));
       assertThat(placed.add(invocation)).as("placed once").isTrue();
       assertThat(operation.completion())
           .as(() -> "real time in " + Arrays.toString(order) + " of " + operations)

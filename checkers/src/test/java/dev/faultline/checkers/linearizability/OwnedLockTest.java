@@ -40,7 +40,7 @@ class OwnedLockTest {
     Random random = new Random(name.hashCode());
     int invalid = 0;
     for (int i = 0; i < HISTORIES; i++) {
-      List<Operation> operations = history(model, random, 2 + random.nextInt(7));
+      List<TimedOperation> operations = history(model, random, 2 + random.nextInt(7));
       boolean expected = Permutations.anyFits(model, operations);
       invalid += expected ? 0 : 1;
       assertThat(OneKey.conclusion(model, operations))
@@ -50,7 +50,7 @@ class OwnedLockTest {
     assertThat(invalid).isBetween(HISTORIES / 20, HISTORIES * 19 / 20);
   }
 
-  private static List<Operation> history(Model<?> model, Random random, int events) {
+  private static List<TimedOperation> history(Model<?> model, Random random, int events) {
     Script script = new Script();
     List<Integer> busy = new ArrayList<>();
     List<Integer> idle = new ArrayList<>(List.of(0, 1, 2));

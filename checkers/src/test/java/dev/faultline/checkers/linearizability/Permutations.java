@@ -9,16 +9,16 @@ import java.util.List;
 public final class Permutations<S> {
 
   private final Model<S> model;
-  private final List<Operation> operations;
+  private final List<TimedOperation> operations;
   private final boolean[] placed;
 
-  private Permutations(Model<S> model, List<Operation> operations) {
+  private Permutations(Model<S> model, List<TimedOperation> operations) {
     this.model = model;
     this.operations = operations;
     placed = new boolean[operations.size()];
   }
 
-  public static <S> boolean anyFits(Model<S> model, List<Operation> operations) {
+  public static <S> boolean anyFits(Model<S> model, List<TimedOperation> operations) {
     return new Permutations<>(model, operations).extend(model.initial());
   }
 

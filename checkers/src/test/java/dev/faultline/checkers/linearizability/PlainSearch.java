@@ -25,9 +25,9 @@ public final class PlainSearch<S> {
   private record Configuration<S>(S state, long waiting) {}
 
   private final Model<S> model;
-  private final List<Operation> operations;
+  private final List<TimedOperation> operations;
 
-  private PlainSearch(Model<S> model, List<Operation> operations) {
+  private PlainSearch(Model<S> model, List<TimedOperation> operations) {
     this.model = model;
     this.operations = operations;
   }
@@ -36,7 +36,7 @@ public final class PlainSearch<S> {
    * Returns the first completion at which some operation has no place, {@link Operations#NEVER} if
    * there is none, or {@link #TOO_MANY}.
    */
-  public static <S> int blocked(Model<S> model, List<Operation> operations) {
+  public static <S> int blocked(Model<S> model, List<TimedOperation> operations) {
     return new PlainSearch<>(model, operations).blocked();
   }
 

@@ -10,7 +10,7 @@ import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.linearizability.Violation.Explanation;
+import dev.faultline.checkers.linearizability.ModelViolation.Explanation;
 import dev.faultline.checkers.linearizability.operations.Limits;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import java.util.List;
@@ -471,26 +471,26 @@ class RegisterAnomaliesTest {
   /** Returns the invocations of the operations that are shown beside those kept. */
   private List<Integer> further() {
     return named().orElseThrow().additionalOperations().stream()
-        .map(Operation::invocation)
+        .map(TimedOperation::invocation)
         .toList();
   }
 
   /** Keeps all operations invoked before that of process 9 completed. */
   private static Optional<Explanation> find(History history) {
     Model<?> model = OneKey.model("cas-register");
-    List<Operation> operations = OneKey.operations(model, history);
-    Operation blocked =
+    List<TimedOperation> operations = OneKey.operations(model, history);
+    TimedOperation blocked =
         operations.stream()
             .filter(operation -> history.process(operation.invocation()) == 9)
             .findFirst()
             .orElseThrow();
-    List<Operation> kept =
+    List<TimedOperation> kept =
         operations.stream()
             .filter(operation -> operation.invocation() < blocked.completion())
             .map(o -> o.completion() <= blocked.completion() ? o : o.asIndeterminate())
             .toList();
-    List<Operation> all = OneKey.first(model, history).all(Limits.NONE);
+    List<TimedOperation> all = OneKey.first(model, history).all(Limits.NONE);
     OperationFormatter wording = new OperationFormatter(history, model, true);
-    return RegisterAnomalies.find(model, new Violation(kept, blocked, all, wording));
+    return RegisterAnomalies.find(model, new ModelViolation(kept, blocked, all, wording));
   }
 }

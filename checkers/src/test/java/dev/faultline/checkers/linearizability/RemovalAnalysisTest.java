@@ -114,14 +114,14 @@ class RemovalAnalysisTest {
     Random random = new Random(1);
     int writes = 0;
     for (int i = 0; i < 10_000; i++) {
-      List<Operation> operations =
+      List<TimedOperation> operations =
           Vocabulary.of(model.name()).history(model, random, 3 + random.nextInt(6), 4, 0, 0.15);
       Operations all = OperationEncoder.encode(model, operations);
       BitSet removed = new BitSet();
       IntStream.range(0, all.size()).filter(unused -> random.nextBoolean()).forEach(removed::set);
       assertThat(new RemovalAnalysis(all).restrictToRemovable(removed)).isTrue();
       writes += removed.stream().allMatch(all::isReadOnly) ? 0 : 1;
-      List<Operation> kept =
+      List<TimedOperation> kept =
           IntStream.range(0, all.size())
               .filter(one -> !removed.get(one))
               .mapToObj(operations::get)

@@ -16,7 +16,7 @@ final class RowHistories {
 
   private final Sequence model;
   private final Random random;
-  private final List<Operation> operations = new ArrayList<>();
+  private final List<TimedOperation> operations = new ArrayList<>();
   private final List<Pending> pending = new ArrayList<>();
   private final List<Json> put = new ArrayList<>();
   private List<Json> state = List.of();
@@ -47,7 +47,7 @@ final class RowHistories {
    * @param infos how likely an answer is lost
    * @param twice how likely a value is put that was put before
    */
-  static List<Operation> next(
+  static List<TimedOperation> next(
       Sequence model,
       Random random,
       int count,
@@ -58,7 +58,7 @@ final class RowHistories {
     return new RowHistories(model, random).history(count, processes, lies, infos, twice);
   }
 
-  private List<Operation> history(
+  private List<TimedOperation> history(
       int count, int processes, double lies, double infos, double twice) {
     int invoked = 0;
     double puts = 0.35 + 0.3 * random.nextDouble();
@@ -78,7 +78,7 @@ final class RowHistories {
         complete(chosen, lies, infos);
       }
     }
-    operations.sort(Comparator.comparingInt(Operation::invocation));
+    operations.sort(Comparator.comparingInt(TimedOperation::invocation));
     return List.copyOf(operations);
   }
 
@@ -106,7 +106,7 @@ final class RowHistories {
 
   private void complete(Pending chosen, double lies, double infos) {
     if (!chosen.applied || random.nextDouble() < infos) {
-      operations.add(new Operation(chosen.invocation, Operations.NEVER, chosen.asked));
+      operations.add(new TimedOperation(chosen.invocation, Operations.NEVER, chosen.asked));
       return;
     }
     Call told = chosen.answered;
@@ -116,6 +116,6 @@ final class RowHistories {
           new Call(
               told.f(), told.argument(), random.nextInt(4) == 0 ? Json.NULL : other, told.answer());
     }
-    operations.add(new Operation(chosen.invocation, event++, told));
+    operations.add(new TimedOperation(chosen.invocation, event++, told));
   }
 }

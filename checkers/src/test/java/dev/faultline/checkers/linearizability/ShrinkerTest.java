@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ShrinkerTest {
 
   /** The operations that are left, with their calls. */
-  private record Left(List<Operation> kept, long states) {}
+  private record Left(List<TimedOperation> kept, long states) {}
 
   private final Script script = new Script();
 
@@ -201,12 +201,12 @@ class ShrinkerTest {
     Random random = new Random(name.hashCode());
     int most = 0;
     for (int i = 0; i < 400; i++) {
-      List<Operation> operations =
+      List<TimedOperation> operations =
           Vocabulary.of(name).history(model, random, 4 + random.nextInt(12), 5, 0.15, 0.1);
       if (decide(model, operations)
           instanceof SearchResult.NotLinearizable(int event, long unused, long unused2)) {
-        Operation blocked = completedBy(event, operations);
-        List<Operation> kept = shrink(model, operations, event, Limits.NONE).kept();
+        TimedOperation blocked = completedBy(event, operations);
+        List<TimedOperation> kept = shrink(model, operations, event, Limits.NONE).kept();
         assertThat(kept).contains(blocked);
         assertThat(decide(model, kept)).isInstanceOf(SearchResult.NotLinearizable.class);
         assertNoneCanBeLeftOut(model, operations, kept, blocked);
@@ -258,8 +258,11 @@ class ShrinkerTest {
   }
 
   private static void assertNoneCanBeLeftOut(
-      Model<?> model, List<Operation> operations, List<Operation> kept, Operation blocked) {
-    List<Operation> all =
+      Model<?> model,
+      List<TimedOperation> operations,
+      List<TimedOperation> kept,
+      TimedOperation blocked) {
+    List<TimedOperation> all =
         operations.stream()
             .filter(o -> o.invocation() < blocked.completion())
             .map(o ->
@@ -296,7 +299,7 @@ class ShrinkerTest {
   }
 
   private static Left shrink(String name, Script script, Limits limits) {
-    List<Operation> operations = OneKey.operations(name, script);
+    List<TimedOperation> operations = OneKey.operations(name, script);
     Model<?> model = OneKey.model(name);
     SearchResult result =
         Linearization.decide(OperationEncoder.encode(model, operations), Limits.NONE);
@@ -304,29 +307,30 @@ class ShrinkerTest {
     return shrink(model, operations, event, limits);
   }
 
-  private static Left shrink(Model<?> model, List<Operation> operations, int event, Limits limits) {
+  private static Left shrink(
+      Model<?> model, List<TimedOperation> operations, int event, Limits limits) {
     Shrinker.Result shrunk =
         Shrinker.shrink(OperationEncoder.encode(model, operations).withLimits(limits), event);
     Operations kept = shrunk.retained();
-    List<Operation> left =
+    List<TimedOperation> left =
         IntStream.range(0, kept.size())
             .mapToObj(i -> {
-              Operation whole = invokedAt(kept.invocation(i), operations);
+              TimedOperation whole = invokedAt(kept.invocation(i), operations);
               return kept.isIndeterminate(i) ? whole.asIndeterminate() : whole;
             })
             .toList();
     return new Left(left, shrunk.statesExplored());
   }
 
-  private static Operation invokedAt(int event, List<Operation> operations) {
+  private static TimedOperation invokedAt(int event, List<TimedOperation> operations) {
     return operations.stream().filter(o -> o.invocation() == event).findFirst().orElseThrow();
   }
 
-  private static Operation completedBy(int event, List<Operation> operations) {
+  private static TimedOperation completedBy(int event, List<TimedOperation> operations) {
     return operations.stream().filter(o -> o.completion() == event).findFirst().orElseThrow();
   }
 
-  private static SearchResult decide(Model<?> model, List<Operation> operations) {
+  private static SearchResult decide(Model<?> model, List<TimedOperation> operations) {
     return decide(OperationEncoder.encode(model, operations));
   }
 
@@ -339,7 +343,7 @@ class ShrinkerTest {
   }
 
   private static List<Integer> invocations(Left shrunk) {
-    return shrunk.kept().stream().map(Operation::invocation).toList();
+    return shrunk.kept().stream().map(TimedOperation::invocation).toList();
   }
 
   private static List<String> words(Left shrunk) {

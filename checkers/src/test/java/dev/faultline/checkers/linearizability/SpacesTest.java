@@ -207,7 +207,7 @@ class SpacesTest {
 
   /** Walks all states that the calls lead to, in the space and in the model. */
   private static <S> void assertStepsLike(Model<S> model) {
-    Operation first = new Operation(0, 1, Told.call(CALLS.getFirst()));
+    TimedOperation first = new TimedOperation(0, 1, Told.call(CALLS.getFirst()));
     StateSpace space = OperationEncoder.encode(model, List.of(first)).space();
     assertThat(space)
         .isInstanceOf(model instanceof Register ? RegisterSpace.class : ModelSpace.class);

@@ -41,7 +41,7 @@ class SumOrderTest {
   }
 
   private static int decided(Vocabulary vocabulary, Random random) {
-    List<Operation> all =
+    List<TimedOperation> all =
         vocabulary.history(
             COUNTER,
             random,

@@ -75,11 +75,11 @@ class UniqueValueExplanationTest {
     int pairs = 0;
     int histories = Integer.getInteger("faultline.oracle.histories", 2_000);
     for (int i = 0; i < histories; i++) {
-      List<Operation> operations =
+      List<TimedOperation> operations =
           Vocabulary.of("cas-register").history(model, random, 3 + random.nextInt(4), 4, 0.3, 0.2);
       for (int at = 0; at < operations.size(); at++) {
-        Operation blocked = operations.get(at);
-        List<Operation> few = blocked.isIndeterminate() ? List.of() : refuting(operations, at);
+        TimedOperation blocked = operations.get(at);
+        List<TimedOperation> few = blocked.isIndeterminate() ? List.of() : refuting(operations, at);
         if (!few.isEmpty()) {
           pairs += few.size() > 1 ? 1 : 0;
           assertThat(Permutations.anyFits(model, operations)).as(operations::toString).isFalse();
@@ -93,26 +93,28 @@ class UniqueValueExplanationTest {
   }
 
   /** Returns {@code few} with whoever made the value a write that may happen at any time. */
-  private List<Operation> withFreeMaker(List<Operation> few, Operation blocked) {
+  private List<TimedOperation> withFreeMaker(List<TimedOperation> few, TimedOperation blocked) {
     Json value = Objects.requireNonNull(needs(blocked));
     Call write = new Call("write", value, Json.NULL, Call.Answer.UNKNOWN);
     return few.stream()
-        .map(o -> value.equals(needs(o)) ? o : new Operation(-1, Operations.NEVER, write))
+        .map(o -> value.equals(needs(o)) ? o : new TimedOperation(-1, Operations.NEVER, write))
         .toList();
   }
 
-  private @Nullable Json needs(Operation operation) {
+  private @Nullable Json needs(TimedOperation operation) {
     return Objects.requireNonNull(model.access(operation.call())).needs();
   }
 
   /** Returns the invocations of what refutes that {@code pair} comes next. */
   private List<Integer> refuting(String pair) {
     script.did(9, "cas", pair);
-    List<Operation> operations = OneKey.operations(script);
-    return refuting(operations, operations.size() - 1).stream().map(Operation::invocation).toList();
+    List<TimedOperation> operations = OneKey.operations(script);
+    return refuting(operations, operations.size() - 1).stream()
+        .map(TimedOperation::invocation)
+        .toList();
   }
 
-  private List<Operation> refuting(List<Operation> operations, int blocked) {
+  private List<TimedOperation> refuting(List<TimedOperation> operations, int blocked) {
     int[] few = Shrinker.uniqueValueWitness(OperationEncoder.encode(model, operations), blocked);
     return IntStream.of(few).mapToObj(operations::get).toList();
   }

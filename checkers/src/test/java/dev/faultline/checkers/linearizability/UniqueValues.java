@@ -22,7 +22,7 @@ public final class UniqueValues {
     this.refusals = refusals;
   }
 
-  public List<Operation> next(int count) {
+  public List<TimedOperation> next(int count) {
     List<Integer> events = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       events.add(i);
@@ -36,7 +36,7 @@ public final class UniqueValues {
         Collections.swap(events, i + 1 + random.nextInt(next + 1), i + 1 + next);
       }
     }
-    List<Operation> operations = new ArrayList<>();
+    List<TimedOperation> operations = new ArrayList<>();
     Json state = Json.NULL;
     List<Integer> order = new ArrayList<>();
     for (int i = 0; i < count; i++) {
@@ -56,12 +56,13 @@ public final class UniqueValues {
       state = after(state, call);
       if (!lost) {
         operations.add(
-            new Operation(from, to, random.nextInt(12) == 0 ? spoilt(call, count) : call));
+            new TimedOperation(from, to, random.nextInt(12) == 0 ? spoilt(call, count) : call));
       } else if (!call.f().equals("read")) {
-        operations.add(new Operation(from, Operations.NEVER, Operation.asIndeterminate(call)));
+        operations.add(
+            new TimedOperation(from, Operations.NEVER, TimedOperation.asIndeterminate(call)));
       }
     }
-    operations.sort(Comparator.comparingInt(Operation::invocation));
+    operations.sort(Comparator.comparingInt(TimedOperation::invocation));
     return operations;
   }
 

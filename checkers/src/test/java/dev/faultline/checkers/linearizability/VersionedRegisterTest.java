@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Which versions can have been made by writes that got no answer. */
 class VersionedRegisterTest {
 
-  private final List<Operation> operations = new ArrayList<>();
+  private final List<TimedOperation> operations = new ArrayList<>();
 
   @Nested
   class AVersionThatNobodyTold {
@@ -157,7 +157,7 @@ class VersionedRegisterTest {
   }
 
   private VersionedRegisterTest during(int invocation, int completion, String call) {
-    operations.add(new Operation(invocation, completion, Told.call(call)));
+    operations.add(new TimedOperation(invocation, completion, Told.call(call)));
     return this;
   }
 

@@ -190,9 +190,9 @@ public final class Vocabulary {
    * @param lies how likely an answer is drawn at random rather than true
    * @param infos how likely an answer is lost
    */
-  public <S> List<Operation> history(
+  public <S> List<TimedOperation> history(
       Model<S> model, Random random, int count, int processes, double lies, double infos) {
-    List<Operation> operations = new ArrayList<>();
+    List<TimedOperation> operations = new ArrayList<>();
     List<Pending> pending = new ArrayList<>();
     S state = model.initial();
     int event = 0;
@@ -216,10 +216,10 @@ public final class Vocabulary {
       if (!chosen.applied || random.nextDouble() < infos) {
         Call lost =
             new Call(chosen.phrase.f, chosen.phrase.argument, Json.NULL, Call.Answer.UNKNOWN);
-        operations.add(new Operation(chosen.invocation, Operations.NEVER, lost));
+        operations.add(new TimedOperation(chosen.invocation, Operations.NEVER, lost));
       } else {
         Call told = random.nextDouble() < lies ? answer(chosen.phrase, random) : chosen.call;
-        operations.add(new Operation(chosen.invocation, event++, told));
+        operations.add(new TimedOperation(chosen.invocation, event++, told));
       }
     }
     return operations.stream()
@@ -228,7 +228,7 @@ public final class Vocabulary {
                 || !o.isIndeterminate()
                 || !model.isReadOnly(o.call()))
         .filter(o -> model.problem(o.call()) == null)
-        .sorted(Comparator.comparingInt(Operation::invocation))
+        .sorted(Comparator.comparingInt(TimedOperation::invocation))
         .toList();
   }
 

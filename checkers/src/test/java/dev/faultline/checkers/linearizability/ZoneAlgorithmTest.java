@@ -24,7 +24,7 @@ class ZoneAlgorithmTest {
     UniqueValues histories = new UniqueValues(random, false);
     int valid = 0;
     for (int i = 0; i < 3_000; i++) {
-      List<Operation> operations = histories.next(2 + random.nextInt(6));
+      List<TimedOperation> operations = histories.next(2 + random.nextInt(6));
       boolean expected = Permutations.anyFits(OneKey.model("cas-register"), operations);
       valid += expected ? 1 : 0;
       assertThat(decide(operations))
@@ -40,7 +40,7 @@ class ZoneAlgorithmTest {
     UniqueValues histories = new UniqueValues(random, true);
     int decided = 0;
     for (int i = 0; i < 3_000; i++) {
-      List<Operation> operations = histories.next(2 + random.nextInt(6));
+      List<TimedOperation> operations = histories.next(2 + random.nextInt(6));
       boolean expected = Permutations.anyFits(OneKey.model("cas-register"), operations);
       String answer = decide(operations);
       decided += answer.equals(UNDECIDED) ? 0 : 1;
@@ -219,7 +219,7 @@ class ZoneAlgorithmTest {
     assertThat(decide(OneKey.operations(script))).isEqualTo(expected);
   }
 
-  private static String decide(List<Operation> operations) {
+  private static String decide(List<TimedOperation> operations) {
     return OneKey.conclusion(OneKey.model("cas-register"), operations);
   }
 }

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.linearizability.Call;
 import dev.faultline.checkers.linearizability.Model;
+import dev.faultline.checkers.linearizability.ModelViolation;
+import dev.faultline.checkers.linearizability.ModelViolation.Explanation;
 import dev.faultline.checkers.linearizability.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.ObjectAlgorithm.Conclusion;
-import dev.faultline.checkers.linearizability.Violation;
-import dev.faultline.checkers.linearizability.Violation.Explanation;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import dev.faultline.harness.cli.CommandLineFixture.Ran;
 import java.io.IOException;
@@ -198,7 +198,7 @@ class CheckSoundnessTest {
     }
 
     @Override
-    public Optional<Explanation> explain(Violation violation) {
+    public Optional<Explanation> explain(ModelViolation violation) {
       throw new IllegalStateException("bug in explain");
     }
   }

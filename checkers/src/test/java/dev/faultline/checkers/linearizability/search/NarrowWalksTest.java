@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.Models;
-import dev.faultline.checkers.linearizability.Operation;
 import dev.faultline.checkers.linearizability.OperationEncoder;
 import dev.faultline.checkers.linearizability.Permutations;
+import dev.faultline.checkers.linearizability.TimedOperation;
 import dev.faultline.checkers.linearizability.UserModels;
 import dev.faultline.checkers.linearizability.Vocabulary;
 import dev.faultline.checkers.linearizability.operations.Limits;
@@ -72,7 +72,7 @@ class NarrowWalksTest {
     int valid = 0;
     int refuted = 0;
     for (int i = 0; i < HISTORIES / PARTS; i++) {
-      List<Operation> operations =
+      List<TimedOperation> operations =
           vocabulary.history(
               model,
               random,
@@ -88,7 +88,7 @@ class NarrowWalksTest {
   }
 
   /** Tells whether the narrowest refutation refutes. */
-  private static boolean tryOne(Model<?> model, List<Operation> operations, boolean hasOrder) {
+  private static boolean tryOne(Model<?> model, List<TimedOperation> operations, boolean hasOrder) {
     for (int width = 1; width <= MAX_WIDTH; width++) {
       assertThat(walk(model, operations, FrontierWalk.Policy.JOIN, width))
           .as("joining, width %s, of %s", width, operations)
@@ -109,7 +109,7 @@ class NarrowWalksTest {
   }
 
   private static FrontierWalk.Outcome walk(
-      Model<?> model, List<Operation> operations, FrontierWalk.Policy policy, int width) {
+      Model<?> model, List<TimedOperation> operations, FrontierWalk.Policy policy, int width) {
     Operations all = OperationEncoder.encode(model, operations);
     Timeline timeline = new Timeline(all);
     ConfigurationLayout layout = new ConfigurationLayout(timeline, false);

@@ -15,7 +15,7 @@ import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.Models;
 import dev.faultline.checkers.linearizability.OneKey;
-import dev.faultline.checkers.linearizability.Operation;
+import dev.faultline.checkers.linearizability.TimedOperation;
 import dev.faultline.checkers.linearizability.Vocabulary;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -70,16 +70,16 @@ class WrongGuessTest {
    *
    * @param owned whether the argument of a call stands for who calls
    */
-  private static History history(List<Operation> operations, boolean owned) {
-    SortedMap<Integer, Operation> events = new TreeMap<>();
-    for (Operation operation : operations) {
+  private static History history(List<TimedOperation> operations, boolean owned) {
+    SortedMap<Integer, TimedOperation> events = new TreeMap<>();
+    for (TimedOperation operation : operations) {
       events.put(operation.invocation(), operation);
       if (!operation.isIndeterminate()) {
         events.put(operation.completion(), operation);
       }
     }
     Script script = new Script();
-    Map<Operation, Integer> processes = new HashMap<>();
+    Map<TimedOperation, Integer> processes = new HashMap<>();
     Set<Integer> busy = new HashSet<>();
     events.forEach((moment, operation) -> {
       Call call = operation.call();

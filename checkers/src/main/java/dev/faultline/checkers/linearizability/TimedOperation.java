@@ -11,7 +11,7 @@ import java.util.Objects;
  * @param completion the index of its completion, or {@link Operations#NEVER} if it is indeterminate
  * @param call the call that is passed to the model
  */
-public record Operation(int invocation, int completion, Call call) {
+public record TimedOperation(int invocation, int completion, Call call) {
 
   private static final RegisterAccess NO_ACCESS = new RegisterAccess(null, null, null);
 
@@ -25,13 +25,13 @@ public record Operation(int invocation, int completion, Call call) {
     return !isIndeterminate() && call.answer() == Call.Answer.UNKNOWN;
   }
 
-  public boolean precedes(Operation other) {
+  public boolean precedes(TimedOperation other) {
     return completion < other.invocation;
   }
 
   /** Returns an indeterminate copy of this operation, without its completion and result. */
-  public Operation asIndeterminate() {
-    return new Operation(invocation, Operations.NEVER, asIndeterminate(call));
+  public TimedOperation asIndeterminate() {
+    return new TimedOperation(invocation, Operations.NEVER, asIndeterminate(call));
   }
 
   /**

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param all all operations on the key, including failed ones
  * @param formatter formats operations and times
  */
-public record Violation(
-    List<Operation> counterexample,
-    Operation blocked,
-    List<Operation> all,
+public record ModelViolation(
+    List<TimedOperation> counterexample,
+    TimedOperation blocked,
+    List<TimedOperation> all,
     OperationFormatter formatter) {
 
   /** Returns the operations on the key that did not definitely fail. */
-  public List<Operation> nonFailed() {
+  public List<TimedOperation> nonFailed() {
     return all.stream().filter(operation -> !operation.isFailed()).toList();
   }
 
@@ -28,15 +28,15 @@ public record Violation(
    * Returns the failed and refused operations, with their outcomes erased. They identify the source
    * of a value in an aborted read.
    */
-  public List<Operation> failed() {
+  public List<TimedOperation> failed() {
     return all.stream()
         .filter(
             operation -> operation.isFailed() || operation.call().answer() == Call.Answer.REFUSED)
         .map(operation ->
-            new Operation(
+            new TimedOperation(
                 operation.invocation(),
                 operation.completion(),
-                Operation.asIndeterminate(operation.call())))
+                TimedOperation.asIndeterminate(operation.call())))
         .toList();
   }
 
@@ -52,19 +52,20 @@ public record Violation(
   public record Explanation(
       ObjectAnomaly kind,
       String sentence,
-      List<Operation> additionalOperations,
-      @Nullable Operation impossible,
+      List<TimedOperation> additionalOperations,
+      @Nullable TimedOperation impossible,
       ObjectAnomaly legacyKind) {
 
     public Explanation(
         ObjectAnomaly kind,
         String sentence,
-        List<Operation> additionalOperations,
-        @Nullable Operation impossible) {
+        List<TimedOperation> additionalOperations,
+        @Nullable TimedOperation impossible) {
       this(kind, sentence, additionalOperations, impossible, kind);
     }
 
-    public Explanation(ObjectAnomaly kind, String sentence, List<Operation> additionalOperations) {
+    public Explanation(
+        ObjectAnomaly kind, String sentence, List<TimedOperation> additionalOperations) {
       this(kind, sentence, additionalOperations, null);
     }
 
