@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +67,8 @@ final class TransactionReader implements HistoryReader.EventVisitor {
       reader.event(event, history.event(event), null);
     }
     reader.transactions.hasOnlySessionOrder = !history.hasRealTimeOrder();
-    reader.transactions.hasUncertainOrder = history.otherOrder().isPresent();
+    reader.transactions.hasUncertainOrder =
+        history.otherOrder().isPresent() || isUnordered(history);
     reader.transactions.versions.absentText = history.absentValueText();
     if (history.isCutOff()) {
       reader.onTruncated();
@@ -230,5 +232,17 @@ final class TransactionReader implements HistoryReader.EventVisitor {
                 && lastEvent.meta().members().get(REVISION) instanceof Json.Int header
             ? header.value()
             : Revisions.UNKNOWN);
+  }
+
+  /**
+   * Returns whether the history has no timestamps and all its operations are concurrent, as in a
+   * file without invocations that is ordered by time.
+   */
+  private static boolean isUnordered(History history) {
+    return !history.hasTimes()
+        && IntStream.range(0, history.size())
+            .mapToObj(history::type)
+            .dropWhile(EventType.INVOKE::equals)
+            .noneMatch(EventType.INVOKE::equals);
   }
 }
