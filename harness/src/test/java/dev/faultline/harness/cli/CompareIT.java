@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -61,8 +62,8 @@ class CompareIT {
         .allSatisfy(system -> assertThat(system.allOperations().ok()).isPositive());
     assertThat(kept.resolve("compare.md")).content().contains("| raft", "etcd");
     List<String> plans = plans(kept.resolve("runs"));
-    assertThat(plans).hasSize(2);
-    assertThat(plans.get(0)).isEqualTo(plans.get(1));
+    // An inconclusive round is repeated with another plan, for both systems.
+    assertThat(plans).isNotEmpty().allMatch(plan -> Collections.frequency(plans, plan) == 2);
   }
 
   private static List<String> plans(Path runs) throws IOException {
