@@ -97,7 +97,7 @@ class DockerRunIT {
             "--seed",
             "42");
     assertThat(harness.status()).as(harness.said()).isEqualTo(1);
-    assertThat(harness.out()).startsWith("INVALID").contains("--cluster docker");
+    assertThat(harness.out()).startsWith("INVALID").contains("docker, packets");
   }
 
   @Tag("nightly")

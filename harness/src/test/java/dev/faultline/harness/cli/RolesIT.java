@@ -97,9 +97,12 @@ class RolesIT {
       """
       http: {}
       operations: {fetch: {do: GET /one}}
-      rules: {is-one: {ask: GET /one, always: 1}, stored: {role: db, ask: GET /one, recovered: 1}}
+      rules: {is-one: {ask: GET /one, always: 1}}
       run: {rate: 10, duration: 4s, timeout: 3s}
       """;
+
+  private static final String WORKLOAD_WITH_DATABASE_RULE =
+      WORKLOAD.replace("rules: {", "rules: {stored: {role: db, ask: GET /one, recovered: 1}, ");
 
   @TempDir Path directory;
 
@@ -124,7 +127,7 @@ class RolesIT {
     assertThat(ran.status()).as(ran.out() + ran.err()).isZero();
     assertThat(directory.resolve("runs/latest/logs/worker1/node.log"))
         .content()
-        .startsWith("started");
+        .containsPattern("^(\\[simulation: .*\n)*started");
     assertThat(directory.resolve("runs/latest/history.ndjson"))
         .content()
         .contains("other end store1")
@@ -253,7 +256,13 @@ class RolesIT {
         """;
 
     Ran ran =
-        run(isCompose ? SERVICES + WORKLOAD.indent(2) : IMAGES + WORKLOAD, plan, "docker", "runs");
+        run(
+            isCompose
+                ? SERVICES + WORKLOAD_WITH_DATABASE_RULE.indent(2)
+                : IMAGES + WORKLOAD_WITH_DATABASE_RULE,
+            plan,
+            "docker",
+            "runs");
 
     assertThat(ran.status()).as(ran.out() + ran.err()).isZero();
     assertThat(ran.out()).containsIgnoringWhitespaces("1 slow link, 1 link reset");

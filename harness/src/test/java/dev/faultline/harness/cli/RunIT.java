@@ -76,7 +76,7 @@ class RunIT {
     assertThat(ran.status()).as(ran.out() + ran.err()).isEqualTo(1);
     assertThat(ran.out())
         .startsWith("INVALID")
-        .contains("isolate-leader", "  #", "  reproduce  ./faultline run", "  recheck  ");
+        .contains("  #", "  reproduce  ./faultline run -f", "  recheck  ");
     assertThat(ran.err()).contains("BUG INJECTED ON PURPOSE");
   }
 
