@@ -35,7 +35,7 @@ class ClusterIT {
         .hasMessageContaining("kill:leader");
     assertThatThrownBy(() -> cluster.inject("corrupt"))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("corrupt cannot be injected");
+        .hasMessageContaining("corrupt needs a cluster that can");
     assertThatThrownBy(() -> cluster.inject("disconnect"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("cannot");

@@ -27,7 +27,6 @@ import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.fault.ActiveFaults;
 import dev.faultline.nemeses.fault.Fault;
-import dev.faultline.nemeses.fault.FaultAction;
 import dev.faultline.nemeses.fault.FaultGenerator;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.SupportedFaults;
@@ -224,15 +223,10 @@ public final class InteractiveCluster implements AutoCloseable {
    * Injects a fault and waits until its effect is known. The fault lasts until all faults are
    * {@linkplain #heal healed}.
    *
-   * @throws PlanException if the cluster does not support the fault, or only a plan can inject it
+   * @throws PlanException if the cluster does not support the fault
    */
   public synchronized FaultRecord inject(FaultSpec spec) {
     Fault fault = faultGenerator.generate(spec);
-    if (fault.action() instanceof FaultAction.ChangeAndRestart) {
-      throw new PlanException(
-          "the fault " + fault.kind().label() + " cannot be injected into a test's own cluster",
-          "List it in the faults of a scenario, and run that.");
-    }
     injectionCount++;
     FaultStep step =
         new FaultStep(
