@@ -131,8 +131,8 @@ final class JavaClientHost extends ClientHost {
             setup.log(),
             new SimulatedClock(SimulatorFaultRates.CALM, context.seed().fork("clock").random()),
             unused -> {});
-    process.onNonDaemonThreadStart(); // Keeps the process alive even when all client threads have
-    // exited.
+    // Keeps the process alive even when all client threads have exited.
+    process.onNonDaemonThreadStart();
     JavaRandomness.resetPoolIds();
     Map<EventLoopDriver, SystemUnderTest.StatusProbe> eventLoopProbes = new LinkedHashMap<>();
     for (RoleDescription role : system.roles().values()) {
