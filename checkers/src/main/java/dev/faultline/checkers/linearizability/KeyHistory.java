@@ -76,8 +76,8 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
   }
 
   /**
-   * Returns all operations in invocation order, including those that {@linkplain Operation#isFailed
-   * failed}.
+   * Returns all operations in invocation order, including those that {@linkplain
+   * TimedOperation#isFailed failed}.
    */
   public List<TimedOperation> all(Limits limits) {
     List<TimedOperation> all = new ArrayList<>(invocations.length);
@@ -90,7 +90,7 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
 
   /**
    * Returns the operation invoked at index {@code invocation}, even if it {@linkplain
-   * Operation#isFailed failed}.
+   * TimedOperation#isFailed failed}.
    */
   public TimedOperation operation(int invocation) {
     int completion = history.counterpart(invocation);
