@@ -99,8 +99,8 @@
     <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
     <failsafe.rerunFailingTestsCount>1</failsafe.rerunFailingTestsCount>
 
-    <!-- Slow tests run only with -Dnightly, which .ci/run passes. -->
-    <excludedGroups>nightly</excludedGroups>
+    <!-- Slow tests run only with -Dnightly, which .ci/run passes. The slowest also need -DexcludedGroups=none. -->
+    <excludedGroups>nightly,scheduled</excludedGroups>
 
     <!-- Modules already build in parallel, and the fast tests are too short to pay for warming up a second JVM. -->
     <forkCount>1</forkCount>
@@ -650,7 +650,7 @@
         </property>
       </activation>
       <properties>
-        <excludedGroups/>
+        <excludedGroups>scheduled</excludedGroups>
         <forkCount>2</forkCount>
         <waiting.forks>4</waiting.forks>
         <required.jdk>[25.0.3,)</required.jdk>

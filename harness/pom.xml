@@ -263,6 +263,8 @@
         <configuration>
           <environmentVariables>
             <FAULTLINE_NODE_FLAGS>-XX:+IgnoreUnrecognizedVMOptions --class-path=${project.build.directory}/dist/lib/* -XX:AOTCache=${project.build.directory}/node.aot</FAULTLINE_NODE_FLAGS>
+            <!-- The forks already use all cores, so further workers would only repeat the JIT warm-up. -->
+            <FAULTLINE_WORKERS>1</FAULTLINE_WORKERS>
           </environmentVariables>
           <!-- Clusters that tests start spend half of their time waiting: four classes keep two processors at work. -->
           <forkCount>4</forkCount>

@@ -9,7 +9,11 @@ on:
 jobs:
   full-build:
     runs-on: ubuntu-24.04
-    timeout-minutes: 75
+    timeout-minutes: 100
+    strategy:
+      fail-fast: false
+      matrix:
+        script: ${{ fromJSON(github.event_name == 'schedule' && '["run scheduled", "systems"]' || '["run"]') }}
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
@@ -20,11 +24,11 @@ jobs:
       # Ubuntu forbids the user namespaces in which an ordinary user's simulated programs are confined.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       # The script installs servers such as etcd, and the tests of SSH hosts and disks need root.
-      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/${{ github.event_name == 'schedule' && 'systems' || 'run' }}
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/${{ matrix.script }}
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: reports
+          name: reports-${{ strategy.job-index }}
           path: |
             results/runs
             **/target/*-reports

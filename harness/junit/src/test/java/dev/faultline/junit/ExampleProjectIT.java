@@ -39,6 +39,7 @@ class ExampleProjectIT {
   /** Files of tests are kept since 5.12. */
   @ParameterizedTest
   @CsvSource({"5.10, 0", "5.13, 2"})
+  @Tag("scheduled")
   void theExamplePassesWithEarlierReleasesOfJunit(String release, int files) throws Exception {
     Path junit = Path.of("target", "junit-" + release).toAbsolutePath();
     assumeThat(junit).as("the build has fetched JUnit " + release).isDirectory();

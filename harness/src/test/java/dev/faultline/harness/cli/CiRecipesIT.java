@@ -83,6 +83,7 @@ class CiRecipesIT {
   }
 
   @Test
+  @Tag("scheduled")
   void gitLabMergesACampaign() throws Exception {
     JsonNode recipe = new YAMLMapper().readTree(recipe("gitlab-ci.yml"));
     for (int shard : SHARDS) {
@@ -103,6 +104,7 @@ class CiRecipesIT {
   }
 
   @Test
+  @Tag("scheduled")
   void jenkinsMergesACampaign() throws Exception {
     String recipe = recipe("Jenkinsfile");
     for (int shard : SHARDS) {
@@ -123,6 +125,7 @@ class CiRecipesIT {
   }
 
   @Test
+  @Tag("scheduled")
   void kubernetesMergesACampaign() throws Exception {
     String recipe =
         recipe("kubernetes.yaml").replace("/results/", "../merger/").replace("/4", "/2");

@@ -35,6 +35,7 @@ class GalleryIT {
   }
 
   @Test
+  @Tag("scheduled")
   void postgresqlIsSerializableWhileItsStandbyCopiesIt() throws IOException {
     assumeTrue(Files.isDirectory(Path.of("/usr/lib/postgresql")), "PostgreSQL is not installed");
     letOthersIn(directory);
@@ -42,6 +43,7 @@ class GalleryIT {
   }
 
   @Test
+  @Tag("scheduled")
   void zookeeperIsLinearizableAfterSync() {
     assertValid(
         directory,
@@ -53,6 +55,7 @@ class GalleryIT {
   }
 
   @Test
+  @Tag("scheduled")
   void kafkaLosesNothingThatItsReplicasHave() {
     assertValid(
         directory, "kafka", "--faults=kill,partition", "--every=6s", "--for=4s", "--duration=15s");
@@ -65,6 +68,7 @@ class GalleryIT {
   }
 
   @Test
+  @Tag("scheduled")
   void mariadbWithGaleraIsolatesSnapshots() throws IOException {
     assumeTrue(
         Files.exists(Path.of("/usr/sbin/mariadbd"))
@@ -75,6 +79,7 @@ class GalleryIT {
   }
 
   @Test
+  @Tag("scheduled")
   void natsKeepsItsMessagesWhenServersAreKilled() {
     assumeTrue(Files.exists(Path.of("/usr/sbin/nats-server")), "NATS is not installed");
     assertValid(directory, "nats", "--faults=kill", "--every=4s", "--for=1s", "--duration=8s");

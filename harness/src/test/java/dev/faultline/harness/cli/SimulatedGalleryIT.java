@@ -31,13 +31,19 @@ class SimulatedGalleryIT {
 
   /** What libraries break, such as Ratis with its stale reads, is not for this test. */
   @ParameterizedTest
+  @Tag("scheduled")
   @CsvSource({
-    "zookeeper, 'kill,pause,partition', 8s",
     "kafka, kill, 12s",
     "ratis, 'pause,partition', 5s",
     "jgroups-raft, 'kill,partition', 4s",
     "raft-server, 'kill,partition', 4s"
   })
+  void aSeedRepeatsOtherJavaServers(String system, String faults, String time) throws Exception {
+    aSeedRepeatsARunToTheByteInAnotherJvm(system, faults, time);
+  }
+
+  @ParameterizedTest
+  @CsvSource("zookeeper, 'kill,pause,partition', 8s")
   void aSeedRepeatsARunToTheByteInAnotherJvm(String system, String faults, String time)
       throws Exception {
     Path first = directory.resolve("first");
@@ -88,6 +94,7 @@ class SimulatedGalleryIT {
     "redis, /usr/bin/redis-sentinel, 'kill,partition', 4s",
     "postgresql, /usr/lib/postgresql, kill, 4s"
   })
+  @Tag("scheduled")
   void aSeedRepeatsOtherLinuxPrograms(String system, Path program, String faults, String time)
       throws Exception {
     aSeedRepeatsLinuxProgramsInOtherSurroundings(system, program, faults, time);
@@ -144,6 +151,7 @@ class SimulatedGalleryIT {
 
   /** With this seed the standby is killed while it copies the primary. */
   @Test
+  @Tag("scheduled")
   void aStandbyKeepsItsDataUntilItHasAWholeCopy() throws Exception {
     assumeTrue(Files.exists(Path.of("/usr/lib/postgresql")), "PostgreSQL is not installed");
     List<String> words = new ArrayList<>();
@@ -186,6 +194,7 @@ class SimulatedGalleryIT {
 
   /** A node ends, since its disk thread forgets what its main thread adds meanwhile. */
   @Test
+  @Tag("scheduled")
   void aHuntFindsAThreadingBugAndReportsThatItIsNoRegression() throws Exception {
     List<String> words = new ArrayList<>(List.of("hunt", "--system=raft-server", "--runs=3"));
     words.addAll(List.of("--until-found", "--duration=2s", "--seed=1", "--out=" + directory));

@@ -22,6 +22,7 @@ class TutorialIT {
       Pattern.compile("(?m)^(?:<!-- exit code (\\d+) -->\\n)?```sh\\n([\\s\\S]*?)^```$");
 
   @Test
+  @Tag("scheduled")
   void everyStepEndsAsDescribed(@TempDir Path checkout) throws Exception {
     assumeTrue(Files.isExecutable(Path.of("/usr/bin/python3")), "Python 3 is not installed");
     List<MatchResult> steps =
