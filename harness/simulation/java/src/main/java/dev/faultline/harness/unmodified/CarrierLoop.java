@@ -8,7 +8,9 @@ import dev.faultline.harness.unmodified.hooks.Threads;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
+import java.util.Arrays;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 
 /**
  * The event loop of a patched JVM. It runs on several platform threads, one at a time, because a
@@ -18,6 +20,13 @@ import java.util.function.BooleanSupplier;
 final class CarrierLoop extends ProgramLoop {
 
   private static final ThreadMXBean THREAD_BEAN = ManagementFactory.getThreadMXBean();
+
+  /**
+   * A thread that waits for input, as a worker does for its next job, counts as runnable and keeps
+   * its stream locked. Simulated threads never use such a stream.
+   */
+  private static final Pattern INPUT_CLASS =
+      Pattern.compile("java\\.(io|lang)\\.[\\w$]*(Reader|InputStream)");
 
   CarrierLoop(VirtualScheduler scheduler, BooleanSupplier isDone) {
     super(scheduler, isDone);
@@ -34,7 +43,8 @@ final class CarrierLoop extends ProgramLoop {
               || thread.getThreadState() == Thread.State.TIMED_WAITING;
       if (!waits
           && !thread.getThreadName().equals(THREAD_NAME)
-          && thread.getLockedMonitors().length > 0) {
+          && Arrays.stream(thread.getLockedMonitors())
+              .anyMatch(monitor -> !INPUT_CLASS.matcher(monitor.getClassName()).matches())) {
         return true;
       }
     }
