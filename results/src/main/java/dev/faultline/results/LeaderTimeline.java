@@ -4,6 +4,7 @@ import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Members;
 import dev.faultline.results.text.NumberText;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ public record LeaderTimeline(List<Term> terms) {
   /**
    * One node's term as leader.
    *
+   * @param number 0 if the node reports no term
    * @param fromNanos when the node was first seen as leader of this term, on the run's clock
    * @param killedNanos when a fault killed the node, which ends its term; {@link Long#MAX_VALUE} if
    *     none did
@@ -33,8 +35,8 @@ public record LeaderTimeline(List<Term> terms) {
     List<Term> terms = new ArrayList<>();
     for (Phase phase : nemesis.phases()) {
       if (phase.name().equals("leader")
-          && phase.value().members().get("node") instanceof Json.Text(String node)
-          && phase.value().members().get("term") instanceof Json.Int(long number)) {
+          && phase.value().members().get("node") instanceof Json.Text(String node)) {
+        long number = Members.number(phase.value(), "term");
         long killed = killedNanos(nemesis, node, phase.timeNanos());
         terms.add(new Term(node, number, phase.timeNanos(), killed, deposedNanos(nemesis, phase)));
       }
@@ -47,7 +49,9 @@ public record LeaderTimeline(List<Term> terms) {
    * number for every leader, and showing it would suggest two leaders in one term.
    */
   public boolean isNumbered() {
-    return terms.size() < 2 || terms.stream().map(Term::number).distinct().count() > 1;
+    return terms.size() < 2
+        ? terms.stream().allMatch(term -> term.number() > 0)
+        : terms.stream().map(Term::number).distinct().count() > 1;
   }
 
   /**

@@ -113,7 +113,9 @@ final class TargetLookup {
             .resolve(definition.id(), context.access.roles, leader == null ? null : leader.node())
             .mayCrashTargets(offer.filter(OfferedFault::mayCrashNodes).isPresent());
     String leaderDetail =
-        leader == null ? "" : "leader " + leader.node() + " of term " + leader.term();
+        leader == null
+            ? ""
+            : "leader " + leader.node() + (leader.reportsTerm() ? " of term " + leader.term() : "");
     // A fault on a node needs that node to be running; a cluster-wide fault finds a running node
     // itself.
     List<String> nodesToCheck =

@@ -145,14 +145,18 @@ public final class NemesisEvents {
 
   /** Returns the event for a node that was observed to be the leader of {@code term}. */
   public static Event leader(long timeNanos, String node, long term) {
-    return phase(
-        timeNanos, phaseValue("leader").with("node", Json.of(node)).with("term", Json.of(term)));
+    return phase(timeNanos, leadership("leader", node, term));
   }
 
   /** Returns the event for a node that was observed to be no longer the leader of {@code term}. */
   public static Event deposed(long timeNanos, String node, long term) {
-    return phase(
-        timeNanos, phaseValue("deposed").with("node", Json.of(node)).with("term", Json.of(term)));
+    return phase(timeNanos, leadership("deposed", node, term));
+  }
+
+  /** Leaves out the term 0 of a node that reports none. */
+  private static Json.Obj leadership(String phase, String node, long term) {
+    Json.Obj value = phaseValue(phase).with("node", Json.of(node));
+    return term == 0 ? value : value.with("term", Json.of(term));
   }
 
   public static Event powerFailed(long timeNanos, List<String> nodes) {

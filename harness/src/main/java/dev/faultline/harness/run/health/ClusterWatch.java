@@ -43,7 +43,7 @@ public final class ClusterWatch {
    */
   private static final int MIN_POLLS = 10;
 
-  /** Systems without terms report 0 or 1 for every leader; see {@link NodeStatus#of}. */
+  /** Systems without terms report 0 or 1 for every leader. */
   private static final long MAX_PLACEHOLDER_TERM = 1;
 
   private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(2);
@@ -251,7 +251,9 @@ public final class ClusterWatch {
     if (leader.isPresent() && !supersedes(observedLeader, leader.get(), view)) {
       return; // The same leader, or a stale one that does not yet know that it was replaced.
     }
-    lacksTerms = leader.isPresent() && leader.get().term() == observedLeader.term();
+    lacksTerms =
+        !observedLeader.reportsTerm()
+            || (leader.isPresent() && leader.get().term() == observedLeader.term());
     leader = Optional.of(observedLeader);
     if (watching) {
       leadershipClaimsByNode.put(observedLeader.node(), observedLeader);
@@ -276,7 +278,7 @@ public final class ClusterWatch {
                 .noneMatch(status -> status.node().equals(last.node())));
   }
 
-  /** Returns whether the current leader reports the same term as its predecessor. */
+  /** Returns whether the current leader reports no term, or that of its predecessor. */
   public boolean lacksTerms() {
     return lacksTerms;
   }
@@ -335,7 +337,8 @@ public final class ClusterWatch {
 
     /**
      * Describes what is still missing before all {@code nodes} follow one leader and have applied
-     * {@code index}. Returns an empty string if nothing is missing.
+     * {@code index}. Returns an empty string if nothing is missing. The position in a {@linkplain
+     * NodeStatus#state state} is not awaited, because it may start at 0 and skip entries.
      */
     public String unmetCondition(long index, List<String> nodes) {
       List<String> silent =
@@ -356,7 +359,7 @@ public final class ClusterWatch {
                     ", ", statusesNotFollowingLeader().stream().map(NodeStatus::node).toList()));
       }
       statuses.stream()
-          .filter(status -> status.appliedIndex() < index)
+          .filter(status -> status.state().applied().isEmpty() && status.appliedIndex() < index)
           .map(status ->
               String.format(
                   Locale.ROOT,

@@ -203,13 +203,18 @@ public final class RecoveryWait {
               });
         })
         .thenCompose(view ->
-            view.leader().orElseThrow().reportsAppliedIndex()
+            hasShownProgress(view.leader().orElseThrow())
                     || !(probesByHealthCheckOnly() || isSupported(probeOperation()))
                 ? CompletableFuture.<Map<String, ProbeResult>>completedFuture(null)
                 : watch.until(
                     this::probeLeader,
                     timeout,
                     results -> describe(nodesWithFailedProbe(results), results)));
+  }
+
+  /** Returns whether {@link ClusterView#unmetCondition} has awaited the leader's applied index. */
+  private static boolean hasShownProgress(NodeStatus leader) {
+    return leader.reportsAppliedIndex() && leader.state().applied().isEmpty();
   }
 
   /**

@@ -6,7 +6,6 @@ import dev.faultline.harness.system.model.RoleDescription;
 import dev.faultline.harness.system.model.StatusReporting;
 import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.NodeStatus;
-import dev.faultline.nemeses.Role;
 import dev.faultline.nemeses.Roles;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -39,17 +38,19 @@ public final class RoleStatusProbe implements StatusProbe {
       SystemDescription system, Map<String, InetSocketAddress> endpoints, Factory factory) {
     Roles roles = system.layoutOf(List.copyOf(endpoints.keySet()));
     if (roles.supporting().isEmpty()) {
-      return system.has(StatusReporting.class)
+      return system.clientRole().hasStatusProbe()
           ? factory.create(system.clientRole(), endpoints)
           : null;
     }
     RoleStatusProbe all = new RoleStatusProbe(roles.clientNodes());
     Map<List<String>, RoleDescription> reporters = new LinkedHashMap<>();
-    if (system.has(StatusReporting.class)) {
+    if (system.clientRole().hasStatusProbe()) {
       reporters.put(roles.clientNodes(), system.clientRole());
     }
     roles.supporting().stream()
-        .filter(Role::reportsLeader)
+        .filter(role ->
+            role.reportsLeader()
+                || !system.roleOf(role.nodes().getFirst()).driver().nodeStateFields().isEmpty())
         .forEach(role -> reporters.put(role.nodes(), system.roleOf(role.nodes().getFirst())));
     reporters.forEach((nodes, reporter) -> {
       StatusProbe probe = factory.create(reporter, Maps.filterKeys(endpoints, nodes::contains));
@@ -60,7 +61,7 @@ public final class RoleStatusProbe implements StatusProbe {
 
   /** The {@link Factory} that uses the role's own probe. */
   public static StatusProbe open(RoleDescription role, Map<String, InetSocketAddress> endpoints) {
-    return role.ability(StatusReporting.class).orElseThrow().probe(endpoints);
+    return role.ability(StatusReporting.class).orElse(role.driver()::statusProbe).probe(endpoints);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.faultline.harness.system;
 
+import dev.faultline.nemeses.NodeState;
 import dev.faultline.workloads.client.ClientFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -7,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -89,7 +91,24 @@ public interface SystemDriver {
    * accepted writes before, when one accepts a write and the others serve a read.
    */
   default boolean reportsStatus() {
-    return tellsStatus();
+    return tellsStatus() || nodeStateFields().contains(NodeState.Field.ROLE);
+  }
+
+  /**
+   * Returns the values that {@link #readNodeState} reports; none by default. Each enables checks
+   * throughout a run, which {@code docs/explanation/replicas.md} lists.
+   */
+  default Set<NodeState.Field> nodeStateFields() {
+    return Set.of();
+  }
+
+  /**
+   * Asks {@code node} for its own state. May block. Called several times a second, unless {@link
+   * #nodeStateFields} is empty or {@link #statusProbe} is overridden to supply the state.
+   */
+  default NodeState readNodeState(InetSocketAddress node) throws Exception {
+    throw new UnsupportedOperationException(
+        "a driver with nodeStateFields must override readNodeState");
   }
 
   /**
@@ -113,12 +132,15 @@ public interface SystemDriver {
 
   /**
    * Returns a probe that queries the status of nodes. Called only if {@link #reportsStatus} is
-   * true.
+   * true, or there are {@link #nodeStateFields}.
    *
    * @param endpoints the client address of each node
    */
   default SystemUnderTest.StatusProbe statusProbe(Map<String, InetSocketAddress> endpoints) {
-    throw new UnsupportedOperationException("this system's nodes do not tell how they stand");
+    if (nodeStateFields().isEmpty()) {
+      throw new UnsupportedOperationException("this system's nodes do not tell how they stand");
+    }
+    return Leaders.ofStates(this, endpoints, this::readNodeState);
   }
 
   /**

@@ -18,7 +18,6 @@ import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.model.EventLoopDriver;
 import dev.faultline.harness.system.model.MembershipChanges;
 import dev.faultline.harness.system.model.RoleDescription;
-import dev.faultline.harness.system.model.StatusReporting;
 import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.harness.unmodified.SharedLoader.IsolatedClientLoader;
 import dev.faultline.harness.unmodified.hooks.Hooks;
@@ -137,7 +136,7 @@ final class JavaClientHost extends ClientHost {
     Map<EventLoopDriver, SystemUnderTest.StatusProbe> eventLoopProbes = new LinkedHashMap<>();
     for (RoleDescription role : system.roles().values()) {
       eventLoopDriver(role)
-          .filter(unused -> role.has(StatusReporting.class))
+          .filter(unused -> role.hasStatusProbe())
           .ifPresent(driver ->
               eventLoopProbes.computeIfAbsent(
                   driver, unused -> driver.statusProbe(forDriver(driver, sockets()), addresses)));

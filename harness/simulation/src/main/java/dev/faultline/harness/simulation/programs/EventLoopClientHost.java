@@ -16,7 +16,6 @@ import dev.faultline.harness.system.model.EventLoopDriver;
 import dev.faultline.harness.system.model.EventLoopMembership;
 import dev.faultline.harness.system.model.RoleDescription;
 import dev.faultline.harness.system.model.RoleQueries;
-import dev.faultline.harness.system.model.StatusReporting;
 import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.workloads.client.ClientFactory;
@@ -97,7 +96,7 @@ public final class EventLoopClientHost extends ClientHost {
         && system.comparedSupportingRoles().stream()
             .allMatch(role -> supportsDriver(system.roleOf(role.nodes().getFirst()).driver()))
         && system.roles().values().stream()
-            .filter(role -> role.has(StatusReporting.class))
+            .filter(RoleDescription::hasStatusProbe)
             .allMatch(role -> supportsDriver(role.driver()));
   }
 

@@ -12,6 +12,7 @@ import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.blocking.BlockingClients;
 import dev.faultline.harness.system.model.EventLoopDriver;
 import dev.faultline.nemeses.NearestName;
+import dev.faultline.nemeses.NodeState;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
@@ -58,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  *     custom operations and rules, by name
  * @param headers the headers to send; one that uses a variable is sent only with the requests that
  *     have it
- * @param leadership the request for whether a node is the leader; null if there is none
+ * @param stateQuery the requests for a node's state; null if there are none
  * @param replica the request for a node's own copy of the data; null if there is none
  * @param tls the TLS context; null for plain HTTP
  * @param remove the request that deletes all keys that begin with {@code {prefix}}; null if there
@@ -69,7 +70,7 @@ public record HttpDriver(
     Map<String, Request> requests,
     HttpOutcomeMapper outcomeMapper,
     Map<String, String> headers,
-    @Nullable HttpLeadership leadership,
+    @Nullable HttpStateQuery stateQuery,
     @Nullable HttpReplica replica,
     @Nullable SSLContext tls,
     @Nullable Request remove,
@@ -125,6 +126,7 @@ public record HttpDriver(
                 "headers",
                 "remove",
                 "leads",
+                StatusDefinition.KEY,
                 "replica",
                 VERSION_VARIABLE));
     boolean hasVersion = keys.text(VERSION_VARIABLE).isPresent();
@@ -149,10 +151,10 @@ public record HttpDriver(
             .map(configured -> parseRequest(configured, List.of("prefix"), Optional.empty()))
             .orElse(null);
     checkVersion(keys, headers.values());
-    HttpLeadership leadership = keys.value("leads").map(HttpLeadership::read).orElse(null);
+    HttpStateQuery stateQuery = HttpStateQuery.read(keys);
     HttpReplica replica = keys.value("replica").map(HttpReplica::read).orElse(null);
     return new HttpDriver(
-        requests, HttpOutcomeMapper.read(keys), headers, leadership, replica, null, remove, "");
+        requests, HttpOutcomeMapper.read(keys), headers, stateQuery, replica, null, remove, "");
   }
 
   private static Map<String, Request> parseRequests(Map<String, SystemFileRules.Command> commands) {
@@ -247,7 +249,7 @@ public record HttpDriver(
   public Optional<? extends SystemDriver> withTls(SSLContext context) {
     return Optional.of(
         new HttpDriver(
-            requests, outcomeMapper, headers, leadership, replica, context, remove, prefix));
+            requests, outcomeMapper, headers, stateQuery, replica, context, remove, prefix));
   }
 
   /**
@@ -263,7 +265,7 @@ public record HttpDriver(
         : Optional.of(
             HttpKeyspace.of(
                 new HttpDriver(
-                    requests, outcomeMapper, headers, leadership, replica, tls, remove, keyPrefix),
+                    requests, outcomeMapper, headers, stateQuery, replica, tls, remove, keyPrefix),
                 remove));
   }
 
@@ -300,13 +302,18 @@ public record HttpDriver(
 
   @Override
   public boolean reportsStatus() {
-    return leadership != null;
+    return stateQuery != null && stateQuery.identifiesLeader();
+  }
+
+  @Override
+  public Set<NodeState.Field> nodeStateFields() {
+    return stateQuery == null ? Set.of() : stateQuery.fields();
   }
 
   @Override
   public SystemUnderTest.StatusProbe statusProbe(Map<String, InetSocketAddress> endpoints) {
     RequestSender sender = new RequestSender(endpoints, STATUS_CONNECT_TIMEOUT);
-    return Objects.requireNonNull(leadership)
+    return Objects.requireNonNull(stateQuery)
         .probe(
             outcomeMapper,
             endpoints,
@@ -323,7 +330,7 @@ public record HttpDriver(
   public SystemUnderTest.StatusProbe statusProbe(
       ClientLoop loop, Map<String, InetSocketAddress> endpoints) {
     EventLoopHttp http = new EventLoopHttp(loop);
-    return Objects.requireNonNull(leadership)
+    return Objects.requireNonNull(stateQuery)
         .probe(
             outcomeMapper,
             endpoints,

@@ -37,7 +37,7 @@ record HttpReplica(Request request, String position, String data) {
             keys.required("data", "add a JSON pointer to the data or its hash, such as /hash")));
   }
 
-  private static String requireJsonPointer(YamlNode.Text text) {
+  static String requireJsonPointer(YamlNode.Text text) {
     if (!text.value().startsWith("/")) {
       throw text.error("'" + text.value() + "' is not a JSON pointer; start it with a slash");
     }
@@ -73,7 +73,7 @@ record HttpReplica(Request request, String position, String data) {
     return ReadReplica.atPosition(canonicalText(body.at(position)), contents);
   }
 
-  private static String canonicalText(JsonNode value) {
+  static String canonicalText(JsonNode value) {
     return value.isString() ? value.asString() : sorted(value).toString();
   }
 

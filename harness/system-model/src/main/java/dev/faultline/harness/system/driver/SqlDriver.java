@@ -12,6 +12,7 @@ import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.blocking.BlockingClients;
 import dev.faultline.harness.system.blocking.StringStoreExecutor;
+import dev.faultline.nemeses.NodeState;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
@@ -64,6 +65,7 @@ import org.jspecify.annotations.Nullable;
  * @param isLeader a query for whether a node accepts writes; null if there is none
  * @param tables all tables that the statements create and use; empty if they are not declared
  * @param replica the queries for comparing replicas; null if there are none
+ * @param status the query for a node's state; null if there is none
  */
 public record SqlDriver(
     Driver driver,
@@ -75,7 +77,8 @@ public record SqlDriver(
     List<String> rollbackStates,
     @Nullable String isLeader,
     List<String> tables,
-    @Nullable SqlReplica replica)
+    @Nullable SqlReplica replica,
+    @Nullable SqlStatus status)
     implements SystemDriver {
 
   private static final List<String> BUILT_IN_OPERATION_NAMES =
@@ -185,6 +188,7 @@ public record SqlDriver(
         new ArrayList<>(List.of("url", "isolation", "prepare", "rolled-back", "leads", "tables"));
     known.addAll(BUILT_IN_OPERATION_NAMES);
     known.addAll(SqlReplica.SYSTEM_FILE_KEYS);
+    known.add(StatusDefinition.KEY);
     YamlNode.Mapping keys = jdbc.mapping("'jdbc'", known);
     YamlNode.Text url =
         keys.required("url", "add the JDBC URL, for example  jdbc:postgresql://{client}/postgres");
@@ -217,7 +221,8 @@ public record SqlDriver(
         rollbackStates.isEmpty() ? DEFAULT_ROLLBACK_STATES : rollbackStates,
         keys.text("leads").map(YamlNode.Text::value).orElse(null),
         keys.list("tables").stream().map(YamlNode.Text::value).toList(),
-        SqlReplica.read(keys, url));
+        SqlReplica.read(keys, url),
+        SqlStatus.read(keys, url));
   }
 
   private static Map<String, List<Statement>> parseStatements(
@@ -247,7 +252,8 @@ public record SqlDriver(
         rollbackStates,
         isLeader,
         List.of(),
-        null);
+        null,
+        status);
   }
 
   /** Parses the isolation level into a {@code Connection} constant; null if none is given. */
@@ -365,19 +371,29 @@ public record SqlDriver(
 
   @Override
   public boolean reportsStatus() {
-    return isLeader != null;
+    return isLeader != null || nodeStateFields().contains(NodeState.Field.ROLE);
+  }
+
+  @Override
+  public Set<NodeState.Field> nodeStateFields() {
+    return status == null ? Set.of() : status.definition().locations().keySet();
   }
 
   @Override
   public SystemUnderTest.StatusProbe statusProbe(Map<String, InetSocketAddress> endpoints) {
-    return new Leaders(this, endpoints, node -> isLeader(node, endpoints));
+    return Leaders.ofStates(
+        this,
+        endpoints,
+        address -> {
+          try (Connection database = connect(address, endpoints)) {
+            return readState(database);
+          }
+        });
   }
 
-  private boolean isLeader(InetSocketAddress node, Map<String, InetSocketAddress> allNodes)
-      throws SQLException {
-    try (Connection database = connect(node, allNodes)) {
-      return isLeader(database);
-    }
+  private NodeState readState(Connection database) throws SQLException {
+    NodeState state = status == null ? NodeState.UNKNOWN : status.readFrom(database);
+    return isLeader == null ? state : state.withLeadership(isLeader(database));
   }
 
   private boolean isLeader(Connection database) throws SQLException {
@@ -501,9 +517,10 @@ public record SqlDriver(
         throws SQLException {
       if (operation instanceof NamedOperation.RuleQuery question
           && !question.role().isEmpty()
-          && isLeader != null
+          && reportsStatus()
           && nodes.size() > 1
-          && !isLeader(database)) { // A standby may lag behind what was acknowledged.
+          && !readState(database)
+              .is(NodeState.Role.LEADER)) { // A standby may lag behind what was acknowledged.
         return new Outcome.Fail(new OperationError("not-leader", "the node is a standby", true));
       }
       Json result = Json.NULL;

@@ -63,6 +63,9 @@ record SqlKeyspace(
     if (original.isLeader() != null) {
       validateOrThrowUserError("jdbc.leads", original.isLeader(), SqlCheck::requireReadOnly);
     }
+    if (original.status() != null) {
+      validateOrThrowUserError("jdbc.status", original.status().sql(), SqlCheck::requireReadOnly);
+    }
     return new SqlKeyspace(
         new SqlDriver(
             original.driver(),
@@ -74,7 +77,8 @@ record SqlKeyspace(
             original.rollbackStates(),
             original.isLeader(),
             original.tables(),
-            null),
+            null,
+            original.status()),
         names,
         new SqlSchema(names.schema()),
         new SqlDriver.TableSetup());

@@ -29,6 +29,11 @@ public record RoleDescription(
     return ability(type).isPresent();
   }
 
+  /** Returns whether the nodes answer status queries, even if not with their leader. */
+  public boolean hasStatusProbe() {
+    return has(StatusReporting.class) || !driver.nodeStateFields().isEmpty();
+  }
+
   /** Returns a copy with another launcher and other abilities. */
   public RoleDescription with(NodeLauncher otherLauncher, Abilities otherAbilities) {
     return new RoleDescription(otherLauncher, network, probes, timekeeping, driver, otherAbilities);

@@ -19,6 +19,7 @@ import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.harness.system.model.StatusReporting;
 import dev.faultline.harness.system.model.SystemDescription;
+import dev.faultline.nemeses.NodeState;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.ClientFactory;
@@ -351,6 +352,54 @@ class HttpDriverTest {
     assertThat(system.has(StatusReporting.class)).isTrue();
     assertThat(status(system, Map.of("n1", server.getAddress())))
         .isEqualTo(NodeStatus.of("n1", isLeader));
+  }
+
+  @Test
+  void aNodeReportsOnlyTheStateThatItHas() throws Exception {
+    SystemDescription system =
+        system(
+            FILE
+                + "  status: {request: GET /kv, role: /is, leader: '{node}', candidate: [pre, vote], term: /t, commit: /c, applied: /a, hash: /h}\n");
+    Map<String, InetSocketAddress> nodes = Map.of("n1", server.getAddress());
+    status = 200;
+
+    answer = "{\"is\": \"n1\", \"t\": \"7\", \"c\": 9, \"a\": 8, \"h\": -5}";
+    assertThat(status(system, nodes).state())
+        .isEqualTo(
+            NodeState.UNKNOWN
+                .withLeadership(true)
+                .withTerm(7)
+                .withCommit(9)
+                .withApplied(8)
+                .withHash("-5"));
+    answer = "{\"is\": \"vote\", \"t\": null, \"a\": -1, \"h\": \"\"}";
+    assertThat(status(system, nodes).state())
+        .isEqualTo(NodeState.UNKNOWN.withRole(NodeState.Role.CANDIDATE));
+    assertThat(status(system, nodes).reportsTerm()).isFalse();
+  }
+
+  @Test
+  void aStatusWithoutARoleIdentifiesTheLeaderOnlyWithLeads() throws Exception {
+    String file = FILE + "  status: {request: GET /kv, applied: /a}\n";
+    status = 200;
+    answer = "{\"a\": 8}";
+
+    assertThat(system(file).has(StatusReporting.class)).isFalse();
+    assertThat(
+            status(system(file + "  leads: GET /kv\n"), Map.of("n1", server.getAddress())).state())
+        .isEqualTo(NodeState.UNKNOWN.withLeadership(true).withApplied(8));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "role: /r, requires 'leader'",
+    "hash: /h, requires 'applied'",
+    "term: t, not a JSON pointer",
+    "'', reports nothing"
+  })
+  void aStatusThatCannotBeUsedIsRefused(String keys, String message) {
+    assertThatThrownBy(() -> system(FILE + "  status: {request: GET /kv, " + keys + "}\n"))
+        .hasMessageContaining(message);
   }
 
   @Test

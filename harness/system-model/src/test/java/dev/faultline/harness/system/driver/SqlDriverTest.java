@@ -12,6 +12,7 @@ import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.harness.system.model.StatusReporting;
 import dev.faultline.harness.system.model.SystemDescription;
+import dev.faultline.nemeses.NodeState;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.ClientFactory;
@@ -402,6 +403,7 @@ class SqlDriverTest {
             List.of("40", "23"),
             null,
             List.of(),
+            null,
             null);
     try (ClientFactory clients = sql.clients(NODES, Duration.ofSeconds(2))) {
       CompletionStage<Outcome> outcome = open(clients).invoke(new Operation.Write("k", 1));
@@ -417,6 +419,19 @@ class SqlDriverTest {
     assertThat(writeThrough(failingAtCommit("40003"))).isInstanceOf(Outcome.Info.class);
     assertThat(writeThrough(failingAtCommit("08006"))).isInstanceOf(Outcome.Info.class);
     assertThat(writeThrough(failingAtCommit(""))).isInstanceOf(Outcome.Info.class);
+  }
+
+  @Test
+  void aNodeReportsItsStateInColumns() throws Exception {
+    SystemDescription asked =
+        system(
+            FILE.replace("mem:test", "mem:{client}")
+                + "  status: {query: 'select true as r, 4 as t, null as a', role: r, leader: true, term: t, applied: a}\n");
+
+    try (SystemUnderTest.StatusProbe probe = asked.driver().statusProbe(NODES)) {
+      assertThat(probe.status("n1", Duration.ofSeconds(30)).toCompletableFuture().join().state())
+          .isEqualTo(NodeState.UNKNOWN.withLeadership(true).withTerm(4));
+    }
   }
 
   @Test
