@@ -10,6 +10,7 @@ import dev.faultline.harness.system.StartStage;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.driver.SystemFileRules;
 import dev.faultline.harness.system.file.EmbeddedKeys;
+import dev.faultline.harness.system.file.SetupPlan;
 import dev.faultline.harness.system.model.NodeLauncher;
 import dev.faultline.harness.system.model.RoleDescription;
 import dev.faultline.harness.system.model.RoleQueries;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -83,7 +85,7 @@ final class ServiceRoles {
         clients.info(),
         new Roles(containers, placements, clientNodes, true),
         roles,
-        new Stages(clients.startPlan()),
+        new Stages((SetupPlan) clients.startPlan(), roles),
         clients.rules().map(roleQueries::onEveryNode),
         clients.huntVariants(),
         clients.abilities().without(TlsSupport.class).with(project).with(roleQueries));
@@ -147,17 +149,27 @@ final class ServiceRoles {
   /** The cluster itself starts all services, in the order of their dependencies. */
   private final class Stages implements StartPlan {
 
-    private final StartPlan clientRoleStartPlan;
+    private final SetupPlan setup;
+    private final Map<String, RoleDescription> roles;
 
-    Stages(StartPlan clientRoleStartPlan) {
-      this.clientRoleStartPlan = clientRoleStartPlan;
+    Stages(SetupPlan setup, Map<String, RoleDescription> roles) {
+      this.setup = setup;
+      this.roles = roles;
     }
 
-    /** The setup steps run for the nodes that get clients, once all services have been started. */
+    /** The setup steps run once all services have been started. */
     @Override
     public List<StartStage> stages(List<String> nodes) {
       List<String> clients = file.clientNodes(nodes);
-      return clients.isEmpty() ? List.of() : clientRoleStartPlan.stages(clients);
+      Map<String, RoleQueries.Target> targets = new LinkedHashMap<>();
+      for (ServiceGroup group : groups) {
+        List<String> members = group.containers().stream().filter(nodes::contains).toList();
+        if (!members.isEmpty()) {
+          RoleDescription role = Objects.requireNonNull(roles.get(group.faultTargetName()));
+          targets.put(group.name(), new RoleQueries.Target(members, role.driver()));
+        }
+      }
+      return clients.isEmpty() ? List.of() : setup.stages(clients, targets);
     }
 
     /** Returns a stage for each node. A restart policy takes the place of supervision. */

@@ -1,8 +1,6 @@
 package dev.faultline.harness.system.file;
 
 import dev.faultline.harness.system.FaultProvider;
-import dev.faultline.harness.system.SetupStep;
-import dev.faultline.harness.system.StartStage;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.Timekeeping;
 import dev.faultline.harness.system.Variants;
@@ -66,7 +64,7 @@ record ProgramDefinition(
         info,
         SystemDescription.ONE_ROLE,
         Map.of("", role),
-        this::startStages,
+        new SetupPlan(location, setup, driver),
         rules,
         huntVariants,
         Abilities.of(tlsSupport, faults));
@@ -88,13 +86,6 @@ record ProgramDefinition(
     List<FaultProvider> all = new ArrayList<>(declaredFaults);
     all.addAll(driver.faults());
     return all;
-  }
-
-  private List<StartStage> startStages(List<String> nodes) {
-    List<SetupStep> steps = setup.stream().map(step -> step.bind(nodes, driver)).toList();
-    return steps.isEmpty()
-        ? List.of()
-        : List.of(new StartStage("", location, nodes, List.of(), steps));
   }
 
   Optional<ProgramDefinition> withTls(SSLContext context) {

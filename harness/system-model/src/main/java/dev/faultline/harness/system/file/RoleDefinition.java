@@ -5,6 +5,7 @@ import dev.faultline.harness.system.SetupStep;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.model.SystemDescription;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -66,7 +67,7 @@ record RoleDefinition(
   List<SetupStep> setupSteps() {
     return fileDefinedParts()
         .flatMap(part -> part.setup().stream())
-        .map(step -> step.bind(nodes(), driver()))
+        .map(step -> step.bind(nodes(), driver(), Map.of()))
         .toList();
   }
 

@@ -8,6 +8,7 @@ import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SetupStep;
 import dev.faultline.harness.system.StartStage;
 import dev.faultline.harness.system.SystemDriver;
+import dev.faultline.harness.system.driver.SqlDriver;
 import dev.faultline.harness.system.model.Abilities;
 import dev.faultline.harness.system.model.FaultSource;
 import dev.faultline.harness.system.model.MembershipChanges;
@@ -161,6 +162,13 @@ record RolesDefinition(
           new StartStage(
               role.name(), role.location(), role.nodes(), role.startDependencies(), setup));
     }
+    Map<String, RoleQueries.Target> targets = new LinkedHashMap<>();
+    roles.forEach(role ->
+        targets.put(
+            role.name(),
+            new RoleQueries.Target(
+                role.nodes(),
+                isClientRole(role) && driver instanceof SqlDriver ? driver : role.driver())));
     stages.add(
         new StartStage(
             "",
@@ -168,7 +176,7 @@ record RolesDefinition(
             List.of(),
             roles.stream().map(RoleDefinition::name).toList(),
             topLevel.setup().stream()
-                .map(step -> step.bind(layout.clientNodes(), driver))
+                .map(step -> step.bind(layout.clientNodes(), driver, targets))
                 .toList()));
     return List.copyOf(stages);
   }

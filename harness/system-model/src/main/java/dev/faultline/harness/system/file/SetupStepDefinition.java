@@ -8,12 +8,15 @@ import dev.faultline.harness.system.SetupStep;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.driver.SqlDriver;
 import dev.faultline.harness.system.driver.SqlScript;
+import dev.faultline.harness.system.model.RoleQueries;
+import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.plan.HumanDuration;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,12 +32,14 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param declaredAction the command or HTTP request; null if the step has {@code statements}
+ * @param role the role or node for which it runs; null for the one that declares the step
  * @param runsOnAllNodes whether it runs for every node, and not only for the first
  */
 record SetupStepDefinition(
     String location,
     @Nullable FileFaultAction declaredAction,
     List<String> statements,
+    YamlNode.@Nullable Text role,
     boolean runsOnAllNodes,
     boolean runsAfterRestart,
     Duration timeout,
@@ -43,7 +48,8 @@ record SetupStepDefinition(
   static final String KEY = "setup";
   private static final String DO = "do";
   private static final String SQL = "sql";
-  private static final List<String> KEYS = List.of(DO, SQL, "on", "when", "timeout", "attempts");
+  private static final List<String> KEYS =
+      List.of(DO, SQL, "role", "on", "when", "timeout", "attempts");
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
   /** A server may accept connections some seconds before it can execute requests. */
@@ -79,6 +85,7 @@ record SetupStepDefinition(
             ? null
             : FileFaultAction.read(step, DO, templates, baseDirectory, false),
         step.list(SQL).stream().map(YamlNode.Text::value).toList(),
+        step.text("role").orElse(null),
         choice(step, "on", "first", "all").orElse(runsAfterRestart),
         runsAfterRestart,
         step.text("timeout").map(SetupStepDefinition::parseTimeout).orElse(DEFAULT_TIMEOUT),
@@ -112,12 +119,33 @@ record SetupStepDefinition(
   }
 
   /**
-   * Returns this step for a role.
+   * Returns this step for the role that it names, or else for {@code nodes}.
    *
-   * @param driver the role's driver, which executes SQL
-   * @throws UserError if the step has SQL and the driver has no JDBC connection
+   * @param driver the driver of {@code nodes}, which executes SQL
+   * @param roles the roles that the step may name, or whose nodes it may name
+   * @throws UserError if its role is unknown, or it has SQL and the driver has no JDBC connection
    */
-  SetupStep bind(List<String> nodes, SystemDriver driver) {
+  SetupStep bind(List<String> nodes, SystemDriver driver, Map<String, RoleQueries.Target> roles) {
+    if (role == null) {
+      return bind(nodes, driver);
+    }
+    String name = role.value();
+    RoleQueries.Target named = roles.get(name);
+    if (named != null) {
+      return bind(named.nodes(), named.driver());
+    }
+    for (RoleQueries.Target each : roles.values()) {
+      if (each.nodes().contains(name)) {
+        return bind(List.of(name), each.driver());
+      }
+    }
+    throw role.error(
+        roles.isEmpty()
+            ? "only a step in the 'setup' next to 'roles' can name a 'role'"
+            : "unknown role '" + name + "'" + NearestName.hintWithChoices(name, roles.keySet()));
+  }
+
+  private SetupStep bind(List<String> nodes, SystemDriver driver) {
     SetupStep.Action action =
         switch (declaredAction) {
           case FileFaultAction.CommandAction command -> new Command(command);
@@ -126,7 +154,7 @@ record SetupStepDefinition(
             if (!(driver instanceof SqlDriver database)) {
               throw new UserError(
                   location,
-                  "'sql' requires a system or role with 'jdbc'; move the step there, or run a command with 'do'");
+                  "'sql' requires a system or role with 'jdbc'; name such a role under 'role', or run a command with 'do'");
             }
             yield new SqlScript(database, statements);
           }

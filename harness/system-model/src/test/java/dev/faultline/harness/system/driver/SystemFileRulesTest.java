@@ -1,5 +1,6 @@
 package dev.faultline.harness.system.driver;
 
+import dev.faultline.harness.system.SetupStep;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -124,7 +125,19 @@ class SystemFileRulesTest {
     }
   }
 
-  @Test
+  @ParameterizedTest
+@CsvSource({"db, db1", "db2, db2"})
+void aTopLevelSetupStepRunsLastForTheRoleThatItNames(String role, String node) throws Exception {
+  SystemDescription shop = read(SHOP + "setup: [{sql: select 1, role: " + role + "}]");
+
+  SetupStep step = shop.startPlan().stages(shop.layout().nodes()).getLast().setup().getFirst();
+  assertThat(step.nodes()).containsExactly(node);
+  assertThat(step.action()).isInstanceOf(SqlScript.class);
+  assertThatThrownBy(() -> read(SHOP + "setup: [{sql: select 1, role: dv}]"))
+      .hasMessageContaining("unknown role 'dv'; did you mean 'db'?");
+}
+
+@Test
   void aRulesRoleMustExistAndUnderstandItsQuery() {
     assertThatThrownBy(() -> read(SHOP.replace("role: db", "role: dv")))
         .hasMessageContaining("unknown role 'dv'; did you mean 'db'?");
