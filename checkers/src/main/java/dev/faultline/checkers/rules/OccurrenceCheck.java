@@ -25,6 +25,9 @@ import java.util.stream.Collectors;
  * some time between its invocation and its completion; it need not read a snapshot. Each list is
  * checked on its own. Values that no earlier operation has used are ignored, because they may be
  * initial data.
+ *
+ * <p>A value that the system generates appears only in the completion of a successful operation, so
+ * the other operations are not checked.
  */
 final class OccurrenceCheck {
 
@@ -53,7 +56,8 @@ final class OccurrenceCheck {
       if (history.type(event) == EventType.INVOKE
           && history.process(event) != Event.NEMESIS
           && history.f(event).equals(condition.operation())) {
-        Json value = Members.member(history.value(event), condition.argument());
+        Json value = valueOf(event);
+if (value instanceof Json.Null && outcome(event) != EventType.OK) { continue; }
         if (value instanceof Json.Null
             || invocations.put(Condition.formatResult(value), event) != null) {
           throw new IllegalArgumentException(
@@ -64,7 +68,15 @@ final class OccurrenceCheck {
     }
   }
 
-  /** Returns whether any of the operations succeeded, without which a list shows nothing. */
+  /** Returns the value that identifies an operation: an argument, or else a part of its result. */
+private Json valueOf(int invocation) {
+  Json argument = Members.member(history.value(invocation), condition.argument());
+  return argument instanceof Json.Null && outcome(invocation) == EventType.OK
+      ? Members.member(history.value(history.counterpart(invocation)), condition.argument())
+      : argument;
+}
+
+/** Returns whether any of the operations succeeded, without which a list shows nothing. */
   boolean hasAcknowledged() {
     return invocations.values().stream().anyMatch(each -> outcome(each) == EventType.OK);
   }
@@ -161,7 +173,7 @@ final class OccurrenceCheck {
                 .withWhich(rule)
                 .withValue(
                     condition.argument(),
-                    Members.member(history.value(invocation), condition.argument())));
+                    valueOf(invocation)));
   }
 
   private List<String> describeOthers(List<Offender> others) {

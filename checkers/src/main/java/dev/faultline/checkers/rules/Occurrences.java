@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * each order.id exactly once}, or with {@code at least once} or {@code at most once}.
  *
  * @param operation the function name of the operations concerned
- * @param argument their argument that the list consists of; no two of them may have the same value
+ * @param argument their argument or result that the list consists of; no two of them may have the same value
  * @param forbidsLoss whether the list must contain the value of every acknowledged operation
  * @param forbidsDuplicates whether it must not contain a value twice
  */

@@ -247,10 +247,17 @@ public final class RulesChecker implements Checker {
       return listChecks.entrySet().stream()
           .filter(each -> !each.getValue().hasAcknowledged())
           .map(each ->
-              "no " + each.getKey().operation() + " succeeded, so there was nothing to look for")
-          .findFirst()
-          .orElse(null);
+              "no " + each.getKey().operation() + " succeeded, so there was nothing to look for" + hintOnAccepted()).findFirst().orElse(null); }
+
+private String hintOnAccepted() {
+  for (int event = 0; event < history.size(); event++) {
+    OperationError error = history.error(event);
+    if (error != null && error.code().equals("http-202")) {
+      return "; if 202 Accepted is a promise, add 'acknowledged: 202' under 'http'";
     }
+  }
+  return "";
+}
 
     private Finding wrongAnswerFinding(String rule, Condition condition, int completion) {
       String sentence =

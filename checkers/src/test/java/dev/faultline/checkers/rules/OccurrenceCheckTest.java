@@ -90,6 +90,17 @@ class OccurrenceCheckTest {
   }
 
   @Test
+void aGeneratedIdIsTakenFromTheResult() {
+  script.did(1, "order", "{}", "{\"id\":\"a\"}").did(1, "order", "{}", "{\"id\":\"b\"}");
+  script.invoke(1, "order", "{}").info(1);
+  list(EXACTLY_ONCE, "[\"a\", \"b\", \"c\"]");
+  assertThat(check(script).verdict()).isEqualTo(Verdict.valid());
+
+  list(EXACTLY_ONCE, "[\"a\", \"c\"]");
+  assertThat(check(script).summary()).startsWith("Lost operation: order with id=b was");
+}
+
+@Test
   void aResultThatIsNoListShowsNothing() {
     script.did(1, "order", "{\"id\":1}");
     list(EXACTLY_ONCE, "0");

@@ -3,7 +3,6 @@ package dev.faultline.harness.system.driver;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.harness.loop.Defects;
 import dev.faultline.harness.system.NodeAddresses;
-import dev.faultline.harness.system.blocking.BlockingClients;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
@@ -69,19 +68,18 @@ final class EventLoopHttpClients implements ClientFactory {
   /** Sends the operations of one process to one node, one after the other. */
   private final class NodeClient implements Client {
 
-    private final String origin;
+    private final HttpSession session;
     private @Nullable Attempt latestAttempt;
 
     NodeClient(String origin) {
-      this.origin = origin;
+      this.session = new HttpSession(origin, endpoints);
     }
 
     @Override
     public CompletionStage<Outcome> invoke(Operation operation) {
       latestAttempt = null;
       try {
-        latestAttempt =
-            new Attempt(operation, new HttpOperation(driver, origin, operation, hasReadNumber));
+        latestAttempt = new Attempt(new HttpOperation(driver, session, operation, hasReadNumber));
       } catch (IllegalArgumentException e) { // The arguments make an invalid URI.
         return CompletableFuture.completedStage(new Outcome.Fail(HttpOperation.error(e, false)));
       } catch (RuntimeException e) {
@@ -105,14 +103,12 @@ final class EventLoopHttpClients implements ClientFactory {
   /** The execution of one operation. */
   private final class Attempt {
 
-    private final Operation operation;
     private final HttpOperation call;
     private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     private CompletableFuture<HttpReply> pendingResponse = new CompletableFuture<>();
     private @Nullable String redirectedTo;
 
-    Attempt(Operation operation, HttpOperation call) {
-      this.operation = operation;
+    Attempt(HttpOperation call) {
       this.call = call;
     }
 
@@ -151,7 +147,7 @@ final class EventLoopHttpClients implements ClientFactory {
           }
           send();
         }
-      } catch (IllegalArgumentException e) { // The redirect's location is invalid.
+      } catch (IllegalArgumentException e) { // A redirect or a captured value is invalid.
         fail(HttpOperation.error(e, true));
       } catch (RuntimeException e) {
         fail(new OperationError(Defects.CODE, "the driver threw " + e, false));
@@ -159,10 +155,7 @@ final class EventLoopHttpClients implements ClientFactory {
     }
 
     private void fail(OperationError error) {
-      outcome.complete(
-          call.readsVersion()
-              ? new Outcome.Fail(new OperationError(error.code(), error.message(), true))
-              : BlockingClients.errorOutcome(operation, error));
+      outcome.complete(call.failure(error));
     }
   }
 }

@@ -28,6 +28,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -48,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A driver for an HTTP API that a {@linkplain dev.faultline.harness.system.file.SystemFile system
- * file} describes, with one request per operation and the meaning of the responses.
+ * file} describes, with the requests of each operation and the meaning of the responses.
  *
  * <p>307 and 308 redirects are followed, because many replicated services use them to point to
  * their leader. A redirect does not prove that the request had no effect: the node may have
@@ -57,6 +58,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param requests the requests for {@code read}, {@code write}, {@code cas}, and the system's
  *     custom operations and rules, by name
+ * @param login how clients log in; null if they do not
  * @param headers the headers to send; one that uses a variable is sent only with the requests that
  *     have it
  * @param stateQuery the requests for a node's state; null if there are none
@@ -67,8 +69,9 @@ import org.jspecify.annotations.Nullable;
  * @param prefix the prefix added to the keys of all operations; may be empty
  */
 public record HttpDriver(
-    Map<String, Request> requests,
+    Map<String, HttpSequence> requests,
     HttpOutcomeMapper outcomeMapper,
+    @Nullable HttpLogin login,
     Map<String, String> headers,
     @Nullable HttpStateQuery stateQuery,
     @Nullable HttpReplica replica,
@@ -85,9 +88,9 @@ public record HttpDriver(
 
   private static final Pattern REQUEST =
       Pattern.compile("([A-Z]+)\\s+(/\\S*)(?:\\s+(.+))?", Pattern.DOTALL);
-  private static final Pattern VARIABLE = Pattern.compile("\\{([a-z][\\w-]*)}");
+
   static final String VERSION_VARIABLE = "version";
-  private static final String CONTENT_TYPE = "Content-Type";
+  static final String CONTENT_TYPE = "Content-Type";
   private static final Duration STATUS_CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
   /**
@@ -122,6 +125,9 @@ public record HttpDriver(
                 "missing",
                 "refused",
                 "failed",
+                "acknowledged",
+                HttpLogin.LOGIN_KEY,
+                HttpLogin.EXPIRED_KEY,
                 "value",
                 "headers",
                 "remove",
@@ -130,14 +136,21 @@ public record HttpDriver(
                 "replica",
                 VERSION_VARIABLE));
     boolean hasVersion = keys.text(VERSION_VARIABLE).isPresent();
-    Map<String, Request> requests = new LinkedHashMap<>();
+    HttpLogin login = HttpLogin.read(keys, operationVariables(rules));
+    Map<String, HttpSequence> requests = new LinkedHashMap<>();
     for (String f : BUILT_IN_OPERATION_NAMES) {
       Optional<YamlNode.Text> configured = keys.text(f);
       if (configured.isPresent()) {
-        requests.put(f, parseRequest(configured.get(), variables(f, hasVersion), Optional.empty()));
+        requests.put(
+            f,
+            HttpSequence.of(
+                parseRequest(
+                    configured.get(),
+                    withLoginVariables(variables(f, hasVersion), login),
+                    Optional.empty())));
       }
     }
-    requests.putAll(parseRequests(rules.commands()));
+    requests.putAll(parseRequests(rules.commands(), login));
     if (rules.requiresReadAndWrite()
         && !(requests.containsKey("read") && requests.containsKey("write"))) {
       throw keys.error("'read' and 'write' are required, for example  read: GET /kv/{key}");
@@ -154,32 +167,71 @@ public record HttpDriver(
     HttpStateQuery stateQuery = HttpStateQuery.read(keys);
     HttpReplica replica = keys.value("replica").map(HttpReplica::read).orElse(null);
     return new HttpDriver(
-        requests, HttpOutcomeMapper.read(keys), headers, stateQuery, replica, null, remove, "");
-  }
-
-  private static Map<String, Request> parseRequests(Map<String, SystemFileRules.Command> commands) {
-    Map<String, Request> requests = new LinkedHashMap<>();
-    commands.forEach((name, command) ->
-        requests.put(
-            name,
-            parseRequest(command.singleText("request"), command.arguments(), command.value())));
-    return requests;
+        requests,
+        HttpOutcomeMapper.read(keys),
+        login,
+        headers,
+        stateQuery,
+        replica,
+        null,
+        remove,
+        "");
   }
 
   /**
-   * Returns a driver that sends only {@code queries}, with the headers and statuses of {@code
-   * base}, if any.
+   * Returns the arguments of all operations, and the variables that they declare under {@code
+   * capture}.
+   */
+  private static List<String> operationVariables(SystemFileRules rules) {
+    List<String> names = new ArrayList<>(variables(CAS.f(), true));
+    for (SystemFileRules.Command command : rules.commands().values()) {
+      names.addAll(command.arguments());
+      command.steps().forEach(step -> names.addAll(step.captures().keySet()));
+    }
+    return names;
+  }
+
+  private static List<String> withLoginVariables(
+      List<String> variables, @Nullable HttpLogin login) {
+    return Stream.concat(variables.stream(), HttpLogin.variablesOf(login).stream()).toList();
+  }
+
+  private static Map<String, HttpSequence> parseRequests(
+      Map<String, SystemFileRules.Command> commands, @Nullable HttpLogin login) {
+    Map<String, HttpSequence> requests = new LinkedHashMap<>();
+    commands.forEach((name, command) ->
+        requests.put(
+            name,
+            HttpSequence.parse(
+                command.steps(),
+                withLoginVariables(command.arguments(), login),
+                command.value(),
+                command.recorded())));
+    return requests;
+  }
+
+  /** Returns the requests of the operation or rule called {@code name}. */
+  HttpSequence sequence(String name) {
+    return Objects.requireNonNull(requests.get(name), name);
+  }
+
+  /**
+   * Returns a driver that sends only {@code queries}, with the login, headers and statuses of
+   * {@code base}, if any.
    */
   static HttpDriver forQueries(
       Map<String, SystemFileRules.Command> queries, @Nullable HttpDriver base) {
+    HttpLogin login = base == null ? null : base.login;
     return new HttpDriver(
-        parseRequests(queries),
+        parseRequests(queries, login),
         base == null
             ? HttpOutcomeMapper.read(new YamlNode.Mapping("", Map.of()))
             : base.outcomeMapper,
+        login,
         base == null
             ? Map.of()
-            : Maps.filterValues(base.headers, header -> !base.usesVariable(header, List.of())),
+            : Maps.filterValues(
+                base.headers, header -> !base.usesVariable(header, HttpLogin.variablesOf(login))),
         null,
         null,
         null,
@@ -227,8 +279,8 @@ public record HttpDriver(
               + text.value()
               + "' is not a valid request; write METHOD /path [body], for example  PUT /kv/{key} {value}");
     }
-    SystemFileRules.rejectMistypedVariables(text, VARIABLE, variables);
-    for (MatchResult found : VARIABLE.matcher(parts.group(2)).results().toList()) {
+    SystemFileRules.rejectMistypedVariables(text, HttpTemplate.VARIABLE, variables);
+    for (MatchResult found : HttpTemplate.VARIABLE.matcher(parts.group(2)).results().toList()) {
       if (!variables.contains(found.group(1))) { // Braces in a path are never literal.
         throw text.error(
             "unknown variable '%s' in '%s'%s"
@@ -249,7 +301,7 @@ public record HttpDriver(
   public Optional<? extends SystemDriver> withTls(SSLContext context) {
     return Optional.of(
         new HttpDriver(
-            requests, outcomeMapper, headers, stateQuery, replica, context, remove, prefix));
+            requests, outcomeMapper, login, headers, stateQuery, replica, context, remove, prefix));
   }
 
   /**
@@ -265,7 +317,15 @@ public record HttpDriver(
         : Optional.of(
             HttpKeyspace.of(
                 new HttpDriver(
-                    requests, outcomeMapper, headers, stateQuery, replica, tls, remove, keyPrefix),
+                    requests,
+                    outcomeMapper,
+                    login,
+                    headers,
+                    stateQuery,
+                    replica,
+                    tls,
+                    remove,
+                    keyPrefix),
                 remove));
   }
 
@@ -338,7 +398,7 @@ public record HttpDriver(
                 http.send(
                     request.method(),
                     URI.create(loop.scheme() + "://" + NodeAddresses.text(node) + request.path()),
-                    headersOf(request, Map.of()),
+                    headersOf(request),
                     request.body(),
                     timeout),
             http::close);
@@ -361,8 +421,8 @@ public record HttpDriver(
     return supported;
   }
 
-  /** Sends one request per operation, over the pooled connections of the JDK's HTTP client. */
-  private final class RequestSender implements BlockingClients.Adapter<String> {
+  /** Sends the requests of operations over the pooled connections of the JDK's HTTP client. */
+  private final class RequestSender implements BlockingClients.Adapter<HttpSession> {
     private final Map<String, InetSocketAddress> endpoints;
     private final HttpClient.Builder builder;
     private final Duration timeout;
@@ -395,19 +455,36 @@ public record HttpDriver(
       return http;
     }
 
-    /** Returns the node's origin: the scheme, host and port of its URLs. */
     @Override
-    public String connect(InetSocketAddress node) {
+    public HttpSession connect(InetSocketAddress node) {
+      return new HttpSession(origin(node), endpoints);
+    }
+
+    /** Returns the scheme, host and port of the node's URLs. */
+    private String origin(InetSocketAddress node) {
       return (tls == null ? "http://" : "https://") + NodeAddresses.text(node);
     }
 
     @Override
-    public Outcome perform(String origin, Operation operation, BlockingClients.Gate gate)
+    public Outcome perform(HttpSession session, Operation operation, BlockingClients.Gate gate)
         throws IOException, InterruptedException {
-      HttpOperation call = new HttpOperation(HttpDriver.this, origin, operation, hasReadNumber);
+      HttpOperation call = new HttpOperation(HttpDriver.this, session, operation, hasReadNumber);
+      try {
+        return sendAll(call, operation, gate);
+      } catch (IOException | IllegalArgumentException e) {
+        if (!call.keepsState()) {
+          throw e;
+        }
+        // The exception concerns only the last request, and the session remains usable.
+        return call.failure(HttpOperation.error(e, true));
+      }
+    }
+
+    private Outcome sendAll(HttpOperation call, Operation operation, BlockingClients.Gate gate)
+        throws IOException, InterruptedException {
       long deadlineNanos = System.nanoTime() + timeout.toNanos();
       while (true) {
-        if (!call.readsVersion()) {
+        if (!call.isPreliminary()) {
           gate.pass();
         }
         String method = call.method();
@@ -418,7 +495,7 @@ public record HttpDriver(
         HttpResponse<String> response;
         try {
           response =
-              operation.isReadOnly() || call.readsVersion()
+              operation.isReadOnly() || call.isPreliminary()
                   ? send(request.method(method, HttpRequest.BodyPublishers.ofString(call.body())))
                   : sendWithoutRetry(request, method, call.body());
         } catch (IOException e) {
@@ -439,9 +516,9 @@ public record HttpDriver(
         InetSocketAddress node, Request request, Duration requestTimeout) {
       HttpRequest.Builder built =
           HttpRequest.newBuilder(
-                  URI.create(connect(node) + request.path().replace("{prefix}", prefix)))
+                  URI.create(origin(node) + request.path().replace("{prefix}", prefix)))
               .timeout(requestTimeout);
-      headersOf(request, Map.of()).forEach(built::header);
+      headersOf(request).forEach(built::header);
       String body = request.body().replace("{prefix}", prefix);
       return built.method(request.method(), HttpRequest.BodyPublishers.ofString(body));
     }
@@ -476,7 +553,7 @@ public record HttpDriver(
     }
 
     @Override
-    public void disconnect(String origin) {}
+    public void disconnect(HttpSession session) {}
 
     @Override
     public synchronized void close() {
@@ -520,15 +597,19 @@ public record HttpDriver(
     }
   }
 
-  /**
-   * Returns the headers to send with {@code request}, whose variables have the values {@code
-   * arguments}.
-   */
-  Map<String, String> headersOf(Request request, Map<String, String> arguments) {
+  /** Returns the headers to send with a request that belongs to no operation. */
+  Map<String, String> headersOf(Request request) {
+    return headersOf(request, new HttpTemplate(Map.of(), Map.of()));
+  }
+
+  /** Returns the headers to send with {@code request}, as a new map. */
+  Map<String, String> headersOf(Request request, HttpTemplate values) {
+    List<String> defined = new ArrayList<>(request.variables());
+    defined.addAll(values.captured().keySet());
     Map<String, String> all = new LinkedHashMap<>();
     headers.forEach((name, template) -> {
-      if (!usesVariable(template, request.variables())) {
-        all.put(name, substitute(template, arguments));
+      if (!usesVariable(template, defined)) {
+        all.put(name, values.header(template));
       }
     });
     if (request.isJson() && headers.keySet().stream().noneMatch(CONTENT_TYPE::equalsIgnoreCase)) {
@@ -539,8 +620,11 @@ public record HttpDriver(
 
   /** Returns whether {@code header} uses a variable of some request, other than {@code except}. */
   private boolean usesVariable(String header, List<String> except) {
-    return requests.values().stream()
-        .flatMap(request -> request.variables().stream())
+    return Stream.concat(
+            HttpLogin.variablesOf(login).stream(),
+            requests.values().stream()
+                .flatMap(HttpSequence::requests)
+                .flatMap(request -> request.variables().stream()))
         .anyMatch(variable -> !except.contains(variable) && header.contains("{" + variable + "}"));
   }
 
@@ -551,13 +635,5 @@ public record HttpDriver(
       arguments.computeIfPresent("key", (unused, key) -> HttpKeyspace.prefixed(prefix, key));
     }
     return arguments;
-  }
-
-  /** Replaces the variables in {@code template} with their values. */
-  static String substitute(String template, Map<String, String> arguments) {
-    return VARIABLE
-        .matcher(template)
-        .replaceAll(found ->
-            Matcher.quoteReplacement(arguments.getOrDefault(found.group(1), found.group())));
   }
 }

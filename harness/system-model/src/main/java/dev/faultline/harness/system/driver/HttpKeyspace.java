@@ -34,7 +34,17 @@ record HttpKeyspace(HttpDriver driver, Request remove) implements Keyspace {
    * @throws UserError if a request is not limited by the key or the prefix
    */
   static HttpKeyspace of(HttpDriver driver, Request remove) {
-    driver.requests().forEach((name, request) -> requireConfinedByVariable(name, request, "{key}"));
+    if (driver.login() != null) {
+      throw new UserError(
+          "http.login",
+          "on an existing cluster, a request must be limited to the run's own keys; remove 'login', and put a token under 'headers'");
+    }
+    driver
+        .requests()
+        .forEach((name, sequence) ->
+            sequence
+                .requests()
+                .forEach(request -> requireConfinedByVariable(name, request, "{key}")));
     requireConfinedByVariable("remove", remove, "{prefix}");
     return new HttpKeyspace(driver, remove);
   }

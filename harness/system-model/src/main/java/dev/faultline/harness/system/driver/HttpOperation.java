@@ -1,8 +1,10 @@
 package dev.faultline.harness.system.driver;
 
+import com.google.common.collect.Maps;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.rules.RulesChecker;
+import dev.faultline.harness.system.blocking.BlockingClients;
 import dev.faultline.harness.system.driver.HttpDriver.Request;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
@@ -16,17 +18,19 @@ import java.net.http.HttpConnectTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation of an {@link HttpDriver}: its request, the redirects so far, and the meaning of the
- * result. It does no I/O, so that blocking and event-driven clients can share it.
+ * One operation of an {@link HttpDriver}: its requests, the redirects so far, and the meaning of
+ * the result. It does no I/O, so that blocking and event-driven clients can share it.
  *
  * <p>A compare-and-set by version takes two requests. It reads the key, and if that has the
  * expected value, writes it on the condition that its version is unchanged.
+ *
+ * <p>A client without a session logs in first. An operation with several requests stops at the
+ * first error. Once one of them has succeeded, it can no longer fail definitely.
  */
 final class HttpOperation {
 
@@ -41,7 +45,20 @@ final class HttpOperation {
   /** Null unless the operation reads a replica. */
   private final @Nullable HttpReplica replica;
 
-  private Request request;
+  private final HttpSession session;
+  private HttpSequence.Progress progress;
+
+  /** Null unless the client is logging in. */
+  private HttpSequence.@Nullable Progress loginProgress;
+
+  /** An operation logs in at most once, so that a rejected login does not loop. */
+  private boolean hasTriedLogin;
+
+  /** Whether an earlier request of this operation has succeeded, and may have changed data. */
+  private boolean isPartlyApplied;
+
+  private Map<String, String> headers = Map.of();
+  private String body = "";
   private URI uri;
   private int redirectCount;
 
@@ -54,12 +71,11 @@ final class HttpOperation {
   /**
    * Prepares the first request.
    *
-   * @param origin the scheme, host and port of the node
    * @param hasReadNumber whether any read of the run has returned a number. Until then, a
    *     non-numeric value may be due to a mistake in the system file, and is not treated as data.
    */
   HttpOperation(
-      HttpDriver driver, String origin, Operation operation, AtomicBoolean hasReadNumber) {
+      HttpDriver driver, HttpSession session, Operation operation, AtomicBoolean hasReadNumber) {
     this.driver = driver;
     this.outcomeMapper = driver.outcomeMapper();
     this.operation = operation;
@@ -68,25 +84,84 @@ final class HttpOperation {
     this.hasReadNumber = hasReadNumber;
     this.readsVersion =
         operation instanceof Operation.CompareAndSet && !outcomeMapper.versionLocation().isEmpty();
-    if (replica == null) {
-      String command = readsVersion ? "read" : SystemFileRules.commandOf(operation);
-      this.request = Objects.requireNonNull(driver.requests().get(command), command);
-    } else {
-      this.request = replica.request();
+    this.session = session;
+    this.progress =
+        replica == null
+            ? driver.sequence(readsVersion ? "read" : SystemFileRules.commandOf(operation)).start()
+            : HttpSequence.of(replica.request()).start();
+    this.uri = URI.create(session.origin());
+    prepareRequest();
+  }
+
+  /** Prepares the operation's current request, or one of the login that must precede it. */
+  private void prepareRequest() {
+    HttpLogin login = driver.login();
+    if (login != null && !session.isLoggedIn() && loginProgress == null) {
+      session.beginLogin();
+      loginProgress = login.requests().start();
+      hasTriedLogin = true;
     }
-    this.uri = URI.create(origin + HttpDriver.substitute(request.path(), arguments));
+    Map<String, String> inPath = new LinkedHashMap<>(arguments);
+    if (operation instanceof Operation.CompareAndSet) {
+      inPath.computeIfPresent(
+          HttpDriver.VERSION_VARIABLE,
+          (unused, version) -> URLEncoder.encode(version, StandardCharsets.UTF_8));
+    }
+    // After a redirect, the remaining requests go to the node that has answered.
+    uri =
+        URI.create(
+            uri.getScheme()
+                + "://"
+                + uri.getRawAuthority()
+                + template(inPath).path(request().path()));
+    body = template(arguments).body(request().body());
+    prepareHeaders();
+  }
+
+  private void prepareHeaders() {
+    headers = driver.headersOf(request(), template(arguments));
+    if (keepsState()) {
+      session.cookies().addTo(headers);
+      if (HttpTemplate.isForm(request().body())) {
+        headers.keySet().removeIf(HttpDriver.CONTENT_TYPE::equalsIgnoreCase);
+        headers.put(HttpDriver.CONTENT_TYPE, "application/x-www-form-urlencoded");
+      }
+    }
+  }
+
+  private HttpTemplate template(Map<String, String> operationArguments) {
+    return new HttpTemplate(loginProgress == null ? operationArguments : Map.of(), captured());
+  }
+
+  private Map<String, CapturedValue> captured() {
+    Map<String, CapturedValue> all = new LinkedHashMap<>(session.variables());
+    all.putAll(currentProgress().captured());
+    return all;
+  }
+
+  private HttpSequence.Progress currentProgress() {
+    return loginProgress == null ? progress : loginProgress;
+  }
+
+  private Request request() {
+    return currentProgress().request();
+  }
+
+  /** Returns whether cookies and values are carried from one request to the next. */
+  boolean keepsState() {
+    return driver.login() != null || progress.hasSeveralRequests();
   }
 
   String method() {
-    return request.method();
+    return request().method();
   }
 
   Map<String, String> headers() {
-    return driver.headersOf(request, arguments);
+    return headers;
   }
 
   String body() {
-    return HttpDriver.substitute(request.body(), arguments);
+    return body;
   }
 
   /** Returns where the request must be sent next. */
@@ -94,9 +169,9 @@ final class HttpOperation {
     return uri;
   }
 
-  /** Returns whether the operation has only read so far, to get the version of its key. */
-  boolean readsVersion() {
-    return readsVersion;
+  /** Returns whether the current request only logs in, or reads the version of a key. */
+  boolean isPreliminary() {
+    return readsVersion || loginProgress != null;
   }
 
   boolean wasRedirected() {
@@ -105,27 +180,139 @@ final class HttpOperation {
 
   /** Returns the outcome, or empty if another request must be sent to the new {@link #uri}. */
   Optional<Outcome> onResponse(HttpReply response) {
+    if (keepsState()) {
+      session.cookies().update(response);
+    }
+    Optional<URI> target = redirectTarget(response);
+    if (target.isPresent()) {
+      mayHaveApplied |=
+          !operation.isReadOnly() && !isPreliminary() && !outcomeMapper.failed().contains(response);
+      uri = target.get();
+      redirectCount++;
+      prepareHeaders();
+      return Optional.empty();
+    }
+    return onFinalResponse(response)
+        .map(outcome ->
+            switch (outcome) {
+              case Outcome.Ok ok -> ok;
+              case Outcome.Fail(OperationError error) -> failure(error);
+              case Outcome.Info(OperationError error) -> failure(error);
+            });
+  }
+
+  /** Returns where to repeat the request. Only the node itself can answer for its replica. */
+  private Optional<URI> redirectTarget(HttpReply response) {
+    if (replica != null
+        || redirectCount == MAX_REDIRECTS
+        || !HttpOutcomeMapper.isMethodPreservingRedirect(response.statusCode())) {
+      return Optional.empty();
+    }
+    return response
+        .headers()
+        .firstValue("Location")
+        .map(uri::resolve)
+        .filter(target -> !keepsState() || session.trusts(target));
+  }
+
+  private Optional<Outcome> onFinalResponse(HttpReply response) {
+    if (loginProgress != null) {
+      return onLoginResponse(loginProgress, response);
+    }
+    HttpLogin login = driver.login();
+    if (login != null && login.expired().contains(response)) {
+      return onSessionExpired(response);
+    }
     if (replica != null) {
       return Optional.of(replica.outcome(response));
     }
-    Optional<String> location = response.headers().firstValue("Location");
-    if (!HttpOutcomeMapper.isMethodPreservingRedirect(response.statusCode())
-        || location.isEmpty()
-        || redirectCount == MAX_REDIRECTS) {
-      if (readsVersion && operation instanceof Operation.CompareAndSet cas) {
-        return onVersionRead(cas, response);
-      }
-      Outcome outcome =
-          operation instanceof NamedOperation
-              ? customOperationOutcome(response)
-              : builtInOperationOutcome(operation, response);
-      return Optional.of(mayHaveApplied ? indeterminateIfFailed(outcome) : outcome);
+    if (readsVersion && operation instanceof Operation.CompareAndSet cas) {
+      return onVersionRead(cas, response);
     }
-    mayHaveApplied |=
-        !operation.isReadOnly() && !readsVersion && !outcomeMapper.failed().contains(response);
-    uri = uri.resolve(location.get());
-    redirectCount++;
+    Optional<Outcome> outcome =
+        operation instanceof NamedOperation
+            ? onCustomResponse(response)
+            : Optional.of(builtInOperationOutcome(operation, response));
+    return mayHaveApplied ? outcome.map(HttpOperation::indeterminateIfFailed) : outcome;
+  }
+
+  /** An error omits the response's body, which may repeat the password. */
+  private Optional<Outcome> onLoginResponse(HttpSequence.Progress login, HttpReply response) {
+    if (!HttpLogin.isSuccess(response)) {
+      return definiteFailure("http-" + response.statusCode(), "HTTP " + response.statusCode());
+    }
+    boolean isLast = login.isAtLastRequest();
+    Optional<String> missing = login.advance(response);
+    if (missing.isPresent()) {
+      return missing.map(HttpOperation::missingValue);
+    }
+    if (isLast) {
+      session.completeLogin(login.resultValues());
+      loginProgress = null;
+    }
+    prepareRequest();
     return Optional.empty();
+  }
+
+  /**
+   * Logs in and repeats the request, if that cannot apply it twice. The status alone does not show
+   * this: a service may pass on the 401 of another one after it has done part of the work.
+   */
+  private Optional<Outcome> onSessionExpired(HttpReply response) {
+    session.expire();
+    OperationError error = outcomeMapper.errorOf(response);
+    boolean hadNoEffect =
+        operation.isReadOnly() || readsVersion || (error.definite() && !mayHaveApplied);
+    if (hadNoEffect && !hasTriedLogin) {
+      prepareRequest();
+      return Optional.empty();
+    }
+    return Optional.of(
+        BlockingClients.errorOutcome(
+            operation, new OperationError(error.code(), error.message(), hadNoEffect)));
+  }
+
+  private Optional<Outcome> onCustomResponse(HttpReply response) {
+    boolean isLast = progress.isAtLastRequest();
+    if (isLast && operation.isReadOnly()) {
+      return Optional.of(ruleOutcome(response));
+    }
+    if (!outcomeMapper.acknowledges(response)) {
+      return Optional.of(BlockingClients.errorOutcome(operation, outcomeMapper.errorOf(response)));
+    }
+    isPartlyApplied = true;
+    Optional<String> missing = progress.advance(response);
+    if (missing.isPresent()) {
+      return missing.map(HttpOperation::missingValue);
+    }
+    if (isLast) {
+      return Optional.of(
+          SystemFileRules.success(
+              operation, Maps.transformValues(progress.resultValues(), CapturedValue::text)));
+    }
+    prepareRequest();
+    return Optional.empty();
+  }
+
+  private static Outcome missingValue(String variable) {
+    return new Outcome.Info(
+        new OperationError(
+            "not-captured",
+            "the response has no value for {" + variable + "}; give its place under 'capture'",
+            false));
+  }
+
+  /** Returns the outcome of the whole operation if its current request ends with {@code error}. */
+  Outcome failure(OperationError error) {
+    String message = session.redact(error.message(), captured());
+    if (loginProgress != null) {
+      message = "login, " + loginProgress.describe() + ": " + message;
+    } else if (progress.hasSeveralRequests()) {
+      message = progress.describe() + ": " + message;
+    }
+    boolean isDefinite = !isPartlyApplied && (error.definite() || isPreliminary());
+    return BlockingClients.errorOutcome(
+        operation, new OperationError(error.code(), message, isDefinite));
   }
 
   /**
@@ -144,17 +331,10 @@ final class HttpOperation {
       return definiteFailure(
           "unreadable", "the response has no version at " + outcomeMapper.versionLocation());
     }
-    request = Objects.requireNonNull(driver.requests().get(cas.f()));
-    arguments.put(
-        HttpDriver.VERSION_VARIABLE, URLEncoder.encode(version.get(), StandardCharsets.UTF_8));
-    uri =
-        URI.create(
-            uri.getScheme()
-                + "://"
-                + uri.getRawAuthority()
-                + HttpDriver.substitute(request.path(), arguments));
+    progress = driver.sequence(cas.f()).start();
     arguments.put(HttpDriver.VERSION_VARIABLE, version.get());
     readsVersion = false;
+    prepareRequest();
     return Optional.empty();
   }
 
@@ -197,14 +377,15 @@ final class HttpOperation {
   }
 
   /** A rule's result carries its request, so that a finding can quote it. */
-  private Outcome customOperationOutcome(HttpReply response) {
+  private Outcome ruleOutcome(HttpReply response) {
+    Request request = request();
     Outcome outcome =
         request
             .value()
             .map(outcomeMapper::withValuePointer)
             .orElse(outcomeMapper)
             .outcome(operation, response);
-    return operation instanceof NamedOperation.RuleQuery && outcome instanceof Outcome.Ok ok
+    return outcome instanceof Outcome.Ok ok
         ? new Outcome.Ok(
             ok.value(),
             RulesChecker.meta(request.method() + " " + request.path(), request.value().orElse("")))

@@ -26,6 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param absentIsMissing whether a successful response whose JSON lacks the value means the same
  * @param compareFailed the responses that mean a compare-and-set found a different value
  * @param failed the responses that mean the request had no effect and never will
+ * @param acknowledged the responses that acknowledge a change, besides the usual successes
  * @param valuePointer a JSON pointer to the value in a response; empty if the whole body is the
  *     value
  * @param versionLocation the location of a key's version in the response to a read: a JSON pointer
@@ -36,6 +37,7 @@ record HttpOutcomeMapper(
     boolean absentIsMissing,
     HttpStatuses compareFailed,
     HttpStatuses failed,
+    HttpStatuses acknowledged,
     String valuePointer,
     String versionLocation) {
 
@@ -56,8 +58,18 @@ record HttpOutcomeMapper(
         httpSection.list("missing").stream().anyMatch(text -> text.value().equals(ABSENT_KEYWORD)),
         parseStatuses(httpSection, "refused", 409, 412),
         parseStatuses(httpSection, "failed"),
+        parseAcknowledged(httpSection),
         httpSection.text("value").map(YamlNode.Text::value).orElse(""),
         httpSection.text("version").map(YamlNode.Text::value).orElse(""));
+  }
+
+  private static HttpStatuses parseAcknowledged(YamlNode.Mapping httpSection) {
+    for (YamlNode.Text status : httpSection.list("acknowledged")) {
+      if (!status.value().matches("(2\\d\\d|30[23])\\b.*")) {
+        throw status.error("only a 2xx status, 302 or 303 can be an acknowledgment");
+      }
+    }
+    return parseStatuses(httpSection, "acknowledged");
   }
 
   private static HttpStatuses parseStatuses(
@@ -73,7 +85,7 @@ record HttpOutcomeMapper(
   /** Returns a copy that finds the value at another JSON pointer. */
   HttpOutcomeMapper withValuePointer(String pointer) {
     return new HttpOutcomeMapper(
-        missing, absentIsMissing, compareFailed, failed, pointer, versionLocation);
+        missing, absentIsMissing, compareFailed, failed, acknowledged, pointer, versionLocation);
   }
 
   static boolean isMethodPreservingRedirect(int status) {
@@ -90,22 +102,33 @@ record HttpOutcomeMapper(
     if (missing.contains(response) && operation.isReadOnly() && !wantsList) {
       return new Outcome.Ok(Json.NULL, null);
     }
-    String message = ("HTTP " + response.statusCode() + " " + firstLine(response.body())).strip();
+
     if (operation instanceof Operation.CompareAndSet
         && (compareFailed.contains(response) || missing.contains(response))) {
       // A key with another version may have been set to the expected value again.
       String code = versionLocation.isEmpty() ? OperationError.COMPARE_FAILED : "version-changed";
-      return new Outcome.Fail(new OperationError(code, message, true));
+      return new Outcome.Fail(new OperationError(code, errorOf(response).message(), true));
     }
-    if (!response.isSuccess() || failed.contains(response)) {
-      return BlockingClients.errorOutcome(
-          operation,
-          new OperationError("http-" + response.statusCode(), message, failed.contains(response)));
+    if (!acknowledges(response) || (operation.isReadOnly() && !response.isSuccess())) {
+      return BlockingClients.errorOutcome(operation, errorOf(response));
     }
     if (!operation.isReadOnly()) {
       return new Outcome.Ok(operation.value(), null);
     }
     return wantsList ? readList(response) : readValue(response);
+  }
+
+  /** Returns whether {@code response} says that a change was made, or promises it. */
+  boolean acknowledges(HttpReply response) {
+    return (response.isSuccess() || acknowledged.contains(response)) && !failed.contains(response);
+  }
+
+  /** Describes a response that is not a success. */
+  OperationError errorOf(HttpReply response) {
+    return new OperationError(
+        "http-" + response.statusCode(),
+        ("HTTP " + response.statusCode() + " " + firstLine(response.body())).strip(),
+        failed.contains(response));
   }
 
   /** Returns the version in the response to a read, if it has one. */

@@ -118,7 +118,10 @@ public record SqlDriver(
    * An SQL statement with {@code ?} placeholders and the variable that each stands for, such as
    * key, value or expected.
    */
-  record Statement(String sql, List<String> parameters) {
+  record Statement(String sql, List<String> parameters, List<SqlCapture> captures) {
+    Statement(String sql, List<String> parameters) {
+      this(sql, parameters, List.of());
+    }
 
     static Statement of(YamlNode.Text rawText, List<String> variableNames) {
       SystemFileRules.rejectMistypedVariables(rawText, VARIABLE, variableNames);
@@ -162,10 +165,15 @@ public record SqlDriver(
      * Prepares this statement, binding numeric arguments as numbers because databases do not accept
      * strings in their place.
      */
-    private PreparedStatement bindArguments(Connection database, Map<String, String> arguments)
+    private PreparedStatement bindArguments(
+        Connection database, Map<String, String> arguments, Map<String, Object> captured)
         throws SQLException {
       PreparedStatement statement = database.prepareStatement(sql);
       for (int i = 0; i < parameters.size(); i++) {
+        if (captured.containsKey(parameters.get(i))) {
+          statement.setObject(i + 1, captured.get(parameters.get(i)));
+          continue;
+        }
         String value = Objects.requireNonNull(arguments.get(parameters.get(i)));
         if (NamedOperation.toJsonScalar(value) instanceof Json.Int(long number)) {
           statement.setLong(i + 1, number);
@@ -228,12 +236,23 @@ public record SqlDriver(
   private static Map<String, List<Statement>> parseStatements(
       Map<String, SystemFileRules.Command> commands) {
     Map<String, List<Statement>> statements = new LinkedHashMap<>();
-    commands.forEach((name, command) ->
-        statements.put(
-            name,
-            command.texts().stream()
-                .map(text -> Statement.of(text, command.arguments()))
-                .toList()));
+    commands.forEach((name, command) -> statements.put(name, parseStatements(command)));
+    return statements;
+  }
+
+  private static List<Statement> parseStatements(SystemFileRules.Command command) {
+    List<String> variables = new ArrayList<>(command.arguments());
+    List<Statement> statements = new ArrayList<>();
+    for (OperationStep step : command.steps()) {
+      Statement parsed = Statement.of(step.text(), variables);
+      List<SqlCapture> captures = new ArrayList<>();
+      step.captures()
+          .forEach((name, column) ->
+              captures.add(
+                  new SqlCapture(name, column.value(), command.recorded().contains(name))));
+      statements.add(new Statement(parsed.sql(), parsed.parameters(), captures));
+      step.defineCapturesIn(variables);
+    }
     return statements;
   }
 
@@ -526,10 +545,15 @@ public record SqlDriver(
       Json result = Json.NULL;
       String query = "";
       boolean canUndo = true;
+      SqlCapture.Values captured = new SqlCapture.Values();
       for (Statement each :
           Objects.requireNonNull(customStatements.get(operation.name()), operation.name())) {
-        try (PreparedStatement statement = each.bindArguments(database, operation.arguments())) {
-          if (statement.execute()) {
+        try (PreparedStatement statement =
+            each.bindArguments(database, operation.arguments(), captured.objects())) {
+          boolean hasRows = statement.execute();
+          if (!each.captures().isEmpty()) {
+            captured.read(each.captures(), statement.getResultSet());
+          } else if (hasRows) {
             ResultSet rows = statement.getResultSet();
             result =
                 operation instanceof NamedOperation.RuleQuery question && question.expectsList()
@@ -547,7 +571,7 @@ public record SqlDriver(
       }
       return operation.isReadOnly()
           ? new Outcome.Ok(result, RulesChecker.meta(query, ""))
-          : new Outcome.Ok(operation.value(), null);
+          : SystemFileRules.success(operation, captured.recorded());
     }
 
     private static Json firstValue(ResultSet rows) throws SQLException {
@@ -634,7 +658,8 @@ public record SqlDriver(
       List<Json> found = new ArrayList<>();
       try (PreparedStatement statement =
               statement("scan")
-                  .bindArguments(database, ImmutableMap.of("from", scan.from(), "to", scan.to()));
+                  .bindArguments(
+                      database, ImmutableMap.of("from", scan.from(), "to", scan.to()), Map.of());
           ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
           found.add(Json.array(Json.of(rows.getString(1)), parseNumber(rows.getString(2))));

@@ -87,7 +87,9 @@ record SqlKeyspace(
   private static Statement restrictToRunTables(
       String systemFileKey, Statement statement, SqlNames names) {
     return new Statement(
-        restrictToRunTables(systemFileKey, statement.sql(), names), statement.parameters());
+        restrictToRunTables(systemFileKey, statement.sql(), names),
+        statement.parameters(),
+        statement.captures());
   }
 
   private static String restrictToRunTables(String systemFileKey, String sql, SqlNames names) {

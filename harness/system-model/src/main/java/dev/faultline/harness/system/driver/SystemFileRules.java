@@ -1,5 +1,10 @@
 package dev.faultline.harness.system.driver;
 
+import dev.faultline.checkers.json.Json;
+import java.util.Objects;
+import dev.faultline.workloads.client.Outcome;
+import java.util.Set;
+import dev.faultline.harness.system.blocking.StringStoreExecutor;
 import com.google.common.collect.Iterables;
 import dev.faultline.checkers.rules.Condition;
 import dev.faultline.checkers.rules.Occurrences;
@@ -83,23 +88,29 @@ public record SystemFileRules(
   /**
    * The definition of one operation or rule.
    *
-   * @param texts its SQL statements, or its HTTP request
+   * @param steps its SQL statements or HTTP requests
    * @param arguments the variables that they use
    * @param value the location of the value in a JSON response, if the rule specifies one
+   * @param recorded the captured variables that rules name. Only these appear in the history
    */
-  record Command(List<YamlNode.Text> texts, List<String> arguments, Optional<String> value) {
+record Command(List<OperationStep> steps, List<String> arguments, Optional<String> value, List<String> recorded) {
+  List<YamlNode.Text> texts() { return steps.stream().map(OperationStep::text).toList(); }
 
-    /**
-     * Returns the command's only text, or throws an error that says it must be a single {@code
-     * description}.
-     */
-    YamlNode.Text singleText(String description) {
-      if (texts.size() > 1) {
-        throw texts.get(1).error("an operation or rule must be a single " + description);
-      }
-      return texts.getFirst();
-    }
+  private Set<String> capturedVariables() { return OperationStep.capturedVariables(steps, arguments); }
+
+  private Command recording(String variable) {
+    return new Command(steps, arguments, value, Stream.concat(recorded.stream(), Stream.of(variable)).toList());
   }
+}
+
+/** Returns the success of a custom operation: its arguments, and the {@code recorded} captures. */
+static Outcome success(Operation operation, Map<String, String> recorded) {
+  Json.Obj value = (Json.Obj) operation.value();
+  for (Map.Entry<String, String> each : recorded.entrySet()) {
+    value = value.with(each.getKey(), StringStoreExecutor.parseNumber(each.getValue()));
+  }
+  return new Outcome.Ok(value, null);
+}
 
   /**
    * Rejects {@code text} if it contains an unknown variable that resembles one of the {@code known}
@@ -184,7 +195,10 @@ public record SystemFileRules(
                       ROLE_KEY));
       addCommand(commands, declared, rule, "ask", List.of());
       rule.text(ROLE_KEY).ifPresent(role -> requireKnownRole(role, roles));
-      rules.add(parseRule(declared.getKey(), rule, declaredOperations));
+      Rule parsed = parseRule(declared.getKey(), rule, declaredOperations, commands);
+rules.add(parsed);
+Occurrences.parse(parsed.condition().text()).ifPresent(each -> commands.computeIfPresent(each.operation(),
+   (unused, command) -> command.capturedVariables().contains(each.argument()) ? command.recording(each.argument()) : command));
     }
     if (rules.isEmpty() && !declaredOperations.isEmpty()) {
       throw system.error("'operations' requires 'rules'; add at least one rule to check");
@@ -255,7 +269,7 @@ public record SystemFileRules(
   }
 
   private static Rule parseRule(
-      String name, YamlNode.Mapping rule, List<ChangeType> declaredOperations) {
+      String name, YamlNode.Mapping rule, List<ChangeType> declaredOperations, Map<String, Command> commands) {
     List<String> modes =
         Stream.of(ALWAYS_KEY, RECOVERED_KEY, EVENTUALLY_KEY)
             .filter(key -> rule.text(key).isPresent())
@@ -268,7 +282,7 @@ public record SystemFileRules(
     String mode = modes.isEmpty() ? RECOVERED_KEY : modes.getFirst();
     YamlNode.Text condition =
         rule.required(mode, "add the expected result under 'always', 'recovered' or 'eventually'");
-    checkOccurrences(condition, declaredOperations);
+    checkOccurrences(condition, declaredOperations, commands);
     Optional<YamlNode.Text> within = rule.text(WITHIN_KEY);
     if (within.isPresent() && !mode.equals(EVENTUALLY_KEY)) {
       throw within.get().error("'within' requires 'eventually'");
@@ -296,8 +310,8 @@ public record SystemFileRules(
     return within;
   }
 
-  /** Requires that a condition on a list names a unique argument of a declared operation. */
-  private static void checkOccurrences(YamlNode.Text text, List<ChangeType> declaredOperations) {
+  /** Requires that a condition on a list names a unique argument or a captured value. */
+  private static void checkOccurrences(YamlNode.Text text, List<ChangeType> declaredOperations, Map<String, Command> commands) {
     Occurrences condition = Occurrences.parse(text.value()).orElse(null);
     if (condition == null) {
       if (!declaredOperations.isEmpty()
@@ -310,7 +324,7 @@ public record SystemFileRules(
       return;
     }
     List<String> unique = new ArrayList<>();
-    for (ChangeType kind : declaredOperations) {
+    for (ChangeType kind : declaredOperations) { Objects.requireNonNull(commands.get(kind.name())).capturedVariables().forEach(name -> unique.add(kind.name() + "." + name));
       kind.arguments()
           .forEach((name, argument) -> {
             if (argument.equals(Argument.UNIQUE)) {
@@ -326,7 +340,7 @@ public record SystemFileRules(
               .formatted(
                   named,
                   hint.isEmpty()
-                      ? "; declare it as  arguments: {" + condition.argument() + ": unique}"
+                      ? "; declare it as  arguments: {" + condition.argument() + ": unique}, or take it from a response with 'capture'"
                       : hint));
     }
   }
@@ -338,12 +352,14 @@ public record SystemFileRules(
       String commandTextKey,
       List<String> argumentNames) {
     String name = declaration.getKey();
-    List<YamlNode.Text> texts = definition.list(commandTextKey);
-    if (texts.isEmpty()) {
+    List<OperationStep> steps = OperationStep.readAll(definition, commandTextKey); if (steps.isEmpty()) {
       throw definition.error(
           "'" + commandTextKey + "' is missing: add the SQL statement or HTTP request");
     }
-    if (name.equals(RulesChecker.EXPECT)
+    if (commandTextKey.equals("ask") && !steps.getLast().captures().isEmpty()) {
+throw steps.getLast().text().error("the last step of a rule gives its result, so it cannot have 'capture'");
+}
+if (name.equals(RulesChecker.EXPECT)
         || STANDARD_OPERATIONS.contains(name)
         || commands.containsKey(name)) {
       throw new UserError(
@@ -352,7 +368,7 @@ public record SystemFileRules(
     }
     commands.put(
         name,
-        new Command(texts, argumentNames, definition.text("value").map(YamlNode.Text::value)));
+        new Command(steps, argumentNames, definition.text("value").map(YamlNode.Text::value), List.of()));
   }
 
   private static Condition parseCondition(YamlNode.Text text) {

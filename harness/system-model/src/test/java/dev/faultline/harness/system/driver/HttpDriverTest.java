@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.harness.Loopback;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.loop.Defects;
 import dev.faultline.harness.system.Keyspace;
@@ -186,6 +187,35 @@ class HttpDriverTest {
       case Outcome.Info(OperationError error) -> error;
       case Outcome.Ok ok -> throw new AssertionError("it succeeded: " + ok);
     };
+  }
+
+  @Test
+  void aRefusedConnectionLeavesAHalfFinishedOperationUnknown() throws Exception {
+    HttpServer stopped = HttpServer.create(Loopback.at(0), 0);
+    String location = "http://127.0.0.1:" + stopped.getAddress().getPort() + "/";
+    stopped.start();
+    stopped.stop(0);
+    server.createContext(
+        "/pay",
+        exchange -> {
+          exchange.getResponseHeaders().add("Location", location);
+          exchange.sendResponseHeaders(307, -1);
+          exchange.close();
+        });
+    file =
+        FILE.replace("[503]", "[307]")
+            + """
+              login: POST /kv/login
+            operations: {buy: {do: [POST /kv/orders, "PUT /kv/{id}", POST /pay]}}
+            rules: {paid: {ask: GET /kv, always: 0}}
+            """;
+    answer = "{\"id\": 7}";
+
+    Outcome outcome = perform(new NamedOperation.Change("buy", Map.of()));
+
+    assertThat(heard).containsExactly("POST /kv/login", "POST /kv/orders", "PUT /kv/7");
+    assertThat(outcome).isInstanceOf(Outcome.Info.class);
+    assertThat(error(outcome).code()).isEqualTo("not-connected");
   }
 
   @Test

@@ -82,7 +82,33 @@ class SystemFileRulesTest {
     }
   }
 
-  private static final String SHOP =
+  @Test
+void aStatementUsesWhatAnEarlierOneReturnedAsData() throws Exception {
+  SystemDescription notes = read("""
+      name: notes
+      program: ./notes
+      peers: direct
+      jdbc:
+        url: jdbc:h2:mem:captures;DB_CLOSE_DELAY=-1
+        prepare: create table note (id varchar)
+      operations:
+        note:
+          do:
+            - {send: "select 'it''s' as made, 1 as other", capture: {id: made, other: other}}
+            - insert into note values (:id)
+      rules:
+        kept: {ask: select id from note, always: each note.id exactly once}
+      """);
+  try (ClientFactory clients = notes.clients(Map.of("n1", Loopback.at(1)), Duration.ofSeconds(20))) {
+    Client client = clients.open("n1").toCompletableFuture().join();
+
+    assertThat(invoke(client, new Change("note", Map.of())))
+        .isEqualTo(new Outcome.Ok(new Json.Obj(Map.of("id", Json.of("it's"))), null));
+    assertThat(((Outcome.Ok) invoke(client, new RuleQuery("kept", "x"))).value()).isEqualTo(Json.of("it's"));
+  }
+}
+
+private static final String SHOP =
       """
       name: shop
       roles:

@@ -1,0 +1,214 @@
+package dev.faultline.harness.system.driver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.harness.YamlNode;
+import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.rules.NamedOperation;
+import java.net.http.HttpHeaders;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Logins and operations of several requests, with scripted responses and without a network. */
+class HttpSequenceTest {
+  private static final String SHOP =
+      """
+      http:
+        login: 'POST /login {"password": "hunter2"}'
+        headers: {Authorization: "Bearer {token}"}
+        failed: [401, 409]
+      operations:
+        buy:
+          do:
+            - POST /orders
+            - 'POST /orders/{id}/pay {"order": {id}, "note": "for {id}"}'
+      rules:
+        paid: {ask: GET /paid, always: each buy.id exactly once}
+      """;
+  private static final Operation BUY = new NamedOperation.Change("buy", Map.of());
+  private static final HttpReply TOKEN = reply(200, "{'token': 'first-token'}");
+  private static final HttpReply ORDER = reply(201, "{'id': 7}");
+  private static final HttpReply DONE = reply(200, "{'id': 99}");
+
+  private final HttpSession session = new HttpSession("http://127.0.0.1:1", Map.of());
+  private final List<String> sent = new ArrayList<>();
+
+  private static HttpDriver driver(String file) {
+    YamlNode.Mapping keys = YamlNode.parse(Path.of("shop.yaml"), file).mapping("", List.of());
+    return HttpDriver.read(
+        keys.childMapping("http", List.of()), SystemFileRules.read(keys, List.of(), true));
+  }
+
+  private static HttpReply reply(int status, String body, String... headers) {
+    Map<String, List<String>> fields = new LinkedHashMap<>();
+    for (int i = 0; i < headers.length; i += 2) {
+      fields.put(headers[i], List.of(headers[i + 1]));
+    }
+    return new HttpReply(
+        status, HttpHeaders.of(fields, (name, value) -> true), body.replace('\'', '"'));
+  }
+
+  /** Performs an operation that must take exactly these responses. */
+  private Outcome perform(String file, Operation operation, HttpReply... responses) {
+    HttpOperation call = new HttpOperation(driver(file), session, operation, new AtomicBoolean());
+    sent.clear();
+    Optional<Outcome> outcome = Optional.empty();
+    for (HttpReply response : responses) {
+      assertThat(outcome).isEmpty();
+      sent.add(
+          (call.uri().getRawPath() + " " + call.headers().values() + " " + call.body())
+              .strip()
+              .replace('"', '\''));
+      outcome = call.onResponse(response);
+    }
+    return outcome.orElseThrow();
+  }
+
+  @Test
+  void aClientLogsInOnceAndRecordsOnlyWhatARuleNames() {
+    assertThat(perform(SHOP, BUY, TOKEN, ORDER, DONE))
+        .isEqualTo(new Outcome.Ok(new Json.Obj(Map.of("id", Json.of(7))), null));
+    assertThat(sent)
+        .containsExactly(
+            "/login [application/json] {'password': 'hunter2'}",
+            "/orders [Bearer first-token]",
+            "/orders/7/pay [Bearer first-token, application/json] {'order': 7, 'note': 'for 7'}");
+
+    assertThat(perform(SHOP.replace("each buy.id exactly once", "0"), BUY, ORDER, DONE))
+        .isEqualTo(new Outcome.Ok(BUY.value(), null));
+  }
+
+  @Test
+  void capturedValuesStayData() {
+    perform(SHOP, BUY, TOKEN, reply(201, "{'id': 'a/b? \\'{token}'}"), DONE);
+
+    assertThat(sent.getLast())
+        .startsWith("/orders/a%2Fb%3F%20%22%7Btoken%7D/pay")
+        .endsWith("{'order': 'a/b? \\'{token}', 'note': 'for a/b? \\'{token}'}");
+    assertThatThrownBy(() -> perform(SHOP, BUY, reply(201, "{'id': '..'}")))
+        .hasMessageContaining("cannot be part of a path");
+    session.expire();
+    assertThatThrownBy(() -> perform(SHOP, BUY, reply(200, "{'token': 'a\\r\\nX: y'}")))
+        .hasMessageContaining("a header cannot contain");
+  }
+
+  @Test
+  void anOperationFailsDefinitelyOnlyBeforeItsFirstSuccess() {
+    assertThat(perform(SHOP, BUY, reply(500, "wrong: hunter2")))
+        .isEqualTo(
+            new Outcome.Fail(new OperationError("http-500", "login, POST /login: HTTP 500", true)));
+    assertThat(perform(SHOP, BUY, TOKEN, reply(409, ""))).isInstanceOf(Outcome.Fail.class);
+    assertThat(perform(SHOP, BUY, ORDER, reply(409, "not for first-token")))
+        .isEqualTo(
+            new Outcome.Info(
+                new OperationError(
+                    "http-409",
+                    "request 2 of 2, POST /orders/{id}/pay: HTTP 409 not for {token}",
+                    false)));
+    assertThat(perform(SHOP, BUY, reply(201, "{}")))
+        .isInstanceOf(Outcome.Info.class)
+        .asString()
+        .contains("no value for {id}");
+    assertThat(perform(SHOP, BUY, ORDER, reply(401, ""), reply(503, "")))
+        .isInstanceOf(Outcome.Info.class);
+  }
+
+  @Test
+  void anExpiredSessionRepeatsOnlyARequestThatHadNoEffect() {
+    HttpReply expired = reply(401, "");
+    assertThat(perform(SHOP, BUY, TOKEN, expired)).isInstanceOf(Outcome.Fail.class);
+    perform(SHOP, BUY, TOKEN, ORDER, DONE);
+
+    assertThat(perform(SHOP, BUY, ORDER, expired, reply(200, "{'token': 'next'}"), DONE))
+        .isInstanceOf(Outcome.Ok.class);
+    assertThat(sent.get(2)).doesNotContain("Bearer");
+    assertThat(sent.getLast()).startsWith("/orders/7/pay [Bearer next");
+
+    assertThat(perform(SHOP.replace("401, ", ""), BUY, expired)).isInstanceOf(Outcome.Info.class);
+    assertThat(session.isLoggedIn()).isFalse();
+  }
+
+  @Test
+  void aFormLoginKeepsCookies() {
+    String file =
+        """
+        http:
+          login:
+            - {send: GET /login, capture: {csrf: 'body value="(.*?)"'}}
+            - POST /login user=ann&csrf={csrf}
+          acknowledged: 303
+        operations:
+          buy:
+            do:
+              - {send: POST /orders, capture: {id: header Location /orders/(.+)}}
+              - GET /orders/{id}
+        rules: {paid: {ask: GET /paid, always: 0}}
+        """;
+    perform(
+        file,
+        BUY,
+        reply(200, "<input value='a&b'>", "Set-Cookie", "s=1; Path=/"),
+        reply(302, "", "Set-Cookie", "s=2"),
+        reply(303, "", "Location", "/orders/7", "Set-Cookie", "s=x; Max-Age=0"),
+        DONE);
+
+    assertThat(sent)
+        .containsExactly(
+            "/login []",
+            "/login [s=1, application/x-www-form-urlencoded] user=ann&csrf=a%26b",
+            "/orders [s=2]",
+            "/orders/7 []");
+  }
+
+  @Test
+  void credentialsDoNotFollowARedirectToAnotherHost() {
+    assertThat(perform(SHOP, BUY, TOKEN, reply(307, "", "Location", "http://127.0.0.2:1/")))
+        .isInstanceOf(Outcome.Info.class);
+    assertThat(perform(SHOP, BUY, reply(307, "", "Location", "/other"), ORDER, DONE))
+        .isInstanceOf(Outcome.Ok.class);
+  }
+
+  @Test
+  void acceptedAcknowledgesOnlyIfDeclaredAndNeverAnswersAQuery() {
+    String declared = SHOP.replace("failed: [401, 409]", "acknowledged: 202");
+    HttpReply accepted = reply(202, "0");
+
+    assertThat(perform(SHOP, BUY, TOKEN, ORDER, accepted)).isInstanceOf(Outcome.Info.class);
+    assertThat(perform(declared, BUY, ORDER, accepted)).isInstanceOf(Outcome.Ok.class);
+    assertThat(perform(declared, new NamedOperation.RuleQuery("paid", "0"), accepted))
+        .isInstanceOf(Outcome.Fail.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "login: .*|missing: 404|nothing defines {token}",
+        "failed: .*|acknowledged: 500|only a 2xx status",
+        "- POST /orders|- POST /orders/{id}|unknown variable 'id'",
+        "- POST /orders|- POST /orders {a: 1}|put quotes around",
+        "- POST /orders|- {send: POST /orders, capture: {id: id}}|write a JSON pointer",
+        "- POST /orders|- {send: POST /orders, capture: {id: body x}}|put parentheses",
+        "- POST /orders|- {send: POST /orders, capture: {id: body (}}|not a regular expression",
+        "login: .*|login: {send: GET /, capture: {key: /k}}|already has a value",
+        "ask: GET /paid|ask: {send: GET /, capture: {a: /a}}|cannot have 'capture'",
+      })
+  void mistakesAreReportedWithTheirPosition(String regex, String replacement, String message) {
+    assertThatThrownBy(() -> driver(SHOP.replaceFirst(regex, replacement)))
+        .hasMessageStartingWith("shop.yaml:")
+        .hasMessageContaining(message);
+  }
+}
