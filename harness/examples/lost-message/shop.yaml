@@ -29,4 +29,4 @@ operations:
     do: PUT /orders/{id}
 rules:
   stored: {role: db, ask: select id from orders, recovered: each order.id exactly once}
-  shipped: {role: db, ask: select order_id from shipments, eventually: each order.id exactly once}
+  shipped: {role: db, ask: select order_id from shipments, eventually: each order.id exactly once, within: 10s}

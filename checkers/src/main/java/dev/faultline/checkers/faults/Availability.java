@@ -1,8 +1,10 @@
 package dev.faultline.checkers.faults;
 
 import dev.faultline.checkers.OutcomeCounts;
+import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.json.Members;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,15 +58,23 @@ public record Availability(
   /**
    * Returns the time from {@code fromNanos} to the first {@code ok} of an operation invoked since
    * then and after {@code event}. The time is a separate argument because a fault may take effect,
-   * or end, some time after its event.
+   * or end, some time after its event. The idle time before the final reads does not count.
    */
   public static OptionalLong nanosToFirstOk(History history, int event, long fromNanos) {
+    long idleNanos = 0;
+    int idleSince = -1;
     for (int i = event + 1; i < history.size(); i++) {
+      if (history.process(i) == Event.NEMESIS) {
+        idleSince = Members.text(history.value(i), "phase").equals(Phase.FINAL) ? i : idleSince;
+      } else if (idleSince >= 0) {
+        idleNanos = history.timeNanos(i) - history.timeNanos(idleSince);
+        idleSince = -1;
+      }
       int invocation = history.counterpart(i);
       if (history.type(i) == EventType.OK
           && invocation > event
           && history.timeNanos(invocation) >= fromNanos) {
-        return OptionalLong.of(history.timeNanos(i) - fromNanos);
+        return OptionalLong.of(history.timeNanos(i) - fromNanos - idleNanos);
       }
     }
     return OptionalLong.empty();

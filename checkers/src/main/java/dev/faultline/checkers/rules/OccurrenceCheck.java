@@ -57,7 +57,9 @@ final class OccurrenceCheck {
           && history.process(event) != Event.NEMESIS
           && history.f(event).equals(condition.operation())) {
         Json value = valueOf(event);
-if (value instanceof Json.Null && outcome(event) != EventType.OK) { continue; }
+        if (value instanceof Json.Null && outcome(event) != EventType.OK) {
+          continue;
+        }
         if (value instanceof Json.Null
             || invocations.put(Condition.formatResult(value), event) != null) {
           throw new IllegalArgumentException(
@@ -69,14 +71,14 @@ if (value instanceof Json.Null && outcome(event) != EventType.OK) { continue; }
   }
 
   /** Returns the value that identifies an operation: an argument, or else a part of its result. */
-private Json valueOf(int invocation) {
-  Json argument = Members.member(history.value(invocation), condition.argument());
-  return argument instanceof Json.Null && outcome(invocation) == EventType.OK
-      ? Members.member(history.value(history.counterpart(invocation)), condition.argument())
-      : argument;
-}
+  private Json valueOf(int invocation) {
+    Json argument = Members.member(history.value(invocation), condition.argument());
+    return argument instanceof Json.Null && outcome(invocation) == EventType.OK
+        ? Members.member(history.value(history.counterpart(invocation)), condition.argument())
+        : argument;
+  }
 
-/** Returns whether any of the operations succeeded, without which a list shows nothing. */
+  /** Returns whether any of the operations succeeded, without which a list shows nothing. */
   boolean hasAcknowledged() {
     return invocations.values().stream().anyMatch(each -> outcome(each) == EventType.OK);
   }
@@ -114,17 +116,9 @@ private Json valueOf(int invocation) {
       }
       int count = counts.getOrDefault(operation.getKey(), 0);
       EventType outcome = outcome(invocation);
-      RuleAnomaly kind = null;
-      if (count > 0 && outcome == EventType.FAIL) {
-        kind = RuleAnomaly.REFUSED_BUT_APPLIED;
-      } else if (count > 1 && condition.forbidsDuplicates()) {
-        kind = RuleAnomaly.DUPLICATE_EFFECT;
-      } else if (count == 0
-          && condition.forbidsLoss()
-          && outcome == EventType.OK
-          && history.counterpart(invocation) < queryInvocation) {
-        kind = RuleAnomaly.LOST_EFFECT;
-      }
+      boolean isAcknowledgedLater =
+          outcome == EventType.OK && history.counterpart(invocation) > queryInvocation;
+      RuleAnomaly kind = condition.anomaly(isAcknowledgedLater ? EventType.INFO : outcome, count);
       if (kind != null) {
         offenders.add(new Offender(kind, operation.getKey(), invocation, count));
       }
@@ -168,12 +162,7 @@ private Json valueOf(int invocation) {
     return findingFactory
         .finding(first.kind(), rule, first.kind().headline(sentence), invocation, queryCompletion)
         .withLines(describeOthers(offenders.subList(1, offenders.size())))
-        .with(
-            About.NOTHING
-                .withWhich(rule)
-                .withValue(
-                    condition.argument(),
-                    valueOf(invocation)));
+        .with(About.NOTHING.withWhich(rule).withValue(condition.argument(), valueOf(invocation)));
   }
 
   private List<String> describeOthers(List<Offender> others) {

@@ -9,19 +9,25 @@ import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.FindingFactory;
 import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Recording;
+import dev.faultline.checkers.faults.FaultWindows;
+import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,7 +126,7 @@ public final class RulesChecker implements Checker {
   }
 
   private static Condition conditionOfQuery(History history, int completion) {
-    return new Condition(Condition.formatResult(history.value(history.counterpart(completion))));
+    return QueryStage.conditionOf(history.value(history.counterpart(completion)));
   }
 
   /**
@@ -166,7 +172,7 @@ public final class RulesChecker implements Checker {
             : evaluation.successfulQueries.isEmpty()
                 ? "the history checks no rule: it has no '" + EXPECT + "' operations"
                 : uncheckedRules.isEmpty()
-                    ? evaluation.vacuousReason()
+                    ? evaluation.pendingOrVacuousReason()
                     : "no query succeeded for rule " + String.join(", ", uncheckedRules);
     return new CheckOutcome(
             evaluation.violations.values().stream().flatMap(List::stream).toList(),
@@ -195,12 +201,23 @@ public final class RulesChecker implements Checker {
 
     private final Map<Occurrences, OccurrenceCheck> listChecks = new LinkedHashMap<>();
 
+    /** The latest result of each rule and node, if it was wrong but proved no violation. */
+    private final Map<String, Integer> pendingResults = new LinkedHashMap<>();
+
+    /** The rules that were queried before the final phase. */
+    private final Set<String> continuousRules = new HashSet<>();
+
+    /** The index of the event at which the clients had stopped. */
+    private final int finalPhase;
+
     /** The error message for an invalid condition, or null if all are valid. */
     private @Nullable String conditionError;
 
     Evaluation(History history) {
       this.history = history;
       this.findingFactory = new FindingFactory(history);
+      this.finalPhase =
+          FaultWindows.of(history).phase(Phase.FINAL).map(Phase::event).orElse(history.size());
       for (int event = 0; event < history.size(); event++) {
         if (history.process(event) != Event.NEMESIS) {
           evaluateIfRuleQuery(event);
@@ -213,6 +230,9 @@ public final class RulesChecker implements Checker {
         return;
       }
       String rule = findingFactory.key(event);
+      if (event < finalPhase) {
+        continuousRules.add(rule);
+      }
       successfulQueries.merge(rule, history.type(event) == EventType.OK ? 1L : 0L, Long::sum);
       OperationError error = history.error(event);
       if (error != null) {
@@ -221,8 +241,19 @@ public final class RulesChecker implements Checker {
       if (history.type(event) == EventType.OK && !violations.containsKey(rule)) {
         try {
           List<Finding> findings = check(rule, conditionOfQuery(history, event), event);
-          if (!findings.isEmpty()) {
-            violations.put(rule, findings);
+          QueryStage stage = QueryStage.of(history.value(history.counterpart(event)));
+          List<Finding> proven =
+              findings.stream()
+                  .filter(stage::proves)
+                  .map(finding -> withWaitingTime(finding, rule, event))
+                  .toList();
+          String ruleAndNode = rule + " " + history.node(event);
+          if (!proven.isEmpty()) {
+            violations.put(rule, proven);
+          } else if (findings.isEmpty()) {
+            pendingResults.remove(ruleAndNode);
+          } else {
+            pendingResults.put(ruleAndNode, event);
           }
         } catch (IllegalArgumentException e) {
           conditionError = "the rule " + rule + " has an invalid condition: " + e.getMessage();
@@ -242,22 +273,60 @@ public final class RulesChecker implements Checker {
           : List.of(wrongAnswerFinding(rule, condition, completion));
     }
 
+    /** Says how long the system had, if more time could have avoided {@code finding}. */
+    private Finding withWaitingTime(Finding finding, String rule, int completion) {
+      if (continuousRules.contains(rule) || !QueryStage.mayBePendingWork(finding)) {
+        return finding;
+      }
+      List<String> lines = new ArrayList<>(finding.lines());
+      lines.add(
+          "The rule was checked %s. If background work may take longer, use 'eventually' with a longer 'within'."
+              .formatted(waitingTime(completion)));
+      return finding.withLines(lines);
+    }
+
+    private String waitingTime(int completion) {
+      return completion < finalPhase
+          ? "at " + findingFactory.timeOf(completion)
+          : Duration.ofNanos(history.timeNanos(completion) - history.timeNanos(finalPhase))
+                  .toSeconds()
+              + " s after the clients stopped";
+    }
+
+    @Nullable String pendingOrVacuousReason() {
+      if (pendingResults.isEmpty()) {
+        return vacuousReason();
+      }
+      int completion = pendingResults.values().iterator().next();
+      return "work may still be pending: the rule %s did not hold %s (%s). Set its 'within' to the time after which this is a violation"
+          .formatted(
+              findingFactory.key(completion),
+              waitingTime(completion),
+              describe(history, completion));
+    }
+
     /** Returns why a condition on lists held trivially, or null if none did. */
-    @Nullable String vacuousReason() {
+    private @Nullable String vacuousReason() {
       return listChecks.entrySet().stream()
           .filter(each -> !each.getValue().hasAcknowledged())
           .map(each ->
-              "no " + each.getKey().operation() + " succeeded, so there was nothing to look for" + hintOnAccepted()).findFirst().orElse(null); }
-
-private String hintOnAccepted() {
-  for (int event = 0; event < history.size(); event++) {
-    OperationError error = history.error(event);
-    if (error != null && error.code().equals("http-202")) {
-      return "; if 202 Accepted is a promise, add 'acknowledged: 202' under 'http'";
+              "no "
+                  + each.getKey().operation()
+                  + " succeeded, so there was nothing to look for"
+                  + hintOnAccepted())
+          .findFirst()
+          .orElse(null);
     }
-  }
-  return "";
-}
+
+    private String hintOnAccepted() {
+      for (int event = 0; event < history.size(); event++) {
+        OperationError error = history.error(event);
+        if (error != null && error.code().equals("http-202")) {
+          return "; if 202 Accepted is a promise, add 'acknowledged: 202' under 'http'";
+        }
+      }
+      return "";
+    }
 
     private Finding wrongAnswerFinding(String rule, Condition condition, int completion) {
       String sentence =

@@ -58,6 +58,7 @@ final class ViolationWindow {
       int end = history.counterpart(event);
       if (history.type(event) == EventType.INVOKE
           && isQuery(event)
+          && QueryStage.of(history.value(event)) == QueryStage.DUE
           && end >= 0
           && end < queryInvocation
           && history.type(end) == EventType.OK

@@ -188,6 +188,24 @@ class RecoveryCheckerTest {
         .containsOnly(Map.entry("partition", 500_000_000L));
   }
 
+  @Test
+  void theWaitBeforeTheFinalReadsIsNotRecoveryTime() {
+    History history =
+        new Script()
+            .at(0)
+            .phase("heal")
+            .at(1_000)
+            .phase("final")
+            .at(31_000)
+            .invoke(0, "write", "1")
+            .at(31_500)
+            .ok(0)
+            .history();
+
+    assertThat(Availability.nanosToFirstOk(history, 0, 0).orElseThrow())
+        .isBetween(1_490_000_000L, 1_510_000_000L);
+  }
+
   private static Script unrecovered(String phase) {
     return new Script()
         .did(0, "write", "1")

@@ -9,6 +9,7 @@ import dev.faultline.checkers.Script;
 import dev.faultline.checkers.Sentences;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.rules.RulesChecker.RuleAnomaly;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rules that compare a list with the operations of the history. */
@@ -90,17 +92,17 @@ class OccurrenceCheckTest {
   }
 
   @Test
-void aGeneratedIdIsTakenFromTheResult() {
-  script.did(1, "order", "{}", "{\"id\":\"a\"}").did(1, "order", "{}", "{\"id\":\"b\"}");
-  script.invoke(1, "order", "{}").info(1);
-  list(EXACTLY_ONCE, "[\"a\", \"b\", \"c\"]");
-  assertThat(check(script).verdict()).isEqualTo(Verdict.valid());
+  void aGeneratedIdIsTakenFromTheResult() {
+    script.did(1, "order", "{}", "{\"id\":\"a\"}").did(1, "order", "{}", "{\"id\":\"b\"}");
+    script.invoke(1, "order", "{}").info(1);
+    list(EXACTLY_ONCE, "[\"a\", \"b\", \"c\"]");
+    assertThat(check(script).verdict()).isEqualTo(Verdict.valid());
 
-  list(EXACTLY_ONCE, "[\"a\", \"c\"]");
-  assertThat(check(script).summary()).startsWith("Lost operation: order with id=b was");
-}
+    list(EXACTLY_ONCE, "[\"a\", \"c\"]");
+    assertThat(check(script).summary()).startsWith("Lost operation: order with id=b was");
+  }
 
-@Test
+  @Test
   void aResultThatIsNoListShowsNothing() {
     script.did(1, "order", "{\"id\":1}");
     list(EXACTLY_ONCE, "0");
@@ -194,5 +196,24 @@ void aGeneratedIdIsTakenFromTheResult() {
       }
     }
     return counts;
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "WAITING|[1]|1 rule held",
+        "WAITING|[1, 1]|work may still be pending",
+        "AT_DEFAULT_LIMIT|[]|work may still be pending",
+        "AT_DEFAULT_LIMIT|[1, 1]|Operation applied more than once",
+        "DUE|[]|Lost operation",
+      })
+  void unfinishedWorkIsLostOnlyAfterADeadline(QueryStage stage, String result, String summary) {
+    script.did(1, "order", "{\"id\":1}").key("shipped");
+    script.did(
+        2, "expect", JsonWriter.toString(QueryStage.WAITING.invocationValue(EXACTLY_ONCE)), "[]");
+    script.did(2, "expect", JsonWriter.toString(stage.invocationValue(EXACTLY_ONCE)), result);
+
+    assertThat(check(script).summary()).startsWith(summary);
   }
 }

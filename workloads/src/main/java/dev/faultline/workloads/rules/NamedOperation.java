@@ -4,6 +4,7 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonReader;
 import dev.faultline.checkers.json.SyntaxException;
 import dev.faultline.checkers.rules.Occurrences;
+import dev.faultline.checkers.rules.QueryStage;
 import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.workloads.client.Operation;
 import java.util.Collections;
@@ -51,9 +52,15 @@ public sealed interface NamedOperation extends Operation.Other {
    *
    * @param role the role whose nodes answer the query; empty for the client's own node
    * @param node the node of {@code role} that must answer; empty if its nodes take turns
+   * @param stage what a wrong result means
    */
-  record RuleQuery(String name, String condition, String role, String node)
+  record RuleQuery(String name, String condition, String role, String node, QueryStage stage)
       implements NamedOperation {
+    /** Creates a query whose result must satisfy the condition. */
+    public RuleQuery(String name, String condition, String role, String node) {
+      this(name, condition, role, node, QueryStage.DUE);
+    }
+
     /** Creates a query for any node of {@code role}. */
     public RuleQuery(String name, String condition, String role) {
       this(name, condition, role, "");
@@ -62,6 +69,10 @@ public sealed interface NamedOperation extends Operation.Other {
     /** Creates a query for the client's own node. */
     public RuleQuery(String name, String condition) {
       this(name, condition, "");
+    }
+
+    RuleQuery at(QueryStage otherStage) {
+      return new RuleQuery(name, condition, role, node, otherStage);
     }
 
     /** Returns whether the result must be a list, rather than a single value. */
@@ -86,7 +97,7 @@ public sealed interface NamedOperation extends Operation.Other {
 
     @Override
     public Json value() {
-      return Json.of(condition);
+      return stage.invocationValue(condition);
     }
 
     @Override

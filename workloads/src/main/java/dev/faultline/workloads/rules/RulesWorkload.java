@@ -1,6 +1,7 @@
 package dev.faultline.workloads.rules;
 
 import dev.faultline.checkers.rules.Condition;
+import dev.faultline.checkers.rules.RuleMonitor;
 import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.workloads.FinalReads;
 import dev.faultline.workloads.Workload;
@@ -57,6 +58,9 @@ public record RulesWorkload(
   /** The minimum interval between queries that return a list, which grows throughout a run. */
   private static final Duration LIST_QUERY_GAP = Duration.ofMillis(500);
 
+  /** The time that the last queries of a rule may take, after its wait. */
+  private static final Duration LAST_QUERY_TIME_LIMIT = Duration.ofSeconds(30);
+
   /** A generator that never emits anything, and never finishes. */
   private static final Generator IDLE =
       new Generator() {
@@ -103,11 +107,11 @@ public record RulesWorkload(
    * @param condition the condition that every result must satisfy
    * @param holdsAlways whether the rule must hold at all times, or only after the system has
    *     recovered
-   * @param settleTime how long the recovered system is left idle before the rule's final query
+   * @param waiting how long the recovered system has to satisfy the rule
    * @param role the role whose nodes answer the query; empty for those that get the clients
    */
   public record Rule(
-      String name, Condition condition, boolean holdsAlways, Duration settleTime, String role) {
+      String name, Condition condition, boolean holdsAlways, RuleWait waiting, String role) {
 
     private RuleQuery query() {
       return new RuleQuery(name, condition.text(), role);
@@ -179,18 +183,40 @@ public record RulesWorkload(
 
   @Override
   public Generator finalPhase(List<String> nodes, Collection<String> keys) {
+    return finalPhase(nodes, new RuleMonitor());
+  }
+
+  /** Returns the final queries. {@code monitor} must have the outcomes of all changes. */
+  public Generator finalPhase(List<String> nodes, RuleMonitor monitor) {
     SortedMap<Duration, List<RuleQuery>> byDelay = new TreeMap<>();
-    for (Rule rule : rules) {
-      byDelay
-          .computeIfAbsent(rule.settleTime(), unused -> new ArrayList<>())
-          .addAll(finalQueries(rule));
-    }
     List<Generator> parts = new ArrayList<>();
+    for (Rule rule : rules) {
+      RuleWait waiting = rule.waiting();
+      for (RuleQuery query : finalQueries(rule)) {
+        if (waiting.polls()) {
+          parts.add(
+              FinalReads.onEachNode(
+                  nodes.size(),
+                  new RulePolling(query, waiting, monitor),
+                  waiting.limit().plus(LAST_QUERY_TIME_LIMIT)));
+        } else {
+          byDelay.computeIfAbsent(waiting.limit(), unused -> new ArrayList<>()).add(query);
+        }
+      }
+    }
     byDelay.forEach((delay, ruleQueries) -> {
       Generator queries = FinalReads.onEachNode(nodes.size(), ruleQueries);
       parts.add(delay.isZero() ? queries : Generators.sequence(IDLE.timeLimit(delay), queries));
     });
     return parts.size() == 1 ? parts.getFirst() : Generators.any(parts.toArray(Generator[]::new));
+  }
+
+  /** Returns the longest time that the final phase waits for a rule to hold. */
+  public Duration maxWait() {
+    return rules.stream()
+        .map(rule -> rule.waiting().limit())
+        .max(Duration::compareTo)
+        .orElse(Duration.ZERO);
   }
 
   private List<RuleQuery> finalQueries(Rule rule) {

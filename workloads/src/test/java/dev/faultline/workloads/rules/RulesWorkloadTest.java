@@ -2,7 +2,10 @@ package dev.faultline.workloads.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.rules.Condition;
+import dev.faultline.checkers.rules.RuleMonitor;
 import dev.faultline.workloads.generator.Generator;
 import dev.faultline.workloads.generator.GeneratorSimulation;
 import dev.faultline.workloads.generator.GeneratorSimulation.Performed;
@@ -25,8 +28,8 @@ class RulesWorkloadTest {
               new ChangeType("order", Map.of("id", Argument.UNIQUE)),
               new ChangeType("refund", Map.of("id", Argument.UNIQUE))),
           List.of(
-              new Rule("late", ONCE, false, Duration.ofSeconds(7), "db"),
-              new Rule("stored", ONCE, true, Duration.ZERO, "")));
+              new Rule("late", ONCE, false, RuleWait.within(Duration.ofSeconds(7)), "db"),
+              new Rule("stored", ONCE, true, RuleWait.NONE, "")));
 
   private static List<Performed> run(Generator generator) {
     return new GeneratorSimulation(
@@ -69,5 +72,31 @@ class RulesWorkloadTest {
     assertThat(run(bound.finalPhase(List.of("app1"), List.of())))
         .map(each -> ((NamedOperation.RuleQuery) each.operation()).node())
         .containsExactly("", "db1", "db2", "db3");
+  }
+
+  /** Returns the final queries if every result lacks the one order, which had {@code outcome}. */
+  private static List<String> polls(RuleWait waiting, EventType outcome) {
+    RuleMonitor monitor = new RuleMonitor();
+    monitor.add("order", outcome, new Json.Obj(Map.of("id", Json.of(1))));
+    RulesWorkload late =
+        new RulesWorkload(List.of(), List.of(new Rule("late", ONCE, false, waiting, "")));
+    return run(late.finalPhase(List.of("n1"), monitor)).stream()
+        .map(each ->
+            ((NamedOperation.RuleQuery) each.operation()).stage()
+                + " at "
+                + Duration.ofNanos(each.invocation().timeNanos()).toSeconds())
+        .toList();
+  }
+
+  @Test
+  void aLongWaitEndsWhenTheRuleHoldsOrAtItsLimit() {
+    RuleWait longest = RuleWait.within(RuleWait.MAX_LIMIT);
+
+    assertThat(polls(longest, EventType.INFO)).containsExactly("WAITING at 10");
+    assertThat(polls(longest, EventType.OK))
+        .startsWith("WAITING at 10", "WAITING at 12")
+        .endsWith("DUE at 1800")
+        .hasSizeLessThan(35);
+    assertThat(polls(RuleWait.DEFAULT, EventType.OK)).endsWith("AT_DEFAULT_LIMIT at 180");
   }
 }

@@ -266,6 +266,7 @@ public record ClusterPhase(
         .duration()
         .plus(scenario.recoveryTimeout().multipliedBy(3))
         .plus(scenario.startTimeout())
+        .plus(ClientLoad.maxBackgroundWait(request))
         .plus(RUN_TIMEOUT_MARGIN);
   }
 

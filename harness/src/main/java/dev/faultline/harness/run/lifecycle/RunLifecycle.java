@@ -539,17 +539,16 @@ final class RunLifecycle {
     }
     String phaseName = commands == null ? "final reads" : "last test commands";
     listener.phase(commands == null ? "final reads through every node" : phaseName);
-    recorder.record(NemesisEvents.phase(scheduler.nowNanos(), "final"));
+    recorder.record(NemesisEvents.phase(scheduler.nowNanos(), Phase.FINAL));
+    Duration backgroundWait = ClientLoad.maxBackgroundWait(request);
+    if (!backgroundWait.isZero()) {
+      listener.phase("waiting up to " + backgroundWait.toSeconds() + " s for the rules to hold");
+    }
+    Duration timeout = FINAL_PHASE_TIMEOUT.plus(backgroundWait);
     Scheduler.Timer timeoutTimer =
         scheduler.after(
-            FINAL_PHASE_TIMEOUT.toNanos(),
-            () ->
-                stopNow(
-                    "the "
-                        + phaseName
-                        + " took longer than "
-                        + FINAL_PHASE_TIMEOUT.toSeconds()
-                        + " s"));
+            timeout.toNanos(),
+            () -> stopNow("the " + phaseName + " took longer than " + timeout.toSeconds() + " s"));
     return (commands == null
             ? load.runFinalReads(Sets.union(exited, exitedOnCorruption), recovered)
             : commands.runFinalCommands())

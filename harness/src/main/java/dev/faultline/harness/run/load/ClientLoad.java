@@ -1,5 +1,7 @@
 package dev.faultline.harness.run.load;
 
+import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.rules.RuleMonitor;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.harness.interpreter.Interpreter;
@@ -14,11 +16,13 @@ import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.generator.Context;
 import dev.faultline.workloads.generator.Generator;
 import dev.faultline.workloads.generator.Step;
 import dev.faultline.workloads.generator.WithoutOperations;
 import dev.faultline.workloads.rules.NamedOperation;
+import dev.faultline.workloads.rules.RulesWorkload;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -62,6 +66,7 @@ public final class ClientLoad {
   private final Interpreter interpreter;
   private final Set<String> usedKeys = new LinkedHashSet<>();
   private final List<String> clientDefects = new ArrayList<>();
+  private final RuleMonitor ruleMonitor = new RuleMonitor();
   private CompletionStage<?> mainPhase = CompletableFuture.completedFuture(null);
 
   public ClientLoad(
@@ -88,6 +93,13 @@ public final class ClientLoad {
             recorder,
             scenario.seed().fork("clients").random());
     interpreter.observe(finished -> {
+      if (finished.operation() instanceof NamedOperation.Change change) {
+        switch (finished.outcome()) {
+          case Outcome.Ok ok -> ruleMonitor.add(change.f(), EventType.OK, ok.value());
+          case Outcome.Fail unused -> ruleMonitor.add(change.f(), EventType.FAIL, change.value());
+          case Outcome.Info unused -> ruleMonitor.add(change.f(), EventType.INFO, change.value());
+        }
+      }
       // A query that another role answers shows nothing about the client's node.
       if (!(finished.operation() instanceof NamedOperation.RuleQuery query)
           || query.role().isEmpty()) {
@@ -166,8 +178,12 @@ public final class ClientLoad {
    */
   public CompletionStage<?> runFinalReads(Set<String> skippedNodes, boolean recovered) {
     interpreter.renewClients();
+    Generator finalPhase =
+        request.workload() instanceof RulesWorkload rules
+            ? rules.finalPhase(nodes, ruleMonitor)
+            : request.workload().finalPhase(nodes, usedKeys);
     Generator reads =
-        withoutClusterWideOperationsIfExisting(request.workload().finalPhase(nodes, usedKeys))
+        withoutClusterWideOperationsIfExisting(finalPhase)
             .onThreads(thread -> !skippedNodes.contains(nodes.get(thread % nodes.size())));
     Generator bounded = recovered ? reads : reads.timeLimit(UNRECOVERED_READ_LIMIT);
     return interpreter
@@ -175,6 +191,11 @@ public final class ClientLoad {
             new DelayedGenerator(
                 bounded, idlePeriodBeforeFinalReads(request.scenario()).toNanos(), DELAY_NOT_BEGUN))
         .thenAccept(this::collectKeysAndDefects);
+  }
+
+  /** Returns how long the final reads may wait for the system's background work. */
+  public static Duration maxBackgroundWait(RunRequest request) {
+    return request.workload() instanceof RulesWorkload rules ? rules.maxWait() : Duration.ZERO;
   }
 
   private static Duration idlePeriodBeforeFinalReads(Scenario scenario) {

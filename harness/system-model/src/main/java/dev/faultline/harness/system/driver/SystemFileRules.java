@@ -1,24 +1,23 @@
 package dev.faultline.harness.system.driver;
 
-import dev.faultline.checkers.json.Json;
-import java.util.Objects;
-import dev.faultline.workloads.client.Outcome;
-import java.util.Set;
-import dev.faultline.harness.system.blocking.StringStoreExecutor;
 import com.google.common.collect.Iterables;
+import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.rules.Condition;
 import dev.faultline.checkers.rules.Occurrences;
 import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.SystemDriver;
+import dev.faultline.harness.system.blocking.StringStoreExecutor;
 import dev.faultline.harness.system.model.RoleQueries;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.workloads.Workload;
 import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.rules.NamedOperation;
+import dev.faultline.workloads.rules.RuleWait;
 import dev.faultline.workloads.rules.RulesWorkload;
 import dev.faultline.workloads.rules.RulesWorkload.Argument;
 import dev.faultline.workloads.rules.RulesWorkload.ChangeType;
@@ -28,7 +27,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -76,10 +77,6 @@ public record SystemFileRules(
   private static final String EVENTUALLY_KEY = "eventually";
   private static final String WITHIN_KEY = "within";
   private static final String ROLE_KEY = "role";
-  private static final Duration DEFAULT_EVENTUALLY_TIMEOUT = Duration.ofSeconds(10);
-
-  /** Together with the final queries, this must fit into the time limit of the final phase. */
-  private static final Duration MAX_EVENTUALLY_TIMEOUT = Duration.ofSeconds(30);
 
   /** Matches what is meant to be a condition on {@link Occurrences}. */
   private static final Pattern LOOKS_LIKE_OCCURRENCES =
@@ -93,24 +90,35 @@ public record SystemFileRules(
    * @param value the location of the value in a JSON response, if the rule specifies one
    * @param recorded the captured variables that rules name. Only these appear in the history
    */
-record Command(List<OperationStep> steps, List<String> arguments, Optional<String> value, List<String> recorded) {
-  List<YamlNode.Text> texts() { return steps.stream().map(OperationStep::text).toList(); }
+  record Command(
+      List<OperationStep> steps,
+      List<String> arguments,
+      Optional<String> value,
+      List<String> recorded) {
+    List<YamlNode.Text> texts() {
+      return steps.stream().map(OperationStep::text).toList();
+    }
 
-  private Set<String> capturedVariables() { return OperationStep.capturedVariables(steps, arguments); }
+    private Set<String> capturedVariables() {
+      return OperationStep.capturedVariables(steps, arguments);
+    }
 
-  private Command recording(String variable) {
-    return new Command(steps, arguments, value, Stream.concat(recorded.stream(), Stream.of(variable)).toList());
+    private Command recording(String variable) {
+      return new Command(
+          steps, arguments, value, Stream.concat(recorded.stream(), Stream.of(variable)).toList());
+    }
   }
-}
 
-/** Returns the success of a custom operation: its arguments, and the {@code recorded} captures. */
-static Outcome success(Operation operation, Map<String, String> recorded) {
-  Json.Obj value = (Json.Obj) operation.value();
-  for (Map.Entry<String, String> each : recorded.entrySet()) {
-    value = value.with(each.getKey(), StringStoreExecutor.parseNumber(each.getValue()));
+  /**
+   * Returns the success of a custom operation: its arguments, and the {@code recorded} captures.
+   */
+  static Outcome success(Operation operation, Map<String, String> recorded) {
+    Json.Obj value = (Json.Obj) operation.value();
+    for (Map.Entry<String, String> each : recorded.entrySet()) {
+      value = value.with(each.getKey(), StringStoreExecutor.parseNumber(each.getValue()));
+    }
+    return new Outcome.Ok(value, null);
   }
-  return new Outcome.Ok(value, null);
-}
 
   /**
    * Rejects {@code text} if it contains an unknown variable that resembles one of the {@code known}
@@ -196,9 +204,15 @@ static Outcome success(Operation operation, Map<String, String> recorded) {
       addCommand(commands, declared, rule, "ask", List.of());
       rule.text(ROLE_KEY).ifPresent(role -> requireKnownRole(role, roles));
       Rule parsed = parseRule(declared.getKey(), rule, declaredOperations, commands);
-rules.add(parsed);
-Occurrences.parse(parsed.condition().text()).ifPresent(each -> commands.computeIfPresent(each.operation(),
-   (unused, command) -> command.capturedVariables().contains(each.argument()) ? command.recording(each.argument()) : command));
+      rules.add(parsed);
+      Occurrences.parse(parsed.condition().text())
+          .ifPresent(each ->
+              commands.computeIfPresent(
+                  each.operation(),
+                  (unused, command) ->
+                      command.capturedVariables().contains(each.argument())
+                          ? command.recording(each.argument())
+                          : command));
     }
     if (rules.isEmpty() && !declaredOperations.isEmpty()) {
       throw system.error("'operations' requires 'rules'; add at least one rule to check");
@@ -269,7 +283,10 @@ Occurrences.parse(parsed.condition().text()).ifPresent(each -> commands.computeI
   }
 
   private static Rule parseRule(
-      String name, YamlNode.Mapping rule, List<ChangeType> declaredOperations, Map<String, Command> commands) {
+      String name,
+      YamlNode.Mapping rule,
+      List<ChangeType> declaredOperations,
+      Map<String, Command> commands) {
     List<String> modes =
         Stream.of(ALWAYS_KEY, RECOVERED_KEY, EVENTUALLY_KEY)
             .filter(key -> rule.text(key).isPresent())
@@ -292,8 +309,11 @@ Occurrences.parse(parsed.condition().text()).ifPresent(each -> commands.computeI
         parseCondition(condition),
         mode.equals(ALWAYS_KEY),
         mode.equals(EVENTUALLY_KEY)
-            ? within.map(SystemFileRules::parseEventuallyTimeout).orElse(DEFAULT_EVENTUALLY_TIMEOUT)
-            : Duration.ZERO,
+            ? within
+                .map(SystemFileRules::parseEventuallyTimeout)
+                .map(RuleWait::within)
+                .orElse(RuleWait.DEFAULT)
+            : RuleWait.NONE,
         rule.text(ROLE_KEY).map(YamlNode.Text::value).orElse(""));
   }
 
@@ -304,14 +324,15 @@ Occurrences.parse(parsed.condition().text()).ifPresent(each -> commands.computeI
     } catch (PlanException e) {
       throw text.error(String.valueOf(e.getMessage()));
     }
-    if (within.compareTo(MAX_EVENTUALLY_TIMEOUT) > 0) {
-      throw text.error("'within' must be at most " + HumanDuration.format(MAX_EVENTUALLY_TIMEOUT));
+    if (within.compareTo(RuleWait.MAX_LIMIT) > 0) {
+      throw text.error("'within' must be at most " + RuleWait.MAX_LIMIT.toMinutes() + "m");
     }
     return within;
   }
 
   /** Requires that a condition on a list names a unique argument or a captured value. */
-  private static void checkOccurrences(YamlNode.Text text, List<ChangeType> declaredOperations, Map<String, Command> commands) {
+  private static void checkOccurrences(
+      YamlNode.Text text, List<ChangeType> declaredOperations, Map<String, Command> commands) {
     Occurrences condition = Occurrences.parse(text.value()).orElse(null);
     if (condition == null) {
       if (!declaredOperations.isEmpty()
@@ -324,7 +345,10 @@ Occurrences.parse(parsed.condition().text()).ifPresent(each -> commands.computeI
       return;
     }
     List<String> unique = new ArrayList<>();
-    for (ChangeType kind : declaredOperations) { Objects.requireNonNull(commands.get(kind.name())).capturedVariables().forEach(name -> unique.add(kind.name() + "." + name));
+    for (ChangeType kind : declaredOperations) {
+      Objects.requireNonNull(commands.get(kind.name()))
+          .capturedVariables()
+          .forEach(name -> unique.add(kind.name() + "." + name));
       kind.arguments()
           .forEach((name, argument) -> {
             if (argument.equals(Argument.UNIQUE)) {
@@ -340,7 +364,9 @@ Occurrences.parse(parsed.condition().text()).ifPresent(each -> commands.computeI
               .formatted(
                   named,
                   hint.isEmpty()
-                      ? "; declare it as  arguments: {" + condition.argument() + ": unique}, or take it from a response with 'capture'"
+                      ? "; declare it as  arguments: {"
+                          + condition.argument()
+                          + ": unique}, or take it from a response with 'capture'"
                       : hint));
     }
   }
@@ -352,14 +378,18 @@ Occurrences.parse(parsed.condition().text()).ifPresent(each -> commands.computeI
       String commandTextKey,
       List<String> argumentNames) {
     String name = declaration.getKey();
-    List<OperationStep> steps = OperationStep.readAll(definition, commandTextKey); if (steps.isEmpty()) {
+    List<OperationStep> steps = OperationStep.readAll(definition, commandTextKey);
+    if (steps.isEmpty()) {
       throw definition.error(
           "'" + commandTextKey + "' is missing: add the SQL statement or HTTP request");
     }
     if (commandTextKey.equals("ask") && !steps.getLast().captures().isEmpty()) {
-throw steps.getLast().text().error("the last step of a rule gives its result, so it cannot have 'capture'");
-}
-if (name.equals(RulesChecker.EXPECT)
+      throw steps
+          .getLast()
+          .text()
+          .error("the last step of a rule gives its result, so it cannot have 'capture'");
+    }
+    if (name.equals(RulesChecker.EXPECT)
         || STANDARD_OPERATIONS.contains(name)
         || commands.containsKey(name)) {
       throw new UserError(
@@ -368,7 +398,8 @@ if (name.equals(RulesChecker.EXPECT)
     }
     commands.put(
         name,
-        new Command(steps, argumentNames, definition.text("value").map(YamlNode.Text::value), List.of()));
+        new Command(
+            steps, argumentNames, definition.text("value").map(YamlNode.Text::value), List.of()));
   }
 
   private static Condition parseCondition(YamlNode.Text text) {

@@ -1,6 +1,5 @@
 package dev.faultline.harness.system.driver;
 
-import dev.faultline.harness.system.SetupStep;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.harness.Loopback;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
+import dev.faultline.harness.system.SetupStep;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.workloads.Workload;
@@ -83,32 +83,36 @@ class SystemFileRulesTest {
   }
 
   @Test
-void aStatementUsesWhatAnEarlierOneReturnedAsData() throws Exception {
-  SystemDescription notes = read("""
-      name: notes
-      program: ./notes
-      peers: direct
-      jdbc:
-        url: jdbc:h2:mem:captures;DB_CLOSE_DELAY=-1
-        prepare: create table note (id varchar)
-      operations:
-        note:
-          do:
-            - {send: "select 'it''s' as made, 1 as other", capture: {id: made, other: other}}
-            - insert into note values (:id)
-      rules:
-        kept: {ask: select id from note, always: each note.id exactly once}
-      """);
-  try (ClientFactory clients = notes.clients(Map.of("n1", Loopback.at(1)), Duration.ofSeconds(20))) {
-    Client client = clients.open("n1").toCompletableFuture().join();
+  void aStatementUsesWhatAnEarlierOneReturnedAsData() throws Exception {
+    SystemDescription notes =
+        read(
+            """
+            name: notes
+            program: ./notes
+            peers: direct
+            jdbc:
+              url: jdbc:h2:mem:captures;DB_CLOSE_DELAY=-1
+              prepare: create table note (id varchar)
+            operations:
+              note:
+                do:
+                  - {send: "select 'it''s' as made, 1 as other", capture: {id: made, other: other}}
+                  - insert into note values (:id)
+            rules:
+              kept: {ask: select id from note, always: each note.id exactly once}
+            """);
+    try (ClientFactory clients =
+        notes.clients(Map.of("n1", Loopback.at(1)), Duration.ofSeconds(20))) {
+      Client client = clients.open("n1").toCompletableFuture().join();
 
-    assertThat(invoke(client, new Change("note", Map.of())))
-        .isEqualTo(new Outcome.Ok(new Json.Obj(Map.of("id", Json.of("it's"))), null));
-    assertThat(((Outcome.Ok) invoke(client, new RuleQuery("kept", "x"))).value()).isEqualTo(Json.of("it's"));
+      assertThat(invoke(client, new Change("note", Map.of())))
+          .isEqualTo(new Outcome.Ok(new Json.Obj(Map.of("id", Json.of("it's"))), null));
+      assertThat(((Outcome.Ok) invoke(client, new RuleQuery("kept", "x"))).value())
+          .isEqualTo(Json.of("it's"));
+    }
   }
-}
 
-private static final String SHOP =
+  private static final String SHOP =
       """
       name: shop
       roles:
@@ -152,18 +156,18 @@ private static final String SHOP =
   }
 
   @ParameterizedTest
-@CsvSource({"db, db1", "db2, db2"})
-void aTopLevelSetupStepRunsLastForTheRoleThatItNames(String role, String node) throws Exception {
-  SystemDescription shop = read(SHOP + "setup: [{sql: select 1, role: " + role + "}]");
+  @CsvSource({"db, db1", "db2, db2"})
+  void aTopLevelSetupStepRunsLastForTheRoleThatItNames(String role, String node) throws Exception {
+    SystemDescription shop = read(SHOP + "setup: [{sql: select 1, role: " + role + "}]");
 
-  SetupStep step = shop.startPlan().stages(shop.layout().nodes()).getLast().setup().getFirst();
-  assertThat(step.nodes()).containsExactly(node);
-  assertThat(step.action()).isInstanceOf(SqlScript.class);
-  assertThatThrownBy(() -> read(SHOP + "setup: [{sql: select 1, role: dv}]"))
-      .hasMessageContaining("unknown role 'dv'; did you mean 'db'?");
-}
+    SetupStep step = shop.startPlan().stages(shop.layout().nodes()).getLast().setup().getFirst();
+    assertThat(step.nodes()).containsExactly(node);
+    assertThat(step.action()).isInstanceOf(SqlScript.class);
+    assertThatThrownBy(() -> read(SHOP + "setup: [{sql: select 1, role: dv}]"))
+        .hasMessageContaining("unknown role 'dv'; did you mean 'db'?");
+  }
 
-@Test
+  @Test
   void aRulesRoleMustExistAndUnderstandItsQuery() {
     assertThatThrownBy(() -> read(SHOP.replace("role: db", "role: dv")))
         .hasMessageContaining("unknown role 'dv'; did you mean 'db'?");
@@ -216,7 +220,7 @@ void aTopLevelSetupStepRunsLastForTheRoleThatItNames(String role, String node) t
         "rules: {a: {ask: select 1, always: '> x'}}|needs a number after '>'",
         "rules: {read: {ask: select 1, always: 1}}|is reserved or already in use",
         "rules: {a: {ask: x, always: 1, within: 1s}}|'within' requires 'eventually'",
-        "rules: {a: {ask: x, eventually: 1, within: 5m}}|must be at most 30s",
+        "rules: {a: {ask: x, eventually: 1, within: 31m}}|must be at most 30m",
         "rules: {a: {ask: x, always: each b.id exactly once}}|'b.id' is not a unique argument",
         "operations: {b: {do: x, arguments: {id: 'unique'}}}\\nrules: {a: {ask: x, always: each b.id at most once}}|is not a unique argument",
         "operations: {b: {do: x, arguments: {id: unique}}}\\nrules: {a: {ask: x, always: b.id exactly once}}|write  each OPERATION.ARGUMENT",
