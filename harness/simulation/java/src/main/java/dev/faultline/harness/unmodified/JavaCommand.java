@@ -3,6 +3,7 @@ package dev.faultline.harness.unmodified;
 import dev.faultline.harness.CompiledSource;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
+import dev.faultline.harness.UnpackedFiles;
 import dev.faultline.harness.simulation.programs.PatchedJvm.UnsupportedProgramException;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.machine.Program;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.regex.Matcher;
@@ -34,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * @param options the remaining JVM options, each joined to its value with an equals sign
  * @param release the version of the JDK that the command names, if its feature release differs from
  *     this JVM's
+ * @param applicationClasses the names of the program's own classes, if its jar separates them from
+ *     libraries; otherwise empty
  */
 record JavaCommand(
     List<String> classPath,
@@ -42,7 +46,8 @@ record JavaCommand(
     String mainClass,
     List<String> arguments,
     List<String> options,
-    Optional<String> release) {
+    Optional<String> release,
+    Set<String> applicationClasses) {
 
   /** Options that grant access to a package. Exporting is treated as opening, which grants more. */
   private static final List<String> PACKAGE_ACCESS_OPTIONS =
@@ -96,7 +101,8 @@ record JavaCommand(
         "",
         List.of(),
         List.of(),
-        Optional.empty());
+        Optional.empty(),
+        Set.of());
   }
 
   /**
@@ -185,7 +191,8 @@ record JavaCommand(
         main,
         List.copyOf(argv.subList(next + 1, argv.size())),
         options,
-        release);
+        release,
+        Set.of());
   }
 
   /**
@@ -275,16 +282,37 @@ record JavaCommand(
       if (main == null) {
         throw commandError(jar + " has no Main-Class in its manifest");
       }
+      List<String> classPath = List.of(jar);
+      Set<String> applicationClasses = Set.of();
+      if (SpringBootJar.isDeclaredBy(attributes)) {
+        SpringBootJar unpacked = unpack(file);
+        main = unpacked.mainClass();
+        classPath = unpacked.classPath();
+        applicationClasses = unpacked.applicationClasses();
+      }
       return new JavaCommand(
-          List.of(jar),
+          classPath,
           properties,
           environment(variables),
           main,
           List.copyOf(arguments),
           Stream.concat(options.stream(), manifestOpenOptions(attributes)).toList(),
-          release);
+          release,
+          applicationClasses);
     } catch (IOException e) {
       throw commandError(jar + " cannot be read: " + e.getMessage());
+    }
+  }
+
+  private static SpringBootJar unpack(JarFile jar) throws EnvironmentException {
+    UnpackedFiles store = UnpackedFiles.ofUser();
+    try {
+      return SpringBootJar.of(jar, store);
+    } catch (IOException e) {
+      throw new EnvironmentException(
+          "cannot unpack " + jar.getName() + " to " + store.cache() + ": " + e,
+          "Check that the jar is intact and the directory writable, or set XDG_CACHE_HOME to another one.",
+          e);
     }
   }
 

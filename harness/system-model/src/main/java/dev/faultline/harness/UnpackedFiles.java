@@ -1,0 +1,78 @@
+package dev.faultline.harness;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Stores files from inside a jar on disk, where programs can open them. A directory is named after
+ * the checksum of its files and never changes, so concurrent processes and different builds can
+ * share it.
+ *
+ * @param cache the parent of these directories
+ */
+public record UnpackedFiles(Path cache) {
+
+  private static final int CHECKSUM_DIGITS = 32;
+
+  /** Returns the store in the user's {@linkplain FileTree#cacheDirectory cache}. */
+  public static UnpackedFiles ofUser() {
+    return new UnpackedFiles(
+        FileTree.cacheDirectory().resolve("unpacked").toAbsolutePath().normalize());
+  }
+
+  /**
+   * Returns a directory that holds {@code files}. Jars have no permissions, so a file is made
+   * executable if it starts with {@code #!}.
+   *
+   * @param files the contents, by relative path
+   * @throws IOException if the cache is not writable, or a path leads out of the directory
+   */
+  public Path store(Map<String, byte[]> files) throws IOException {
+    Hasher checksum = Hashing.sha256().newHasher();
+    new TreeMap<>(files)
+        .forEach((name, bytes) ->
+            checksum.putString(name + '\0', UTF_8).putInt(bytes.length).putBytes(bytes));
+    Path directory = cache.resolve(checksum.hash().toString().substring(0, CHECKSUM_DIGITS));
+    if (Files.isDirectory(directory)) {
+      return directory;
+    }
+    Path staging = Files.createTempDirectory(Files.createDirectories(cache), ".unpacking-");
+    try {
+      // Unlike the temporary directory, this one is readable by a server that drops its privileges.
+      Path root = Files.createDirectory(staging.resolve("files"));
+      for (Map.Entry<String, byte[]> file : files.entrySet()) {
+        write(root, file.getKey(), file.getValue());
+      }
+      Files.move(root, directory, StandardCopyOption.ATOMIC_MOVE);
+    } catch (FileSystemException e) {
+      if (!Files.isDirectory(directory)) { // Otherwise another process was faster.
+        throw e;
+      }
+    } finally {
+      FileTree.delete(staging);
+    }
+    return directory;
+  }
+
+  private static void write(Path root, String name, byte[] bytes) throws IOException {
+    Path file = root.resolve(name).normalize();
+    if (!file.startsWith(root)) {
+      throw new IOException("the path '" + name + "' leads out of the jar");
+    }
+    Files.createDirectories(file.resolveSibling(""));
+    Files.write(file, bytes);
+    boolean isScript = bytes.length > 1 && bytes[0] == '#' && bytes[1] == '!';
+    if (isScript && !file.toFile().setExecutable(true, /* ownerOnly= */ false)) {
+      throw new IOException("cannot make " + file + " executable");
+    }
+  }
+}
