@@ -63,7 +63,10 @@ final class ConfirmCommand extends FaultlineCommand {
   @Parameters(paramLabel = "RUN", description = "Directory of an INVALID run, or 'latest'.")
   Path run = Path.of(RunDirectory.LATEST);
 
-  @Option(names = "--program", paramLabel = "FILE", description = "Executable of the new build.")
+  @Option(
+      names = "--program",
+      paramLabel = "FILE",
+      description = "Executable or jar of the new build.")
   @Nullable String program;
 
   @Option(names = "--image", paramLabel = "NAME", description = "Image of the new build.")
@@ -96,7 +99,8 @@ final class ConfirmCommand extends FaultlineCommand {
   @Option(
       names = "--old-program",
       paramLabel = "FILE",
-      description = "Executable of the old build, if the run's program was rebuilt in place.")
+      description =
+          "Executable or jar of the old build, if the run's program was rebuilt in place.")
   @Nullable String oldProgram;
 
   @Option(

@@ -104,7 +104,7 @@ public record ClusterSettings(
       ScenarioKey.text(
               "program",
               "FILE",
-              "Server executable. For the bundled server, the jar directory of another release. Default: the system's program, found on PATH.")
+              "Server executable, or the jar that java runs. For the bundled server, the jar directory of another release. Default: the system's program, found on PATH.")
           .unusedWhen(scenario ->
               Scenario.reasonIf(
                   scenario.cluster().kind() == ClusterKind.DOCKER,

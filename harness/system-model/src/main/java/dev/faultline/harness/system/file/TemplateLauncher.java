@@ -99,13 +99,16 @@ record TemplateLauncher(
       commandPrefix.add(ShellWord.literal(info.name()));
     }
     String declared = commandPrefix.getFirst().toString();
-    String found = new Program(declared, info.description()).find(options);
+    Program executable = new Program(declared, info.description());
+    boolean replacesJar = JarReplacement.appliesTo(declared, options);
+    String found = replacesJar ? executable.findDeclared(options) : executable.find(options);
     if (options.program().isPresent() && ShellCommands.isShell(found)) {
       commandPrefix.set(0, ShellWord.literal(found));
     }
     List<String> command = new ArrayList<>(command(commandPrefix, node, options));
     command.set(0, found);
-    return new Launch(command, environment(node, options));
+    return new Launch(
+        replacesJar ? JarReplacement.apply(command, options) : command, environment(node, options));
   }
 
   /** Returns no command with {@code --program}, which may not understand the command's files. */

@@ -53,6 +53,14 @@ public record Program(String name, String remedy) {
       }
       return explicit.toString();
     }
+    return findDeclared(options);
+  }
+
+  /** Like {@link #find}, but ignores the program that {@code options} specify. */
+  public String findDeclared(SystemOptions options) throws EnvironmentException {
+    if (options.elsewhere()) {
+      return name;
+    }
     return onPath()
         .orElseThrow(() ->
             new NotInstalledException(
