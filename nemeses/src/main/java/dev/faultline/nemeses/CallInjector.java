@@ -2,7 +2,6 @@ package dev.faultline.nemeses;
 
 import dev.faultline.nemeses.CallFault.Effect;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,8 +12,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,10 +28,6 @@ public final class CallInjector {
 
   /** Data that follows earlier data of the caller within this time belongs to the same request. */
   private static final long MAX_GAP_NANOS = Duration.ofMillis(10).toNanos();
-
-  private static final int MAX_EXCERPT_LENGTH = 48;
-  private static final int MAX_SCANNED_BYTES = 128;
-  private static final Pattern PRINTABLE_RUN = Pattern.compile("[ -~]{3,}");
 
   /**
    * The call that a fault has hit.
@@ -152,7 +145,7 @@ public final class CallInjector {
       }
       if (!counter.awaitsReply || nowNanos - counter.lastSentNanos > MAX_GAP_NANOS) {
         counter.count++;
-        counter.requestExcerpt = excerpt(data);
+        counter.requestExcerpt = connection.excerpts.of(data);
       }
       counter.awaitsReply = true;
       counter.lastSentNanos = nowNanos;
@@ -190,6 +183,7 @@ public final class CallInjector {
   public final class Connection {
     private final Link link;
     private final Runnable reset;
+    private final RequestExcerpts excerpts = new RequestExcerpts();
 
     /** Whether data was dropped, after which none may follow. */
     private volatile boolean hasDroppedData;
@@ -201,6 +195,7 @@ public final class CallInjector {
 
     /** Reports {@code data} from the caller, without consuming it. */
     public Action request(ByteBuffer data, long nowNanos) {
+      excerpts.observe(data);
       return applyFirstTriggeredFault(trap -> trap.hitsRequest(this, data, nowNanos));
     }
 
@@ -241,40 +236,5 @@ public final class CallInjector {
         }
       }
     }
-  }
-
-  /**
-   * Returns the text at the beginning of {@code data}, or an empty string if it is mostly binary.
-   */
-  private static String excerpt(ByteBuffer data) {
-    byte[] bytes = new byte[Math.min(data.remaining(), MAX_SCANNED_BYTES)];
-    data.duplicate().get(bytes);
-    String text =
-        PRINTABLE_RUN
-            .matcher(new String(bytes, StandardCharsets.ISO_8859_1))
-            .results()
-            .map(found ->
-                found.group().substring(endsLengthPrefix(data, found.start()) ? 1 : 0).strip())
-            .collect(Collectors.joining(" "));
-    if (text.length() * 5 < bytes.length * 2) {
-      return "";
-    }
-    return text.length() > MAX_EXCERPT_LENGTH
-        ? text.substring(0, MAX_EXCERPT_LENGTH) + "..."
-        : text;
-  }
-
-  /**
-   * Returns whether the byte at {@code offset} is the last of a 32-bit length prefix, and so is
-   * printable only by chance. Some protocols, such as PostgreSQL's, count the prefix itself.
-   */
-  private static boolean endsLengthPrefix(ByteBuffer data, int offset) {
-    int start = offset + 1 - Integer.BYTES;
-    if (start < 0) {
-      return false;
-    }
-    int length = data.slice().getInt(start);
-    int following = data.remaining() - offset - 1;
-    return length == following || length == following + Integer.BYTES;
   }
 }

@@ -126,4 +126,20 @@ class CallInjectorTest {
 
     assertThat(trap.hit().orElseThrow().request()).isEmpty();
   }
+
+  @Test
+  void aStatementThatWasPreparedBeforeTheFaultIsQuoted() {
+    CallInjector.Connection connection = connect(LINK);
+    send(connection, "P\0\0\0\30S_1\0delete from t\0\0\0");
+    CallInjector.Trap trap = arm(Effect.FAIL, 1);
+    send(connection, "B\0\0\0\17\0S_1\0\0\0\0\0\0\0E\0\0\0\11\0\0\0\0\0S\0\0\0\4");
+    assertThat(trap.hit().orElseThrow().request()).isEqualTo("delete from t");
+  }
+
+  @Test
+  void aRedisCommandIsQuotedWithoutItsFraming() {
+    CallInjector.Trap trap = arm(Effect.FAIL, 1);
+    send(connect(LINK), "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$10\r\n0123456789\r\n");
+    assertThat(trap.hit().orElseThrow().request()).isEqualTo("SET k 0123456789");
+  }
 }

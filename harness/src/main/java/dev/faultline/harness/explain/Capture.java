@@ -15,6 +15,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records the network traffic, disk calls and random faults of a replay, without changing it. All
@@ -33,8 +34,10 @@ final class Capture implements Tracer {
    * @param order its position among all entries, which also orders those with the same time
    * @param nanos its time on the run's clock
    * @param stack the stack of the thread that caused it; empty if it is unknown
+   * @param thread stands for that thread by its identity; null if it is unknown
    */
-  record Entry(int order, long nanos, NodeEvent event, List<StackFrame> stack) {}
+  record Entry(
+      int order, long nanos, NodeEvent event, List<StackFrame> stack, @Nullable Object thread) {}
 
   private final long offsetNanos;
   private final long violationNanos;
@@ -43,6 +46,7 @@ final class Capture implements Tracer {
   private final List<InjectedFault> faults = new ArrayList<>();
   private final Set<SimulatorFault> enabledFaults = EnumSet.noneOf(SimulatorFault.class);
   private final List<Supplier<List<StackFrame>>> stackSources = new ArrayList<>();
+  private final List<Supplier<@Nullable Object>> threadSources = new ArrayList<>();
   private final Runnable onViolation;
   private boolean isPastViolation;
   private long estimatedMemoryBytes;
@@ -82,7 +86,8 @@ final class Capture implements Tracer {
       estimatedMemoryBytes +=
           event instanceof TraceEvent.SegmentSent segment ? segment.data().length : 0;
       entries.add(
-          new Entry(entries.size(), lastNanos, event, needsStack(event) ? stack() : List.of()));
+          new Entry(
+              entries.size(), lastNanos, event, needsStack(event) ? stack() : List.of(), thread()));
     }
   }
 
@@ -127,6 +132,21 @@ final class Capture implements Tracer {
   @Override
   public void addStackSource(Supplier<List<StackFrame>> source) {
     stackSources.add(source);
+  }
+
+  @Override
+  public void addThreadSource(Supplier<@Nullable Object> source) {
+    threadSources.add(source);
+  }
+
+  private @Nullable Object thread() {
+    for (Supplier<@Nullable Object> source : threadSources) {
+      Object thread = source.get();
+      if (thread != null) {
+        return thread;
+      }
+    }
+    return null;
   }
 
   /** Returns the events in the order in which they happened. */

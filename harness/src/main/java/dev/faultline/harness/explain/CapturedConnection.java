@@ -1,7 +1,6 @@
 package dev.faultline.harness.explain;
 
 import dev.faultline.harness.simulation.TraceEvent;
-import dev.faultline.harness.simulation.sites.StackFrame;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,23 +15,20 @@ record CapturedConnection(int number, Direction fromClient, Direction fromServer
 
   /** One write to a socket. */
   static final class Segment {
-    /** The position among all captured events. */
-    final int order;
+    final Capture.Entry entry;
 
     final long sentNanos;
     final TraceEvent.Flow flow;
     final byte[] data;
-    final List<StackFrame> stack;
 
     /** When it reached an open socket; null if it never did. */
     @Nullable Long arrivedNanos;
 
     private Segment(Capture.Entry entry, TraceEvent.SegmentSent sent) {
-      this.order = entry.order();
+      this.entry = entry;
       this.sentNanos = entry.nanos();
       this.flow = sent.flow();
       this.data = sent.data();
-      this.stack = entry.stack();
     }
   }
 
@@ -42,8 +38,8 @@ record CapturedConnection(int number, Direction fromClient, Direction fromServer
     /** The segments, by the offset after their last byte. */
     final NavigableMap<Integer, Segment> segments = new TreeMap<>();
 
-    /** The time of each read, by the offset up to which the receiver had then read. */
-    private final NavigableMap<Integer, Long> reads = new TreeMap<>();
+    /** Each read, by the offset up to which the receiver had then read. */
+    private final NavigableMap<Integer, Capture.Entry> reads = new TreeMap<>();
 
     byte[] bytes() {
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -51,9 +47,9 @@ record CapturedConnection(int number, Direction fromClient, Direction fromServer
       return bytes.toByteArray();
     }
 
-    /** Returns when the receiver had read all bytes before {@code end}; null if it never did. */
-    @Nullable Long readNanos(int end) {
-      Map.Entry<Integer, Long> read = reads.ceilingEntry(end);
+    /** Returns the read of the last byte before {@code end}; null if there was none. */
+    Capture.@Nullable Entry readOf(int end) {
+      Map.Entry<Integer, Capture.Entry> read = reads.ceilingEntry(end);
       return read == null ? null : read.getValue();
     }
   }
@@ -80,8 +76,7 @@ record CapturedConnection(int number, Direction fromClient, Direction fromServer
       } else if (entry.event() instanceof TraceEvent.BytesRead read && read.count() > 0) {
         CapturedConnection connection = connections.get(read.connection());
         if (connection != null) {
-          putAtNextEndOffset(
-              connection.direction(read.isFromClient()).reads, read.count(), entry.nanos());
+          putAtNextEndOffset(connection.direction(read.isFromClient()).reads, read.count(), entry);
         }
       }
     }

@@ -36,15 +36,34 @@ final class MessageLog {
    * @param order the position in the capture at which it was sent
    * @param exchange identifies a request and its response, with the connection's number in the
    *     upper half. In an unknown protocol, it is that number negated.
-   * @param stack the stack of the thread that sent its last byte; empty if it is unknown
+   * @param isStateless whether each request of its protocol stands alone
+   * @param socketCalls null if it was not sent through a socket
    */
-  record Item(Message message, int order, long exchange, List<StackFrame> stack) {
+  record Item(
+      Message message,
+      int order,
+      long exchange,
+      boolean isStateless,
+      @Nullable SocketCalls socketCalls) {
+
+    /** Returns whether the side that opened the connection sent it. */
+    boolean isRequest() {
+      return socketCalls != null && socketCalls.isFromOpener;
+    }
+
+    /** Returns whether its protocol pairs requests with responses. */
+    boolean isPaired() {
+      return exchange >= 0;
+    }
 
     /** Returns the number of its connection, which {@code exchange} includes. */
     int connection() {
       return (int) (exchange < 0 ? -exchange : exchange >> Integer.SIZE);
     }
   }
+
+  /** The write and the read of a message's last byte. {@code read} is null if there was none. */
+  record SocketCalls(boolean isFromOpener, Capture.Entry write, Capture.@Nullable Entry read) {}
 
   private final List<Item> items = new ArrayList<>();
 
@@ -67,7 +86,8 @@ final class MessageLog {
       Item item = items.get(id);
       Integer known = item.message.operation();
       Message numbered = item.message.with(id, known == null ? operations[id] : known);
-      items.set(id, new Item(numbered, item.order, item.exchange, item.stack));
+      items.set(
+          id, new Item(numbered, item.order, item.exchange, item.isStateless, item.socketCalls));
     }
   }
 
@@ -78,7 +98,12 @@ final class MessageLog {
 
   /** Returns the stack of the thread that sent {@code message}; empty if it is unknown. */
   List<StackFrame> stack(Message message) {
-    return items.get(message.id()).stack;
+    SocketCalls calls = item(message).socketCalls;
+    return calls == null ? List.of() : calls.write.stack();
+  }
+
+  Item item(Message message) {
+    return items.get(message.id());
   }
 
   /** Returns whether {@code call} began before {@code message} was sent, even at the same time. */
@@ -90,14 +115,19 @@ final class MessageLog {
     WireDecoder.Connection decoded =
         WireDecoder.decode(
             connection.fromClient().bytes(), connection.fromServer().bytes(), decoders);
-    addMessagesOfDirection(connection, connection.fromClient(), decoded.fromClient());
-    addMessagesOfDirection(connection, connection.fromServer(), decoded.fromServer());
+    addMessagesOfDirection(
+        connection, connection.fromClient(), decoded.fromClient(), decoded.isStateless());
+    addMessagesOfDirection(
+        connection, connection.fromServer(), decoded.fromServer(), decoded.isStateless());
   }
 
   private void addMessagesOfDirection(
-      CapturedConnection connection, Direction direction, WireDecoder.Direction decoded) {
+      CapturedConnection connection,
+      Direction direction,
+      WireDecoder.Direction decoded,
+      boolean isStateless) {
     for (WireMessage message : decoded.messages()) {
-      add(connection, direction, message);
+      add(connection, direction, message, isStateless);
     }
     // In an unknown protocol, each write counts as a message.
     for (Map.Entry<Integer, Segment> each :
@@ -107,29 +137,39 @@ final class MessageLog {
       add(
           connection,
           direction,
-          new WireMessage(each.getKey(), data.length, WireMessage.UNPAIRED, "", text));
+          new WireMessage(each.getKey(), data.length, WireMessage.UNPAIRED, "", text),
+          false);
     }
   }
 
-  private void add(CapturedConnection connection, Direction direction, WireMessage wire) {
+  private void add(
+      CapturedConnection connection, Direction direction, WireMessage wire, boolean isStateless) {
     long exchange =
         wire.exchange() == WireMessage.UNPAIRED
             ? -connection.number()
             : ((long) connection.number() << Integer.SIZE) + wire.exchange();
     Segment last = Objects.requireNonNull(direction.segments.ceilingEntry(wire.end())).getValue();
+    Capture.Entry read = direction.readOf(wire.end());
+    Long readNanos = read == null ? null : Long.valueOf(read.nanos());
     Message message =
         new Message(
             0,
             last.sentNanos,
             last.arrivedNanos,
-            last.flow.isDatagram() ? last.arrivedNanos : direction.readNanos(wire.end()),
+            last.flow.isDatagram() ? last.arrivedNanos : readNanos,
             displayName(last.flow.from()),
             displayName(last.flow.to()),
             wire.sizeBytes(),
             wire.type(),
             wire.text(),
             null);
-    items.add(new Item(message, last.order, exchange, last.stack));
+    items.add(
+        new Item(
+            message,
+            last.entry.order(),
+            exchange,
+            isStateless,
+            new SocketCalls(last.flow.isFromClient(), last.entry, read)));
   }
 
   /** Returns the name under which messages show a host of the simulator. */
@@ -159,7 +199,7 @@ final class MessageLog {
                 sent.message().getClass().getSimpleName(),
                 describe(sent.message()),
                 null);
-        items.add(new Item(message, entry.order(), -1, List.of()));
+        items.add(new Item(message, entry.order(), -1, false, null));
       }
     }
   }
@@ -222,6 +262,6 @@ final class MessageLog {
             history.f(requestOrResponseEvent),
             text,
             history.place(invocation));
-    items.add(new Item(message, Integer.MAX_VALUE, -1, List.of()));
+    items.add(new Item(message, Integer.MAX_VALUE, -1, false, null));
   }
 }

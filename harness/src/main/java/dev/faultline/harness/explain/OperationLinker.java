@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  *       concurrent operation uses its connection, it gets the other exchanges on that connection.
  * </ol>
  *
- * <p>If some of the candidates mention the operation's key, the others are ignored. In an unknown
- * protocol, a request such as a commit need not repeat the key, so it is enough that another
- * request on its connection does.
+ * <p>If some of the candidates mention the operation's key, the others are ignored. In a database
+ * session or an unknown protocol, a request such as a commit need not repeat the key, so it is
+ * enough that another request on its connection does.
  */
 final class OperationLinker {
 
@@ -43,8 +43,8 @@ final class OperationLinker {
     final Message request;
     final int connection;
 
-    /** Whether its protocol is known. */
-    final boolean isDecoded;
+    /** Whether its request stands alone, and so names its key. */
+    final boolean isStateless;
 
     final List<Integer> messages = new ArrayList<>();
 
@@ -56,7 +56,7 @@ final class OperationLinker {
     Exchange(MessageLog.Item request) {
       this.request = request.message();
       this.connection = request.connection();
-      this.isDecoded = request.exchange() >= 0;
+      this.isStateless = request.isStateless();
     }
 
     /** Returns the last arrival of a response up to {@code nanos}, or the smallest long. */
@@ -142,7 +142,7 @@ final class OperationLinker {
         Predicate<Exchange> mentionsKey = mentionsKey(invocation);
         unassignedDuring(invocation).stream()
             .filter(exchange -> exchange.connection == connection)
-            .filter(exchange -> !exchange.isDecoded || mentionsKey.test(exchange))
+            .filter(exchange -> !exchange.isStateless || mentionsKey.test(exchange))
             .forEach(exchange -> assign(exchange, invocation));
       }
       busyUntilNanos = Math.max(busyUntilNanos, completionNanosOrMax(invocation));
@@ -181,7 +181,7 @@ final class OperationLinker {
     List<Exchange> mentioning =
         all.stream()
             .filter(exchange ->
-                exchange.isDecoded
+                exchange.isStateless
                     ? mentionsKey.test(exchange)
                     : connections.contains(exchange.connection))
             .toList();

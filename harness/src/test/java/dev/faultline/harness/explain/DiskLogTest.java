@@ -21,7 +21,7 @@ class DiskLogTest {
   }
 
   private void add(TraceEvent event) {
-    entries.add(new Capture.Entry(entries.size(), now(), event, List.of()));
+    entries.add(new Capture.Entry(entries.size(), now(), event, List.of(), null));
   }
 
   private void write(String file) {

@@ -42,7 +42,7 @@ class OperationLinkerTest {
   private void add(long exchange, long at, String from, String to, String text) {
     long arrival = (at + 1) * MILLI;
     Message message = new Message(0, at * MILLI, arrival, arrival, from, to, 1, "", text, null);
-    items.add(new MessageLog.Item(message, items.size(), exchange, List.of()));
+    items.add(new MessageLog.Item(message, items.size(), exchange, exchange >= 0, null));
   }
 
   private static long unknownProtocol(int connection) {

@@ -49,6 +49,14 @@ public interface Tracer extends NodeWatch {
   default void addStackSource(Supplier<List<StackFrame>> source) {}
 
   /**
+   * Registers a simulator's access to its running thread.
+   *
+   * @param source returns an object whose identity stands for the thread that causes the current
+   *     event; null if no thread of that simulator causes it
+   */
+  default void addThreadSource(Supplier<@Nullable Object> source) {}
+
+  /**
    * Returns the intervals in which Linux programs report the first call of each of their functions,
    * as {@link TraceEvent.FunctionEntered}. The result must not change during a run.
    */

@@ -1,14 +1,22 @@
 package dev.faultline.harness.explain.wire;
 
+import com.google.common.base.CharMatcher;
 import dev.faultline.harness.ByteText;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Decodes one direction of a connection. Any input is accepted: decoding stops at the first bytes
  * that are incomplete or malformed.
  */
-public abstract sealed class WireDecoder permits Http1Decoder, Http2Decoder, StreamDecoder {
+public abstract sealed class WireDecoder
+    permits Http1Decoder,
+        Http2Decoder,
+        PostgresReplyDecoder,
+        PostgresRequestDecoder,
+        RespDecoder,
+        StreamDecoder {
 
   /**
    * The messages in one direction of a connection.
@@ -18,8 +26,13 @@ public abstract sealed class WireDecoder permits Http1Decoder, Http2Decoder, Str
    */
   public record Direction(List<WireMessage> messages, int decodedBytes) {}
 
-  /** The messages of a connection. */
-  public record Connection(Direction fromClient, Direction fromServer) {}
+  /**
+   * The messages of a connection.
+   *
+   * @param isStateless whether each request stands alone, as in HTTP, and unlike a commit in a
+   *     database session
+   */
+  public record Connection(Direction fromClient, Direction fromServer, boolean isStateless) {}
 
   final byte[] data;
   final MessageDecoders decoders;
@@ -38,17 +51,40 @@ public abstract sealed class WireDecoder permits Http1Decoder, Http2Decoder, Str
     if (Http2Decoder.hasPreface(fromClient)) {
       Http2Decoder client = new Http2Decoder(fromClient, null, decoders);
       return new Connection(
-          client.decodeAll(), new Http2Decoder(fromServer, client, decoders).decodeAll());
+          client.decodeAll(), new Http2Decoder(fromServer, client, decoders).decodeAll(), true);
     }
     Http1Decoder client = new Http1Decoder(fromClient, null, decoders);
     Direction requests = client.decodeAll();
     Direction responses = new Http1Decoder(fromServer, client, decoders).decodeAll();
     if (requests.decodedBytes() > 0 || responses.decodedBytes() > 0) {
-      return new Connection(requests, responses);
+      return new Connection(requests, responses, true);
     }
-    return new Connection(
-        new StreamDecoder(fromClient, true, decoders).decodeAll(),
-        new StreamDecoder(fromServer, false, decoders).decodeAll());
+    Connection custom =
+        new Connection(
+            new StreamDecoder(fromClient, true, decoders).decodeAll(),
+            new StreamDecoder(fromServer, false, decoders).decodeAll(),
+            false);
+    return custom.fromClient.decodedBytes > 0 || custom.fromServer.decodedBytes > 0
+        ? custom
+        : decodeDatabaseSession(fromClient, fromServer, decoders).orElse(custom);
+  }
+
+  private static Optional<Connection> decodeDatabaseSession(
+      byte[] fromClient, byte[] fromServer, MessageDecoders decoders) {
+    PostgresRequestDecoder postgres = new PostgresRequestDecoder(fromClient, decoders);
+    Direction statements = postgres.decodeAll();
+    if (statements.decodedBytes > 0) {
+      Direction replies =
+          new PostgresReplyDecoder(fromServer, postgres.encryptionRequests(), decoders).decodeAll();
+      return Optional.of(new Connection(statements, replies, false));
+    }
+    RespDecoder redis = new RespDecoder(fromClient, null, decoders);
+    Direction commands = redis.decodeAll();
+    return commands.decodedBytes == 0
+        ? Optional.empty()
+        : Optional.of(
+            new Connection(
+                commands, new RespDecoder(fromServer, redis, decoders).decodeAll(), false));
   }
 
   /** Decodes the next unit at {@link #position}, and returns false if there is none. */
@@ -64,5 +100,12 @@ public abstract sealed class WireDecoder permits Http1Decoder, Http2Decoder, Str
   final void addMessage(int endOffset, int sizeBytes, int exchangeId, String type, String details) {
     String text = ByteText.shorten((type + " " + details).strip());
     messages.add(new WireMessage(endOffset, sizeBytes, exchangeId, type, text));
+  }
+
+  /** Adds a message that consists of all bytes since the previous one. */
+  final void addMessageUpTo(int endOffset, int exchangeId, String type, String text) {
+    int sizeBytes = endOffset - (messages.isEmpty() ? 0 : messages.getLast().end());
+    String line = CharMatcher.whitespace().trimAndCollapseFrom(text, ' ');
+    messages.add(new WireMessage(endOffset, sizeBytes, exchangeId, type, ByteText.shorten(line)));
   }
 }

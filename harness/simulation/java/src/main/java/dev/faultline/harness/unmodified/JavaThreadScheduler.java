@@ -129,6 +129,7 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
     this.observer = observer;
     if (observer instanceof Tracer tracer) {
       tracer.addStackSource(() -> running == null ? List.of() : JavaStacks.current());
+      tracer.addThreadSource(() -> running);
     }
   }
 

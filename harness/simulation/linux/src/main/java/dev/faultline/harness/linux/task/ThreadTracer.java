@@ -42,6 +42,7 @@ final class ThreadTracer {
     this.scheduler = scheduler;
     this.breakpoints = new FunctionBreakpoints(tracer, stacks);
     tracer.addStackSource(this::currentStack);
+    tracer.addThreadSource(() -> running);
   }
 
   private List<StackFrame> currentStack() {
