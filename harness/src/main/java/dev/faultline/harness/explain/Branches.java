@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /** The runs that branch from the explained run at one time, with their outcomes. */
 final class Branches implements Variation {
 
-  private static final int MAX_RUNS = 20;
+  static final int MAX_RUNS = 20;
 
   /** The number of runs that is enough if all of them have the same outcome. */
   private static final int UNANIMOUS_RUNS = 10;
@@ -99,9 +99,9 @@ final class Branches implements Variation {
     lostRuns++;
   }
 
-  /** Returns whether this variation needs more runs than the {@code planned} further ones. */
-  boolean needsRuns(int planned) {
-    return tally.runs() + lostRuns + planned
-        < (tally.failed() == 0 || tally.failed() == tally.runs() ? UNANIMOUS_RUNS : MAX_RUNS);
+  /** Returns the least number of further runs that this variation needs. */
+  int remainingRuns() {
+    boolean isUnanimous = tally.failed() == 0 || tally.failed() == tally.runs();
+    return (isUnanimous ? UNANIMOUS_RUNS : MAX_RUNS) - tally.runs() - lostRuns;
   }
 }

@@ -35,6 +35,10 @@ import java.util.stream.Stream;
  *
  * <p>The next run always goes to the variation that has had the fewest, so the results are balanced
  * whenever the time limit ends the experiments.
+ *
+ * <p>All variations have the same seed, so those of Linux programs can run in parallel only in
+ * scratch directories of their own. Each run has a fixed one, whatever the number of workers. The
+ * controls verify that the programs do not depend on its path.
  */
 final class Experiments implements Experiment<Branches> {
 
@@ -64,16 +68,30 @@ final class Experiments implements Experiment<Branches> {
   /** The times of the branches that are not only controls. */
   private final SortedSet<Long> curveTimes = new TreeSet<>();
 
+  /** All variations, in the order in which they were created. */
+  private final List<Branches> variations = new ArrayList<>();
+
+  private final boolean variesScratchDirectory;
+  private boolean dependsOnScratchDirectory;
   private int bisections;
   private int runs;
 
   /** Creates the experiments. {@code progress} receives the number of runs after each. */
-  Experiments(Replay replay, FindingMatcher matcher, LogAnalysis logs, IntConsumer progress) {
+  Experiments(
+      Replay replay,
+      FindingMatcher matcher,
+      List<SuspectedFault> suspects,
+      LogAnalysis logs,
+      boolean mayVaryScratchDirectory,
+      IntConsumer progress) {
+    this.variesScratchDirectory =
+        mayVaryScratchDirectory && replay.platform() == Platform.LINUX_SIMULATOR;
     this.replay = replay;
     this.matcher = matcher;
     this.logs = logs;
     this.progress = progress;
-    this.suspects = SuspectedFault.allIn(replay);
+    this.suspects = suspects;
+    suspects.forEach(suspect -> variations.add(suspect.without()));
     suspects.forEach(suspect -> addBranch(suspect.without().branchNanos()));
     Violation violation = replay.violation();
     long lastNanos =
@@ -86,7 +104,10 @@ final class Experiments implements Experiment<Branches> {
   }
 
   private void addBranch(long branchNanos) {
-    branches.computeIfAbsent(branchNanos, unused -> Branches.at(replay.candidate(), branchNanos));
+    Branches added = Branches.at(replay.candidate(), branchNanos);
+    if (branches.putIfAbsent(branchNanos, added) == null) {
+      variations.add(added);
+    }
   }
 
   private void addFailureCurvePoint(long branchNanos) {
@@ -100,14 +121,34 @@ final class Experiments implements Experiment<Branches> {
 
   @Override
   public Optional<Branches> next() {
-    return nextAfter(List.of());
+    return dependsOnScratchDirectory ? Optional.empty() : nextAfter(List.of());
   }
 
-  /** Branches have the same seed, so those of Linux programs need the same scratch directory. */
+  /**
+   * Returns whether the experiments ended because a control did not repeat the run up to its
+   * branch. Their results are then void.
+   */
+  boolean dependsOnScratchDirectory() {
+    return dependsOnScratchDirectory;
+  }
+
+  @Override
+  public int scratchSlot(Branches variation, int number) {
+    return variesScratchDirectory
+        ? 1 + variations.indexOf(variation) * Branches.MAX_RUNS + number
+        : 0;
+  }
+
+  @Override
+  public int remainingRuns() {
+    return variations.stream().mapToInt(Branches::remainingRuns).sum();
+  }
+
   @Override
   public List<Branches> forecast(int count) {
     List<Branches> planned = new ArrayList<>();
-    for (int i = 0; i < count && replay.platform() != Platform.LINUX_SIMULATOR; i++) {
+    boolean canOverlap = variesScratchDirectory || replay.platform() != Platform.LINUX_SIMULATOR;
+    for (int i = 0; i < count && canOverlap; i++) {
       nextAfter(planned).ifPresent(planned::add);
     }
     return planned;
@@ -120,7 +161,7 @@ final class Experiments implements Experiment<Branches> {
 
   private Optional<Branches> nextAfter(List<Branches> planned) {
     return Stream.concat(suspects.stream().map(SuspectedFault::without), branches.values().stream())
-        .filter(each -> each.needsRuns(Collections.frequency(planned, each)))
+        .filter(each -> each.remainingRuns() > Collections.frequency(planned, each))
         .min(
             Comparator.comparingInt(
                 each -> weightedRunCount(each, Collections.frequency(planned, each))));
@@ -141,6 +182,12 @@ final class Experiments implements Experiment<Branches> {
 
   @Override
   public void record(Branches variation, RunOutcome outcome) throws IOException {
+    if (variesScratchDirectory
+        && !variation.removesFault()
+        && replay.differsBefore(variation.branchNanos(), outcome.history())) {
+      dependsOnScratchDirectory = true;
+      return;
+    }
     boolean hasFailed = matcher.hasSymptom(outcome.results());
     variation.recordOutcome(hasFailed, outcome);
     if (hasFailed || !(outcome.verdict() instanceof Verdict.Invalid)) {

@@ -48,6 +48,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -293,15 +294,25 @@ public final class Explainer {
       throws IOException {
     progress.accept("removing faults one at a time, and branching from several times");
     lastProgressNanos = System.nanoTime();
+    Replay trimmed = replay.withoutLateFaults();
+    IntConsumer onRun = runs -> report("  " + NumberText.count(runs, "run"));
     Experiments experiments =
-        new Experiments(
-            replay.withoutLateFaults(),
-            matcher,
-            logs,
-            runs -> report("  " + NumberText.count(runs, "run")));
+        new Experiments(trimmed, matcher, SuspectedFault.allIn(trimmed), logs, true, onRun);
     if (experiments.hasNoSuspects()) {
       notes.add("No fault precedes the violation, so none is necessary.");
     }
+    execute(experiments);
+    if (experiments.dependsOnScratchDirectory()) {
+      progress.accept("the run depends on the path of its data; starting again, one run at a time");
+      logs.clearRuns();
+      experiments =
+          new Experiments(trimmed, matcher, SuspectedFault.allIn(trimmed), logs, false, onRun);
+      execute(experiments);
+    }
+    return experiments;
+  }
+
+  private void execute(Experiments experiments) throws IOException {
     try {
       if (!new ExperimentRunner(Optional.empty(), workers, stopSignal).run(experiments)) {
         notes.add(
@@ -313,7 +324,6 @@ public final class Explainer {
           "The experiments ended after %s: %s"
               .formatted(NumberText.count(experiments.runs(), "run"), e.getMessage()));
     }
-    return experiments;
   }
 
   private static List<Explanation.Operation> explainEvidenceOperations(

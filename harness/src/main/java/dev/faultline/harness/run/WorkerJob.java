@@ -5,6 +5,7 @@ import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.nemeses.plan.PlanJson;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ record WorkerJob(
     String runsDirectory,
     List<String> reproduceCommands,
     boolean keepData,
+    int scratchSlot,
     @Nullable FaultSuppressor suppressor,
     @Nullable String logs) {
   /** When the run's results are stored. */
@@ -47,6 +49,7 @@ record WorkerJob(
         request.runsDirectory().toString(),
         request.reproduceCommands(),
         request.keepData(),
+        request.simulator().map(Simulator::scratchSlot).orElse(0),
         request.watch() instanceof FaultSuppressor watch ? watch : null,
         logs.map(Path::toString).orElse(null));
   }
@@ -64,6 +67,7 @@ record WorkerJob(
         .request()
         .with(new PlanJson().read(plan, "plan"))
         .keepingData(keepData)
+        .withScratchSlot(scratchSlot)
         .with(suppressor == null ? NodeWatch.NONE : suppressor);
   }
 }

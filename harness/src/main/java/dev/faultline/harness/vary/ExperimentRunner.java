@@ -109,7 +109,7 @@ public final class ExperimentRunner {
       if (experiment.forecast(1).isEmpty()) {
         return;
       }
-      workers.expect(workers.finishedRuns());
+      workers.expect(Math.max(workers.finishedRuns(), experiment.remainingRuns()));
       if (parallelism() > 1) {
         Multiset<V> numbers = HashMultiset.create(recordedRuns);
         // Twice as many, so that one slow run does not leave the other workers idle.
@@ -127,6 +127,7 @@ public final class ExperimentRunner {
             new PendingRun(
                 key.candidate,
                 variation.watch(),
+                experiment.scratchSlot(variation, number),
                 runsDirectory,
                 outcome ->
                     outcome.verdict() instanceof Verdict.Invalid

@@ -53,6 +53,20 @@ public interface Simulator {
     return OptionalInt.empty();
   }
 
+  /**
+   * Returns a simulator that uses another of each seed's host directories, so that runs with one
+   * seed can execute at once. Their paths differ only in a few digits. Since even that can change a
+   * history, stored runs always use slot 0.
+   */
+  default Simulator withScratchSlot(int slot) {
+    return this;
+  }
+
+  /** Returns the slot that {@link #withScratchSlot} has set. */
+  default int scratchSlot() {
+    return 0;
+  }
+
   /** Returns the wall-clock time at which every run starts. */
   Instant epoch();
 

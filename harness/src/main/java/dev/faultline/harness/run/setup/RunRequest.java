@@ -130,22 +130,28 @@ public record RunRequest(
   }
 
   public RunRequest with(FaultPlan other) {
-    return with(other, keepData, watch);
+    return with(simulator, other, keepData, watch);
   }
 
   public RunRequest with(NodeWatch other) {
-    return with(plan, keepData, other);
+    return with(simulator, plan, keepData, other);
   }
 
   public RunRequest keepingData(boolean keep) {
-    return with(plan, keep, watch);
+    return with(simulator, plan, keep, watch);
   }
 
-  private RunRequest with(FaultPlan otherPlan, boolean keep, NodeWatch otherWatch) {
+  /** Returns a copy that uses {@link Simulator#withScratchSlot}. */
+  public RunRequest withScratchSlot(int slot) {
+    return with(simulator.map(each -> each.withScratchSlot(slot)), plan, keepData, watch);
+  }
+
+  private RunRequest with(
+      Optional<Simulator> otherSimulator, FaultPlan otherPlan, boolean keep, NodeWatch otherWatch) {
     return new RunRequest(
         scenario,
         system,
-        simulator,
+        otherSimulator,
         faults,
         links,
         workload,

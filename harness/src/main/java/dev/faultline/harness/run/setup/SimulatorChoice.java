@@ -119,7 +119,7 @@ final class SimulatorChoice {
             ? notJavaReason + "nodes run as Linux programs"
             : "in Faultline's JVM: %s; the other nodes run as Linux programs"
                 .formatted(String.join(", ", javaNodes));
-    return new LinuxSimulator(system, options, clients, javaNodes, description);
+    return new LinuxSimulator(system, options, clients, javaNodes, description, 0);
   }
 
   /**

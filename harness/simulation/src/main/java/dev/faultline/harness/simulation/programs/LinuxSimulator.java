@@ -29,7 +29,8 @@ public record LinuxSimulator(
     SystemOptions options,
     ClientHost.Provider clients,
     List<String> javaNodes,
-    String selectionNote)
+    String selectionNote,
+    int scratchSlot)
     implements Simulator {
 
   @Override
@@ -44,7 +45,12 @@ public record LinuxSimulator(
 
   @Override
   public OptionalInt scratchFolderNumber(Seed seed) {
-    return OptionalInt.of(ScratchFolder.numberOf(seed));
+    return OptionalInt.of(ScratchFolder.numberOf(seed, scratchSlot));
+  }
+
+  @Override
+  public Simulator withScratchSlot(int slot) {
+    return new LinuxSimulator(system, options, clients, javaNodes, selectionNote, slot);
   }
 
   @Override
@@ -58,7 +64,12 @@ public record LinuxSimulator(
     ClientHost host = clients.create(system, context);
     ProgramCluster cluster =
         new ProgramCluster(
-            system, options, platform(), context, host, ScratchFolder.open(context.seed()));
+            system,
+            options,
+            platform(),
+            context,
+            host,
+            ScratchFolder.open(context.seed(), scratchSlot));
     cluster.prepare(
         nodes,
         setup ->

@@ -82,6 +82,9 @@ public final class ScratchFolder implements AutoCloseable {
 
   private static final int SEED_FOLDER_COUNT = 900;
 
+  /** Each slot has its own range of numbers, so that it never occupies the path of a stored run. */
+  private static final int FOLDERS_PER_SLOT = 10_000;
+
   /**
    * The fixed length of seed-derived paths, regardless of their parent directory. The size of a
    * program's arguments affects its memory layout, which can affect its behaviour.
@@ -133,20 +136,22 @@ public final class ScratchFolder implements AutoCloseable {
    * Opens a directory whose real path is derived from {@code seed}, so that it is the same in every
    * run, even alongside other simulations.
    */
-  static synchronized ScratchFolder open(Seed seed) throws IOException {
+  static synchronized ScratchFolder open(Seed seed, int slot) throws IOException {
     if (!hasDeletedLeftovers) {
       sweep(parentDirectory());
       hasDeletedLeftovers = true;
     }
     Path base = parentDirectory();
-    int first = numberOf(seed);
+    int first = numberOf(seed, slot);
     LockedFolder parent = lockFirstFree(number -> seedFolder(base, number), first);
     latestParent = base;
     return new ScratchFolder(createEmptyRunFolder(parent.folder).toRealPath(), parent);
   }
 
-  static int numberOf(Seed seed) {
-    return FIRST_SEED_FOLDER_NUMBER + Math.floorMod(seed.value(), SEED_FOLDER_COUNT);
+  static int numberOf(Seed seed, int slot) {
+    return slot * FOLDERS_PER_SLOT
+        + FIRST_SEED_FOLDER_NUMBER
+        + Math.floorMod(seed.value(), SEED_FOLDER_COUNT);
   }
 
   /** Deletes the files of Linux programs whose simulating JVM was killed. */

@@ -73,7 +73,7 @@ class ProgramClusterTest {
             Platform.LINUX_SIMULATOR,
             surroundings,
             EventLoopClientHost.PROVIDER.create(system, surroundings),
-            ScratchFolder.open(new Seed(4713)));
+            ScratchFolder.open(new Seed(4713), 0));
     cluster.prepare(List.of("n1"), this::machine, "");
     cluster.startAll();
     calls.clear();

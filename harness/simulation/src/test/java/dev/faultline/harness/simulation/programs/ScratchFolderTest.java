@@ -45,11 +45,11 @@ class ScratchFolderTest {
   @Test
   void simulationsWithOneSeedNeverShareADirectory() throws Exception {
     Seed seed = new Seed(4711);
-    ScratchFolder first = ScratchFolder.open(seed);
-    try (ScratchFolder second = ScratchFolder.open(seed)) {
+    ScratchFolder first = ScratchFolder.open(seed, 0);
+    try (ScratchFolder second = ScratchFolder.open(seed, 0)) {
       assertThat(second.path()).isNotEqualTo(first.path());
       first.close();
-      try (ScratchFolder third = ScratchFolder.open(seed)) {
+      try (ScratchFolder third = ScratchFolder.open(seed, 0)) {
         first.close();
         assertThat(List.of(second.path(), third.path())).allMatch(Files::isDirectory);
       }
@@ -60,7 +60,7 @@ class ScratchFolderTest {
   @Test
   void checkingTheFreeSpaceDoesNotDependOnADirectoryThatComesAndGoes() throws Exception {
     Path folder;
-    try (ScratchFolder scratch = ScratchFolder.open(new Seed(4712))) {
+    try (ScratchFolder scratch = ScratchFolder.open(new Seed(4712), 0)) {
       folder = scratch.path().resolveSibling("");
     }
     CompletableFuture<Void> otherSimulation =
@@ -86,7 +86,7 @@ class ScratchFolderTest {
   void aSweepOfAnotherJvmDoesNotChangeThePathOfASeed() throws Exception {
     Seed seed = new Seed(4713);
     Path usual;
-    try (ScratchFolder scratch = ScratchFolder.open(seed)) {
+    try (ScratchFolder scratch = ScratchFolder.open(seed, 0)) {
       usual = scratch.path();
     }
     Process sweeper =
@@ -100,7 +100,7 @@ class ScratchFolderTest {
             .start();
     assertThat(sweeper.getInputStream().read()).isNotNegative();
 
-    try (ScratchFolder scratch = ScratchFolder.open(seed)) {
+    try (ScratchFolder scratch = ScratchFolder.open(seed, 0)) {
       assertThat(scratch.path()).isEqualTo(usual);
     }
     assertThat(sweeper.waitFor()).isZero();
