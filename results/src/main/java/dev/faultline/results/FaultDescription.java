@@ -82,7 +82,7 @@ public final class FaultDescription {
    * Returns whether {@code fault} is aimed at a single call. Once it has hit one, its description
    * names it.
    */
-  private static boolean isCallFault(FaultWindow fault) {
+  public static boolean isCallFault(FaultWindow fault) {
     return List.of("lost-reply", "failed-call", "slow-call", "call-crash").contains(fault.fault())
         && !fault.attributes().description().isEmpty();
   }

@@ -88,6 +88,14 @@ public final class RulesChecker implements Checker {
         .thenComparing(Comparator.reverseOrder());
   }
 
+  /**
+   * Returns the invocations of all operations between a query that violated its rule, given by its
+   * invocation, and the last one that did not. The finding lists only some of them.
+   */
+  public static List<Integer> possibleCauses(History history, int violatingQuery) {
+    return new ViolationWindow(history, history.counterpart(violatingQuery)).operations();
+  }
+
   /** Returns an operation's duration in nanoseconds or, without timestamps, in events. */
   private static long duration(History history, int invocation) {
     int end = history.counterpart(invocation);

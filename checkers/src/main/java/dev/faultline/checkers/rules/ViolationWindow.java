@@ -73,6 +73,11 @@ final class ViolationWindow {
     return history.f(event).equals(RulesChecker.EXPECT);
   }
 
+  /** Returns the invocations of the operations that ran in this period. */
+  List<Integer> operations() {
+    return List.copyOf(open);
+  }
+
   /** Returns one event of each operation to show, ending with the violating result. */
   int[] events() {
     Stream<Integer> suspects = (open.isEmpty() ? earlierUnknown : open).stream();

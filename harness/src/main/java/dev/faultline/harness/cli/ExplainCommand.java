@@ -10,8 +10,7 @@ import dev.faultline.results.ExitCode;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.explain.Explanation;
-import dev.faultline.results.explain.ExplanationText;
-import dev.faultline.results.text.ShellCommand;
+import dev.faultline.results.explain.ExplanationScreen;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,13 +83,11 @@ final class ExplainCommand extends FaultlineCommand {
     try (GracefulExit unused = new GracefulExit(explainer::stop);
         workers) {
       Explanation explanation = explainer.explain(finding, noShrink ? null : out);
-      Path report = new RunDirectory(Path.of(explanation.run())).reportHtml();
+
       err().println();
       err().flush();
       print(
-          json
-              ? JsonFiles.toJson(explanation)
-              : ExplanationText.of(explanation, output.style(), ShellCommand.portablePath(report)));
+          json ? JsonFiles.toJson(explanation) : ExplanationScreen.of(explanation, output.style()));
       return ExitCode.INVALID.status();
     }
   }

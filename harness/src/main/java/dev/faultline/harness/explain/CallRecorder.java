@@ -81,7 +81,7 @@ final class CallRecorder implements Tracer {
       Interval interval = intervals.get(i);
       List<String> tree = recorder.callTreeLines(recorder.windows.get(i), lines);
       if (!tree.isEmpty()) {
-        trees.add(new Stack(interval.fromNanos, interval.node, interval.title, tree));
+        trees.add(new Stack(interval.fromNanos, interval.node, interval.title, tree, List.of()));
       }
     }
     return trees;

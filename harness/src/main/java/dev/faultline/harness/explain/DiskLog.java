@@ -10,6 +10,7 @@ import dev.faultline.results.explain.Explanation.LostFile;
 import dev.faultline.results.explain.Explanation.Range;
 import dev.faultline.results.text.NumberText;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,8 +102,15 @@ final class DiskLog {
    *
    * @param change the first change that was lost, if it was observed
    * @param sync the first sync of the file after that change, which cannot have succeeded
+   * @param writes the writes that were lost, in order
+   * @param hadData false if the file was only preallocated with zeros, or had been removed
    */
-  record Loss(LostFile file, Optional<Call> change, Optional<Call> sync) {}
+  record Loss(
+      LostFile file,
+      Optional<Call> change,
+      Optional<Call> sync,
+      List<Call> writes,
+      boolean hadData) {}
 
   /** A power loss of one node. */
   record PowerLoss(long nanos, String node, List<Loss> losses) {}
@@ -267,7 +275,14 @@ final class DiskLog {
             change.map(call -> call.nanos).orElse(null),
             sync.map(call -> call.nanos).orElse(null),
             describe(file) + describeLostChangeAndSync(file.file(), change, sync));
-    return new Loss(lost, change, sync);
+    List<Call> writes =
+        fileCalls.stream()
+            .skip(change.map(fileCalls::indexOf).orElse(durable))
+            .filter(call -> call.isWrite() && isUndoneBy(call, file))
+            .toList();
+    boolean beginsWithZeros =
+        file.sample().length > 0 && Arrays.equals(file.sample(), new byte[file.sample().length]);
+    return new Loss(lost, change, sync, writes, file.sizeBefore() >= 0 && !beginsWithZeros);
   }
 
   private static boolean isUndoneBy(Call call, FileLoss fileLoss) {

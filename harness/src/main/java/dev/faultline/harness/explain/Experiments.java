@@ -2,6 +2,7 @@ package dev.faultline.harness.explain;
 
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.cluster.Platform;
+import dev.faultline.harness.run.FaultSuppressor;
 import dev.faultline.harness.run.worker.WorkerLostException;
 import dev.faultline.harness.shrink.FindingMatcher;
 import dev.faultline.harness.shrink.Violation;
@@ -245,6 +246,19 @@ final class Experiments implements Experiment<Branches> {
                 suspect.without().rate(),
                 suspect.without().otherViolations()))
         .toList();
+  }
+
+  /** Returns whether significantly fewer runs fail without {@code loss}. */
+  boolean confirms(SuspectedLoss loss) {
+    return suspects.stream()
+        .map(SuspectedFault::without)
+        .filter(each ->
+            each.watch() instanceof FaultSuppressor suppressor
+                && suppressor.only() != null
+                && loss.is(suppressor.only(), replay.offsetNanos()))
+        .anyMatch(each ->
+            controlFailureRateAt(each.branchNanos()).pValueOfExceeding(each.rate())
+                <= FailureRate.SIGNIFICANCE);
   }
 
   /** Returns whether no fault preceded the violation. */

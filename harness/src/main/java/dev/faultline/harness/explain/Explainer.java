@@ -8,6 +8,7 @@ import dev.faultline.harness.ByteText;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.Plugins;
+import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.explain.wire.MessageDecoders;
 import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.replay.Divergence;
@@ -32,8 +33,10 @@ import dev.faultline.results.RunSummary;
 import dev.faultline.results.WallClockAnchor;
 import dev.faultline.results.explain.Explanation;
 import dev.faultline.results.explain.ExplanationFiles;
+import dev.faultline.results.explain.ExplanationText;
 import dev.faultline.results.explain.Message;
 import dev.faultline.results.page.RunPage;
+import dev.faultline.results.text.ControlCharacters;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
@@ -136,18 +139,24 @@ public final class Explainer {
     List<String> exported = new ArrayList<>();
     if (replay.isPresent()) {
       trace =
-          Optional.of(export(replay.get(), files, summary.deployment().nodes(), clock, exported));
+          Optional.of(
+              export(replay.get(), files, summary.deployment().nodes(), clock, exported, logs));
       callTrees = recordCallTrees(replay.get(), trace.get());
-      experiments = Optional.of(runExperiments(replay.get(), matcher, logs));
+      experiments = Optional.of(runExperiments(replay.get(), trace.get(), matcher, logs));
     }
 
     List<Explanation.BranchPoint> points =
         experiments.map(Experiments::branchPoints).orElse(List.of());
+    Diagnosis diagnosis = new Diagnosis(violation, trace, experiments);
+    List<Integer> damaged =
+        diagnosis.damagedOperation().stream().map(DamagedOperation::invocation).toList();
+    // Only in-process nodes add their own events to the story of a replay.
     List<StoryStep> story =
         replay
+            .filter(each -> damaged.isEmpty() || each.platform() == Platform.IN_PROCESS_SIMULATOR)
             .map(Replay::story)
-            .orElseGet(
-                () -> Story.of(report.history(), report.results(), new NodeEventCollector()));
+            .orElseGet(() ->
+                Story.of(report.history(), report.results(), new NodeEventCollector(), damaged));
     Explanation explanation =
         new Explanation(
             Explanation.VERSION,
@@ -160,13 +169,17 @@ public final class Explainer {
             violation.nanos(),
             notes,
             story.stream().map(step -> new Explanation.Step(step.nanos(), step.text())).toList(),
-            explainEvidenceOperations(violation, trace),
+            explainEvidenceOperations(violation, diagnosis.damagedOperation(), trace),
             experiments.map(Experiments::causes).orElse(List.of()),
             points,
             Onset.describe(points),
-            trace.isEmpty() ? null : trace.get().select(callTrees, exported),
-            logs.select(violation.nodes(), violation.finding().is(LogsChecker.LogAnomaly.EXITED)));
+            trace.isEmpty()
+                ? null
+                : trace.get().select(diagnosis.decisiveLoss(), callTrees, exported),
+            logs.select(diagnosis.nodes(), violation.finding().is(LogsChecker.LogAnomaly.EXITED)),
+            diagnosis.likelyCause(logs));
     JsonFiles.write(files.explanation(), explanation);
+    Files.writeString(files.text(), ControlCharacters.escape(ExplanationText.of(explanation)));
     RunPage.write(report.directory().reportHtml(), report.toFinishedRun());
     return explanation;
   }
@@ -252,7 +265,8 @@ public final class Explainer {
       ExplanationFiles files,
       List<String> nodes,
       WallClockAnchor clock,
-      List<String> names)
+      List<String> names,
+      LogAnalysis logs)
       throws IOException {
     Capture capture = replay.capture();
     if (capture.isTruncated()) {
@@ -277,7 +291,13 @@ public final class Explainer {
     }
     PerfettoWriter.write(files.perfetto(), replay.violation(), messages.messages(), disk);
     names.add(files.perfetto().getFileName().toString());
-    return new TraceAnalysis(replay.violation(), messages, disk, sourceLines);
+    Violation violation = replay.violation();
+    return new TraceAnalysis(
+        violation,
+        messages,
+        disk,
+        sourceLines,
+        violation.finding().claim() + "\n" + logs.lastLines(violation.nodes()));
   }
 
   private List<Explanation.Stack> recordCallTrees(Replay replay, TraceAnalysis trace)
@@ -290,14 +310,15 @@ public final class Explainer {
     }
   }
 
-  private Experiments runExperiments(Replay replay, FindingMatcher matcher, LogAnalysis logs)
+  private Experiments runExperiments(
+      Replay replay, TraceAnalysis trace, FindingMatcher matcher, LogAnalysis logs)
       throws IOException {
     progress.accept("removing faults one at a time, and branching from several times");
     lastProgressNanos = System.nanoTime();
     Replay trimmed = replay.withoutLateFaults();
     IntConsumer onRun = runs -> report("  " + NumberText.count(runs, "run"));
     Experiments experiments =
-        new Experiments(trimmed, matcher, SuspectedFault.allIn(trimmed), logs, true, onRun);
+        new Experiments(trimmed, matcher, SuspectedFault.allIn(trimmed, trace), logs, true, onRun);
     if (experiments.hasNoSuspects()) {
       notes.add("No fault precedes the violation, so none is necessary.");
     }
@@ -306,7 +327,8 @@ public final class Explainer {
       progress.accept("the run depends on the path of its data; starting again, one run at a time");
       logs.clearRuns();
       experiments =
-          new Experiments(trimmed, matcher, SuspectedFault.allIn(trimmed), logs, false, onRun);
+          new Experiments(
+              trimmed, matcher, SuspectedFault.allIn(trimmed, trace), logs, false, onRun);
       execute(experiments);
     }
     return experiments;
@@ -327,11 +349,12 @@ public final class Explainer {
   }
 
   private static List<Explanation.Operation> explainEvidenceOperations(
-      Violation violation, Optional<TraceAnalysis> trace) {
+      Violation violation, Optional<DamagedOperation> damaged, Optional<TraceAnalysis> trace) {
     History history = violation.history();
     OperationText text = new OperationText(history, MAX_VALUE_LENGTH);
     List<Explanation.Operation> operations = new ArrayList<>();
-    for (int invocation : TraceAnalysis.shownOperations(violation).stream().sorted().toList()) {
+    for (int invocation :
+        TraceAnalysis.shownOperations(violation, damaged).stream().sorted().toList()) {
       int completion = history.counterpart(invocation);
       Json.Obj metadata = completion < 0 ? null : history.meta(completion);
       int index = history.place(invocation);

@@ -53,4 +53,9 @@ final class FrameText {
         .map(frame -> (name(frame) + "  " + position(frame)).strip())
         .toList();
   }
+
+  /** Formats the frames that are not {@link LibraryCode}, innermost first. */
+  static List<String> ofApplication(List<StackFrame> stack) {
+    return of(stack.stream().filter(frame -> !LibraryCode.contains(frame)).toList());
+  }
 }

@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Selects the log lines that explain a violation: panics, lines that are typical of failing runs,
@@ -30,6 +32,7 @@ final class LogAnalysis {
   private static final int MAX_READ_LINES = 50_000;
   private static final int MAX_DISTINCTIVE_LINES = 8;
   private static final int MAX_RECENT_LINES = 8;
+  private static final int MAX_OPERATION_LINES = 20;
   private static final int MAX_PANICS = 2;
   private static final int MAX_PANIC_LINES = 30;
   private static final int MAX_LINE_LENGTH = 400;
@@ -148,6 +151,30 @@ final class LogAnalysis {
         lastLinesWithoutPanics(suspectNodes, panics));
   }
 
+  /** Returns the last lines of {@code failedNodes}, as one text. */
+  String lastLines(List<String> failedNodes) {
+    return lastLinesWithoutPanics(failedNodes, List.of()).stream()
+        .map(LogLine::text)
+        .collect(Collectors.joining("\n"));
+  }
+
+  /**
+   * Returns what {@code callers} logged during an operation, and what they logged later about its
+   * unique argument. Stack traces keep only the application's frames.
+   */
+  List<LogLine> about(DamagedOperation operation, List<String> callers) {
+    Predicate<String> mention = operation.mention();
+    return LibraryCode.removeFrames(lines).stream()
+        .filter(line -> callers.contains(line.node()) && !line.text().isBlank())
+        .filter(line ->
+            line.nanos() == null || line.nanos() >= operation.startNanos() - TOLERANCE_NANOS)
+        .filter(line ->
+            (line.nanos() != null && line.nanos() <= operation.endNanos() + TOLERANCE_NANOS)
+                || mention.test(line.text()))
+        .limit(MAX_OPERATION_LINES)
+        .toList();
+  }
+
   private List<LogLine> linesOf(String node) {
     return lines.stream().filter(line -> line.node().equals(node)).toList();
   }
@@ -235,7 +262,9 @@ final class LogAnalysis {
     return nodeLines.subList(Math.max(0, nodeLines.size() - MAX_RECENT_LINES), nodeLines.size());
   }
 
-  /** Removes blank lines, and each shown panic with the rest of its stack trace. */
+  /**
+   * Removes blank lines, libraries' frames, and each shown panic with the rest of its stack trace.
+   */
   private static List<LogLine> withoutPanics(List<LogLine> all, List<Panic> panics) {
     List<LogLine> remaining = new ArrayList<>();
     Map<String, LogLine> heads = new LinkedHashMap<>();
@@ -250,7 +279,7 @@ final class LogAnalysis {
         remaining.add(line);
       }
     }
-    return remaining;
+    return LibraryCode.removeFrames(remaining);
   }
 
   private static boolean beginsPanic(String line) {

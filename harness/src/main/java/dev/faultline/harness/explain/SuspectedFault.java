@@ -43,28 +43,29 @@ record SuspectedFault(String description, Branches without) {
           SimulatorFault.RACE, SimulatorFault.THREAD_STALLS, SimulatorFault.STATIC_FIELD_RACES);
 
   /** Returns the faults before the violation of a replay, with the most likely causes first. */
-  static List<SuspectedFault> allIn(Replay replay) {
-    List<SuspectedFault> suspects = new ArrayList<>(plannedFaultSuspects(replay));
+  static List<SuspectedFault> allIn(Replay replay, TraceAnalysis trace) {
+    List<SuspectedFault> suspects =
+        new ArrayList<>(plannedFaultSuspects(replay, trace.callFaults()));
     for (Kind kind : List.of(Kind.POWER_LOSS, Kind.LOST_WRITE, Kind.STALL, Kind.DROP, Kind.DELAY)) {
-      suspects.addAll(injected(replay, kind));
+      suspects.addAll(injected(replay, kind, trace.losses()));
     }
     suspects.addAll(background(replay));
     return suspects;
   }
 
-  private static List<SuspectedFault> plannedFaultSuspects(Replay replay) {
+  private static List<SuspectedFault> plannedFaultSuspects(
+      Replay replay, List<FaultWindow> likely) {
     Violation violation = replay.violation();
     List<String> steps = replay.candidate().plan().steps().stream().map(FaultStep::id).toList();
     List<FaultWindow> faults =
         FindingMatcher.faultsBefore(violation).filter(each -> steps.contains(each.id())).toList();
-    return faults.subList(Math.max(0, faults.size() - MAX_PLANNED), faults.size()).stream()
+    return faults.reversed().stream()
+        .sorted(Comparator.comparing(fault -> !likely.contains(fault)))
+        .limit(MAX_PLANNED)
+        .sorted(Comparator.comparingInt(FaultWindow::startEvent))
         .map(fault ->
             new SuspectedFault(
-                "%s at %s s (%s)"
-                    .formatted(
-                        ScreenText.withPlainSpaces(FaultDescription.describe(fault)),
-                        NumberText.seconds(fault.startNanos()),
-                        fault.id()),
+                describe(fault),
                 Branches.withoutFault(
                     replay.candidate().withoutStepsInSameSetup(List.of(fault.id())),
                     NodeWatch.NONE,
@@ -74,9 +75,11 @@ record SuspectedFault(String description, Branches without) {
 
   /**
    * Returns the last few faults of a kind, and all of them together if there are several. Of delays
-   * and stalls, the longest are the most likely to matter.
+   * and stalls, the longest are the most likely to matter, and of lost files, the first of {@code
+   * rankedLosses}.
    */
-  private static List<SuspectedFault> injected(Replay replay, Kind kind) {
+  private static List<SuspectedFault> injected(
+      Replay replay, Kind kind, List<SuspectedLoss> rankedLosses) {
     List<InjectedFault> all =
         replay.capture().faults().stream().filter(fault -> fault.kind() == kind).toList();
     List<SuspectedFault> suspects = new ArrayList<>();
@@ -89,7 +92,12 @@ record SuspectedFault(String description, Branches without) {
               Branches.withoutFault(
                   replay.candidate(), new FaultSuppressor(kind, null), replay.mainPhaseNanos())));
     }
-    all.reversed().stream()
+    Stream.concat(
+            rankedLosses.stream()
+                .flatMap(
+                    loss -> all.stream().filter(fault -> loss.is(fault, replay.offsetNanos()))),
+            all.reversed().stream())
+        .distinct()
         .sorted(Comparator.comparingLong(fault -> -fault.durationNanos()))
         .limit(isFrequent && (kind == Kind.DELAY || kind == Kind.DROP) ? 1 : max)
         .sorted(Comparator.comparingLong(InjectedFault::nanos))
@@ -111,6 +119,14 @@ record SuspectedFault(String description, Branches without) {
       case POWER_LOSS -> "brief power losses";
       case LOST_WRITE -> "losses of unsynced changes to files";
     };
+  }
+
+  static String describe(FaultWindow fault) {
+    return "%s at %s s (%s)"
+        .formatted(
+            ScreenText.withPlainSpaces(FaultDescription.describe(fault)),
+            NumberText.seconds(fault.startNanos()),
+            fault.id());
   }
 
   private static String describe(InjectedFault fault, long runClockNanos) {

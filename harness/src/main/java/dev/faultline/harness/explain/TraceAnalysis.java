@@ -1,10 +1,11 @@
 package dev.faultline.harness.explain;
 
+import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.harness.shrink.FindingMatcher;
 import dev.faultline.harness.shrink.Violation;
 import dev.faultline.harness.simulation.sites.SourceLines;
-import dev.faultline.harness.simulation.sites.StackFrame;
 import dev.faultline.results.explain.Explanation;
 import dev.faultline.results.explain.Explanation.DiskCall;
 import dev.faultline.results.explain.Explanation.PowerLoss;
@@ -34,7 +35,7 @@ final class TraceAnalysis {
   private static final int MAX_POWER_LOSSES = 3;
   private static final int MAX_LOST_FILES = 6;
   private static final int MAX_MESSAGES_AFTER_LOST_CHANGE = 4;
-  private static final int MAX_STACKS = 6;
+
   private static final int MAX_CALL_TREES = 2;
 
   /** The length of the relevant interval if the evidence has no operations, as for a crash. */
@@ -54,13 +55,30 @@ final class TraceAnalysis {
   /** How many of those messages have each type. */
   private final Map<String, Integer> typeCounts = new LinkedHashMap<>();
 
-  /** The traces of the evidence's operations by history position, the impossible one first. */
+  /** The traces of the evidence's operations by history position, the most relevant first. */
   private final Map<Integer, OperationTrace> operations = new LinkedHashMap<>();
 
-  /** The last power losses before the violation that discarded something, the latest first. */
-  private final List<DiskLog.PowerLoss> powerLosses;
+  private final Optional<OperationPath> path;
 
-  TraceAnalysis(Violation violation, MessageLog log, DiskLog disk, SourceLines sourceLines) {
+  /** The invocations to explain. A rule's queries only noticed the damage, and are left out. */
+  private final List<Integer> invocations;
+
+  /** The files that lost changes before the violation, the most suspicious first. */
+  private final List<SuspectedLoss> losses;
+
+  /** Analyzes a replay. For {@code errorText}, see {@link SuspectedLoss#rank}. */
+  TraceAnalysis(
+      Violation violation,
+      MessageLog log,
+      DiskLog disk,
+      SourceLines sourceLines,
+      String errorText) {
+    this.path = PathFinder.find(violation, log);
+    this.invocations =
+        shownOperations(violation, path.map(OperationPath::operation)).stream()
+            .filter(
+                each -> path.isEmpty() || !violation.history().f(each).equals(RulesChecker.EXPECT))
+            .toList();
     this.sourceLines = sourceLines;
     this.violation = violation;
     this.log = log;
@@ -68,24 +86,57 @@ final class TraceAnalysis {
     long endNanos = violation.nanos();
     this.messages = log.messages().stream().filter(each -> each.sentNanos() <= endNanos).toList();
     messages.forEach(each -> typeCounts.merge(typeOrMaskedPrefix(each), 1, Integer::sum));
-    for (int index : shownOperations(violation).stream().map(violation.history()::place).toList()) {
+    for (int index : invocations.stream().map(violation.history()::place).toList()) {
       OperationTrace.of(index, messages, log, disk)
           .ifPresent(trace -> operations.put(index, trace));
     }
-    this.powerLosses =
-        disk.powerLosses().reversed().stream()
-            .filter(loss -> loss.nanos() <= endNanos && !loss.losses().isEmpty())
-            .limit(MAX_POWER_LOSSES)
-            .toList();
+    this.losses = SuspectedLoss.rank(violation, invocations, disk, errorText);
   }
 
-  /** Returns the invocations to explain: the impossible one, and then the latest of the others. */
-  static List<Integer> shownOperations(Violation violation) {
-    return Stream.concat(
-            violation.impossibleInvocation().stream(), violation.invocations().reversed().stream())
+  /**
+   * Returns the invocations to show: the damaged one, the impossible one, and then the latest of
+   * the others. The other operations of a rule's evidence are mere suspects, so a damaged one
+   * replaces them.
+   */
+  static List<Integer> shownOperations(Violation violation, Optional<DamagedOperation> damaged) {
+    boolean replacesOthers =
+        damaged.isPresent() && violation.finding().is(RulesChecker.RuleAnomaly.WRONG_ANSWER);
+    return Stream.of(
+            damaged.stream().map(DamagedOperation::invocation),
+            violation.impossibleInvocation().stream(),
+            violation.invocations().reversed().stream().filter(unused -> !replacesOthers))
+        .flatMap(Function.identity())
         .distinct()
         .limit(MAX_OPERATIONS)
         .toList();
+  }
+
+  Optional<OperationPath> path() {
+    return path;
+  }
+
+  /** Returns the call faults on the path of the damaged operation. */
+  List<FaultWindow> callFaults() {
+    return path.stream()
+        .flatMap(each -> each.faultedCalls().stream())
+        .map(FaultedCall::fault)
+        .toList();
+  }
+
+  List<SuspectedLoss> losses() {
+    return losses;
+  }
+
+  /**
+   * Returns the position of the operation that was acknowledged although its write was part of
+   * {@code loss}.
+   */
+  Optional<Integer> operationThatWrote(SuspectedLoss loss) {
+    return operations.entrySet().stream()
+        .filter(each ->
+            loss.acknowledgedWrite().filter(each.getValue().unsynced()::contains).isPresent())
+        .map(Map.Entry::getKey)
+        .findFirst();
   }
 
   /** Describes what the node did for the operation invoked at history position {@code index}. */
@@ -103,9 +154,10 @@ final class TraceAnalysis {
     operations.forEach((index, trace) -> {
       long fromNanos = trace.startNanos();
       long toNanos = trace.response().sentNanos();
-      if (intervals.stream()
-          .filter(other -> other.node().equals(trace.node()))
-          .allMatch(other -> other.toNanos() < fromNanos || toNanos < other.fromNanos())) {
+      if (hasNativeFunctions(trace)
+          && intervals.stream()
+              .filter(other -> other.node().equals(trace.node()))
+              .allMatch(other -> other.toNanos() < fromNanos || toNanos < other.fromNanos())) {
         String title =
             "Functions that ran on %s between the request of #%d and its response"
                 .formatted(trace.node(), index);
@@ -115,8 +167,19 @@ final class TraceAnalysis {
     return intervals.stream().limit(MAX_CALL_TREES).toList();
   }
 
+  /**
+   * Calls are recorded with breakpoints, which show nothing of Java or of an interpreted program.
+   */
+  private boolean hasNativeFunctions(OperationTrace trace) {
+    return log.stack(trace.response()).stream()
+        .noneMatch(frame -> frame.file().endsWith(".java") || LibraryCode.isInterpreter(frame));
+  }
+
   /** Returns the selection. {@code files} are the names of the exported files. */
-  Explanation.Trace select(List<Stack> callTrees, List<String> files) {
+  Explanation.Trace select(
+      Optional<SuspectedLoss> decisiveLoss, List<Stack> callTrees, List<String> files) {
+    List<SuspectedLoss> ranked =
+        Stream.concat(decisiveLoss.stream(), losses.stream()).distinct().toList();
     long fromNanos = evidenceIntervalStartNanos();
     List<Message> messagesInInterval =
         messages.stream()
@@ -130,22 +193,38 @@ final class TraceAnalysis {
     return new Explanation.Trace(
         fromNanos,
         messagesInInterval.size(),
-        selectMessages(messagesInInterval),
+        path.filter(each -> !each.decisiveCalls().isEmpty())
+            .map(each ->
+                each.mostImportant(MAX_MESSAGES).stream()
+                    .sorted(Comparator.comparingInt(Message::id))
+                    .toList())
+            .orElseGet(() -> selectMessages(messagesInInterval)),
         selectDiskCalls(),
-        powerLosses.reversed().stream().map(this::toReportedPowerLoss).toList(),
+        ranked.stream()
+            .map(SuspectedLoss::powerLoss)
+            .distinct()
+            .limit(MAX_POWER_LOSSES)
+            .sorted(Comparator.comparingLong(DiskLog.PowerLoss::nanos))
+            .map(each -> toReportedPowerLoss(each, ranked))
+            .toList(),
         (int) harmless,
         callTrees,
-        selectStacks(),
+        selectStacks(decisiveLoss),
         files);
   }
 
   private long evidenceIntervalStartNanos() {
     History history = violation.history();
     long evidenceStartNanos =
-        shownOperations(violation).stream()
+        invocations.stream()
             .mapToLong(history::timeNanos)
             .min()
             .orElse(violation.nanos() - DEFAULT_INTERVAL_NANOS); // Negative during start-up.
+    if (path.isPresent()) {
+      return path.get().messages().stream()
+          .mapToLong(Message::sentNanos)
+          .reduce(evidenceStartNanos, Math::min);
+    }
     return operations.values().stream()
         .limit(1)
         .flatMap(
@@ -156,9 +235,8 @@ final class TraceAnalysis {
 
   /** Selects messages in order of importance, and returns them in time order. */
   private List<Message> selectMessages(List<Message> messagesInInterval) {
-    List<Integer> evidence =
-        shownOperations(violation).stream().map(violation.history()::place).toList();
-    List<String> nodes = violation.nodes();
+    List<Integer> evidence = invocations.stream().map(violation.history()::place).toList();
+    List<String> nodes = path.map(OperationPath::callers).orElseGet(violation::nodes);
     List<Message> latestFirst =
         messagesInInterval.reversed().stream().filter(Message::connectsNodes).toList();
     List<Message> ranked = new ArrayList<>();
@@ -247,12 +325,16 @@ final class TraceAnalysis {
         .toList();
   }
 
-  private PowerLoss toReportedPowerLoss(DiskLog.PowerLoss loss) {
+  private PowerLoss toReportedPowerLoss(DiskLog.PowerLoss loss, List<SuspectedLoss> ranked) {
     List<Message> sent = sentAfterLostChange(loss);
     return new PowerLoss(
         loss.nanos(),
         loss.node(),
-        loss.losses().stream().limit(MAX_LOST_FILES).map(DiskLog.Loss::file).toList(),
+        ranked.stream()
+            .filter(each -> each.powerLoss().equals(loss))
+            .limit(MAX_LOST_FILES)
+            .map(each -> each.loss().file())
+            .toList(),
         sent.size(),
         mostRelevant(sent).stream().sorted(Comparator.comparingInt(Message::id)).toList());
   }
@@ -279,62 +361,28 @@ final class TraceAnalysis {
         .toList();
   }
 
-  private List<Stack> selectStacks() {
-    List<Stack> ranked = new ArrayList<>();
-    Optional<Integer> impossible = violation.impossibleInvocation().map(violation.history()::place);
-    impossible
+  /** Returns the stacks that did the damage, then those that revealed it, and then the others. */
+  private List<Stack> selectStacks(Optional<SuspectedLoss> decisiveLoss) {
+    StackList stacks = new StackList(log, sourceLines);
+    decisiveLoss.ifPresent(stacks::addLoss);
+    path.ifPresent(each -> each.decisiveCalls().forEach(call -> stacks.addSender(call, "a call")));
+    decisiveLoss.ifPresent(loss -> addMessageAfterLoss(loss, stacks));
+    violation
+        .impossibleInvocation()
+        .map(violation.history()::place)
         .map(operations::get)
-        .ifPresent(trace -> ranked.add(senderStackOf(trace.response(), "the impossible result")));
-    for (DiskLog.PowerLoss powerLoss : powerLosses) {
-      for (DiskLog.Loss loss : powerLoss.losses()) {
-        loss.change()
-            .ifPresent(call -> ranked.add(diskCallStack(call, "made a change that was lost")));
-        loss.sync()
-            .ifPresent(
-                call -> ranked.add(diskCallStack(call, "began a sync that did not succeed")));
-      }
-      mostRelevant(sentAfterLostChange(powerLoss)).stream()
-          .limit(1)
-          .forEach(
-              message -> ranked.add(senderStackOf(message, "a message after the lost change")));
+        .ifPresent(trace -> stacks.addSender(trace.response(), "the impossible result"));
+    operations.forEach(stacks::addHandling);
+    for (SuspectedLoss loss : losses.stream().limit(MAX_LOST_FILES).toList()) {
+      stacks.addLoss(loss);
+      addMessageAfterLoss(loss, stacks);
     }
-    operations.forEach((index, trace) -> {
-      String when = "while it handled #" + index;
-      List<DiskLog.Call> latestFirst = trace.diskCalls().reversed();
-      Stream.concat(
-              latestFirst.stream().filter(call -> !call.isSync()).limit(1),
-              latestFirst.stream().filter(DiskLog.Call::isSync).limit(1))
-          .forEach(call -> ranked.add(diskCallStack(call, "used its disk " + when)));
-      ranked.add(senderStackOf(trace.response(), "the response to #" + index));
-      trace.sent().stream()
-          .limit(1)
-          .forEach(each -> ranked.add(senderStackOf(each, "a message " + when)));
-    });
-    Set<List<String>> seen = new LinkedHashSet<>();
-    return ranked.stream()
-        .filter(stack -> !stack.frames().isEmpty() && seen.add(stack.frames()))
-        .limit(MAX_STACKS)
-        .toList();
+    return stacks.toList();
   }
 
-  private Stack senderStackOf(Message message, String description) {
-    String title =
-        "%s sent %s%s to %s"
-            .formatted(
-                message.from(),
-                description,
-                message.type().isEmpty() ? "" : " (" + message.type() + ")",
-                message.connectsNodes() ? message.to() : "the client");
-    return new Stack(
-        message.sentNanos(), message.from(), title, resolveAndFormatFrames(log.stack(message)));
-  }
-
-  private Stack diskCallStack(DiskLog.Call call, String description) {
-    String title = "%s %s (%s)".formatted(call.node, description, call.describe());
-    return new Stack(call.nanos, call.node, title, resolveAndFormatFrames(call.stack));
-  }
-
-  private List<String> resolveAndFormatFrames(List<StackFrame> stack) {
-    return FrameText.of(sourceLines.resolve(stack));
+  private void addMessageAfterLoss(SuspectedLoss loss, StackList stacks) {
+    mostRelevant(sentAfterLostChange(loss.powerLoss())).stream()
+        .limit(1)
+        .forEach(message -> stacks.addSender(message, "a message after the lost change"));
   }
 }

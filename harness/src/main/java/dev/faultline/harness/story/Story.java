@@ -10,6 +10,7 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.logs.LogsChecker;
+import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.harness.run.events.NemesisEvents;
 import dev.faultline.harness.system.StoryStep;
 import dev.faultline.harness.system.StoryStep.Importance;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -52,6 +54,9 @@ public final class Story {
   /** Steps within this time before the finding most likely caused it, and count as essential. */
   private static final long FINAL_WINDOW_NANOS = 1_000_000;
 
+  /** The maximum number of operations shown that may have violated a rule. */
+  private static final int MAX_SUSPECTS = 3;
+
   private Story() {}
 
   /**
@@ -62,14 +67,32 @@ public final class Story {
    */
   public static List<StoryStep> of(
       History history, List<CheckResult> results, NodeEventCollector nodes) {
-    StorySubject subject = subjectOfFirstViolation(history, results);
+    return of(history, results, nodes, List.of());
+  }
+
+  /**
+   * Like the other method. If the finding does not say which operation violated a rule, the story
+   * shows the invocations {@code suspects} or, if there are none, the most suspicious ones.
+   */
+  public static List<StoryStep> of(
+      History history,
+      List<CheckResult> results,
+      NodeEventCollector nodes,
+      List<Integer> suspects) {
+    StorySubject subject = subjectOfFirstViolation(history, results, suspects);
     long endNanos = subject.endNanos() + subject.offsetNanos();
     FaultWindows nemesis = FaultWindows.of(history);
     List<StoryStep> steps = new ArrayList<>(ClientSteps.of(subject));
     steps.addAll(nodes.steps(subject));
     IdentityHashMap<StoryStep, StoryStep> faultStarts = new IdentityHashMap<>();
     for (FaultWindow fault : nemesis.windows()) {
-      List<StoryStep> startAndEnd = faultStartAndEndSteps(fault);
+      List<StoryStep> startAndEnd =
+          FaultDescription.isCallFault(fault)
+              ? callFaultSteps(fault, subject)
+              : faultStartAndEndSteps(fault);
+      if (startAndEnd.size() == 2 && isStillDownAfter(fault, nemesis)) {
+        startAndEnd = startAndEnd.subList(0, 1);
+      }
       steps.addAll(startAndEnd);
       if (startAndEnd.size() == 2) {
         faultStarts.put(startAndEnd.getLast(), startAndEnd.getFirst());
@@ -104,7 +127,23 @@ public final class Story {
     return selected;
   }
 
-  private static StorySubject subjectOfFirstViolation(History history, List<CheckResult> results) {
+  private static List<Integer> shownInvocations(
+      History history, Finding finding, List<Integer> suspects) {
+    Set<Integer> shown = new TreeSet<>(new FindingEvidence(history).invocations(finding));
+    if (finding.is(RulesChecker.RuleAnomaly.WRONG_ANSWER)) {
+      shown.removeAll(
+          shown.stream()
+              .filter(each -> !history.f(each).equals(RulesChecker.EXPECT))
+              .sorted(RulesChecker.mostSuspiciousFirst(history))
+              .skip(suspects.isEmpty() ? MAX_SUSPECTS : 0)
+              .toList());
+      shown.addAll(suspects);
+    }
+    return List.copyOf(shown);
+  }
+
+  private static StorySubject subjectOfFirstViolation(
+      History history, List<CheckResult> results, List<Integer> suspects) {
     Finding first =
         results.stream()
             .filter(result -> result.verdict() instanceof Verdict.Invalid)
@@ -116,7 +155,7 @@ public final class Story {
     return new StorySubject(
         history,
         first,
-        List.copyOf(new TreeSet<>(new FindingEvidence(history).invocations(first))),
+        shownInvocations(history, first, suspects),
         offsetNanos,
         history.timeNanos(history.indexOf(first.events().getLast())) - offsetNanos);
   }
@@ -141,6 +180,49 @@ public final class Story {
     return NemesisEvents.clockIn(history)
         .map(clock -> clock.nanos() - Duration.between(Instant.EPOCH, clock.wall()).toNanos())
         .orElse(0L);
+  }
+
+  /**
+   * A call fault is a single step, unless it kills a node. It is essential if it met a shown
+   * operation.
+   */
+  private static List<StoryStep> callFaultSteps(FaultWindow fault, StorySubject subject) {
+    if (fault.effect() != FaultWindow.Effect.EFFECTIVE) {
+      return List.of();
+    }
+    History history = subject.history();
+    boolean metOperation =
+        subject.invocations().stream()
+            .anyMatch(each ->
+                (!fault.isStopped() || each < fault.stopEvent())
+                    && (history.counterpart(each) < 0
+                        || fault.startNanos() <= history.timeNanos(history.counterpart(each))));
+    StoryStep hit =
+        new StoryStep(
+            fault.startNanos(),
+            metOperation ? Importance.ESSENTIAL : Importance.TURNING_POINT,
+            "fault: " + ScreenText.withPlainSpaces(FaultDescription.describe(fault)));
+    return fault.keepsTargetsDown() && fault.isStopped()
+        ? List.of(
+            hit,
+            new StoryStep(
+                fault.stopNanos(), Importance.TURNING_POINT, FaultDescription.describeEnd(fault)))
+        : List.of(hit);
+  }
+
+  /**
+   * Returns whether another fault keeps the targets of {@code fault} down, so that its end restarts
+   * none.
+   */
+  private static boolean isStillDownAfter(FaultWindow fault, FaultWindows all) {
+    return fault.keepsTargetsDown()
+        && all.windows().stream()
+            .filter(
+                other -> other.keepsTargetsDown() && other.effect() == FaultWindow.Effect.EFFECTIVE)
+            .anyMatch(other ->
+                other.targets().containsAll(fault.targets())
+                    && other.startNanos() < fault.stopNanos()
+                    && other.stopEvent() > fault.stopEvent());
   }
 
   private static List<StoryStep> faultStartAndEndSteps(FaultWindow fault) {

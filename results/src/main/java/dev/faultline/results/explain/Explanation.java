@@ -1,6 +1,9 @@
 package dev.faultline.results.explain;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.compat.StoredNames;
 import java.io.IOException;
@@ -23,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param branchPoints the failure rates of branches from several times, in time order
  * @param onset one sentence that interprets {@code branchPoints}; empty if there are none
  * @param trace what an instrumented replay showed; null if there was none
+ * @param likelyCause null in the files of earlier releases
  */
 public record Explanation(
     int version,
@@ -38,7 +42,8 @@ public record Explanation(
     List<BranchPoint> branchPoints,
     String onset,
     @Nullable Trace trace,
-    Logs logs) {
+    Logs logs,
+    @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable LikelyCause likelyCause) {
 
   /** The version of the file format. */
   public static final int VERSION = 1;
@@ -96,6 +101,11 @@ public record Explanation(
               ? (isSignificant ? "contributes" : "unnecessary")
               : (isSignificant ? "necessary" : "uncertain");
       return new Cause(fault, conclusion, withFault, withoutFault, otherViolations);
+    }
+
+    /** Returns whether significantly more runs fail with the fault than without it. */
+    public boolean matters() {
+      return withFault.pValueOfExceeding(withoutFault) <= FailureRate.SIGNIFICANCE;
     }
   }
 
@@ -167,8 +177,15 @@ public record Explanation(
    * @param title what the thread was doing
    * @param frames the functions, with source lines if the program has them. A stack begins with the
    *     innermost. A tree has each callee below its caller, indented by two spaces.
+   * @param applicationFrames the frames of a stack that are not in libraries; empty for a tree
    */
-  public record Stack(long nanos, String node, String title, List<String> frames) {}
+  public record Stack(
+      long nanos,
+      String node,
+      String title,
+      List<String> frames,
+      @JsonProperty(isRequired = OptBoolean.FALSE) @JsonSetter(nulls = Nulls.AS_EMPTY)
+          List<String> applicationFrames) {}
 
   /**
    * The relevant log lines.
@@ -177,7 +194,8 @@ public record Explanation(
    * @param failingRuns the number of failing runs whose logs were compared
    * @param passingRuns the number of passing runs whose logs were compared
    * @param distinctive the lines that are much more common in failing runs, most distinctive first
-   * @param recent the last lines of the node that gave the impossible result
+   * @param recent the last lines of the node that handled the damaged operation, or gave the
+   *     impossible result
    */
   public record Logs(
       List<Panic> panics,

@@ -25,4 +25,9 @@ public record ExplanationFiles(RunDirectory run) {
   public Path perfetto() {
     return run.path().resolve("trace.json");
   }
+
+  /** Returns the path of the whole explanation as text. */
+  public Path text() {
+    return run.path().resolve("explain.txt");
+  }
 }

@@ -21,7 +21,9 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Renders an {@link Explanation} for a terminal. Parts without content are left out. */
+/**
+ * Renders a whole {@link Explanation}, for {@code explain.txt}. Parts without content are left out.
+ */
 public final class ExplanationText {
 
   /** The number of characters in the plot of a failure rate, from 0% to 100%. */
@@ -42,16 +44,20 @@ public final class ExplanationText {
     this.style = style;
   }
 
-  /** Returns the whole text, which ends with the path {@code report}. */
-  public static String of(Explanation explanation, ScreenStyle style, String report) {
+  /** Returns the whole text. */
+  public static String of(Explanation explanation) {
+    ScreenStyle style = ScreenStyle.STORED;
     ResultScreen screen = new ResultScreen(style, "INVALID", explanation.claim());
     explanation.notes().forEach(note -> screen.text("note", note));
     screen.lines(new ExplanationText(explanation, style).renderSections());
-    return screen.endWith("report", report);
+    return screen.endWith("report", "report.html");
   }
 
   private List<String> renderSections() {
     Trace trace = explanation.trace();
+    if (explanation.likelyCause() != null) {
+      addLikelyCauseSection(explanation.likelyCause());
+    }
     addStorySection();
     addOperationsSection();
     addCausesSection();
@@ -101,6 +107,18 @@ public final class ExplanationText {
 
   private static String timeColumn(@Nullable Long nanos) {
     return String.format("%8s  ", nanos == null ? "" : NumberText.seconds(nanos));
+  }
+
+  private void addLikelyCauseSection(LikelyCause cause) {
+    List<String> facts =
+        Stream.concat(cause.observations().stream(), cause.faults().stream()).toList();
+    if (!facts.isEmpty() || !cause.logLines().isEmpty()) {
+      addHeading(
+          "Likely cause"
+              + (cause.operation() == null ? "" : " (operation #" + cause.operation() + ")"));
+      facts.forEach(fact -> addParagraph("  ", fact));
+      cause.logLines().forEach(line -> addLogLine(line, ""));
+    }
   }
 
   private void addStorySection() {
@@ -259,16 +277,19 @@ public final class ExplanationText {
     if (!trace.callTrees().isEmpty() || !trace.stacks().isEmpty()) {
       addHeading("Code");
     }
+    for (Stack stack : trace.stacks()) {
+      addParagraph(timeColumn(stack.nanos()), stack.title() + ":");
+      List<String> shown =
+          (stack.applicationFrames().isEmpty() ? stack.frames() : stack.applicationFrames())
+              .stream().limit(MAX_FRAMES).toList();
+      shown.forEach(frame -> addExcerpt("    ", frame));
+      addOmittedCount(stack.frames().size() - shown.size());
+    }
     for (Stack tree : trace.callTrees()) {
       addParagraph(timeColumn(tree.nanos()), tree.title() + ":");
       List<String> shown = outerLevels(tree.frames());
       shown.forEach(line -> addExcerpt(" ".repeat(4 + indentation(line)), line));
       addOmittedCount(tree.frames().size() - shown.size());
-    }
-    for (Stack stack : trace.stacks()) {
-      addParagraph(timeColumn(stack.nanos()), stack.title() + ":");
-      stack.frames().stream().limit(MAX_FRAMES).forEach(frame -> addExcerpt("    ", frame));
-      addOmittedCount(stack.frames().size() - MAX_FRAMES);
     }
   }
 

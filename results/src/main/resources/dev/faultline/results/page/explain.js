@@ -3,7 +3,7 @@
 const fromNanos = nanos => nanos / 1e3;
 const shortened = (text, length) => text.length > length ? `${text.slice(0, length - 1)}…` : text;
 
-/** Describes an unusual delivery, like Message.fate in Java. Returns an empty string for a normal one. */
+/** Describes an unusual delivery, like Message.deliveryNote in Java. Returns an empty string for a normal one. */
 function fateOf({ sentNanos, arrivedNanos, readNanos }) {
   if (arrivedNanos === null) return "lost";
   if (arrivedNanos - sentNanos > 1e8) return `delayed ${lasting(fromNanos(arrivedNanos - sentNanos))}`;
@@ -32,6 +32,25 @@ function explanationSections({ notes, operations, causes, branchPoints, onset, t
     trace && diskSection(trace),
     trace && codeSection(trace),
     relevantLogSection(logs)];
+}
+
+/** Shows the application's frames of a stack, and the others on request. */
+const stackView = ({ frames, applicationFrames }) => applicationFrames.length > 0 && applicationFrames.length < frames.length
+  ? $("div", {}, $("pre", {}, applicationFrames.join("\n")),
+    $("details", {}, $("summary", {}, `With ${plural(frames.length - applicationFrames.length, "library frame")}`), $("pre", {}, frames.join("\n"))))
+  : $("pre", {}, frames.join("\n"));
+
+function likelyCauseSection({ likelyCause, operations, trace }) {
+  const { inferred, observations, faults, messages, logLines } = likelyCause;
+  const operation = operations.find(each => each.index === likelyCause.operation), stack = trace?.stacks[0];
+  return observations.length + faults.length + messages.length + logLines.length > 0 && section("likely-cause", "Likely cause",
+    inferred ? "The finding names no single operation. This is the most suspicious one." : "",
+    operation && $("p", {}, $("a", { href: `#op=${operation.index}`, onclick: () => choice.choose(ops.rowAt(operation.index)) }, `#${operation.index} ${operation.summary}`)),
+    observations.length > 0 && $("p", { class: "claim" }, observations.join(" ")),
+    faults.length > 0 && $("ul", {}, faults.map(fault => $("li", {}, fault))),
+    messages.length > 0 && eventList([...messages].sort((a, b) => a.id - b.id).map(messageRow)),
+    stack?.applicationFrames.length > 0 && [$("h3", {}, stack.title), stackView(stack)],
+    logLines.length > 0 && $("details", {}, $("summary", {}, "What the application logged"), eventList(logLines.map(line => logRow(line)))));
 }
 
 const handlingSection = operations => section("handling", "What the nodes did", "Between each request of the evidence and its response.",
@@ -149,9 +168,9 @@ const diskSection = ({ powerLosses, harmlessPowerLosses }) => section("disk", "D
     files.map(file => [$("p", {}, file.summary), file.sample && $("pre", { class: "wrapped" }, file.sample)]),
     sentCount > 0 && [$("p", {}, `After the first lost change, ${node} sent ${plural(sentCount, "message")}${sentCount > sent.length ? ", including" : ""}:`), eventList(sent.map(messageRow))]]));
 
-const codeSection = ({ stacks, callTrees }) => stacks.length + callTrees.length > 0 && section("code", "Code", "The functions that ran, and stacks with the innermost frame first.",
-  [...callTrees, ...stacks].map(({ nanos, title, frames }, i) =>
-    $("details", { open: i < 3 }, $("summary", {}, `${seconds(fromNanos(nanos))}: ${title}`), $("pre", {}, frames.join("\n")))));
+const codeSection = ({ stacks, callTrees }) => stacks.length + callTrees.length > 0 && section("code", "Code", "The most relevant stacks, innermost frame first, and the functions that ran.",
+  [...stacks, ...callTrees].map((stack, i) => $("details", { open: i < 2 || i === stacks.length },
+    $("summary", {}, `${seconds(fromNanos(stack.nanos))}: ${stack.title}`), stackView(stack))));
 
 const relevantLogSection = ({ panics, distinctive, recent, failingRuns, passingRuns }) => panics.length + distinctive.length + recent.length > 0 &&
   section("relevant-logs", "Relevant log lines", "",

@@ -16,6 +16,7 @@ let story, ops, timeline, browser, logView;
     const steps = story.explanation?.story.map(({ nanos, text }) => ({ at: (nanos / 1e9).toFixed(3), what: text })) ?? story.steps;
     page.replaceChildren(...[
       verdictHead(),
+      story.explanation?.likelyCause && likelyCauseSection(story.explanation),
       steps.length > 0 && section("story", "Steps that led to the violation", story.steps.length ? "From the smallest run that reproduces it." : "",
         $("ol", {}, steps.map(({ at, what }) => $("li", { class: what.startsWith("=>") ? "end" : what.startsWith("fault:") || what.startsWith("over:") ? "fault" : "" },
           $("time", {}, at), $("span", {}, what.replace(/^=> /, "")))))),

@@ -18,10 +18,11 @@ function whereAndWhen(violation) {
   if (!rows.length || !ops.last) return `Reported by the ${violation.checker} checker.`;
   const from = ops.start[rows[0]], to = Math.max(...rows.map(row => ops.took[row] < 0 ? ops.start[row] : ops.end(row)));
   const near = story.faults.filter(fault => fault.from <= to && (fault.to ?? Infinity) >= from), active = near.filter(acted);
-  const what = [...new Set((active.length ? active : near).map(fault => fault.description))];
+  const likely = story.explanation?.likelyCause?.faults ?? [];
+  const what = likely.length ? likely : [...new Set((active.length ? active : near).map(fault => fault.description))];
   return [
     $("b", {}, `${seconds(from)} to ${seconds(to)}`), zeroMicros === null ? "" : ` (${clock(from)} to ${clock(to)} UTC)`,
-    what.length ? [". Faults in that period: ", $("b", {}, what.slice(0, 3).join("; ")), what.length > 3 ? ` and ${what.length - 3} more` : "", active.length ? "" : " (no effect was observed)"] : ". No planned fault was active",
+    what.length ? [likely.length ? ". Most relevant faults: " : ". Faults in that period: ", $("b", {}, what.slice(0, 3).join("; ")), what.length > 3 ? ` and ${what.length - 3} more` : "", active.length || likely.length ? "" : " (no effect was observed)"] : ". No planned fault was active",
     violation.checker === "rules" && violation.lines.length ? `. ${violation.lines.slice(0, 2).join(" ")}` :
     `. The evidence is ${count(rows.length + violation.proofLeftOut)} of ${plural(ops.count, "operation")}.`];
 }

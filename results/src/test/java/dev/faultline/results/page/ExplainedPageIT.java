@@ -11,6 +11,7 @@ import dev.faultline.results.explain.Explanation.LogLine;
 import dev.faultline.results.explain.Explanation.LostFile;
 import dev.faultline.results.explain.Explanation.Stack;
 import dev.faultline.results.explain.FailureRate;
+import dev.faultline.results.explain.LikelyCause;
 import dev.faultline.results.explain.Message;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,8 +89,19 @@ class ExplainedPageIT {
                     12_390 * MILLI, "n1", List.of(wal), 1, MESSAGES.subList(0, 1))),
             0,
             List.of(
-                new Stack(12_403 * MILLI, "n4", "Functions", List.of("serve", "  readLocally"))),
-            List.of(),
+                new Stack(
+                    12_403 * MILLI,
+                    "n4",
+                    "Functions",
+                    List.of("serve", "  readLocally"),
+                    List.of())),
+            List.of(
+                new Stack(
+                    12_404 * MILLI,
+                    "n4",
+                    "n4 sent a call",
+                    List.of("Socket.write", "Store.get"),
+                    List.of("Store.get"))),
             List.of("messages.pcap"));
     LogLine line = new LogLine(12_400 * MILLI, "n4", "lease extended");
     JsonFiles.write(
@@ -113,7 +125,14 @@ class ExplainedPageIT {
             "The failure rate rises.",
             trace,
             new Explanation.Logs(
-                List.of(), 9, 4, List.of(new DistinctiveLine(line, 9, 0)), List.of())));
+                List.of(), 9, 4, List.of(new DistinctiveLine(line, 9, 0)), List.of()),
+            new LikelyCause(
+                7,
+                false,
+                List.of("n4 asked nobody."),
+                List.of("n4 cut off"),
+                MESSAGES.subList(1, 2),
+                List.of(line))));
     JsonFiles.write(run.resolve("messages.json"), new Message.File(Explanation.VERSION, MESSAGES));
   }
 
@@ -180,6 +199,10 @@ class ExplainedPageIT {
     assertThat(browser.evaluate("document.querySelectorAll('.branch').length").asInt())
         .isEqualTo(2);
     assertThat(text("#disk")).contains("wal lost 9 bytes.", "[lost] MsgApp <b>index=9</b>");
+    assertThat(text("#likely-cause"))
+        .containsSubsequence(
+            "#7 read k3", "n4 asked nobody.", "GET /k3", "Store.get", "With 1 library frame")
+        .doesNotContain("Socket.write");
     assertThat(text("#code")).contains("serve readLocally");
     assertThat(text("#relevant-logs"))
         .contains("[9 of 9 failing, 0 of 4 passing runs] lease extended");

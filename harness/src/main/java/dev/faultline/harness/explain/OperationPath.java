@@ -1,0 +1,46 @@
+package dev.faultline.harness.explain;
+
+import dev.faultline.results.explain.Message;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The way of a damaged operation through the nodes.
+ *
+ * @param messages its requests, the calls that they caused, and the replies, in order. They include
+ *     background work that mentions its unique argument, and delayed calls that it overtook.
+ * @param faultedCalls the call faults that hit those messages
+ * @param decisiveCalls the requests between nodes that explain the most: those that were hit, and
+ *     then the writes, the latest first
+ * @param observations sentences about how it differs from successful operations
+ */
+record OperationPath(
+    DamagedOperation operation,
+    List<Message> messages,
+    List<FaultedCall> faultedCalls,
+    List<Message> decisiveCalls,
+    List<String> observations) {
+  /**
+   * Returns the nodes that worked on it, apart from those that only answered calls, as a database
+   * does.
+   */
+  List<String> callers() {
+    return Stream.concat(operation.nodes().stream(), decisiveCalls.stream().map(Message::from))
+        .distinct()
+        .toList();
+  }
+
+  /** Returns up to {@code max} messages, the most important first. */
+  List<Message> mostImportant(int max) {
+    return Stream.of(
+            faultedCalls.stream().map(FaultedCall::message),
+            decisiveCalls.stream(),
+            messages.reversed().stream().filter(each -> !each.connectsNodes()),
+            messages.stream())
+        .flatMap(Function.identity())
+        .distinct()
+        .limit(max)
+        .toList();
+  }
+}
