@@ -122,7 +122,7 @@ public final class FindingEvidence {
 
   /**
    * Returns the invocations that fit on a screen, always including the one with the impossible
-   * result. For a rule, the possible causes stand between its two queries, most suspicious first.
+   * result. For a rule, they are its queries and the most suspicious operations, in time order.
    */
   private List<Integer> shownInvocations(Finding finding) {
     List<Integer> shown = new ArrayList<>(invocations(finding));
@@ -136,6 +136,9 @@ public final class FindingEvidence {
       if (!hasImpossibleResult(finding, shown.get(i))) {
         shown.remove(/* index */ i);
       }
+    }
+    if (finding.is(RulesChecker.RuleAnomaly.WRONG_ANSWER)) {
+      shown.sort(Comparator.naturalOrder());
     }
     return shown;
   }

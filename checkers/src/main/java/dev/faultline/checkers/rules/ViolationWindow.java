@@ -99,12 +99,12 @@ final class ViolationWindow {
                 .formatted(
                     findingFactory.timeOf(history.counterpart(lastPassingQuery)),
                     findingFactory.timeOf(violatingCompletion)));
-    String period = lastPassingQuery < 0 ? "until then" : "in between";
+    String period = lastPassingQuery < 0 ? "before that" : "in between";
     lines.add(
         open.isEmpty()
-            ? "No other operation was open " + period + "."
-            : "%s open %s. The history does not show which, if any, is the cause."
-                .formatted(Plurals.of(open.size(), "operation was", "operations were"), period));
+            ? "No other operation ran " + period + "."
+            : "%s ran %s. The history does not show which, if any, is the cause."
+                .formatted(Plurals.of(open.size(), "operation"), period));
     if (open.size() > MAX_SUSPECTS) {
       lines.add(
           "The evidence has %d of them: those with an unknown outcome, then the slowest."

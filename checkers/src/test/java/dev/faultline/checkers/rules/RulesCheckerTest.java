@@ -50,7 +50,7 @@ class RulesCheckerTest {
     assertThat(finding.impossibleEvent()).isEqualTo(51);
     assertThat(finding.lines().getFirst()).matches(".* last held at 2.* first failed at 4.*");
     assertThat(String.join(" ", finding.lines()))
-        .contains("22 operations were open in between", "1 earlier operation", "#2");
+        .contains("22 operations ran in between", "1 earlier operation", "#2");
   }
 
   @Test

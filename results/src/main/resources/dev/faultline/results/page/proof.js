@@ -8,6 +8,8 @@ function textWidth(text, font = "12.5px") {
 }
 
 class Proof {
+  static MAX_FAULT_ROWS = 16;
+
 
   constructor(violation, number) {
     this.violation = violation;
@@ -55,7 +57,7 @@ class Proof {
   legend() {
     return $("p", { class: "legend" }, sign("s-proof", "operation"), sign("s-bad", "impossible result"),
       this.others.length > 0 && sign("s-other", "other operations on this key"), this.leads.length > 0 && sign("s-lead", "leader"),
-      this.faults.length > 0 && sign("s-fault", "affected by a fault"));
+      this.faults.length > 0 && sign("s-fault", `affected by a fault${this.faults.length > Proof.MAX_FAULT_ROWS ? ` (the first ${Proof.MAX_FAULT_ROWS} of ${this.faults.length} are labelled)` : ""}`));
   }
 
   scale() {
@@ -116,7 +118,7 @@ class Proof {
   draw() {
     const width = Math.max(300, this.host.clientWidth), small = width < 520, left = small ? 58 : 92, right = width - 4, { x, marks } = this.axis(left, right);
     const lanes = this.lanes().map(name => ({ name, bars: this.pack(name, x, left, right) }));
-    const strip = this.faults.slice(0, 6), top = strip.length * 22 + (this.violation.newest === null ? 8 : 26);
+    const strip = this.faults.slice(0, Proof.MAX_FAULT_ROWS), top = strip.length * 22 + (this.violation.newest === null ? 8 : 26);
     let y = top;
     for (const lane of lanes) {
       lane.y = y;
@@ -129,7 +131,7 @@ class Proof {
       $("line", { x1: 0, y1: 0, x2: 0, y2: 7, stroke: "var(--fault)", "stroke-width": 1.6, opacity: .42 }))));
     for (const lane of lanes) this.ground(svg, lane, x, left, right, hatch);
     svg.append($("line", { x1: 0, x2: right, y1: y, y2: y, stroke: "var(--line)" }));
-    strip.forEach((fault, i) => this.fault(svg, fault, i * 22, x, left, right));
+    strip.forEach((fault, i) => this.fault(svg, fault, i * 22, x, right));
     this.ticks(svg, marks, x, y);
     if (this.violation.newest !== null) this.argument(svg, x, top, y, right);
     this.marked.clear();
@@ -157,10 +159,11 @@ class Proof {
     }
   }
 
-  fault(svg, fault, y, x, left, right) {
-    const from = x(fault.from), to = x(fault.to ?? Infinity), words = textWidth(fault.description, "600 12.5px") + 14, inside = words < right - from;
+  fault(svg, fault, y, x, right) {
+    const label = shortened(fault.description, Math.floor(right / 7.3));
+    const from = x(fault.from), to = x(fault.to ?? Infinity), words = textWidth(label, "600 12.5px") + 14;
     svg.append($("rect", { x: from, y: y + 1, width: Math.max(2, to - from), height: 18, fill: "var(--fault-wash)" }), $("rect", { x: from, y: y + 1, width: 2, height: 18, fill: "var(--fault)" }),
-      $("text", { x: inside ? from + 8 : Math.max(left, from - 6), y: y + 14, class: "fault", "text-anchor": inside || from - 6 < left + words ? "start" : "end" }, fault.description));
+      $("text", { x: words < right - from ? from + 8 : Math.max(0, from - words), y: y + 14, class: "fault" }, label));
   }
 
   /** Draws a vertical line where the newer write was acknowledged. Reads that start after it must see that write. */
@@ -195,6 +198,12 @@ class Proof {
     return node;
   }
 
+  /** Names an operation's outcome. "ok" would suggest that a rule's query had the right result. */
+  outcomeOf(row) {
+    if (row === this.bad && this.violation.checker === "rules") return "violates the rule";
+    return ops.outcome[row] === INFO ? "outcome unknown" : OUTCOMES[ops.outcome[row]];
+  }
+
   list() {
     const lines = [], margin = 5e5;
     const add = (at, node, words, kind, row = -1) => lines.push({ at, node, words, kind, row });
@@ -202,7 +211,7 @@ class Proof {
     for (const row of this.rows) {
       const bad = row === this.bad, asked = ops.functionOf(row) === "read" ? "read" : ops.words(row, 80);
       add(ops.start[row], who(row), `${asked} invoked`, bad ? "op bad" : "op", row);
-      if (ops.took[row] >= 0) add(ops.end(row), who(row), `${ops.words(row, 80)}: ${ops.outcome[row] === INFO ? "outcome unknown" : OUTCOMES[ops.outcome[row]]}`, bad ? "op bad end" : "op", row);
+      if (ops.took[row] >= 0) add(ops.end(row), who(row), `${ops.words(row, 80)}: ${this.outcomeOf(row)}`, bad ? "op bad end" : "op", row);
     }
     for (const fault of story.faults.filter(fault => fault.effect !== "skipped")) {
       if (fault.from <= this.to + margin && (fault.to ?? Infinity) >= this.from) add(fault.from, "", fault.description, "fault");

@@ -17,7 +17,7 @@ let story, ops, timeline, browser, logView;
     page.replaceChildren(...[
       verdictHead(),
       story.explanation?.likelyCause && likelyCauseSection(story.explanation),
-      steps.length > 0 && section("story", "Steps that led to the violation", story.steps.length ? "From the smallest run that reproduces it." : "",
+      steps.length > 0 && section("story", "Steps that led to the violation", story.checks.filter(check => check.checker === "shrink").map(check => check.summary).join(" "),
         $("ol", {}, steps.map(({ at, what }) => $("li", { class: what.startsWith("=>") ? "end" : what.startsWith("fault:") || what.startsWith("over:") ? "fault" : "" },
           $("time", {}, at), $("span", {}, what.replace(/^=> /, "")))))),
       story.violations.slice(0, 1).map(violation => new Proof(violation, 0).element),
