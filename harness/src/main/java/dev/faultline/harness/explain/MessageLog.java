@@ -66,6 +66,7 @@ final class MessageLog {
   record SocketCalls(boolean isFromOpener, Capture.Entry write, Capture.@Nullable Entry read) {}
 
   private final List<Item> items = new ArrayList<>();
+  private final Secrets secrets = new Secrets();
 
   /** Decodes the traffic of unmodified servers, or else lists that of in-process nodes. */
   MessageLog(
@@ -73,6 +74,13 @@ final class MessageLog {
       List<CapturedConnection> connections,
       History history,
       MessageDecoders decoders) {
+    for (CapturedConnection connection : connections) {
+      Direction requests = connection.fromClient();
+      if (requests.segments.values().stream()
+          .anyMatch(each -> displayName(each.flow.from()).equals(Message.CLIENT))) {
+        secrets.addFrom(requests.bytes());
+      }
+    }
     connections.forEach(connection -> decodeAndAddConnection(connection, decoders));
     if (connections.isEmpty()) {
       addInProcessMessages(entries);
@@ -161,7 +169,7 @@ final class MessageLog {
             displayName(last.flow.to()),
             wire.sizeBytes(),
             wire.type(),
-            wire.text(),
+            secrets.redact(wire.text()),
             null);
     items.add(
         new Item(

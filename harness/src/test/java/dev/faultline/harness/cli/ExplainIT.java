@@ -3,6 +3,10 @@ package dev.faultline.harness.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.faultline.harness.explain.Explainer;
+import dev.faultline.harness.run.Workers;
+import dev.faultline.harness.shrink.StoredFinding;
+import dev.faultline.harness.simulation.programs.PatchedJvm;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.explain.Explanation;
 import dev.faultline.results.explain.Explanation.LostFile;
@@ -11,9 +15,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -67,6 +73,7 @@ class ExplainIT {
   private static String execute(List<String> command) throws IOException, InterruptedException {
     ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
     builder.environment().put("COLUMNS", "80");
+    builder.environment().put("FAULTLINE_WORKERS", "1");
     Process process = builder.redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     process.waitFor();
@@ -99,14 +106,16 @@ class ExplainIT {
   }
 
   @Test
-  void theSummaryNamesTheFaultyFunctionWithin80Columns() {
+  void theSummaryNamesTheFaultyFunctionOnOneScreen() {
     assertThat(screen)
         .containsIgnoringWhitespaces(
             "It wrote to wal, and responded before that was synced.",
-            "append_record store.c:29 handle_put store.c:50",
-            "append_record from store.c:50 lookup from store.c:51");
+            "append_record store.c:29 handle_put store.c:50");
+    assertThat(run.resolve("explain.txt"))
+        .content()
+        .containsIgnoringWhitespaces("append_record from store.c:50 lookup from store.c:51");
     assertThat(screen.lines().dropWhile(line -> !line.startsWith("INVALID")))
-        .isNotEmpty()
+        .hasSizeBetween(1, 23)
         .allMatch(line -> line.length() <= 80);
   }
 
@@ -127,7 +136,24 @@ class ExplainIT {
 
     assertThat(faultline("explain latest --time-limit=20m --out=crashes"))
         .containsIgnoringWhitespaces(
-            "minimized to", "Every branch fails", "uncaught exception: FATAL: too many requests");
+            "minimized to", "uncaught exception: FATAL: too many requests");
+    assertThat(
+            RunDirectory.resolvePointer(directory.resolve("crashes/latest")).resolve("explain.txt"))
+        .content()
+        .contains("Every branch fails");
+  }
+
+  @Test
+  void twoWorkersGiveTheSameResults() throws Exception {
+    List<String> progress = new ArrayList<>();
+    try (Workers workers = new Workers(Optional.of(2), PatchedJvm.Compilers.FIRST, progress::add)) {
+      Explanation parallel =
+          new Explainer(Duration.ofMinutes(20), workers, progress::add)
+              .explain(StoredFinding.read(run), null);
+
+      assertThat(parallel).usingRecursiveComparison().ignoringFields("run").isEqualTo(explanation);
+      assertThat(progress).noneMatch(line -> line.contains("one run at a time"));
+    }
   }
 
   @Test

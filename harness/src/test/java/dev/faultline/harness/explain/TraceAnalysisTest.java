@@ -1,0 +1,239 @@
+package dev.faultline.harness.explain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.Recording;
+import dev.faultline.checkers.faults.FaultWindow;
+import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.history.HistoryReader;
+import dev.faultline.checkers.rules.RulesChecker;
+import dev.faultline.harness.explain.wire.MessageDecoders;
+import dev.faultline.harness.shrink.Violation;
+import dev.faultline.harness.simulation.TraceEvent;
+import dev.faultline.harness.simulation.programs.ClientHost;
+import dev.faultline.harness.simulation.sites.SourceLines;
+import dev.faultline.harness.simulation.sites.StackFrame;
+import dev.faultline.harness.story.NodeEventCollector;
+import dev.faultline.harness.story.Story;
+import dev.faultline.harness.system.StoryStep;
+import dev.faultline.results.explain.Explanation;
+import dev.faultline.results.explain.Message;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Analyzes scripted captures. Each event takes a millisecond, and each client has its own
+ * connections and threads.
+ */
+class TraceAnalysisTest {
+  private static final String OK = "HTTP/1.1 204 \r\n\r\n";
+  private static final int DATABASE_CONNECTIONS = 100;
+
+  @TempDir Path directory;
+  private final List<Capture.Entry> entries = new ArrayList<>();
+  private final List<String> events = new ArrayList<>();
+  private final Map<String, Object> threads = new LinkedHashMap<>();
+
+  private long now() {
+    return entries.size() * 1_000_000L;
+  }
+
+  private void capture(TraceEvent event, int client, String function) {
+    entries.add(
+        new Capture.Entry(
+            entries.size(),
+            now(),
+            event,
+            List.of(new StackFrame(function, "", 0, "", 0)),
+            threads.computeIfAbsent(event.node() + client, unused -> new Object())));
+  }
+
+  private int record(Object process, String type, String f, String value) {
+    events.add(
+        "{'index':%d,'time':%d,'process':%s,'type':'%s','f':'%s','key':'k','value':%s,'node':'app1'}"
+            .formatted(events.size(), now(), process, type, f, value)
+            .replace('\'', '"'));
+    return events.size() - 1;
+  }
+
+  private void send(
+      int client, String from, String to, String data, String function, boolean arrives) {
+    boolean isRequest = from.equals(ClientHost.NAME) || to.equals("db1");
+    int connection = client + (List.of(from, to).contains("db1") ? DATABASE_CONNECTIONS : 0);
+    int id = entries.size();
+    capture(
+        new TraceEvent.SegmentSent(
+            now(),
+            from,
+            id,
+            new TraceEvent.Flow(connection, false, isRequest, from, 1, to, 1),
+            data.getBytes(StandardCharsets.UTF_8)),
+        client,
+        function);
+    if (arrives) {
+      capture(new TraceEvent.SegmentArrived(now(), to, id), client, "");
+      capture(
+          new TraceEvent.BytesRead(now(), to, connection, isRequest, data.length()), client, "");
+    }
+  }
+
+  private int begin(int client) {
+    int position = record(client, "invoke", "pay", "null");
+    send(client, ClientHost.NAME, "app1", "POST /pay/" + client + " HTTP/1.1\r\n\r\n", "", true);
+    return position;
+  }
+
+  private void call(int client, String table, boolean arrives) {
+    send(
+        client,
+        "app1",
+        "db1",
+        "PUT /%s/%d HTTP/1.1\r\n\r\n".formatted(table, client),
+        "write_" + table,
+        arrives);
+    if (arrives) {
+      send(client, "db1", "app1", OK, "reply", true);
+      return;
+    }
+    for (String f : List.of("start", "stop")) {
+      record(
+          "'nemesis'",
+          "info",
+          f,
+          "{'id':'f%d','fault':'failed-call','variant':'one','targets':['app1','db1'],'effect':'effective','description':'call %d failed'}"
+              .formatted(client, client));
+    }
+  }
+
+  private void end(int client, String outcome) {
+    send(client, "app1", ClientHost.NAME, OK, "respond", true);
+    record(client, outcome, "pay", "null");
+  }
+
+  private Violation violateRule() throws IOException {
+    record(0, "invoke", "expect", "'0'");
+    record(0, "ok", "expect", "1");
+    History history = HistoryReader.read(Files.write(directory.resolve("history.ndjson"), events));
+    return Violation.first(history, check(history)).orElseThrow();
+  }
+
+  private static List<CheckResult> check(History history) {
+    return List.of(new RulesChecker().check(Recording.of(history), Budget.unlimited()));
+  }
+
+  private TraceAnalysis analyze(Violation violation) {
+    MessageLog log =
+        new MessageLog(
+            entries,
+            CapturedConnection.allIn(entries),
+            violation.history(),
+            MessageDecoders.load(getClass().getClassLoader()));
+    return new TraceAnalysis(violation, log, new DiskLog(entries), new SourceLines(), "");
+  }
+
+  private static Explanation.Trace select(Violation violation, TraceAnalysis analysis) {
+    return analysis.select(
+        new Diagnosis(violation, Optional.of(analysis), Optional.empty()).decisiveLoss(),
+        List.of(),
+        List.of());
+  }
+
+  @Test
+  void theOperationThatStoppedBetweenTwoWritesIsFollowedAmongConcurrentOnes() throws IOException {
+    begin(1);
+    begin(2);
+    int damaged = begin(3);
+    call(1, "orders", true);
+    call(2, "orders", false); // The slowest operation, but it changed nothing.
+    call(3, "orders", true);
+    call(1, "payments", true);
+    call(3, "payments", false);
+    end(1, "ok");
+    end(3, "info");
+    end(2, "info");
+    Violation violation = violateRule();
+
+    TraceAnalysis analysis = analyze(violation);
+
+    OperationPath path = analysis.path().orElseThrow();
+    assertThat(path.operation().position()).isEqualTo(damaged);
+    assertThat(path.decisiveCalls())
+        .map(Message::text)
+        .containsExactly("PUT /payments/3", "PUT /orders/3");
+    assertThat(path.observations())
+        .singleElement()
+        .asString()
+        .containsSubsequence("'PUT /orders/?'", "not 'PUT /payments/?'");
+    assertThat(analysis.callFaults()).map(FaultWindow::id).containsExactly("f3");
+    assertThat(select(violation, analysis).stacks().getFirst().frames())
+        .containsExactly("write_payments");
+    assertThat(Story.of(violation.history(), check(violation.history()), new NodeEventCollector()))
+        .map(StoryStep::text)
+        .contains("fault: call 2 failed", "fault: call 3 failed");
+  }
+
+  @Test
+  void aRepeatedWriteIsNamed() throws IOException {
+    for (int client = 1; client <= 3; client++) {
+      begin(client);
+      call(client, "charges", true);
+      if (client == 2) {
+        call(client, "charges", true);
+      }
+      end(client, "ok");
+    }
+
+    assertThat(analyze(violateRule()).path().orElseThrow().observations())
+        .containsExactly("app1 repeated 'PUT /charges/?' for one request.");
+  }
+
+  @Test
+  void theLostWriteOfAnAcknowledgedOperationOutranksEarlierAndLaterLosses() throws IOException {
+    write("app1", "spare", "preallocate");
+    write("app1", "wal", "write_header");
+    begin(1);
+    write("app1", "wal", "append");
+    end(1, "ok");
+    losePower("app1", "spare", "wal");
+    write("app2", "wal", "unrelated");
+    losePower("app2", "wal");
+    Violation violation = violateRule();
+
+    Explanation.Trace trace = select(violation, analyze(violation));
+
+    assertThat(trace.stacks().getFirst().frames()).containsExactly("append");
+    assertThat(trace.powerLosses().getFirst().files())
+        .map(Explanation.LostFile::file)
+        .containsExactly("wal", "spare");
+  }
+
+  private void write(String node, String file, String function) {
+    capture(new TraceEvent.FileChanged(now(), node, "write", file, 0, 1), 0, function);
+  }
+
+  private void losePower(String node, String... files) {
+    capture(
+        new TraceEvent.PowerLost(
+            now(),
+            node,
+            Stream.of(files)
+                .map(file ->
+                    new TraceEvent.FileLoss(
+                        file, 1, 0, List.of(new TraceEvent.ByteRange(0, 1)), new byte[] {1}))
+                .toList()),
+        0,
+        "");
+  }
+}
