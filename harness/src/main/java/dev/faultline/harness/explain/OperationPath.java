@@ -37,6 +37,7 @@ record OperationPath(
             faultedCalls.stream().map(FaultedCall::message),
             decisiveCalls.stream(),
             messages.reversed().stream().filter(each -> !each.connectsNodes()),
+            messages.stream().filter(each -> callers().contains(each.from())),
             messages.stream())
         .flatMap(Function.identity())
         .distinct()

@@ -130,7 +130,7 @@ class TraceAnalysisTest {
   }
 
   private static List<CheckResult> check(History history) {
-    return List.of(new RulesChecker().check(Recording.of(history), Budget.unlimited()));
+    return List.of(new RulesChecker().check(new Recording(history, null), Budget.standard()));
   }
 
   private TraceAnalysis analyze(Violation violation) {

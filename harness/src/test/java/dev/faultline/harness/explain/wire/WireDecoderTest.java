@@ -181,13 +181,13 @@ class WireDecoderTest {
 
   @Test
   void leavesAnUnknownProtocolUndecoded() {
-    byte[] command = bytes("*1\r\n$4\r\nPING\r\n\0\0\0\0\377");
+    byte[] command = bytes("PING\r\n\0\0\0\0\377");
 
     WireDecoder.Connection decoded = decode(command, bytes("+PONG\r\n"));
 
     assertThat(decoded.fromClient().decodedBytes()).isZero();
     assertThat(decoded.fromServer().decodedBytes()).isZero();
-    assertThat(ByteText.of(command)).isEqualTo("*1\\r\\n$4\\r\\nPING\\r\\n\\0{4}\\xff");
+    assertThat(ByteText.of(command)).isEqualTo("PING\\r\\n\\0{4}\\xff");
   }
 
   @Test
