@@ -1,5 +1,7 @@
 package dev.faultline.nemeses;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -255,6 +257,13 @@ public interface Cluster {
 
   /** Removes a failpoint, and lets the thread that it stalls continue. */
   default void disarm(String id) {}
+
+/**
+ * Reports the link of each message that is about to arrive, unless a fault holds that link. The message is delivered once the returned stage has completed, which must happen on the event loop. Does nothing unless the cluster declares {@link Capability#HOLD}.
+ *
+ * @param interceptor replaces the previous one; null for none
+ */
+default void interceptMessages(@Nullable Function<Link, CompletableFuture<?>> interceptor) {}
 
   private static <T> CompletionStage<T> failedAsUnsupported(String action) {
     return CompletableFuture.failedFuture(

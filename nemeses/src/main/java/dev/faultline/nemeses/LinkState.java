@@ -18,6 +18,7 @@ import java.time.Duration;
  * @param pieceBytes the average size of the fragments that data is sliced into, which varies by up
  *     to 50% either way; 0 for no slicing
  * @param pieceDelay the pause after each fragment
+ * @param holds whether a cut link keeps its messages, including those in flight, and delivers them when it heals
  */
 public record LinkState(
     boolean cut,
@@ -28,18 +29,21 @@ public record LinkState(
     Duration resetEvery,
     long bytesPerSecond,
     int pieceBytes,
-    Duration pieceDelay) {
+    Duration pieceDelay, boolean holds) {
 
-  /** A link without any fault. */
+/** A link without any fault. */
   public static final LinkState HEALTHY =
-      new LinkState(false, ZERO, ZERO, 0, ZERO, ZERO, 0, 0, ZERO);
+      new LinkState(false, ZERO, ZERO, 0, ZERO, ZERO, 0, 0, ZERO, false);
 
   /** A link that drops all traffic. */
-  public static final LinkState CUT = new LinkState(true, ZERO, ZERO, 0, ZERO, ZERO, 0, 0, ZERO);
+  public static final LinkState CUT = new LinkState(true, ZERO, ZERO, 0, ZERO, ZERO, 0, 0, ZERO, false);
 
-  /** Returns a link that delays every message by {@code latency}, plus or minus {@code jitter}. */
+  /** A link that delivers nothing until it heals, and loses nothing. */
+public static final LinkState HELD = new LinkState(true, ZERO, ZERO, 0, ZERO, ZERO, 0, 0, ZERO, true);
+
+/** Returns a link that delays every message by {@code latency}, plus or minus {@code jitter}. */
   public static LinkState slow(Duration latency, Duration jitter) {
-    return new LinkState(false, latency, jitter, 0, ZERO, ZERO, 0, 0, ZERO);
+    return new LinkState(false, latency, jitter, 0, ZERO, ZERO, 0, 0, ZERO, false);
   }
 
   /**
@@ -47,7 +51,7 @@ public record LinkState(
    * resets its connections periodically.
    */
   public static LinkState lossy(double stallProbability, Duration stall, Duration resetEvery) {
-    return new LinkState(false, ZERO, ZERO, stallProbability, stall, resetEvery, 0, 0, ZERO);
+    return new LinkState(false, ZERO, ZERO, stallProbability, stall, resetEvery, 0, 0, ZERO, false);
   }
 
   /** Returns a link whose connections are reset periodically. */
@@ -57,12 +61,12 @@ public record LinkState(
 
   /** A link of limited bandwidth. */
   public static LinkState throttled(long bytesPerSecond) {
-    return new LinkState(false, ZERO, ZERO, 0, ZERO, ZERO, bytesPerSecond, 0, ZERO);
+    return new LinkState(false, ZERO, ZERO, 0, ZERO, ZERO, bytesPerSecond, 0, ZERO, false);
   }
 
   /** A link that delivers data in small pieces with a pause after each. */
   public static LinkState sliced(int pieceBytes, Duration pieceDelay) {
-    return new LinkState(false, ZERO, ZERO, 0, ZERO, ZERO, 0, pieceBytes, pieceDelay);
+    return new LinkState(false, ZERO, ZERO, 0, ZERO, ZERO, 0, pieceBytes, pieceDelay, false);
   }
 
   /**
@@ -80,7 +84,7 @@ public record LinkState(
         Duration.ofNanos(minNonZero(resetEvery.toNanos(), other.resetEvery.toNanos())),
         minNonZero(bytesPerSecond, other.bytesPerSecond),
         (int) minNonZero(pieceBytes, other.pieceBytes),
-        longer(pieceDelay, other.pieceDelay));
+        longer(pieceDelay, other.pieceDelay), holds || other.holds);
   }
 
   /** Returns whether the link delays a probe by no more than {@link #maxDelay}. */

@@ -47,6 +47,11 @@ public final class FaultDescription {
 
   /** Describes a fault and its targets: {@code n1 paused}. */
   public static String describe(FaultWindow fault) {
+String occasion = fault.attributes().occasion();
+return describeAction(fault) + (occasion.isEmpty() ? "" : " " + occasion);
+}
+
+private static String describeAction(FaultWindow fault) {
     if (fault.targets().isEmpty()) {
       return describeUnknown(fault);
     }
@@ -97,8 +102,8 @@ public final class FaultDescription {
       case "pause" -> targetsText + " resumed";
       case "disconnect" -> targetsText + " reconnected";
       case "member" -> targetsText + " added to the cluster again";
-      case "partition" -> "partition healed (" + describe(fault) + ")";
-      default -> "fault ended (" + describe(fault) + ")";
+      case "partition" -> "partition healed (" + describeAction(fault) + ")";
+      default -> "fault ended (" + describeAction(fault) + ")";
     };
   }
 
@@ -128,11 +133,13 @@ public final class FaultDescription {
   }
 
   private static String describePartition(FaultWindow fault, String targetsText, String peersText) {
+String description = fault.attributes().description();
+String fate = description.isEmpty() ? "lost" : description;
     return switch (fault.attributes().variant()) {
       case "isolate-one", "isolate-leader", "halves", "majority-minority", "one", "leader", "all" ->
           targetsText + " cut off from " + peersText;
-      case "mute", "mute-leader" -> "messages from " + targetsText + " lost";
-      case "deaf", "deaf-leader" -> "messages to " + targetsText + " lost";
+      case "mute", "mute-leader" -> "messages from " + targetsText + " " + fate;
+      case "deaf", "deaf-leader" -> "messages to " + targetsText + " " + fate;
       case "drop-out" -> "packets from " + targetsText + " dropped";
       case "drop-in" -> "packets to " + targetsText + " dropped";
       case "bridge" -> "two halves connected only through " + fault.targets().getFirst();

@@ -23,6 +23,7 @@ import java.util.Optional;
  *     these may send requests to the system.
  * @param timing whether a failpoint acts {@code before}, {@code during} or {@code after} its call
  * @param site the call site of a failpoint
+ * @param occasion the protocol event that triggered the fault, as in "just after n2 was elected"
  */
 public record FaultAttributes(
     String variant,
@@ -32,7 +33,7 @@ public record FaultAttributes(
     boolean down,
     boolean custom,
     String timing,
-    String site) {
+    String site, String occasion) {
 
   public FaultAttributes {
     peers = List.copyOf(peers);
@@ -52,7 +53,7 @@ public record FaultAttributes(
                 member(value, "down").equals(yes),
                 member(value, "custom").equals(yes),
                 text(value, "timing"),
-                text(value, "site")));
+                text(value, "site"), text(value, "occasion")));
   }
 
   /** Returns the members to add to a fault event. Those that are empty or false are omitted. */
@@ -66,6 +67,7 @@ public record FaultAttributes(
     members.put("custom", Json.of(custom));
     members.put("timing", Json.of(timing));
     members.put("site", Json.of(site));
+members.put("occasion", Json.of(occasion));
     members.values().removeAll(List.of(Json.of(""), Json.of(false), new Json.Array(List.of())));
     return members;
   }

@@ -58,6 +58,6 @@ public final class LegacyFaultEvents {
         down,
         !BUILT_IN.contains(kind),
         call.getFirst(),
-        call.getLast());
+        call.getLast(), "");
   }
 }

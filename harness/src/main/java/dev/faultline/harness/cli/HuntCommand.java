@@ -147,7 +147,7 @@ final class HuntCommand extends FaultlineCommand {
       paramLabel = "NAMES",
       split = ",",
       description =
-          "Comma-separated workloads, faults and maintenance operations that the hunt must not choose. WORKLOAD:OPERATION, such as requests:txn, applies --skip-operations to that workload only. For the finer request types of the workload requests, use --exclude-requests.")
+          "Comma-separated workloads, faults, fault sequences (or sequences, for all) and maintenance operations that the hunt must not choose. WORKLOAD:OPERATION, such as requests:txn, applies --skip-operations to that workload only. For the finer request types of the workload requests, use --exclude-requests.")
   List<String> excluded = new ArrayList<>();
 
   @Option(

@@ -193,7 +193,8 @@ record HuntSummary(
       lines.add("workloads (runs): " + formatCounts(exercised.workloads()));
       lines.add("faults (runs): " + formatCounts(exercised.faults()));
     }
-    // Other kinds have too many variants for the screen, and they differ less.
+    if (!exercised.runsBySequence().isEmpty()) { lines.add("fault sequences (runs): " + formatCounts(exercised.runsBySequence())); }
+// Other kinds have too many variants for the screen, and they differ less.
     Map<String, Long> faultVariants =
         Maps.filterKeys(exercised.faultVariants(), name -> name.matches("(disk|until):.*"));
     if (!faultVariants.isEmpty()) {

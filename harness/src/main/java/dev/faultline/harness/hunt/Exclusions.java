@@ -1,5 +1,6 @@
 package dev.faultline.harness.hunt;
 
+import dev.faultline.harness.scenario.FaultSettings;
 import static dev.faultline.harness.hunt.RunDraft.specs;
 import static dev.faultline.nemeses.fault.StandardFault.DISK;
 
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
 
 /**
  * What a hunt must not choose, usually because it triggers a known bug. A name is that of a
- * workload, a fault or a maintenance operation, or has the form {@code WORKLOAD:OPERATION}.
+ * workload, a fault, a fault sequence or a maintenance operation, or has the form {@code WORKLOAD:OPERATION}.
  *
  * <p>As a strategy, it replaces an excluded workload, and skips the excluded operations.
  */
@@ -59,7 +60,7 @@ record Exclusions(List<String> names) implements Strategy {
         space.variants(),
         space.maintenance().stream().filter(this::permitsFault).toList(),
         space.isLinuxProgram(),
-        space.occasionalFaults().stream().filter(fault -> permits(fault.kind().label())).toList(),
+        space.occasionalFaults().stream().filter(fault -> permits(fault.kind().label())).toList(), space.sequences().stream().filter(each -> permits(each.label()) && permits(FaultSettings.SEQUENCES.word())).toList(),
         workloads);
   }
 
@@ -84,7 +85,9 @@ record Exclusions(List<String> names) implements Strategy {
       Stream.of(space.diskFaults(), space.maintenance(), specs(DISK))
           .flatMap(List::stream)
           .forEach(fault -> known.add(fault.toString()));
-      OccasionalFault.ALL.forEach(fault -> known.add(fault.kind().label()));
+      space.sequences().forEach(sequence -> known.add(sequence.label()));
+known.add(FaultSettings.SEQUENCES.word());
+OccasionalFault.ALL.forEach(fault -> known.add(fault.kind().label()));
     }
     if (!known.contains(name)) {
       throw new UserError(

@@ -45,7 +45,10 @@ public record ExercisedCounts(
   /** Counted among the fault variants for a run in which a fault waited for writes. */
   private static final String UNTIL_WRITES = "until:writes";
 
-  public ExercisedCounts {
+  /** Precedes the name of a fault sequence among the fault variants. */
+private static final String SEQUENCE_PREFIX = "sequence:";
+
+public ExercisedCounts {
     workloads = Collections.unmodifiableMap(new TreeMap<>(workloads));
     faults = Collections.unmodifiableMap(new TreeMap<>(faults));
     simulatorFaults = Collections.unmodifiableMap(new TreeMap<>(simulatorFaults));
@@ -69,7 +72,7 @@ public record ExercisedCounts(
                     .map(FaultStep::fault)
                     .filter(fault -> fault.kind() instanceof StandardFault)
                     .map(fault -> fault.kind().label() + ":" + fault.variant().label()),
-                Stream.of(UNTIL_WRITES).filter(unused -> run.plan().waitsForWrites()))),
+                Stream.concat(Stream.of(UNTIL_WRITES).filter(unused -> run.plan().waitsForWrites()), run.scenario().faults().sequences().stream().map(each -> SEQUENCE_PREFIX + each.label())))),
         oneRunPerName(variants.stream()));
   }
 
@@ -79,7 +82,16 @@ public record ExercisedCounts(
     return runs;
   }
 
-  ExercisedCounts plus(ExercisedCounts other) {
+  /** Returns the number of runs that had each fault sequence. */
+public Map<String, Long> runsBySequence() {
+Map<String, Long> runs = new TreeMap<>();
+faultVariants.forEach((name, count) -> {
+if (name.startsWith(SEQUENCE_PREFIX)) { runs.put(name.substring(SEQUENCE_PREFIX.length()), count); }
+});
+return runs;
+}
+
+ExercisedCounts plus(ExercisedCounts other) {
     return new ExercisedCounts(
         sumByName(workloads, other.workloads),
         sumByName(faults, other.faults),

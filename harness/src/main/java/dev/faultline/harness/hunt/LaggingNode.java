@@ -40,7 +40,7 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
   private static final int REPEATED_ONE_IN = 6;
 
   /** From this many writes on, a run has time for only one snapshot. */
-  private static final int MANY_WRITES = 1_000;
+  static final int MANY_WRITES = 1_000;
 
   /** The writes per second that a simulated Linux program can be expected to acknowledge. */
   private static final int WRITE_RATE = 2_000;
@@ -76,9 +76,7 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
         List.of(new FaultSpec(PARTITION, PartitionShape.ISOLATE_ONE)),
         List.of(new FaultSpec(PAUSE, Target.ONE)),
         List.of(new FaultSpec(KILL, Target.ONE)));
-    int rate =
-        profile.writeRate().orElse(run.space().isLinuxProgram() ? WRITE_RATE : JAVA_WRITE_RATE);
-    int seconds = 1 + Math.ceilDiv(rule.writes(), rate);
+    int seconds = lagSeconds(rule, run.space());
     run.set(FaultSettings.FAULT_DURATION, ofSeconds(seconds));
     if (rule.writes() < MANY_WRITES) {
       run.set(FaultSettings.EVERY, ofSeconds(seconds));
@@ -102,7 +100,13 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
     }
   }
 
-  private boolean allowsSnapshotRenameStall(SearchSpace space) {
+  /** Returns how long the system may take to acknowledge the writes of {@code rule}. */
+static int lagSeconds(SnapshotRule rule, SearchSpace space) {
+int rate = space.variants().profile().writeRate().orElse(space.isLinuxProgram() ? WRITE_RATE : JAVA_WRITE_RATE);
+return 1 + Math.ceilDiv(rule.writes(), rate);
+}
+
+private boolean allowsSnapshotRenameStall(SearchSpace space) {
     return space.allows(PARTITION)
         && space.allows(PAUSE)
         && space.given().text(FaultSettings.FAILPOINT).isEmpty()

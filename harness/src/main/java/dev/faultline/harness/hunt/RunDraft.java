@@ -180,7 +180,9 @@ final class RunDraft {
     return get(FaultSettings.UNTIL).isPresent();
   }
 
-  boolean hasOneNode() {
+  boolean hasSequences() { return !get(FaultSettings.SEQUENCES).orElse(List.of()).isEmpty(); }
+
+boolean hasOneNode() {
     return get(ClusterSettings.NODES).orElse(0) == 1;
   }
 

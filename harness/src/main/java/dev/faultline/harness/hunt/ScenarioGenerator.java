@@ -80,7 +80,8 @@ public final class ScenarioGenerator {
     all.add(RoleTargets.of(roles, space::allows));
     all.add(CallFaults.of(roles, space::allows));
     space.variants().snapshotRule().ifPresent(rule -> all.add(new LaggingNode(rule, roles)));
-    if (space.isLinuxProgram() && space.hasWatchStreams()) {
+    all.add(new SequenceMix());
+if (space.isLinuxProgram() && space.hasWatchStreams()) {
       all.add(new WatchOptions());
     }
     if (!space.maintenance().isEmpty()) {
@@ -128,8 +129,7 @@ public final class ScenarioGenerator {
             FaultSettings.EVERY,
             FaultSettings.FAULT_DURATION,
             FaultSettings.UNTIL,
-            FaultSettings.FINAL_RESTART,
-            Workloads.WORKLOAD,
+            FaultSettings.FINAL_RESTART, FaultSettings.SEQUENCES, Workloads.WORKLOAD,
             SimulatorFaultOptions.WITH,
             CommonOptions.PROGRESS_REQUESTS,
             CommonOptions.KEYS,
@@ -169,8 +169,7 @@ public final class ScenarioGenerator {
     if (given.text(FaultSettings.FAULTS).isEmpty()) {
       List<FaultSpec> faults = fitFaults(scenario, run);
       generatedOptions =
-          faults.isEmpty()
-              ? generatedOptions.without(FaultSettings.FAULTS)
+          faults.isEmpty() && !run.hasSequences() ? generatedOptions.without(FaultSettings.FAULTS)
               : generatedOptions.withValue(FaultSettings.FAULTS, faults);
     }
     if (space.faultsDisabled()) {
@@ -254,6 +253,7 @@ public final class ScenarioGenerator {
    */
   private List<FaultSpec> fitFaults(Scenario scenario, RunDraft run) {
     List<FaultSpec> faults = run.faults();
+if (faults.isEmpty() && run.hasSequences()) { return run.addedFaults(); }
     if (scenario.cluster().nodes() == 1) {
       faults =
           faults.contains(SearchSpace.POWER_CUT)

@@ -1,5 +1,6 @@
 package dev.faultline.harness.hunt;
 
+import dev.faultline.nemeses.plan.FaultSequence;
 import static dev.faultline.harness.hunt.RunDraft.specs;
 import static dev.faultline.nemeses.fault.StandardFault.CORRUPT;
 import static dev.faultline.nemeses.fault.StandardFault.DISCONNECT;
@@ -55,6 +56,7 @@ import java.util.stream.Stream;
  * @param variants the configurations that the system declares
  * @param maintenance its maintenance operations that work in simulation
  * @param isLinuxProgram whether the nodes run in the simulator for Linux programs
+ * @param sequences the fault sequences that its simulator can run; see {@link SequenceMix#usable}
  * @param workloads the usable workloads: the option names of each, by workload name
  */
 record SearchSpace(
@@ -67,8 +69,7 @@ record SearchSpace(
     SystemVariants variants,
     List<FaultSpec> maintenance,
     boolean isLinuxProgram,
-    List<OccasionalFault> occasionalFaults,
-    Map<String, Set<String>> workloads) {
+    List<OccasionalFault> occasionalFaults, List<FaultSequence> sequences, Map<String, Set<String>> workloads) {
 
   static final List<FaultSpec> DEFAULT_FAULTS =
       specs(PARTITION, KILL, PAUSE, SLOW, LOSSY, RESET, DISCONNECT);
@@ -121,7 +122,7 @@ record SearchSpace(
         variants,
         maintenance(requested, scenario),
         isLinuxProgram,
-        occasionalFaults(requested, scenario),
+        occasionalFaults(requested, scenario), sequences(requested),
         workloads(requested, scenario, given));
   }
 
@@ -175,7 +176,13 @@ record SearchSpace(
         .toList();
   }
 
-  /** Returns the system's maintenance operations that work in simulation. */
+  private static List<FaultSequence> sequences(GivenOptions requested) {
+Scenario scenario = Scenario.resolve(withSimulatedCluster(requested));
+boolean isSupported = scenario.upgrade().target().isEmpty() && RunSetup.hasSimulator(scenario, Simulator::runsPrograms) && FaultSequence.unsupportedReason(RunSetup.supportedFaults(scenario)).isEmpty();
+return isSupported ? List.of(FaultSequence.values()) : List.of();
+}
+
+/** Returns the system's maintenance operations that work in simulation. */
   private static List<FaultSpec> maintenance(GivenOptions requested, Scenario scenario) {
     return RunSetup.querySystem(
             scenario,
@@ -288,7 +295,7 @@ record SearchSpace(
         variants.inCommonWith(other.variants),
         maintenance.stream().filter(other.maintenance::contains).toList(),
         isLinuxProgram && other.isLinuxProgram,
-        occasionalFaults.stream().filter(other.occasionalFaults::contains).toList(),
+        occasionalFaults.stream().filter(other.occasionalFaults::contains).toList(), SequenceMix.usable(other).stream().filter(sequences::contains).toList(),
         workloads);
   }
 

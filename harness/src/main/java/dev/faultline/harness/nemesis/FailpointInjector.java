@@ -31,7 +31,7 @@ final class FailpointInjector extends Injector {
 
   @Override
   void findTargets() {
-    List<String> candidates = resolveTargets(definition.fault()).targets();
+    List<String> candidates = resolveTargets(step.selectedFault()).targets();
     var unused =
         context.access.cluster.arm(definition.id(), failpoint, candidates).thenAccept(this::onHit);
   }

@@ -140,7 +140,10 @@ public final class PlanRunner {
 
   private void registerStepAndTrigger(Step step) {
     stepsById.put(step.definition().id(), step);
-    context.triggers.add(step.definition().trigger(), step::begin);
+    if (step.definition().trigger() instanceof Trigger.After(Trigger.Observed event, Duration delay)) {
+String predecessor = event.step();
+context.triggers.add(predecessor == null ? new Trigger.At(Duration.ZERO) : new Trigger.After(new Trigger.FaultStarted(predecessor), Duration.ZERO), () -> step.beginAfter(event, delay));
+} else { context.triggers.add(step.definition().trigger(), step::begin); }
   }
 
   private Step createStep(FaultStep definition) {
@@ -228,6 +231,7 @@ public final class PlanRunner {
     }
 
     leaderWatcher.stop();
+context.protocol.stop();
     context.clock.stop();
     stepsById.values().forEach(Step::abort);
     context.reconciler.clear(reconciled -> verifyHealed(reconciled.errors()));

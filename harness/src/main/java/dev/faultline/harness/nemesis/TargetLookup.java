@@ -108,9 +108,7 @@ final class TargetLookup {
             ? context.access.customFaults.offer(custom)
             : Optional.empty();
     ActiveFault fault =
-        definition
-            .fault()
-            .resolve(definition.id(), context.access.roles, leader == null ? null : leader.node())
+        step.selectedFault().resolve(definition.id(), context.access.roles, leader == null ? null : leader.node())
             .mayCrashTargets(offer.filter(OfferedFault::mayCrashNodes).isPresent());
     String leaderDetail =
         leader == null

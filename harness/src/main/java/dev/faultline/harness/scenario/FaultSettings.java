@@ -1,5 +1,6 @@
 package dev.faultline.harness.scenario;
 
+import dev.faultline.nemeses.plan.FaultSequence;
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
 import dev.faultline.harness.UserError;
@@ -38,9 +39,9 @@ public record FaultSettings(
     boolean finalRestart,
     boolean wipeOnRestart,
     List<String> corruptFiles,
-    List<FailpointText> failpoints) {
+    List<FailpointText> failpoints, List<FaultSequence> sequences) {
 
-  /** Returns the names of the kinds in {@code --faults}; none if a plan replaces them. */
+/** Returns the names of the kinds in {@code --faults}; none if a plan replaces them. */
   public List<String> requestedKinds() {
     return plan.isPresent()
         ? List.of()
@@ -117,8 +118,7 @@ public record FaultSettings(
           .unusedWhen(FaultSettings::timingUnusedReason);
 
   public static final ScenarioKey<Duration> FAULT_DURATION =
-      ScenarioKey.positiveDurationKey("fault-duration", "3s", "How long each fault lasts.")
-          .unusedWhen(FaultSettings::timingUnusedReason);
+      ScenarioKey.positiveDurationKey("fault-duration", "3s", "How long each fault lasts.").unusedWhen(FaultSettings::lengthUnusedReason);
 
   public static final ScenarioKey<Optional<EndCondition>> UNTIL =
       new ScenarioKey<Optional<EndCondition>>(
@@ -127,8 +127,7 @@ public record FaultSettings(
               "",
               "End each fault as soon as a condition holds: 'N writes' (that many more are acknowledged) or other-leader. --fault-duration is then the upper limit.",
               (given, unused) -> given.nonEmptyText().map(EndCondition::parse),
-              until -> until.map(EndCondition::toString).orElse(""))
-          .unusedWhen(FaultSettings::timingUnusedReason);
+              until -> until.map(EndCondition::toString).orElse("")).unusedWhen(FaultSettings::lengthUnusedReason);
 
   public static final ScenarioKey<Optional<PlanSource>> PLAN =
       new ScenarioKey<>(
@@ -172,7 +171,12 @@ public record FaultSettings(
               all -> all.isEmpty() ? "" : ScenarioKey.quoted(formatFailpoints(all)))
           .unusedWhen(FaultSettings::unusedReasonIfPlanGiven);
 
-  static final List<ScenarioKey<?>> KEYS =
+  public static final ScenarioKey<List<FaultSequence>> SEQUENCES = new ScenarioKey<List<FaultSequence>>("sequences", "NAMES", "",
+"Add chains of faults that follow the protocol's state in a simulated program. Comma-separated: " + String.join(", ", labels(List.of(FaultSequence.values()))) + ".",
+(given, unused) -> COMMAS.splitToStream(given.text()).map(name -> ScenarioKey.parseChoice(name, FaultSequence.values(), FaultSequence::label)).toList(),
+all -> all.isEmpty() ? "" : labels(all).toString()).unusedWhen(FaultSettings::unusedReasonIfPlanGiven);
+
+static final List<ScenarioKey<?>> KEYS =
       List.of(
           FAULTS,
           EVERY,
@@ -181,8 +185,9 @@ public record FaultSettings(
           PLAN,
           FINAL_RESTART,
           WIPE_ON_RESTART,
-          CORRUPT_FILES,
-          FAILPOINT);
+          CORRUPT_FILES, FAILPOINT, SEQUENCES);
+
+private static List<String> labels(List<FaultSequence> sequences) { return sequences.stream().map(FaultSequence::label).toList(); }
 
   /** Parses the value of {@code --faults}, without checking that the faults exist. */
   private static List<FaultSpec> parseFaults(String text) {
@@ -247,4 +252,11 @@ public record FaultSettings(
         ? Optional.of("the plan (--plan) determines the timing of faults")
         : Scenario.reasonIf(scenario.faults().kinds().isEmpty(), "there are no faults");
   }
+
+
+private static Optional<String> lengthUnusedReason(Scenario scenario) {
+FaultSettings faults = scenario.faults();
+boolean makesNodesLag = faults.sequences().contains(FaultSequence.SNAPSHOT) || faults.sequences().contains(FaultSequence.MEMBERSHIP);
+return makesNodesLag && faults.plan().isEmpty() ? Optional.empty() : timingUnusedReason(scenario);
+}
 }

@@ -175,9 +175,7 @@ final class ShrinkSearch {
     reduce(LoadSettings.CONCURRENCY, CLIENT_COUNTS);
     minimize(
         smallestReproduction.candidate().plan().steps(),
-        steps ->
-            adoptIfSmallerReproduction(
-                smallestReproduction.candidate().with(new FaultPlan(steps))));
+        this::tryOnlySteps);
     startFaultsEarlier();
     shortenRun();
     if (isSimulated()) {
@@ -212,7 +210,15 @@ final class ShrinkSearch {
     }
   }
 
-  private Candidate withDuration(Duration duration) {
+  /** Tries to remove all steps other than {@code kept}, along with those that depend on them. */
+private boolean tryOnlySteps(List<FaultStep> kept) throws IOException, EnvironmentException {
+Candidate current = smallestReproduction.candidate();
+List<String> removed = new ArrayList<>(current.plan().steps().stream().map(FaultStep::id).toList());
+kept.forEach(step -> removed.remove(step.id()));
+return removed.isEmpty() || adoptIfSmallerReproduction(current.withoutSteps(removed));
+}
+
+private Candidate withDuration(Duration duration) {
     return smallestReproduction.candidate().with(LoadSettings.DURATION, duration);
   }
 

@@ -62,21 +62,7 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
 
   /** Returns a copy without the steps named {@code ids}, and without those that wait for them. */
   public Candidate withoutSteps(Collection<String> ids) {
-    List<FaultStep> remaining =
-        plan.steps().stream().filter(step -> !ids.contains(step.id())).toList();
-    List<String> orphans =
-        remaining.stream().filter(step -> isTriggeredByAny(step, ids)).map(FaultStep::id).toList();
-    Candidate smaller = with(new FaultPlan(remaining));
-    return orphans.isEmpty() ? smaller : smaller.withoutSteps(orphans);
-  }
-
-  private static boolean isTriggeredByAny(FaultStep step, Collection<String> stepIds) {
-    return step.trigger() instanceof Trigger.After after
-        && ((after.event() instanceof Trigger.FaultStarted(String started)
-                && stepIds.contains(started))
-            || (after.event() instanceof Trigger.FaultStopped(String ended)
-                && stepIds.contains(ended)));
-  }
+    return with(plan.withoutSteps(ids)); }
 
   /**
    * Like {@link #withoutSteps}, but keeps the simulator's setup, so that a simulated run is
@@ -99,8 +85,7 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
   /** Returns a copy without the faults that need more nodes than the cluster has. */
   public Candidate withPlanThatFits() {
     List<String> nodes = scenario().cluster().nodeNames();
-    return with(
-        new FaultPlan(plan.steps().stream().filter(step -> isValidForNodes(step, nodes)).toList()));
+    return withoutSteps(plan.steps().stream().filter(step -> !isValidForNodes(step, nodes)).map(FaultStep::id).toList());
   }
 
   private static boolean isValidForNodes(FaultStep step, List<String> nodes) {

@@ -26,7 +26,8 @@ public enum FaultParameter {
   TIMING("timing", ""),
   SITE("site", ""),
   SITE_CALL_NUMBER("call", 1),
-  OPTIONAL("optional", false);
+  OPTIONAL("optional", false),
+HOLD("hold", false);
 
   private final String key;
   private final Object defaultValue;

@@ -34,7 +34,7 @@ public enum StandardFault implements FaultKind {
       Capability.CUT,
       "Partition the network between nodes.",
       List.of(PartitionShape.values()),
-      ActionFactory.fixed((kind, variant) -> Partition.of(variant))),
+      new ActionFactory((kind, variant, random) -> Partition.of(variant), Partition::fromParameters)),
   KILL(
       Capability.KILL,
       "Crash nodes with SIGKILL, then restart them with their data.",

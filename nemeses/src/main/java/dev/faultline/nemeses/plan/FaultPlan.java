@@ -1,5 +1,9 @@
 package dev.faultline.nemeses.plan;
 
+import java.util.Optional;
+import dev.faultline.nemeses.fault.NodeSelector;
+import dev.faultline.nemeses.fault.FaultAction;
+import java.util.ArrayList;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.DiskState;
 import dev.faultline.nemeses.Failpoint;
@@ -44,15 +48,18 @@ public record FaultPlan(List<FaultStep> steps) {
   }
 
   /**
-   * Returns the kinds of fault that must take effect for a run to be valid: all, except failpoints
-   * if each of them is optional.
+   * Returns the kinds of fault that must take effect for a run to be valid: those of all steps, except optional failpoints and the later steps of a sequence, whose events need not occur.
    */
   public Set<FaultKind> requiredKinds() {
-    return new FaultPlan(steps.stream().filter(step -> !isOptionalFailpoint(step)).toList())
+    return new FaultPlan(steps.stream().filter(step -> !isOptionalFailpoint(step) && !continuesSequence(step)).toList())
         .kinds();
   }
 
-  private static boolean isOptionalFailpoint(FaultStep step) {
+  private static boolean continuesSequence(FaultStep step) {
+return step.predecessor().isPresent() && !step.fault().selectors().isEmpty();
+}
+
+private static boolean isOptionalFailpoint(FaultStep step) {
     Failpoint failpoint = step.fault().failpoint();
     return failpoint != null && failpoint.isOptional();
   }
@@ -75,15 +82,18 @@ public record FaultPlan(List<FaultStep> steps) {
   private static Set<Capability> requiredCapabilities(FaultStep step, int nodes) {
     Set<Capability> needed =
         step.fault().kind().requiredCapabilities(step.fault().variant(), nodes);
-    if (waitsForLeader(step)) {
-      needed.add(Capability.LEADER);
-    }
-    return needed;
-  }
+    needed.addAll(capabilitiesBeyondKind(step));
+return needed; }
+
+private static Set<Capability> capabilitiesBeyondKind(FaultStep step) {
+Set<Capability> needed = EnumSet.noneOf(Capability.class);
+if (waitsForLeader(step)) { needed.add(Capability.LEADER); }
+if (step.observesProtocol() || step.fault().action().linkState().holds()) { needed.add(Capability.HOLD); }
+return needed; }
 
   /** Returns whether a step needs to know the leader in order to start or to end. */
   static boolean waitsForLeader(FaultStep step) {
-    return startsOnLeaderChange(step)
+    return startsOnLeaderChange(step) || step.observesProtocol() || step.fault().selectors().contains(NodeSelector.ByState.LEADER) || step.fault().selectors().contains(NodeSelector.ByState.FOLLOWER)
         || step.until().filter(EndCondition.OtherLeader.class::isInstance).isPresent();
   }
 
@@ -103,7 +113,23 @@ public record FaultPlan(List<FaultStep> steps) {
         .anyMatch(EndCondition.Writes.class::isInstance);
   }
 
-  /** Returns this plan with every step ending as soon as {@code condition} holds. */
+  /**
+ * Returns this plan without the steps named {@code ids}, and without those that cannot start without them. A step whose end refers to a removed step lasts for its whole duration.
+ */
+public FaultPlan withoutSteps(Collection<String> ids) {
+List<FaultStep> remaining = new ArrayList<>();
+List<String> orphans = new ArrayList<>();
+for (FaultStep step : steps) {
+if (ids.contains(step.id())) { continue; }
+if (step.prerequisites().stream().anyMatch(ids::contains)) { orphans.add(step.id()); }
+boolean losesEnd = step.until().map(EndCondition::step).filter(ids::contains).isPresent();
+remaining.add(losesEnd ? new FaultStep(step.id(), step.trigger(), step.duration(), step.fault()) : step);
+}
+FaultPlan smaller = new FaultPlan(remaining);
+return orphans.isEmpty() ? smaller : smaller.withoutSteps(orphans);
+}
+
+/** Returns this plan with every step ending as soon as {@code condition} holds. */
   public FaultPlan withEnd(EndCondition condition) {
     return new FaultPlan(steps.stream().map(step -> step.withEnd(condition)).toList());
   }
@@ -171,9 +197,7 @@ public record FaultPlan(List<FaultStep> steps) {
     } else {
       List<String> targetNodes = FaultScope.of(spec, supported.roles()).nodes();
       supported.require(spec);
-      if (waitsForLeader(step)) {
-        supported.require(spec, EnumSet.of(Capability.LEADER));
-      }
+      supported.require(spec, capabilitiesBeyondKind(step));
       step.fault().check(targetNodes);
     }
     if (spec.kind().isCallFault() && step.until().isPresent()) {
@@ -183,28 +207,29 @@ public record FaultPlan(List<FaultStep> steps) {
     if (!step.duration().isPositive()) {
       throw new PlanException("its duration must be greater than zero", "For example, use 5s.");
     }
-    if (step.trigger() instanceof Trigger.After after) {
-      checkTriggerEvent(after.event(), step.id(), allStepIds, nodes);
-    }
-  }
+    for (String id : step.prerequisites()) { checkTriggerReference("step", id, step.id(), allStepIds); }
+step.until().map(EndCondition::step).ifPresent(id -> checkTriggerReference("step", id, "", allStepIds));
+if (step.trigger() instanceof Trigger.After after && after.event() instanceof Trigger.NodeRestarted(var node) && node != null) {
+checkTriggerReference("node", node, "", nodes);
+}
+checkSelectors(step);
+}
 
-  private static void checkTriggerEvent(
-      Trigger.Event event, String stepId, Set<String> allStepIds, List<String> nodes) {
-    switch (event) {
-      case Trigger.LeaderChanged unused -> {}
-      case Trigger.FaultStarted(String step) ->
-          checkTriggerReference("step", step, stepId, allStepIds);
-      case Trigger.FaultStopped(String step) ->
-          checkTriggerReference("step", step, stepId, allStepIds);
-      case Trigger.NodeRestarted(var node) -> {
-        if (node != null) {
-          checkTriggerReference("node", node, "", nodes);
-        }
-      }
-    }
-  }
+private static void checkSelectors(FaultStep step) {
+List<NodeSelector> selectors = step.fault().selectors();
+if (!selectors.isEmpty() && step.fault().action() instanceof FaultAction.ChangeAndRestart) {
+throw new PlanException(step.fault().name() + " cannot choose its node during the run", "Name the node.");
+}
+Optional<ProtocolEvent> event = step.protocolTrigger().map(Trigger.Observed::event);
+if (selectors.contains(NodeSelector.ByState.EVENT) && event.isEmpty()) {
+throw new PlanException("@event needs a protocol event", "Start the step after campaigning, voted, elected or committed.");
+}
+if (selectors.contains(NodeSelector.ByState.PEER) && event.filter(ProtocolEvent::hasPeer).isEmpty()) {
+throw new PlanException("@peer needs an event between two nodes", "Start the step after campaigning or voted.");
+}
+}
 
-  private static void checkTriggerReference(
+private static void checkTriggerReference(
       String referenceKind, String name, String ownStepId, Collection<String> knownNames) {
     if (name.equals(ownStepId)) {
       throw new PlanException("it waits for itself", "Name another step.");

@@ -163,7 +163,7 @@ class ActiveFaultsTest {
         Duration.ofMillis(random.nextInt(4)),
         random.nextInt(4),
         random.nextInt(4),
-        Duration.ofMillis(random.nextInt(4)));
+        Duration.ofMillis(random.nextInt(4)), random.nextBoolean());
   }
 
   @Test

@@ -55,6 +55,7 @@ public final class SimulatedNetwork {
   private final RandomGenerator random;
   private final MessageRarity rarity = new MessageRarity();
   private final CallInjector callInjector = new CallInjector();
+private final HeldMessages heldMessages;
   private SimulatorFaultRates faultRates;
   private Map<Link, LinkState> plannedLinkStates = Map.of();
 
@@ -81,7 +82,11 @@ public final class SimulatedNetwork {
     this.scheduler = scheduler;
     this.random = random;
     this.faultRates = faultRates;
-  }
+this.heldMessages = new HeldMessages(scheduler, link -> countIfAffected(link, LinkEffect.DROP, plannedState(link).holds()));
+}
+
+/** Returns the queues through which the messages of programs reach their receivers. */
+public HeldMessages heldMessages() { return heldMessages; }
 
   /** Applies the latency and background fault rates in {@code rates}. */
   public void setFaultRates(SimulatorFaultRates rates) {
@@ -116,6 +121,7 @@ public final class SimulatedNetwork {
   /** Sets the state of all links. Links that are not listed become healthy. */
   public void setLinkStates(Map<Link, LinkState> newStates) {
     plannedLinkStates = new HashMap<>(newStates); // Never iterated.
+heldMessages.onLinksChanged();
   }
 
   /**
@@ -178,7 +184,7 @@ public final class SimulatedNetwork {
     sentCount++;
     Link link = plannedLinkStates.isEmpty() ? null : new Link(from, to); // Most messages need none.
     LinkState state = link == null ? LinkState.HEALTHY : plannedState(link);
-    if (countIfAffected(link, LinkEffect.DROP, state.cut())
+    if (countIfAffected(link, LinkEffect.DROP, state.cut() && !state.holds())
         || isDroppedByIsolation(from, to)
         || (faultOccurs(SimulatorFault.LOSS, kind)
             && tracerAllows(InjectedFault.Kind.DROP, from, to, 0))) {
@@ -244,7 +250,7 @@ public final class SimulatedNetwork {
   public OptionalLong segmentLatencyNanos(Link link, int sizeBytes) {
     sentCount++;
     LinkState state = plannedState(link);
-    if (countIfAffected(link, LinkEffect.DROP, state.cut())
+    if (countIfAffected(link, LinkEffect.DROP, state.cut() && !state.holds())
         || isDroppedByIsolation(link.from(), link.to())) {
       return OptionalLong.empty();
     }

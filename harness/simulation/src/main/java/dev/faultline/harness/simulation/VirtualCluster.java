@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation;
 
+import java.util.function.Function;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ManagedCluster;
@@ -302,7 +303,12 @@ public abstract class VirtualCluster implements ManagedCluster {
     return Optional.of(network.callInjector());
   }
 
-  private boolean isReachable(String name) {
+  @Override
+public final void interceptMessages(@Nullable Function<Link, CompletableFuture<?>> interceptor) {
+network.heldMessages().setInterceptor(interceptor);
+}
+
+private boolean isReachable(String name) {
     Node node = node(name);
     return node.condition() == NodeCondition.RUNNING && !node.isUnplugged();
   }

@@ -1,5 +1,6 @@
 package dev.faultline.harness.run.setup;
 
+import dev.faultline.nemeses.plan.FaultSequence;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.LinkBackend;
@@ -396,6 +397,6 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
   }
 
   static boolean isRequested(FaultKind kind, Scenario scenario) {
-    return scenario.faults().kinds().stream().anyMatch(spec -> spec.kind().equals(kind));
+    return scenario.faults().kinds().stream().anyMatch(spec -> spec.kind().equals(kind)) || (kind == StandardFault.MEMBER && scenario.faults().sequences().contains(FaultSequence.MEMBERSHIP));
   }
 }

@@ -113,7 +113,7 @@ public record CapabilityTable(
           row(List.of(DISK), List.of(SSH, IN_PROCESS_SIMULATOR, JAVA_SIMULATOR, LINUX_SIMULATOR)),
           row(List.of(DISK), List.of(PROCESS), Requirement.FUSE),
           row(List.of(DISK), List.of(DOCKER), Requirement.FUSE, Requirement.DATA_DIRECTORY),
-          row(List.of(DISK_STALL, FAILPOINTS), List.of(JAVA_SIMULATOR, LINUX_SIMULATOR)),
+          row(List.of(DISK_STALL, FAILPOINTS, Capability.HOLD), List.of(JAVA_SIMULATOR, LINUX_SIMULATOR)),
           row(
               List.of(UPGRADE, CORRUPT, REWRITE_FILES),
               List.of(PROCESS, DOCKER, JAVA_SIMULATOR, LINUX_SIMULATOR)),
