@@ -284,9 +284,9 @@ record FaultSetup(
         RunSetup.isRequested(StandardFault.MEMBER, scenario)
             ? table.unmet(Capability.MEMBERS)
             : List.of();
-    if (unmetForMembership.contains(Requirement.EVENT_LOOP_MEMBERSHIP)) {
+    if (unmetForMembership.contains(Requirement.SIMULATED_MEMBERSHIP)) {
       sentences.add(
-          "Among simulated Linux programs, only those whose driver implements EventLoopMembership, such as etcd, can change their membership.");
+          "In simulation, this system's driver must implement EventLoopMembership, or 'members' must have commands.");
     }
     if (unmetForMembership.contains(Requirement.MEMBERSHIP)
         && SimulatorChoice.inProcess(system).isEmpty()) {

@@ -200,8 +200,7 @@ final class JavaClientHost extends ClientHost {
 
   @Override
   public Membership membership(Map<String, NodeAddresses> nodes) {
-    return new SimulatedMembership(
-        runNow(() ->
+    return new SimulatedMembership(threadScheduler.callNow(process(), () ->
             isolatedSystem()
                 .abilityOfAnyRole(MembershipChanges.class)
                 .orElseThrow()

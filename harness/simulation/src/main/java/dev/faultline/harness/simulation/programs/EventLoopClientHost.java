@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation.programs;
 
+import com.google.common.collect.Maps;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.NodeProbes;
 import dev.faultline.harness.cluster.RoleStatusProbe;
@@ -130,8 +131,8 @@ public final class EventLoopClientHost extends ClientHost {
 
   @Override
   public Membership membership(Map<String, NodeAddresses> nodes) {
-    EventLoopMembership driver = system.ability(EventLoopMembership.class).orElseThrow();
-    return driver.membership(forDriver(driver, loop), clients, nodes);
+    EventLoopMembership driver = system.roleOf(nodes.keySet().iterator().next()).ability(EventLoopMembership.class).orElseThrow();
+    return driver.membership(forDriver(driver, loop), Maps.filterKeys(clients, nodes::containsKey), nodes);
   }
 
   @Override

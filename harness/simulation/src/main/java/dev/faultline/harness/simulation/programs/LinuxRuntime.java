@@ -1,5 +1,7 @@
 package dev.faultline.harness.simulation.programs;
 
+import dev.faultline.harness.system.machine.LocalCommand;
+import java.util.concurrent.CompletionException;
 import com.google.common.io.Closer;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.ExternalCommand;
@@ -76,7 +78,15 @@ final class LinuxRuntime implements Closeable {
     }
   }
 
-  @Override
+  /** Runs a command that lists or changes the members, and completes with its output. */
+CompletionStage<String> runMemberCommand(List<String> arguments) {
+LocalCommand command = new LocalCommand(arguments, Path.of("").toAbsolutePath());
+return runSetup(arguments, command.directory(), LocalCommand.TIMEOUT).thenApply(result -> {
+try { return command.outputOf(result); } catch (IOException e) { throw new CompletionException(e); }
+});
+}
+
+@Override
   public void close() throws IOException {
     try (Closer closer = Closer.create()) { // It closes in reverse order.
       if (machines != null) {

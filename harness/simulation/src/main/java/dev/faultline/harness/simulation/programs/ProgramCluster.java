@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation.programs;
 
+import dev.faultline.harness.system.model.MembershipChanges;
 import com.google.common.collect.Maps;
 import com.google.common.io.Closer;
 import dev.faultline.harness.EnvironmentException;
@@ -77,7 +78,10 @@ public final class ProgramCluster extends VirtualCluster {
   private final Map<String, ProgramNode> nodes = new LinkedHashMap<>();
   private final PowerFailureScope powerFailureScope;
   private final CallSites sites = new CallSites(scheduler, new FailpointTargets());
-  private @Nullable MemberChanges memberChanges;
+  
+/** Null until a node leaves, because creating a client could change a run that needs none. */
+private @Nullable MemberChanges memberChanges;
+
   private SimulatorFaultRates faultRates;
   private boolean isClosed;
 
@@ -128,7 +132,7 @@ public final class ProgramCluster extends VirtualCluster {
               scratch.path().resolve(ClientHost.NAME),
               provisioner.createOutput(ClientHost.NAME),
               provisioner.logFile(ClientHost.NAME)));
-      memberChanges = capabilities().contains(Capability.MEMBERS) ? createMemberChanges() : null;
+      
     } catch (EnvironmentException | IOException | RuntimeException e) {
       try {
         close();
@@ -160,11 +164,11 @@ public final class ProgramCluster extends VirtualCluster {
   }
 
   private MemberChanges createMemberChanges() {
-    Map<String, NodeAddresses> addresses = new LinkedHashMap<>();
-    nodes.forEach((name, node) -> addresses.put(name, node.addresses()));
-    return new MemberChanges(
-        nodes(),
-        clientHost.membership(addresses),
+    List<String> members = nodes().stream().filter(name -> system.roleOf(name).has(MembershipChanges.class)).toList();
+Map<String, NodeAddresses> addresses = Maps.toMap(members, name -> node(name).addresses().among(members));
+MembershipChanges changes = system.abilityOfAnyRole(MembershipChanges.class).orElseThrow();
+return new MemberChanges(members,
+changes.runsCommands() ? changes.withExecutor(linux::runMemberCommand).connect(new AddressPlan(system, nodes()).clientAddresses(), addresses) : clientHost.membership(addresses),
         new MemberChangeHosts(),
         task -> scheduler.after(RETRY_DELAY.toNanos(), task));
   }
@@ -262,7 +266,8 @@ public final class ProgramCluster extends VirtualCluster {
 
   @Override
   public CompletionStage<Void> leave(String name) {
-    return memberChanges == null ? super.leave(name) : memberChanges.leave(name);
+    if (memberChanges == null && capabilities().contains(Capability.MEMBERS)) { memberChanges = createMemberChanges(); }
+return memberChanges == null ? super.leave(name) : memberChanges.leave(name);
   }
 
   @Override

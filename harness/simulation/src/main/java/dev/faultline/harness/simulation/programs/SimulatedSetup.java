@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Runs the commands of setup steps inside the simulation, each as a Linux program on a machine of
+ * Runs the commands of setup steps and membership changes inside the simulation, each as a Linux program on a machine of
  * its own. Only tasks on the run's event loop may use this class.
  */
 final class SimulatedSetup {

@@ -1,5 +1,6 @@
 package dev.faultline.harness.system.etcd;
 
+import dev.faultline.harness.system.model.EventLoopMembership;
 import dev.faultline.harness.system.Keyspace;
 import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
@@ -21,7 +22,7 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** A driver for any system that serves the etcd v3 API. */
-public class EtcdDriver implements SystemDriver, EventLoopDriver, ErrorRules {
+public class EtcdDriver implements SystemDriver, EventLoopMembership, ErrorRules {
 
   private final @Nullable SSLContext tls;
 
@@ -119,4 +120,13 @@ public class EtcdDriver implements SystemDriver, EventLoopDriver, ErrorRules {
       Map<String, InetSocketAddress> endpoints, Map<String, NodeAddresses> nodes) {
     return EtcdMembership.create(endpoints, nodes, tls);
   }
+
+
+  @Override
+  public Membership membership(
+      ClientLoop loop, Map<String, InetSocketAddress> endpoints, Map<String, NodeAddresses> nodes) {
+    return EtcdMembership.create(
+        new EventLoopAdminTransport(loop, endpoints), nodes, loop.scheme() + "://");
+  }
+
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * server.
  */
 public abstract class EtcdServer extends EtcdDriver
-    implements SystemUnderTest, EventLoopMembership {
+    implements SystemUnderTest {
 
   private static final int CLIENT_PORT = 2379;
   private static final int PEER_PORT = 2380;
@@ -105,10 +105,4 @@ public abstract class EtcdServer extends EtcdDriver
             "/data"));
   }
 
-  @Override
-  public Membership membership(
-      ClientLoop loop, Map<String, InetSocketAddress> endpoints, Map<String, NodeAddresses> nodes) {
-    return EtcdMembership.create(
-        new EventLoopAdminTransport(loop, endpoints), nodes, loop.scheme() + "://");
-  }
 }

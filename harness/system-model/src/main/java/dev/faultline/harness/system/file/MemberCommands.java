@@ -1,5 +1,7 @@
 package dev.faultline.harness.system.file;
 
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletableFuture;
 import dev.faultline.harness.system.BlockingProbe;
 import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
@@ -31,8 +33,7 @@ record MemberCommands(
     Templates templates,
     Map<String, InetSocketAddress> endpoints,
     Map<String, NodeAddresses> nodes,
-    Set<String> added)
-    implements Membership {
+    MembershipChanges.CommandExecutor executor, Set<String> added) implements Membership {
 
   /** The variable for the client address of the member that receives the command. */
   static final String THROUGH_VARIABLE = "through";
@@ -59,30 +60,26 @@ record MemberCommands(
     @Override
     public Membership connect(
         Map<String, InetSocketAddress> endpoints, Map<String, NodeAddresses> nodes) {
-      return new MemberCommands(this, endpoints, nodes);
-    }
+      return withExecutor(arguments -> BlockingProbe.ask(new LocalCommand(arguments, Path.of("."))::run)).connect(endpoints, nodes); }
+
+@Override
+public boolean runsCommands() { return true; }
+
+@Override
+public MembershipChanges withExecutor(CommandExecutor executor) {
+return (endpoints, nodes) -> new MemberCommands(this, endpoints, nodes, executor, ConcurrentHashMap.newKeySet());
+}
 
     @Override
     public void validate(String dataDirectory, boolean inContainers) {
-      FaultCommandValidator.validateMembers(this, dataDirectory, inContainers);
-    }
-  }
-
-  MemberCommands(
-      Templates templates,
-      Map<String, InetSocketAddress> endpoints,
-      Map<String, NodeAddresses> nodes) {
-    this(templates, endpoints, nodes, ConcurrentHashMap.newKeySet());
-  }
+      FaultCommandValidator.validateMembers(this, dataDirectory, inContainers); } }
 
   @Override
   public CompletionStage<Map<String, Boolean>> members(String viaNode) {
-    return BlockingProbe.ask(() -> list(viaNode));
-  }
+    return run(templates.list(), viaNode, viaNode).thenApply(this::parseMembers); }
 
-  /** Runs the {@code list} command, and maps each member to whether it is a voter. */
-  private Map<String, Boolean> list(String viaNode) throws IOException {
-    String output = run(templates.list(), viaNode, viaNode);
+/** Maps each member in the output of {@code list} to whether it is a voter. */
+private Map<String, Boolean> parseMembers(String output) {
     Map<String, Boolean> members = new LinkedHashMap<>();
     nodes.forEach((node, addresses) -> {
       boolean isVoter =
@@ -96,44 +93,34 @@ record MemberCommands(
 
   @Override
   public CompletionStage<Void> remove(String viaNode, String node) {
-    return BlockingProbe.ask(() -> {
-      run(templates.remove(), viaNode, node);
-      return null;
-    });
+    return run(templates.remove(), viaNode, node).thenRun(() -> {});
   }
 
   @Override
   public CompletionStage<Void> add(String viaNode, String node) {
-    return BlockingProbe.ask(() -> {
-      run(templates.add(), viaNode, node);
-      added.add(node);
-      return null;
-    });
+    return run(templates.add(), viaNode, node).thenRun(() -> added.add(node));
   }
 
   @Override
   public CompletionStage<Void> promote(String viaNode, String node) {
-    return BlockingProbe.ask(() -> {
-      run(templates.promote(), viaNode, node);
-      if (!list(viaNode).getOrDefault(node, false)) {
-        throw new IOException(node + " is missing from the member list of " + viaNode);
-      }
-      added.remove(node);
-      return null;
-    });
+    return run(templates.promote(), viaNode, node).thenCompose(unused -> members(viaNode)).thenAccept(members -> {
+if (!members.getOrDefault(node, false)) {
+throw new CompletionException(new IOException(node + " is missing from the member list of " + viaNode));
+}
+added.remove(node);
+});
   }
 
   /**
    * Runs a command that concerns {@code node} against the member {@code viaNode}, and returns its
    * output.
    */
-  private String run(List<Template> command, String viaNode, String node) throws IOException {
-    if (command.isEmpty()) {
-      return "";
+  private CompletionStage<String> run(List<Template> command, String viaNode, String node) {
+if (command.isEmpty()) { return CompletableFuture.completedFuture("");
     }
     NodeAddresses subject = Objects.requireNonNull(nodes.get(node), node);
     String viaAddress = NodeAddresses.text(Objects.requireNonNull(endpoints.get(viaNode), viaNode));
-    return new LocalCommand(arguments(command, viaAddress, subject), Path.of(".")).run();
+    return executor.run(arguments(command, viaAddress, subject));
   }
 
   /**

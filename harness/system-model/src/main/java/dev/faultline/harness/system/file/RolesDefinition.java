@@ -212,5 +212,11 @@ record RolesDefinition(
     public void validate(String dataDirectory, boolean inContainers) {
       changes.validate(dataDirectory, inContainers);
     }
+
+@Override
+public boolean runsCommands() { return changes.runsCommands(); }
+
+@Override
+public MembershipChanges withExecutor(CommandExecutor executor) { return new MembershipOfRole(changes.withExecutor(executor), members); }
   }
 }

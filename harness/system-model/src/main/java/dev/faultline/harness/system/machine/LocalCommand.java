@@ -16,7 +16,7 @@ public record LocalCommand(List<String> words, Path directory) {
   /** The arguments that precede a shell command line. */
   public static final List<String> SHELL = List.of("sh", "-c");
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  public static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   public LocalCommand {
     words = List.copyOf(words);
@@ -35,7 +35,16 @@ public record LocalCommand(List<String> words, Path directory) {
     } catch (ExternalCommand.TimedOutException e) {
       throw failure("timed out after " + TIMEOUT.toSeconds() + " s", e.output());
     }
-    if (result.exitCode() != 0) {
+    return outputOf(result);
+}
+
+/**
+ * Returns the output of an execution of this command.
+ *
+ * @throws IOException if its exit code is not zero
+ */
+public String outputOf(ExternalCommand.Result result) throws IOException {
+if (result.exitCode() != 0) {
       throw failure("failed with exit code " + result.exitCode(), result.output());
     }
     return result.output().strip();

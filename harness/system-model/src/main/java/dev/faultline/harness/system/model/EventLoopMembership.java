@@ -7,8 +7,7 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 
 /**
- * The ability to make {@link MembershipChanges} on the event loop too, which the simulator of Linux
- * programs requires.
+ * The ability to make {@link MembershipChanges} on the event loop too, which simulation requires of an {@link EventLoopDriver}.
  */
 public interface EventLoopMembership extends EventLoopDriver {
 
