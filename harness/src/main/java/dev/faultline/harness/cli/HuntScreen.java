@@ -1,5 +1,6 @@
 package dev.faultline.harness.cli;
 
+import dev.faultline.harness.hunt.RunIndex;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntRecord;
@@ -24,6 +25,7 @@ final class HuntScreen {
   private final LiveLines liveLines;
   private final HuntFile hunt;
   private final Path directory;
+private final RunIndex index;
   private final long elapsedBeforeResumeNanos;
   private final long startNanos = System.nanoTime();
   private long lastReportNanos = startNanos;
@@ -34,6 +36,7 @@ final class HuntScreen {
     this.liveLines = output.liveLines();
     this.hunt = hunt;
     this.directory = directory;
+this.index = new RunIndex(directory);
     this.elapsedBeforeResumeNanos =
         Duration.ofMillis(hunt.record().totals().elapsedMillis()).toNanos();
   }
@@ -44,7 +47,8 @@ final class HuntScreen {
   }
 
   void runEnded(HuntedRun run) throws IOException {
-    if (hunt.record().add(run)) {
+    index.add(run);
+if (hunt.record().add(run)) {
       printLine(findingLine(run.number(), run.summary()));
     }
     long now = System.nanoTime();
@@ -81,7 +85,8 @@ final class HuntScreen {
 
   private void save() throws IOException {
     lastSaveNanos = System.nanoTime();
-    hunt.write(directory);
+    index.flush();
+hunt.write(directory);
   }
 
   /** Returns the line that counts the runs so far and their verdicts. */
