@@ -39,8 +39,8 @@ public enum Capability {
   /** Seeing the requests and replies on each connection between nodes; see {@link CallInjector}. */
   CALLS("intercept single calls between nodes"),
   FAILPOINTS("stop a simulated program at a call site"),
-/** Stopping messages just before they arrive; see {@link Cluster#interceptMessages}. */
-HOLD("hold back the messages of a simulated program");
+  /** Stopping messages just before they arrive; see {@link Cluster#interceptMessages}. */
+  HOLD("hold back the messages of a simulated program");
 
   private final String description;
 

@@ -1,7 +1,5 @@
 package dev.faultline.nemeses;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.Function;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,6 +7,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The interface through which faults are injected into a cluster, verified and healed.
@@ -258,12 +258,14 @@ public interface Cluster {
   /** Removes a failpoint, and lets the thread that it stalls continue. */
   default void disarm(String id) {}
 
-/**
- * Reports the link of each message that is about to arrive, unless a fault holds that link. The message is delivered once the returned stage has completed, which must happen on the event loop. Does nothing unless the cluster declares {@link Capability#HOLD}.
- *
- * @param interceptor replaces the previous one; null for none
- */
-default void interceptMessages(@Nullable Function<Link, CompletableFuture<?>> interceptor) {}
+  /**
+   * Reports the link of each message that is about to arrive, unless a fault holds that link. The
+   * message is delivered once the returned stage has completed, which must happen on the event
+   * loop. Does nothing unless the cluster declares {@link Capability#HOLD}.
+   *
+   * @param interceptor replaces the previous one; null for none
+   */
+  default void interceptMessages(@Nullable Function<Link, CompletableFuture<?>> interceptor) {}
 
   private static <T> CompletionStage<T> failedAsUnsupported(String action) {
     return CompletableFuture.failedFuture(

@@ -18,7 +18,8 @@ import java.time.Duration;
  * @param pieceBytes the average size of the fragments that data is sliced into, which varies by up
  *     to 50% either way; 0 for no slicing
  * @param pieceDelay the pause after each fragment
- * @param holds whether a cut link keeps its messages, including those in flight, and delivers them when it heals
+ * @param holds whether a cut link keeps its messages, including those in flight, and delivers them
+ *     when it heals
  */
 public record LinkState(
     boolean cut,
@@ -29,19 +30,22 @@ public record LinkState(
     Duration resetEvery,
     long bytesPerSecond,
     int pieceBytes,
-    Duration pieceDelay, boolean holds) {
+    Duration pieceDelay,
+    boolean holds) {
 
-/** A link without any fault. */
+  /** A link without any fault. */
   public static final LinkState HEALTHY =
       new LinkState(false, ZERO, ZERO, 0, ZERO, ZERO, 0, 0, ZERO, false);
 
   /** A link that drops all traffic. */
-  public static final LinkState CUT = new LinkState(true, ZERO, ZERO, 0, ZERO, ZERO, 0, 0, ZERO, false);
+  public static final LinkState CUT =
+      new LinkState(true, ZERO, ZERO, 0, ZERO, ZERO, 0, 0, ZERO, false);
 
   /** A link that delivers nothing until it heals, and loses nothing. */
-public static final LinkState HELD = new LinkState(true, ZERO, ZERO, 0, ZERO, ZERO, 0, 0, ZERO, true);
+  public static final LinkState HELD =
+      new LinkState(true, ZERO, ZERO, 0, ZERO, ZERO, 0, 0, ZERO, true);
 
-/** Returns a link that delays every message by {@code latency}, plus or minus {@code jitter}. */
+  /** Returns a link that delays every message by {@code latency}, plus or minus {@code jitter}. */
   public static LinkState slow(Duration latency, Duration jitter) {
     return new LinkState(false, latency, jitter, 0, ZERO, ZERO, 0, 0, ZERO, false);
   }
@@ -84,7 +88,8 @@ public static final LinkState HELD = new LinkState(true, ZERO, ZERO, 0, ZERO, ZE
         Duration.ofNanos(minNonZero(resetEvery.toNanos(), other.resetEvery.toNanos())),
         minNonZero(bytesPerSecond, other.bytesPerSecond),
         (int) minNonZero(pieceBytes, other.pieceBytes),
-        longer(pieceDelay, other.pieceDelay), holds || other.holds);
+        longer(pieceDelay, other.pieceDelay),
+        holds || other.holds);
   }
 
   /** Returns whether the link delays a probe by no more than {@link #maxDelay}. */

@@ -47,11 +47,11 @@ public final class FaultDescription {
 
   /** Describes a fault and its targets: {@code n1 paused}. */
   public static String describe(FaultWindow fault) {
-String occasion = fault.attributes().occasion();
-return describeAction(fault) + (occasion.isEmpty() ? "" : " " + occasion);
-}
+    String occasion = fault.attributes().occasion();
+    return describeAction(fault) + (occasion.isEmpty() ? "" : " " + occasion);
+  }
 
-private static String describeAction(FaultWindow fault) {
+  private static String describeAction(FaultWindow fault) {
     if (fault.targets().isEmpty()) {
       return describeUnknown(fault);
     }
@@ -133,8 +133,8 @@ private static String describeAction(FaultWindow fault) {
   }
 
   private static String describePartition(FaultWindow fault, String targetsText, String peersText) {
-String description = fault.attributes().description();
-String fate = description.isEmpty() ? "lost" : description;
+    String description = fault.attributes().description();
+    String fate = description.isEmpty() ? "lost" : description;
     return switch (fault.attributes().variant()) {
       case "isolate-one", "isolate-leader", "halves", "majority-minority", "one", "leader", "all" ->
           targetsText + " cut off from " + peersText;

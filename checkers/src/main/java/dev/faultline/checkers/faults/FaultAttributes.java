@@ -33,7 +33,8 @@ public record FaultAttributes(
     boolean down,
     boolean custom,
     String timing,
-    String site, String occasion) {
+    String site,
+    String occasion) {
 
   public FaultAttributes {
     peers = List.copyOf(peers);
@@ -53,7 +54,8 @@ public record FaultAttributes(
                 member(value, "down").equals(yes),
                 member(value, "custom").equals(yes),
                 text(value, "timing"),
-                text(value, "site"), text(value, "occasion")));
+                text(value, "site"),
+                text(value, "occasion")));
   }
 
   /** Returns the members to add to a fault event. Those that are empty or false are omitted. */
@@ -67,7 +69,7 @@ public record FaultAttributes(
     members.put("custom", Json.of(custom));
     members.put("timing", Json.of(timing));
     members.put("site", Json.of(site));
-members.put("occasion", Json.of(occasion));
+    members.put("occasion", Json.of(occasion));
     members.values().removeAll(List.of(Json.of(""), Json.of(false), new Json.Array(List.of())));
     return members;
   }

@@ -58,6 +58,7 @@ public final class LegacyFaultEvents {
         down,
         !BUILT_IN.contains(kind),
         call.getFirst(),
-        call.getLast(), "");
+        call.getLast(),
+        "");
   }
 }

@@ -1,7 +1,5 @@
 package dev.faultline.harness.cli;
 
-import dev.faultline.harness.hunt.RunIndex;
-import picocli.CommandLine.Model.OptionSpec;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.TextFile;
@@ -17,6 +15,7 @@ import dev.faultline.harness.hunt.HuntRecord;
 import dev.faultline.harness.hunt.MethodCoverageFile;
 import dev.faultline.harness.hunt.RegressionFile;
 import dev.faultline.harness.hunt.RegressionReplay;
+import dev.faultline.harness.hunt.RunIndex;
 import dev.faultline.harness.run.OutputDirectoryException;
 import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.setup.RunSetup;
@@ -48,6 +47,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -123,8 +123,12 @@ final class HuntCommand extends FaultlineCommand {
           "Continue the hunt that is stored in --out. It starts again if the build has changed.")
   boolean resume;
 
-@Option(names = "--rerun", paramLabel = "N", description = "Repeat run N of the hunt that is stored in --out, whatever its verdict, and store its history, logs and report.")
-@Nullable Long rerun;
+  @Option(
+      names = "--rerun",
+      paramLabel = "N",
+      description =
+          "Repeat run N of the hunt that is stored in --out, whatever its verdict, and store its history, logs and report.")
+  @Nullable Long rerun;
 
   @Option(
       names = "--baseline",
@@ -170,8 +174,10 @@ final class HuntCommand extends FaultlineCommand {
     if ((threads != null && threads < 1) || runs < 1) {
       throw usageError("--threads and --runs must be at least 1");
     }
-    if (rerun != null) { return rerun(rerun); }
-Duration timeLimit = effectiveTimeLimit();
+    if (rerun != null) {
+      return rerun(rerun);
+    }
+    Duration timeLimit = effectiveTimeLimit();
     requireSimulation();
     HuntFile huntFile = resume ? loadHuntToResume() : newHunt();
     try (Closeable unused = lock(out)) {
@@ -180,28 +186,40 @@ Duration timeLimit = effectiveTimeLimit();
   }
 
   /** Executes the {@code run} command that reproduces a run of the stored hunt. */
-private int rerun(long number) throws IOException {
-for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
-if (!List.of("--rerun", "--out", "--progress", "--json").contains(option.longestName())) {
-throw usageError("--rerun uses the options of the stored hunt; remove " + option.longestName());
-}
-}
-HuntFile hunt = HuntFile.read(out);
-var generated = new RunIndex(out).find(number).orElseThrow(() -> new UserError("--rerun", "the hunt in %s has not recorded run %d; its last run is %d".formatted(out, number, hunt.record().totals().lastRunNumber())));
-GivenOptions given = ScenarioOptions.load(hunt.options(), hunt.scenario().orElse(null));
-if (hunt.record().differsFrom(Hunt.fingerprint(given, hunt.excluded(), hunt.seed()))) {
-new RunOutput(err()).note("the build or the scenario has changed since the hunt, so this run may differ");
-}
-Map<ScenarioKey<?>, String> options = new LinkedHashMap<>(hunt.options());
-options.putAll(generated);
-List<String> arguments = new ArrayList<>(List.of("run", "--out", out.toString(), "--progress", progress.name()));
-hunt.scenario().ifPresent(path -> arguments.addAll(List.of("-f", path.toString())));
-options.forEach((key, text) -> arguments.addAll(key.arguments(text)));
-if (json) { arguments.add("--json"); }
-return Main.execute(spec.commandLine().getOut(), err(), arguments.toArray(String[]::new));
-}
+  private int rerun(long number) throws IOException {
+    for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
+      if (!List.of("--rerun", "--out", "--progress", "--json").contains(option.longestName())) {
+        throw usageError(
+            "--rerun uses the options of the stored hunt; remove " + option.longestName());
+      }
+    }
+    HuntFile hunt = HuntFile.read(out);
+    var generated =
+        new RunIndex(out)
+            .find(number)
+            .orElseThrow(() ->
+                new UserError(
+                    "--rerun",
+                    "the hunt in %s has not recorded run %d; its last run is %d"
+                        .formatted(out, number, hunt.record().totals().lastRunNumber())));
+    GivenOptions given = ScenarioOptions.load(hunt.options(), hunt.scenario().orElse(null));
+    if (hunt.record().differsFrom(Hunt.fingerprint(given, hunt.excluded(), hunt.seed()))) {
+      new RunOutput(err())
+          .note("the build or the scenario has changed since the hunt, so this run may differ");
+    }
+    Map<ScenarioKey<?>, String> options = new LinkedHashMap<>(hunt.options());
+    options.putAll(generated);
+    List<String> arguments =
+        new ArrayList<>(List.of("run", "--out", out.toString(), "--progress", progress.name()));
+    hunt.scenario().ifPresent(path -> arguments.addAll(List.of("-f", path.toString())));
+    options.forEach((key, text) -> arguments.addAll(key.arguments(text)));
+    if (json) {
+      arguments.add("--json");
+    }
+    return Main.execute(spec.commandLine().getOut(), err(), arguments.toArray(String[]::new));
+  }
 
-/** Keeps two hunts from overwriting each other's hunt.json. */
+  /** Keeps two hunts from overwriting each other's hunt.json. */
   private static Closeable lock(Path out) throws EnvironmentException {
     try {
       return LockFile.tryLock(Files.createDirectories(out).resolve(".hunt.lock"))
@@ -271,7 +289,7 @@ return Main.execute(spec.commandLine().getOut(), err(), arguments.toArray(String
     save(huntFile, out);
     if (isNew) {
       new MethodCoverageFile(out).reset();
-new RunIndex(out).reset();
+      new RunIndex(out).reset();
     }
     if (unmodified) {
       hunt.enableStorage(storageOptions(huntFile));
@@ -482,7 +500,7 @@ new RunIndex(out).reset();
       merged.loadBaseline(out);
       try {
         merged.copyRuns(shards, Files.createDirectories(out));
-new RunIndex(out).merge(directories);
+        new RunIndex(out).merge(directories);
       } catch (IOException e) {
         throw new OutputDirectoryException("hunt", out, e);
       }

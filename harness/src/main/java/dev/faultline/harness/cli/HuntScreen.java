@@ -1,10 +1,10 @@
 package dev.faultline.harness.cli;
 
-import dev.faultline.harness.hunt.RunIndex;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntRecord;
 import dev.faultline.harness.hunt.HuntedRun;
+import dev.faultline.harness.hunt.RunIndex;
 import dev.faultline.results.text.NumberText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ final class HuntScreen {
   private final LiveLines liveLines;
   private final HuntFile hunt;
   private final Path directory;
-private final RunIndex index;
+  private final RunIndex index;
   private final long elapsedBeforeResumeNanos;
   private final long startNanos = System.nanoTime();
   private long lastReportNanos = startNanos;
@@ -36,7 +36,7 @@ private final RunIndex index;
     this.liveLines = output.liveLines();
     this.hunt = hunt;
     this.directory = directory;
-this.index = new RunIndex(directory);
+    this.index = new RunIndex(directory);
     this.elapsedBeforeResumeNanos =
         Duration.ofMillis(hunt.record().totals().elapsedMillis()).toNanos();
   }
@@ -48,7 +48,7 @@ this.index = new RunIndex(directory);
 
   void runEnded(HuntedRun run) throws IOException {
     index.add(run);
-if (hunt.record().add(run)) {
+    if (hunt.record().add(run)) {
       printLine(findingLine(run.number(), run.summary()));
     }
     long now = System.nanoTime();
@@ -86,7 +86,7 @@ if (hunt.record().add(run)) {
   private void save() throws IOException {
     lastSaveNanos = System.nanoTime();
     index.flush();
-hunt.write(directory);
+    hunt.write(directory);
   }
 
   /** Returns the line that counts the runs so far and their verdicts. */

@@ -193,8 +193,10 @@ record HuntSummary(
       lines.add("workloads (runs): " + formatCounts(exercised.workloads()));
       lines.add("faults (runs): " + formatCounts(exercised.faults()));
     }
-    if (!exercised.runsBySequence().isEmpty()) { lines.add("fault sequences (runs): " + formatCounts(exercised.runsBySequence())); }
-// Other kinds have too many variants for the screen, and they differ less.
+    if (!exercised.runsBySequence().isEmpty()) {
+      lines.add("fault sequences (runs): " + formatCounts(exercised.runsBySequence()));
+    }
+    // Other kinds have too many variants for the screen, and they differ less.
     Map<String, Long> faultVariants =
         Maps.filterKeys(exercised.faultVariants(), name -> name.matches("(disk|until):.*"));
     if (!faultVariants.isEmpty()) {

@@ -61,7 +61,8 @@ final class ScenarioOptions {
                   FaultSettings.FINAL_RESTART,
                   FaultSettings.WIPE_ON_RESTART,
                   FaultSettings.CORRUPT_FILES,
-                  FaultSettings.FAILPOINT, FaultSettings.SEQUENCES,
+                  FaultSettings.FAILPOINT,
+                  FaultSettings.SEQUENCES,
                   UpgradeSettings.UPGRADE_TO,
                   UpgradeSettings.ROLLBACK));
 

@@ -1,12 +1,12 @@
 package dev.faultline.harness.hunt;
 
-import dev.faultline.harness.scenario.FaultSettings;
 import static dev.faultline.harness.hunt.RunDraft.specs;
 import static dev.faultline.nemeses.fault.StandardFault.DISK;
 
 import com.google.common.collect.Maps;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.run.setup.RunSetup;
+import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.Workloads;
@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 
 /**
  * What a hunt must not choose, usually because it triggers a known bug. A name is that of a
- * workload, a fault, a fault sequence or a maintenance operation, or has the form {@code WORKLOAD:OPERATION}.
+ * workload, a fault, a fault sequence or a maintenance operation, or has the form {@code
+ * WORKLOAD:OPERATION}.
  *
  * <p>As a strategy, it replaces an excluded workload, and skips the excluded operations.
  */
@@ -60,7 +61,10 @@ record Exclusions(List<String> names) implements Strategy {
         space.variants(),
         space.maintenance().stream().filter(this::permitsFault).toList(),
         space.isLinuxProgram(),
-        space.occasionalFaults().stream().filter(fault -> permits(fault.kind().label())).toList(), space.sequences().stream().filter(each -> permits(each.label()) && permits(FaultSettings.SEQUENCES.word())).toList(),
+        space.occasionalFaults().stream().filter(fault -> permits(fault.kind().label())).toList(),
+        space.sequences().stream()
+            .filter(each -> permits(each.label()) && permits(FaultSettings.SEQUENCES.word()))
+            .toList(),
         workloads);
   }
 
@@ -86,8 +90,8 @@ record Exclusions(List<String> names) implements Strategy {
           .flatMap(List::stream)
           .forEach(fault -> known.add(fault.toString()));
       space.sequences().forEach(sequence -> known.add(sequence.label()));
-known.add(FaultSettings.SEQUENCES.word());
-OccasionalFault.ALL.forEach(fault -> known.add(fault.kind().label()));
+      known.add(FaultSettings.SEQUENCES.word());
+      OccasionalFault.ALL.forEach(fault -> known.add(fault.kind().label()));
     }
     if (!known.contains(name)) {
       throw new UserError(

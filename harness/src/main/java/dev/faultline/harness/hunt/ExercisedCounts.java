@@ -46,9 +46,9 @@ public record ExercisedCounts(
   private static final String UNTIL_WRITES = "until:writes";
 
   /** Precedes the name of a fault sequence among the fault variants. */
-private static final String SEQUENCE_PREFIX = "sequence:";
+  private static final String SEQUENCE_PREFIX = "sequence:";
 
-public ExercisedCounts {
+  public ExercisedCounts {
     workloads = Collections.unmodifiableMap(new TreeMap<>(workloads));
     faults = Collections.unmodifiableMap(new TreeMap<>(faults));
     simulatorFaults = Collections.unmodifiableMap(new TreeMap<>(simulatorFaults));
@@ -72,7 +72,10 @@ public ExercisedCounts {
                     .map(FaultStep::fault)
                     .filter(fault -> fault.kind() instanceof StandardFault)
                     .map(fault -> fault.kind().label() + ":" + fault.variant().label()),
-                Stream.concat(Stream.of(UNTIL_WRITES).filter(unused -> run.plan().waitsForWrites()), run.scenario().faults().sequences().stream().map(each -> SEQUENCE_PREFIX + each.label())))),
+                Stream.concat(
+                    Stream.of(UNTIL_WRITES).filter(unused -> run.plan().waitsForWrites()),
+                    run.scenario().faults().sequences().stream()
+                        .map(each -> SEQUENCE_PREFIX + each.label())))),
         oneRunPerName(variants.stream()));
   }
 
@@ -83,15 +86,17 @@ public ExercisedCounts {
   }
 
   /** Returns the number of runs that had each fault sequence. */
-public Map<String, Long> runsBySequence() {
-Map<String, Long> runs = new TreeMap<>();
-faultVariants.forEach((name, count) -> {
-if (name.startsWith(SEQUENCE_PREFIX)) { runs.put(name.substring(SEQUENCE_PREFIX.length()), count); }
-});
-return runs;
-}
+  public Map<String, Long> runsBySequence() {
+    Map<String, Long> runs = new TreeMap<>();
+    faultVariants.forEach((name, count) -> {
+      if (name.startsWith(SEQUENCE_PREFIX)) {
+        runs.put(name.substring(SEQUENCE_PREFIX.length()), count);
+      }
+    });
+    return runs;
+  }
 
-ExercisedCounts plus(ExercisedCounts other) {
+  ExercisedCounts plus(ExercisedCounts other) {
     return new ExercisedCounts(
         sumByName(workloads, other.workloads),
         sumByName(faults, other.faults),

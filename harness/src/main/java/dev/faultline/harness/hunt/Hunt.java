@@ -246,14 +246,20 @@ public final class Hunt {
   }
 
   /** Returns a checksum of the build and of the options, which may come from files. */
-  public String fingerprint() throws IOException { return fingerprint(generateScenario(1)); }
+  public String fingerprint() throws IOException {
+    return fingerprint(generateScenario(1));
+  }
 
-/** Returns the {@link #fingerprint()} of a hunt with these settings, without creating it. */
-public static String fingerprint(GivenOptions common, List<String> excluded, Seed seed) throws IOException {
-return fingerprint(Scenario.resolve(common.overlaidWith(ScenarioGenerator.of(common, excluded).generate(seed.fork("run 1")))));
-}
+  /** Returns the {@link #fingerprint()} of a hunt with these settings, without creating it. */
+  public static String fingerprint(GivenOptions common, List<String> excluded, Seed seed)
+      throws IOException {
+    return fingerprint(
+        Scenario.resolve(
+            common.overlaidWith(
+                ScenarioGenerator.of(common, excluded).generate(seed.fork("run 1")))));
+  }
 
-private static String fingerprint(Scenario first) throws IOException {
+  private static String fingerprint(Scenario first) throws IOException {
     return Hashing.sha256()
         .hashUnencodedChars(first.toYaml() + BuildFingerprint.of(List.of(first)))
         .toString();

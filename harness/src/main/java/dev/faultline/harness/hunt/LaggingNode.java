@@ -101,12 +101,17 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
   }
 
   /** Returns how long the system may take to acknowledge the writes of {@code rule}. */
-static int lagSeconds(SnapshotRule rule, SearchSpace space) {
-int rate = space.variants().profile().writeRate().orElse(space.isLinuxProgram() ? WRITE_RATE : JAVA_WRITE_RATE);
-return 1 + Math.ceilDiv(rule.writes(), rate);
-}
+  static int lagSeconds(SnapshotRule rule, SearchSpace space) {
+    int rate =
+        space
+            .variants()
+            .profile()
+            .writeRate()
+            .orElse(space.isLinuxProgram() ? WRITE_RATE : JAVA_WRITE_RATE);
+    return 1 + Math.ceilDiv(rule.writes(), rate);
+  }
 
-private boolean allowsSnapshotRenameStall(SearchSpace space) {
+  private boolean allowsSnapshotRenameStall(SearchSpace space) {
     return space.allows(PARTITION)
         && space.allows(PAUSE)
         && space.given().text(FaultSettings.FAILPOINT).isEmpty()

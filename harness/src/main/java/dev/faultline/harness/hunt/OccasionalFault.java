@@ -29,7 +29,8 @@ record OccasionalFault(FaultKind kind, String stream, int oneIn, Predicate<RunDr
 
   private static boolean mayChangeMembers(RunDraft run) {
     return !run.hasOneNode()
-        && !run.hasEndCondition() && !run.hasSequences()
+        && !run.hasEndCondition()
+        && !run.hasSequences()
         && run.addedFaults().stream().noneMatch(fault -> fault.kind() == CORRUPT);
   }
 }

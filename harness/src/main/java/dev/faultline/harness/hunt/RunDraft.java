@@ -180,9 +180,11 @@ final class RunDraft {
     return get(FaultSettings.UNTIL).isPresent();
   }
 
-  boolean hasSequences() { return !get(FaultSettings.SEQUENCES).orElse(List.of()).isEmpty(); }
+  boolean hasSequences() {
+    return !get(FaultSettings.SEQUENCES).orElse(List.of()).isEmpty();
+  }
 
-boolean hasOneNode() {
+  boolean hasOneNode() {
     return get(ClusterSettings.NODES).orElse(0) == 1;
   }
 

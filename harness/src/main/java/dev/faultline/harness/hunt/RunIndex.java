@@ -1,97 +1,116 @@
 package dev.faultline.harness.hunt;
 
-import java.util.zip.ZipException;
 import dev.faultline.harness.UserError;
-import java.nio.file.StandardOpenOption;
-import java.nio.charset.StandardCharsets;
-import java.util.SequencedMap;
 import dev.faultline.harness.scenario.ScenarioKey;
-import java.nio.file.Path;
-import java.util.Optional;
-import java.nio.file.NoSuchFileException;
-import java.util.List;
-import java.util.LinkedHashMap;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.core.JacksonException;
-import java.io.InputStreamReader;
-import java.io.InputStream;
-import java.io.IOException;
-import java.util.zip.GZIPOutputStream;
-import java.util.zip.GZIPInputStream;
-import java.nio.file.Files;
-import java.io.EOFException;
-import java.io.ByteArrayOutputStream;
 import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
 /**
- * The generated options of every run of a hunt, by number. They cannot be derived from the seed alone, because earlier results guide later runs. Not thread-safe.
+ * The generated options of every run of a hunt, by number. They cannot be derived from the seed
+ * alone, because earlier results guide later runs. Not thread-safe.
  *
- * <p>A hunt may make millions of runs, so the file is compressed. It has a line of JSON per run, and each {@link #flush} appends a gzip member.
+ * <p>A hunt may make millions of runs, so the file is compressed. It has a line of JSON per run,
+ * and each {@link #flush} appends a gzip member.
  */
 public final class RunIndex {
-private static final String FILE_NAME = "hunt-runs.ndjson.gz";
-private static final JsonMapper MAPPER = new JsonMapper();
+  private static final String FILE_NAME = "hunt-runs.ndjson.gz";
+  private static final JsonMapper MAPPER = new JsonMapper();
 
-private record Line(long run, LinkedHashMap<ScenarioKey<?>, String> options) {}
+  private record Line(long run, LinkedHashMap<ScenarioKey<?>, String> options) {}
 
-private final Path file;
-private final List<Line> unwritten = new ArrayList<>();
+  private final Path file;
+  private final List<Line> unwritten = new ArrayList<>();
 
-/** Opens the index of the hunt in {@code directory}. */
-public RunIndex(Path directory) { this.file = directory.resolve(FILE_NAME); }
+  /** Opens the index of the hunt in {@code directory}. */
+  public RunIndex(Path directory) {
+    this.file = directory.resolve(FILE_NAME);
+  }
 
-/** Forgets the runs of an earlier hunt. */
-public void reset() throws IOException { Files.deleteIfExists(file); }
+  /** Forgets the runs of an earlier hunt. */
+  public void reset() throws IOException {
+    Files.deleteIfExists(file);
+  }
 
-/** Adds a run, unless it repeats one of an earlier hunt and so has no number. */
-public void add(HuntedRun run) {
-if (run.number() > 0) { unwritten.add(new Line(run.number(), new LinkedHashMap<>(run.generatedOptions()))); }
-}
+  /** Adds a run, unless it repeats one of an earlier hunt and so has no number. */
+  public void add(HuntedRun run) {
+    if (run.number() > 0) {
+      unwritten.add(new Line(run.number(), new LinkedHashMap<>(run.generatedOptions())));
+    }
+  }
 
-/** Appends the added runs to the file. */
-public void flush() throws IOException {
-if (unwritten.isEmpty()) { return; }
-ByteArrayOutputStream member = new ByteArrayOutputStream();
-try (GZIPOutputStream out = new GZIPOutputStream(member)) {
-for (Line line : unwritten) {
-out.write(MAPPER.writeValueAsBytes(line));
-out.write('\n');
-}
-}
-append(member.toByteArray());
-unwritten.clear();
-}
+  /** Appends the added runs to the file. */
+  public void flush() throws IOException {
+    if (unwritten.isEmpty()) {
+      return;
+    }
+    ByteArrayOutputStream member = new ByteArrayOutputStream();
+    try (GZIPOutputStream out = new GZIPOutputStream(member)) {
+      for (Line line : unwritten) {
+        out.write(MAPPER.writeValueAsBytes(line));
+        out.write('\n');
+      }
+    }
+    append(member.toByteArray());
+    unwritten.clear();
+  }
 
-/** Replaces the file with the runs of the shards in {@code directories}. */
-public void merge(List<Path> directories) throws IOException {
-reset();
-for (Path directory : directories) {
-Path shard = directory.resolve(FILE_NAME);
-if (Files.exists(shard)) { append(Files.readAllBytes(shard)); }
-}
-}
+  /** Replaces the file with the runs of the shards in {@code directories}. */
+  public void merge(List<Path> directories) throws IOException {
+    reset();
+    for (Path directory : directories) {
+      Path shard = directory.resolve(FILE_NAME);
+      if (Files.exists(shard)) {
+        append(Files.readAllBytes(shard));
+      }
+    }
+  }
 
-private void append(byte[] members) throws IOException {
-Files.write(file, members, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-}
+  private void append(byte[] members) throws IOException {
+    Files.write(file, members, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+  }
 
-/**
- * Returns the options of a run; empty if it is not recorded. A resumed hunt may have repeated a number, and then the last run counts.
- *
- * @throws UserError if the file is damaged
- */
-public Optional<SequencedMap<ScenarioKey<?>, String>> find(long number) throws IOException {
-Optional<SequencedMap<ScenarioKey<?>, String>> found = Optional.empty();
-try (InputStream compressed = Files.newInputStream(file); BufferedReader reader = new BufferedReader(new InputStreamReader(new GZIPInputStream(compressed), StandardCharsets.UTF_8))) {
-for (String text; (text = reader.readLine()) != null; ) {
-Line line = MAPPER.readValue(text, Line.class);
-if (line.run == number) { found = Optional.of(line.options); }
-}
-} catch (NoSuchFileException | EOFException unused) {
-// An earlier release wrote no index, and a killed hunt may have written only a part.
-} catch (ZipException | JacksonException e) {
-throw new UserError(file.toString(), "this file cannot be read (" + e.getMessage() + ")");
-}
-return found;
-}
+  /**
+   * Returns the options of a run; empty if it is not recorded. A resumed hunt may have repeated a
+   * number, and then the last run counts.
+   *
+   * @throws UserError if the file is damaged
+   */
+  public Optional<SequencedMap<ScenarioKey<?>, String>> find(long number) throws IOException {
+    Optional<SequencedMap<ScenarioKey<?>, String>> found = Optional.empty();
+    try (InputStream compressed = Files.newInputStream(file);
+        BufferedReader reader =
+            new BufferedReader(
+                new InputStreamReader(new GZIPInputStream(compressed), StandardCharsets.UTF_8))) {
+      for (String text; (text = reader.readLine()) != null; ) {
+        Line line = MAPPER.readValue(text, Line.class);
+        if (line.run == number) {
+          found = Optional.of(line.options);
+        }
+      }
+    } catch (NoSuchFileException | EOFException unused) {
+      // An earlier release wrote no index, and a killed hunt may have written only a part.
+    } catch (ZipException | JacksonException e) {
+      throw new UserError(file.toString(), "this file cannot be read (" + e.getMessage() + ")");
+    }
+    return found;
+  }
 }

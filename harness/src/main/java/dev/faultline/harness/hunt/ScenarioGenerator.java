@@ -81,7 +81,7 @@ public final class ScenarioGenerator {
     all.add(CallFaults.of(roles, space::allows));
     space.variants().snapshotRule().ifPresent(rule -> all.add(new LaggingNode(rule, roles)));
     all.add(new SequenceMix());
-if (space.isLinuxProgram() && space.hasWatchStreams()) {
+    if (space.isLinuxProgram() && space.hasWatchStreams()) {
       all.add(new WatchOptions());
     }
     if (!space.maintenance().isEmpty()) {
@@ -129,7 +129,9 @@ if (space.isLinuxProgram() && space.hasWatchStreams()) {
             FaultSettings.EVERY,
             FaultSettings.FAULT_DURATION,
             FaultSettings.UNTIL,
-            FaultSettings.FINAL_RESTART, FaultSettings.SEQUENCES, Workloads.WORKLOAD,
+            FaultSettings.FINAL_RESTART,
+            FaultSettings.SEQUENCES,
+            Workloads.WORKLOAD,
             SimulatorFaultOptions.WITH,
             CommonOptions.PROGRESS_REQUESTS,
             CommonOptions.KEYS,
@@ -169,7 +171,8 @@ if (space.isLinuxProgram() && space.hasWatchStreams()) {
     if (given.text(FaultSettings.FAULTS).isEmpty()) {
       List<FaultSpec> faults = fitFaults(scenario, run);
       generatedOptions =
-          faults.isEmpty() && !run.hasSequences() ? generatedOptions.without(FaultSettings.FAULTS)
+          faults.isEmpty() && !run.hasSequences()
+              ? generatedOptions.without(FaultSettings.FAULTS)
               : generatedOptions.withValue(FaultSettings.FAULTS, faults);
     }
     if (space.faultsDisabled()) {
@@ -253,7 +256,9 @@ if (space.isLinuxProgram() && space.hasWatchStreams()) {
    */
   private List<FaultSpec> fitFaults(Scenario scenario, RunDraft run) {
     List<FaultSpec> faults = run.faults();
-if (faults.isEmpty() && run.hasSequences()) { return run.addedFaults(); }
+    if (faults.isEmpty() && run.hasSequences()) {
+      return run.addedFaults();
+    }
     if (scenario.cluster().nodes() == 1) {
       faults =
           faults.contains(SearchSpace.POWER_CUT)

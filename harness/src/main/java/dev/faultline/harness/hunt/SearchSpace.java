@@ -1,6 +1,5 @@
 package dev.faultline.harness.hunt;
 
-import dev.faultline.nemeses.plan.FaultSequence;
 import static dev.faultline.harness.hunt.RunDraft.specs;
 import static dev.faultline.nemeses.fault.StandardFault.CORRUPT;
 import static dev.faultline.nemeses.fault.StandardFault.DISCONNECT;
@@ -33,6 +32,7 @@ import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.Variant.DiskShape;
+import dev.faultline.nemeses.plan.FaultSequence;
 import dev.faultline.workloads.revisions.WatchStyle;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -69,7 +69,9 @@ record SearchSpace(
     SystemVariants variants,
     List<FaultSpec> maintenance,
     boolean isLinuxProgram,
-    List<OccasionalFault> occasionalFaults, List<FaultSequence> sequences, Map<String, Set<String>> workloads) {
+    List<OccasionalFault> occasionalFaults,
+    List<FaultSequence> sequences,
+    Map<String, Set<String>> workloads) {
 
   static final List<FaultSpec> DEFAULT_FAULTS =
       specs(PARTITION, KILL, PAUSE, SLOW, LOSSY, RESET, DISCONNECT);
@@ -122,7 +124,8 @@ record SearchSpace(
         variants,
         maintenance(requested, scenario),
         isLinuxProgram,
-        occasionalFaults(requested, scenario), sequences(requested),
+        occasionalFaults(requested, scenario),
+        sequences(requested),
         workloads(requested, scenario, given));
   }
 
@@ -177,12 +180,15 @@ record SearchSpace(
   }
 
   private static List<FaultSequence> sequences(GivenOptions requested) {
-Scenario scenario = Scenario.resolve(withSimulatedCluster(requested));
-boolean isSupported = scenario.upgrade().target().isEmpty() && RunSetup.hasSimulator(scenario, Simulator::runsPrograms) && FaultSequence.unsupportedReason(RunSetup.supportedFaults(scenario)).isEmpty();
-return isSupported ? List.of(FaultSequence.values()) : List.of();
-}
+    Scenario scenario = Scenario.resolve(withSimulatedCluster(requested));
+    boolean isSupported =
+        scenario.upgrade().target().isEmpty()
+            && RunSetup.hasSimulator(scenario, Simulator::runsPrograms)
+            && FaultSequence.unsupportedReason(RunSetup.supportedFaults(scenario)).isEmpty();
+    return isSupported ? List.of(FaultSequence.values()) : List.of();
+  }
 
-/** Returns the system's maintenance operations that work in simulation. */
+  /** Returns the system's maintenance operations that work in simulation. */
   private static List<FaultSpec> maintenance(GivenOptions requested, Scenario scenario) {
     return RunSetup.querySystem(
             scenario,
@@ -295,7 +301,8 @@ return isSupported ? List.of(FaultSequence.values()) : List.of();
         variants.inCommonWith(other.variants),
         maintenance.stream().filter(other.maintenance::contains).toList(),
         isLinuxProgram && other.isLinuxProgram,
-        occasionalFaults.stream().filter(other.occasionalFaults::contains).toList(), SequenceMix.usable(other).stream().filter(sequences::contains).toList(),
+        occasionalFaults.stream().filter(other.occasionalFaults::contains).toList(),
+        SequenceMix.usable(other).stream().filter(sequences::contains).toList(),
         workloads);
   }
 

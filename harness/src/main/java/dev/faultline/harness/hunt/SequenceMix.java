@@ -1,98 +1,136 @@
 package dev.faultline.harness.hunt;
 
-import java.util.stream.Stream;
-import dev.faultline.nemeses.fault.StandardFault;
-import dev.faultline.harness.system.Variants.SnapshotRule;
+import com.google.common.collect.Comparators;
+import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.SimulatorFault;
-import java.util.random.RandomGenerator;
-import java.util.Optional;
-import dev.faultline.harness.scenario.LoadSettings;
-import java.util.List;
 import dev.faultline.harness.system.HuntProfile;
-import dev.faultline.harness.scenario.FaultSettings;
-import dev.faultline.nemeses.plan.FaultSequence;
+import dev.faultline.harness.system.Variants.SnapshotRule;
+import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.plan.EndCondition;
+import dev.faultline.nemeses.plan.FaultSequence;
 import java.time.Duration;
-import com.google.common.collect.Comparators;
-import java.util.Collections;
-import dev.faultline.harness.scenario.ClusterSettings;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
 /** Replaces the randomly timed faults of half of the runs with {@link FaultSequence}s. */
 final class SequenceMix implements Strategy {
-private static final int SEQUENCES_PER_RUN = 3;
+  private static final int SEQUENCES_PER_RUN = 3;
 
-/** The duration of a run in election timeouts, which is enough for its sequences. */
-private static final int RUN_TIMEOUTS = 26;
+  /** The duration of a run in election timeouts, which is enough for its sequences. */
+  private static final int RUN_TIMEOUTS = 26;
 
-private static final Duration MAX_DURATION = Duration.ofMinutes(1);
+  private static final Duration MAX_DURATION = Duration.ofMinutes(1);
 
-/** Returns the sequences that the system supports, given the faults that it must tolerate. */
-static List<FaultSequence> usable(SearchSpace space) {
-if (!space.allows(StandardFault.KILL) || !space.allows(StandardFault.PARTITION) || space.variants().keys().contains(FaultSettings.FAULTS)) { return List.of(); }
-return space.sequences().stream()
-.filter(each -> each != FaultSequence.MEMBERSHIP || space.allowsMembershipChanges())
-.filter(each -> each != FaultSequence.SNAPSHOT || cheapSnapshots(space).isPresent()).toList();
-}
+  /** Returns the sequences that the system supports, given the faults that it must tolerate. */
+  static List<FaultSequence> usable(SearchSpace space) {
+    if (!space.allows(StandardFault.KILL)
+        || !space.allows(StandardFault.PARTITION)
+        || space.variants().keys().contains(FaultSettings.FAULTS)) {
+      return List.of();
+    }
+    return space.sequences().stream()
+        .filter(each -> each != FaultSequence.MEMBERSHIP || space.allowsMembershipChanges())
+        .filter(each -> each != FaultSequence.SNAPSHOT || cheapSnapshots(space).isPresent())
+        .toList();
+  }
 
-private static Optional<SnapshotRule> cheapSnapshots(SearchSpace space) {
-return space.variants().snapshotRule().filter(rule -> rule.writes() < LaggingNode.MANY_WRITES && space.given().text(FaultSettings.UNTIL).isEmpty());
-}
+  private static Optional<SnapshotRule> cheapSnapshots(SearchSpace space) {
+    return space
+        .variants()
+        .snapshotRule()
+        .filter(rule ->
+            rule.writes() < LaggingNode.MANY_WRITES
+                && space.given().text(FaultSettings.UNTIL).isEmpty());
+  }
 
-/** Sequences with more variants need more runs. */
-private static int weight(FaultSequence sequence) {
-return switch (sequence) {
-case LEADER_CHURN, SNAPSHOT -> 3;
-case LATE_REPLY, RECOVERY, MEMBERSHIP -> 2;
-case SLOW_TAKEOVER, VOTER_CRASH, SPLIT_VOTE, MINIMAL_QUORUM -> 1;
-};
-}
+  /** Sequences with more variants need more runs. */
+  private static int weight(FaultSequence sequence) {
+    return switch (sequence) {
+      case LEADER_CHURN, SNAPSHOT -> 3;
+      case LATE_REPLY, RECOVERY, MEMBERSHIP -> 2;
+      case SLOW_TAKEOVER, VOTER_CRASH, SPLIT_VOTE, MINIMAL_QUORUM -> 1;
+    };
+  }
 
-@Override
-public void apply(RunDraft run) {
-RandomGenerator random = run.random("sequences");
-if (run.space().given().text(FaultSettings.SEQUENCES).isPresent()) {
-if (run.hasSequences() && run.requireNodes(FaultSequence.MIN_NODES)) { configure(run, random); }
-return;
-}
-List<FaultSequence> weighted = usable(run.space()).stream().flatMap(each -> Collections.nCopies(weight(each), each).stream()).toList();
-if (weighted.isEmpty() || random.nextBoolean() || !run.choosesFaults() || run.hasEndCondition() || !run.addedFaults().isEmpty() || run.get(ClusterSettings.NODES).orElse(0) < FaultSequence.MIN_NODES) { return; }
-run.set(FaultSettings.SEQUENCES, Stream.generate(() -> RunDraft.pickOne(weighted, random)).limit(SEQUENCES_PER_RUN).toList());
-configure(run, random);
-}
+  @Override
+  public void apply(RunDraft run) {
+    RandomGenerator random = run.random("sequences");
+    if (run.space().given().text(FaultSettings.SEQUENCES).isPresent()) {
+      if (run.hasSequences() && run.requireNodes(FaultSequence.MIN_NODES)) {
+        configure(run, random);
+      }
+      return;
+    }
+    List<FaultSequence> weighted =
+        usable(run.space()).stream()
+            .flatMap(each -> Collections.nCopies(weight(each), each).stream())
+            .toList();
+    if (weighted.isEmpty()
+        || random.nextBoolean()
+        || !run.choosesFaults()
+        || run.hasEndCondition()
+        || !run.addedFaults().isEmpty()
+        || run.get(ClusterSettings.NODES).orElse(0) < FaultSequence.MIN_NODES) {
+      return;
+    }
+    run.set(
+        FaultSettings.SEQUENCES,
+        Stream.generate(() -> RunDraft.pickOne(weighted, random))
+            .limit(SEQUENCES_PER_RUN)
+            .toList());
+    configure(run, random);
+  }
 
-private static void configure(RunDraft run, RandomGenerator random) {
-SearchSpace space = run.space();
-HuntProfile profile = space.variants().profile();
-run.setFaults(List.of());
-run.remove(FaultSettings.FAILPOINT);
-run.isNearlyIdle = false;
-run.set(ClusterSettings.ELECTION, Collections.min(Themes.electionTimeouts(profile)));
-run.heartbeatsPerTimeout = 5;
-Duration election = run.get(ClusterSettings.ELECTION).orElseThrow();
-run.set(LoadSettings.DURATION, Comparators.min(election.multipliedBy(RUN_TIMEOUTS), MAX_DURATION));
-if (profile.rates().isEmpty()) { run.choose(LoadSettings.RATE, random, 50.0, 100.0); }
-// Some clients must be left for the new leader while others wait for the old one.
-run.setClientsPerNode(4);
-run.choose(LoadSettings.TIMEOUT, random, Duration.ofMillis(500), Duration.ofSeconds(1));
-run.choose(CommonOptions.READERS, random, 0, 50, 50);
+  private static void configure(RunDraft run, RandomGenerator random) {
+    SearchSpace space = run.space();
+    HuntProfile profile = space.variants().profile();
+    run.setFaults(List.of());
+    run.remove(FaultSettings.FAILPOINT);
+    run.isNearlyIdle = false;
+    run.set(ClusterSettings.ELECTION, Collections.min(Themes.electionTimeouts(profile)));
+    run.heartbeatsPerTimeout = 5;
+    Duration election = run.get(ClusterSettings.ELECTION).orElseThrow();
+    run.set(
+        LoadSettings.DURATION, Comparators.min(election.multipliedBy(RUN_TIMEOUTS), MAX_DURATION));
+    if (profile.rates().isEmpty()) {
+      run.set(LoadSettings.RATE, 100.0);
+    }
+    // Some clients must be left for the new leader while others wait for the old one.
+    run.setClientsPerNode(4);
+    run.choose(LoadSettings.TIMEOUT, random, Duration.ofMillis(500), Duration.ofSeconds(1));
+    run.choose(CommonOptions.READERS, random, 0, 50, 50);
 
-List<SimulatorFault> disabled = new ArrayList<>();
-if (random.nextInt(4) > 0) { // These would delay the status queries that detect events.
-disabled.addAll(List.of(SimulatorFault.LOSS, SimulatorFault.DELAY, SimulatorFault.STALL));
-}
-if (!space.diskFaults().contains(SearchSpace.POWER_CUT)) { disabled.add(SimulatorFault.POWER_LOSS); }
-run.set(SimulatorFaultOptions.WITHOUT, disabled);
+    List<SimulatorFault> disabled = new ArrayList<>();
+    if (random.nextInt(4) > 0) { // These would delay the status queries that detect events.
+      disabled.addAll(List.of(SimulatorFault.LOSS, SimulatorFault.DELAY, SimulatorFault.STALL));
+    }
+    if (!space.diskFaults().contains(SearchSpace.POWER_CUT)) {
+      disabled.add(SimulatorFault.POWER_LOSS);
+    }
+    run.set(SimulatorFaultOptions.WITHOUT, disabled);
 
-boolean needsSnapshots = run.get(FaultSettings.SEQUENCES).orElseThrow().contains(FaultSequence.SNAPSHOT);
-Optional<SnapshotRule> rule = needsSnapshots ? space.variants().snapshotRule() : cheapSnapshots(space).filter(unused -> random.nextInt(3) == 0);
-if (rule.isPresent()) {
-rule.get().arguments().forEach(run::addArgument);
-run.set(FaultSettings.UNTIL, Optional.of(new EndCondition.Writes(rule.get().writes())));
-run.set(FaultSettings.FAULT_DURATION, Duration.ofSeconds(LaggingNode.lagSeconds(rule.get(), space)));
-}
-if (random.nextInt(3) > 0) { // A restart would free a node that is stuck.
-run.pin(FaultSettings.FINAL_RESTART, false);
-}
-}
+    boolean needsSnapshots =
+        run.get(FaultSettings.SEQUENCES).orElseThrow().contains(FaultSequence.SNAPSHOT);
+    Optional<SnapshotRule> rule =
+        needsSnapshots
+            ? space.variants().snapshotRule()
+            : cheapSnapshots(space).filter(unused -> random.nextInt(3) == 0);
+    if (rule.isPresent()) {
+      rule.get().arguments().forEach(run::addArgument);
+      run.set(FaultSettings.UNTIL, Optional.of(new EndCondition.Writes(rule.get().writes())));
+      run.set(
+          FaultSettings.FAULT_DURATION,
+          Duration.ofSeconds(LaggingNode.lagSeconds(rule.get(), space)));
+    }
+    if (random.nextInt(3) > 0) { // A restart would free a node that is stuck.
+      run.pin(FaultSettings.FINAL_RESTART, false);
+    }
+  }
 }

@@ -27,7 +27,9 @@ import java.util.stream.Stream;
 
 /**
  * Aims failpoints at the call sites that a hunt has seen. A crash at a random time nearly always
- * meets one of the few frequent sites, so this prefers sites that are rare and have not been tried. Weights alone would starve the frequent sites, so most failpoints go to sites that none has hit, as long as there are any.
+ * meets one of the few frequent sites, so this prefers sites that are rare and have not been tried.
+ * Weights alone would starve the frequent sites, so most failpoints go to sites that none has hit,
+ * as long as there are any.
  *
  * <p>An aimed run repeats the options of a run that reached the site, and adds {@code --failpoint}.
  * Its command therefore reproduces it like any other. It has its own seed, because that of the
@@ -48,9 +50,9 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
   private static final int FAILPOINTS_PER_RUN = 3;
 
   /** A site that this many failpoints have missed is too hard to reach to keep its precedence. */
-private static final int MAX_MISSES = 4;
+  private static final int MAX_MISSES = 4;
 
-private static final List<Duration> DOWNTIMES =
+  private static final List<Duration> DOWNTIMES =
       Stream.of(10, 200, 200, 1000).map(Duration::ofMillis).toList();
   private static final List<Duration> STALL_DURATIONS =
       Stream.of(300, 2000, 2000, 5000).map(Duration::ofMillis).toList();
@@ -100,7 +102,10 @@ private static final List<Duration> DOWNTIMES =
     if (candidates.isEmpty()) {
       return Optional.empty();
     }
-    Map.Entry<String, Site> first = random.nextBoolean() ? removePreferringUnhit(candidates, random) : removeWeighted(candidates, SiteSearch::siteSelectionWeight, random);
+    Map.Entry<String, Site> first =
+        random.nextBoolean()
+            ? removePreferringUnhit(candidates, random)
+            : removeWeighted(candidates, SiteSearch::siteSelectionWeight, random);
     Site site = first.getValue();
     GivenOptions options = GivenOptions.ofOptions(coverage.example(site).options());
     // A site may be reached only after a failpoint of the example, such as in the repair of a log.
@@ -111,11 +116,12 @@ private static final List<Duration> DOWNTIMES =
     }
     failpoints.add(failpoint(first, random));
     // The run is likely to reach the sites of the same example, and those that most runs reach.
-long mostRuns = coverage.sites().values().stream().mapToLong(Site::runs).max().orElse(0);
-candidates.removeIf(other -> other.getValue().example() != site.example() && 2 * other.getValue().runs() <= mostRuns);
-while (failpoints.size() < FAILPOINTS_PER_RUN && !candidates.isEmpty()) {
-failpoints.add(failpoint(removePreferringUnhit(candidates, random), random));
-}
+    long mostRuns = coverage.sites().values().stream().mapToLong(Site::runs).max().orElse(0);
+    candidates.removeIf(other ->
+        other.getValue().example() != site.example() && 2 * other.getValue().runs() <= mostRuns);
+    while (failpoints.size() < FAILPOINTS_PER_RUN && !candidates.isEmpty()) {
+      failpoints.add(failpoint(removePreferringUnhit(candidates, random), random));
+    }
 
     return Optional.of(
         options
@@ -125,15 +131,19 @@ failpoints.add(failpoint(removePreferringUnhit(candidates, random), random));
             .withValue(Scenario.SEED, seed));
   }
 
-  private static Map.Entry<String, Site> removePreferringUnhit(List<Map.Entry<String, Site>> candidates, RandomGenerator random) {
-List<Map.Entry<String, Site>> unhit = new ArrayList<>(candidates);
-unhit.removeIf(each -> !each.getValue().hits().isEmpty() || each.getValue().attempts() >= MAX_MISSES);
-Map.Entry<String, Site> chosen = removeWeighted(unhit.isEmpty() ? candidates : unhit, SiteSearch::siteSelectionWeight, random);
-candidates.remove(chosen);
-return chosen;
-}
+  private static Map.Entry<String, Site> removePreferringUnhit(
+      List<Map.Entry<String, Site>> candidates, RandomGenerator random) {
+    List<Map.Entry<String, Site>> unhit = new ArrayList<>(candidates);
+    unhit.removeIf(
+        each -> !each.getValue().hits().isEmpty() || each.getValue().attempts() >= MAX_MISSES);
+    Map.Entry<String, Site> chosen =
+        removeWeighted(
+            unhit.isEmpty() ? candidates : unhit, SiteSearch::siteSelectionWeight, random);
+    candidates.remove(chosen);
+    return chosen;
+  }
 
-/** Renames and syncs separate the states of a disk that recovery must handle. */
+  /** Renames and syncs separate the states of a disk that recovery must handle. */
   private static double siteSelectionWeight(Map.Entry<String, Site> entry) {
     Site site = entry.getValue();
     double callWeight =
@@ -154,8 +164,9 @@ return chosen;
     SitePattern name = SitePattern.parse(entry.getKey());
     Site site = entry.getValue();
     // Another seed may make fewer calls than the example, so a miss is followed by the first call.
-boolean wasMissed = site.attempts() > 0 && site.hits().isEmpty();
-int call = wasMissed ? 1 : 1 + random.nextInt(Math.clamp(site.exampleCalls(), 1, Integer.MAX_VALUE));
+    boolean wasMissed = site.attempts() > 0 && site.hits().isEmpty();
+    int call =
+        wasMissed ? 1 : 1 + random.nextInt(Math.clamp(site.exampleCalls(), 1, Integer.MAX_VALUE));
     boolean takesTime = name.call() == SiteCall.WRITE || name.call() == SiteCall.FSYNC;
     List<Failpoint> kinds = new ArrayList<>();
     for (Action action : actionsAt(name.call())) {

@@ -1,7 +1,7 @@
 package dev.faultline.harness.nemesis;
 
-import dev.faultline.nemeses.plan.Trigger;
 import dev.faultline.nemeses.plan.EndCondition;
+import dev.faultline.nemeses.plan.Trigger;
 import dev.faultline.results.text.NumberText;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +18,7 @@ final class ConditionWait {
   private final long acknowledgedWritesAtStart;
   private boolean isMet;
   private boolean isStopped;
-private Runnable cancelProtocolWait = () -> {};
+  private Runnable cancelProtocolWait = () -> {};
 
   ConditionWait(
       EndCondition condition, List<String> targets, StepContext context, Runnable whenMet) {
@@ -34,9 +34,17 @@ private Runnable cancelProtocolWait = () -> {};
       return;
     }
     switch (condition) {
-      case EndCondition.StepStarted(String step) -> context.triggers.add(new Trigger.After(new Trigger.FaultStarted(step), Duration.ZERO), () -> onPolled(true));
-case EndCondition.Observed(var event, var step) -> cancelProtocolWait = context.protocol.await(event, node -> step == null || node.equals(context.firstTargets.get(step)), unused -> onPolled(true));
-case EndCondition.Writes(int count) -> onPolled(writesSinceStart() >= count);
+      case EndCondition.StepStarted(String step) ->
+          context.triggers.add(
+              new Trigger.After(new Trigger.FaultStarted(step), Duration.ZERO),
+              () -> onPolled(true));
+      case EndCondition.Observed(var event, var step) ->
+          cancelProtocolWait =
+              context.protocol.await(
+                  event,
+                  node -> step == null || node.equals(context.firstTargets.get(step)),
+                  unused -> onPolled(true));
+      case EndCondition.Writes(int count) -> onPolled(writesSinceStart() >= count);
       case EndCondition.OtherLeader unused ->
           context.leaderFinder.find(
               leader -> onPolled(leader != null && !targets.contains(leader.node())));
@@ -65,10 +73,14 @@ case EndCondition.Writes(int count) -> onPolled(writesSinceStart() >= count);
   /** Stops polling, and returns a clause that states whether the condition was met. */
   String stop() {
     isStopped = true;
-cancelProtocolWait.run();
-return switch (condition) {
-case EndCondition.StepStarted(String step) -> isMet ? "it lasted until " + condition : step + " did not start";
-case EndCondition.Observed unused -> isMet ? "it lasted until the event '" + condition + "'" : "the event '" + condition + "' did not occur";
+    cancelProtocolWait.run();
+    return switch (condition) {
+      case EndCondition.StepStarted(String step) ->
+          isMet ? "it lasted until " + condition : step + " did not start";
+      case EndCondition.Observed unused ->
+          isMet
+              ? "it lasted until the event '" + condition + "'"
+              : "the event '" + condition + "' did not occur";
       case EndCondition.Writes(int count) ->
           writesSinceStart() >= count
               ? "it lasted for " + NumberText.count(writesSinceStart(), "write")

@@ -12,13 +12,13 @@ public interface FaultLog {
   void started(FaultRecord fault);
 
   /**
- * Called before {@link #started} if a protocol event triggers the step {@code id}.
- *
- * @param occasion a phrase such as "just after n2 was elected"
- */
-default void triggered(String id, String occasion) {}
+   * Called before {@link #started} if a protocol event triggers the step {@code id}.
+   *
+   * @param occasion a phrase such as "just after n2 was elected"
+   */
+  default void triggered(String id, String occasion) {}
 
-/** Called before {@link #started} if the step {@code id} is a maintenance operation. */
+  /** Called before {@link #started} if the step {@code id} is a maintenance operation. */
   default void markMaintenance(String id) {}
 
   /**

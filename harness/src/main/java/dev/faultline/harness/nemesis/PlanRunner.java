@@ -140,10 +140,17 @@ public final class PlanRunner {
 
   private void registerStepAndTrigger(Step step) {
     stepsById.put(step.definition().id(), step);
-    if (step.definition().trigger() instanceof Trigger.After(Trigger.Observed event, Duration delay)) {
-String predecessor = event.step();
-context.triggers.add(predecessor == null ? new Trigger.At(Duration.ZERO) : new Trigger.After(new Trigger.FaultStarted(predecessor), Duration.ZERO), () -> step.beginAfter(event, delay));
-} else { context.triggers.add(step.definition().trigger(), step::begin); }
+    if (step.definition().trigger()
+        instanceof Trigger.After(Trigger.Observed event, Duration delay)) {
+      String predecessor = event.step();
+      context.triggers.add(
+          predecessor == null
+              ? new Trigger.At(Duration.ZERO)
+              : new Trigger.After(new Trigger.FaultStarted(predecessor), Duration.ZERO),
+          () -> step.beginAfter(event, delay));
+    } else {
+      context.triggers.add(step.definition().trigger(), step::begin);
+    }
   }
 
   private Step createStep(FaultStep definition) {
@@ -231,7 +238,7 @@ context.triggers.add(predecessor == null ? new Trigger.At(Duration.ZERO) : new T
     }
 
     leaderWatcher.stop();
-context.protocol.stop();
+    context.protocol.stop();
     context.clock.stop();
     stepsById.values().forEach(Step::abort);
     context.reconciler.clear(reconciled -> verifyHealed(reconciled.errors()));

@@ -80,9 +80,10 @@ final class StateInjector extends Injector {
             fault.targets(),
             context,
             () -> {
-              if (condition instanceof EndCondition.StepStarted || condition instanceof EndCondition.Observed) {
-step.stop(); // Waiting for probes would miss the moment.
-} else if (step.isActive() && !isDurationExtended) {
+              if (condition instanceof EndCondition.StepStarted
+                  || condition instanceof EndCondition.Observed) {
+                step.stop(); // Waiting for probes would miss the moment.
+              } else if (step.isActive() && !isDurationExtended) {
                 step.cancelTimer();
                 onDurationElapsed();
               }

@@ -1,13 +1,13 @@
 package dev.faultline.harness.nemesis;
 
-import dev.faultline.results.text.NumberText;
-import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.nemesis.Reconciler.ReconcileResult;
 import dev.faultline.nemeses.fault.ActiveFault;
+import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.Trigger;
+import dev.faultline.results.text.NumberText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -41,14 +41,14 @@ final class Step {
   private final Injector injector;
   private State state = State.WAITING;
   private FaultRecord record;
-private Fault selectedFault;
+  private Fault selectedFault;
   private @Nullable ActiveFault fault;
   private Scheduler.@Nullable Timer timer;
 
   Step(FaultStep definition, StepContext context, Function<Step, Injector> injectorFactory) {
     this.definition = definition;
     this.context = context;
-this.selectedFault = definition.fault();
+    this.selectedFault = definition.fault();
     this.record =
         new FaultRecord(
             definition.id(), definition.fault(), List.of(), Effect.SKIPPED, "not begun");
@@ -80,35 +80,56 @@ this.selectedFault = definition.fault();
   }
 
   /** Begins to look for the targets, unless the step has already begun or ended. */
-  void begin() { begin(null); }
+  void begin() {
+    begin(null);
+  }
 
-private void begin(@Nullable ProtocolObservation cause) {
-if (state != State.WAITING) { return; }
-state = State.TARGETING;
-if (selectedFault.selectors().isEmpty()) {
-injector.findTargets();
-return;
-}
-new SelectorLookup(this, cause, selected -> {
-selectedFault = selected;
-injector.findTargets();
-}).start();
-}
+  private void begin(@Nullable ProtocolObservation cause) {
+    if (state != State.WAITING) {
+      return;
+    }
+    state = State.TARGETING;
+    if (selectedFault.selectors().isEmpty()) {
+      injector.findTargets();
+      return;
+    }
+    new SelectorLookup(
+            this,
+            cause,
+            selected -> {
+              selectedFault = selected;
+              injector.findTargets();
+            })
+        .start();
+  }
 
-/** Begins {@code delay} after a protocol event, or ends the step if none occurs in time. */
-void beginAfter(Trigger.Observed trigger, Duration delay) {
-Runnable cancelWait = context.protocol.await(trigger.event(), node -> true, cause -> {
-context.log.triggered(definition.id(), (delay.isZero() ? "just" : NumberText.duration(delay.toNanos())) + " after " + cause.describe());
-setTimer(delay, () -> begin(cause));
-});
-setTimer(trigger.within(), () -> {
-cancelWait.run();
-endWithoutTarget(Effect.SKIPPED, "the event '" + trigger.event().label() + "' did not occur");
-});
-}
+  /** Begins {@code delay} after a protocol event, or ends the step if none occurs in time. */
+  void beginAfter(Trigger.Observed trigger, Duration delay) {
+    Runnable cancelWait =
+        context.protocol.await(
+            trigger.event(),
+            node -> true,
+            cause -> {
+              context.log.triggered(
+                  definition.id(),
+                  (delay.isZero() ? "just" : NumberText.duration(delay.toNanos()))
+                      + " after "
+                      + cause.describe());
+              setTimer(delay, () -> begin(cause));
+            });
+    setTimer(
+        trigger.within(),
+        () -> {
+          cancelWait.run();
+          endWithoutTarget(
+              Effect.SKIPPED, "the event '" + trigger.event().label() + "' did not occur");
+        });
+  }
 
-/** Returns the fault, with nodes in place of its selectors once the step is due. */
-Fault selectedFault() { return selectedFault; }
+  /** Returns the fault, with nodes in place of its selectors once the step is due. */
+  Fault selectedFault() {
+    return selectedFault;
+  }
 
   /**
    * Opens the fault's window in the history and injects it, unless the step has been aborted.
@@ -119,7 +140,9 @@ Fault selectedFault() { return selectedFault; }
     if (state == State.TARGETING) {
       state = State.ACTIVE;
       fault = resolved;
-resolved.targets().stream().findFirst().ifPresent(node -> context.firstTargets.put(definition.id(), node));
+      resolved.targets().stream()
+          .findFirst()
+          .ifPresent(node -> context.firstTargets.put(definition.id(), node));
       record =
           new FaultRecord(
               definition.id(), resolved.fault(), resolved.targets(), Effect.PENDING, detail);

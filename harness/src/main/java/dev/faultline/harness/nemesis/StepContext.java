@@ -1,12 +1,12 @@
 package dev.faultline.harness.nemesis;
 
-import java.util.Map;
 import dev.faultline.nemeses.LinkState;
-import java.util.HashMap;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.plan.Trigger;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -20,10 +20,10 @@ final class StepContext {
   final NodeStates nodes;
   final LeaderFinder leaderFinder;
   final ClusterReconciler reconciler;
-final ProtocolWatcher protocol;
+  final ProtocolWatcher protocol;
 
-/** The first target of each step that has started, by its id. */
-final Map<String, String> firstTargets = new HashMap<>();
+  /** The first target of each step that has started, by its id. */
+  final Map<String, String> firstTargets = new HashMap<>();
 
   /** Called whenever a step has ended. */
   final Runnable onStepEnd;
@@ -67,7 +67,11 @@ final Map<String, String> firstTargets = new HashMap<>();
     this.reconciler =
         new ClusterReconciler(
             access, node -> new NodeActuator(node, access, nodes, settings.wipesData(), listener));
-this.protocol = new ProtocolWatcher(access, link -> reconciler.faults().links().getOrDefault(link, LinkState.HEALTHY).cut(), () -> acknowledgedWrites);
+    this.protocol =
+        new ProtocolWatcher(
+            access,
+            link -> reconciler.faults().links().getOrDefault(link, LinkState.HEALTHY).cut(),
+            () -> acknowledgedWrites);
   }
 
   /** Runs {@code task} after {@code delay}, unless all faults are healed first. */

@@ -108,7 +108,8 @@ final class TargetLookup {
             ? context.access.customFaults.offer(custom)
             : Optional.empty();
     ActiveFault fault =
-        step.selectedFault().resolve(definition.id(), context.access.roles, leader == null ? null : leader.node())
+        step.selectedFault()
+            .resolve(definition.id(), context.access.roles, leader == null ? null : leader.node())
             .mayCrashTargets(offer.filter(OfferedFault::mayCrashNodes).isPresent());
     String leaderDetail =
         leader == null

@@ -1,6 +1,5 @@
 package dev.faultline.harness.scenario;
 
-import dev.faultline.nemeses.plan.FaultSequence;
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
 import dev.faultline.harness.UserError;
@@ -15,6 +14,7 @@ import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.plan.EndCondition;
 import dev.faultline.nemeses.plan.FailpointText;
+import dev.faultline.nemeses.plan.FaultSequence;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
@@ -39,9 +39,10 @@ public record FaultSettings(
     boolean finalRestart,
     boolean wipeOnRestart,
     List<String> corruptFiles,
-    List<FailpointText> failpoints, List<FaultSequence> sequences) {
+    List<FailpointText> failpoints,
+    List<FaultSequence> sequences) {
 
-/** Returns the names of the kinds in {@code --faults}; none if a plan replaces them. */
+  /** Returns the names of the kinds in {@code --faults}; none if a plan replaces them. */
   public List<String> requestedKinds() {
     return plan.isPresent()
         ? List.of()
@@ -118,7 +119,8 @@ public record FaultSettings(
           .unusedWhen(FaultSettings::timingUnusedReason);
 
   public static final ScenarioKey<Duration> FAULT_DURATION =
-      ScenarioKey.positiveDurationKey("fault-duration", "3s", "How long each fault lasts.").unusedWhen(FaultSettings::lengthUnusedReason);
+      ScenarioKey.positiveDurationKey("fault-duration", "3s", "How long each fault lasts.")
+          .unusedWhen(FaultSettings::lengthUnusedReason);
 
   public static final ScenarioKey<Optional<EndCondition>> UNTIL =
       new ScenarioKey<Optional<EndCondition>>(
@@ -127,7 +129,8 @@ public record FaultSettings(
               "",
               "End each fault as soon as a condition holds: 'N writes' (that many more are acknowledged) or other-leader. --fault-duration is then the upper limit.",
               (given, unused) -> given.nonEmptyText().map(EndCondition::parse),
-              until -> until.map(EndCondition::toString).orElse("")).unusedWhen(FaultSettings::lengthUnusedReason);
+              until -> until.map(EndCondition::toString).orElse(""))
+          .unusedWhen(FaultSettings::lengthUnusedReason);
 
   public static final ScenarioKey<Optional<PlanSource>> PLAN =
       new ScenarioKey<>(
@@ -171,12 +174,25 @@ public record FaultSettings(
               all -> all.isEmpty() ? "" : ScenarioKey.quoted(formatFailpoints(all)))
           .unusedWhen(FaultSettings::unusedReasonIfPlanGiven);
 
-  public static final ScenarioKey<List<FaultSequence>> SEQUENCES = new ScenarioKey<List<FaultSequence>>("sequences", "NAMES", "",
-"Add chains of faults that follow the protocol's state in a simulated program. Comma-separated: " + String.join(", ", labels(List.of(FaultSequence.values()))) + ".",
-(given, unused) -> COMMAS.splitToStream(given.text()).map(name -> ScenarioKey.parseChoice(name, FaultSequence.values(), FaultSequence::label)).toList(),
-all -> all.isEmpty() ? "" : labels(all).toString()).unusedWhen(FaultSettings::unusedReasonIfPlanGiven);
+  public static final ScenarioKey<List<FaultSequence>> SEQUENCES =
+      new ScenarioKey<List<FaultSequence>>(
+              "sequences",
+              "NAMES",
+              "",
+              "Add chains of faults that follow the protocol's state in a simulated program. Comma-separated: "
+                  + String.join(", ", labels(List.of(FaultSequence.values())))
+                  + ".",
+              (given, unused) ->
+                  COMMAS
+                      .splitToStream(given.text())
+                      .map(name ->
+                          ScenarioKey.parseChoice(
+                              name, FaultSequence.values(), FaultSequence::label))
+                      .toList(),
+              all -> all.isEmpty() ? "" : labels(all).toString())
+          .unusedWhen(FaultSettings::unusedReasonIfPlanGiven);
 
-static final List<ScenarioKey<?>> KEYS =
+  static final List<ScenarioKey<?>> KEYS =
       List.of(
           FAULTS,
           EVERY,
@@ -185,9 +201,13 @@ static final List<ScenarioKey<?>> KEYS =
           PLAN,
           FINAL_RESTART,
           WIPE_ON_RESTART,
-          CORRUPT_FILES, FAILPOINT, SEQUENCES);
+          CORRUPT_FILES,
+          FAILPOINT,
+          SEQUENCES);
 
-private static List<String> labels(List<FaultSequence> sequences) { return sequences.stream().map(FaultSequence::label).toList(); }
+  private static List<String> labels(List<FaultSequence> sequences) {
+    return sequences.stream().map(FaultSequence::label).toList();
+  }
 
   /** Parses the value of {@code --faults}, without checking that the faults exist. */
   private static List<FaultSpec> parseFaults(String text) {
@@ -253,10 +273,13 @@ private static List<String> labels(List<FaultSequence> sequences) { return seque
         : Scenario.reasonIf(scenario.faults().kinds().isEmpty(), "there are no faults");
   }
 
-
-private static Optional<String> lengthUnusedReason(Scenario scenario) {
-FaultSettings faults = scenario.faults();
-boolean makesNodesLag = faults.sequences().contains(FaultSequence.SNAPSHOT) || faults.sequences().contains(FaultSequence.MEMBERSHIP);
-return makesNodesLag && faults.plan().isEmpty() ? Optional.empty() : timingUnusedReason(scenario);
-}
+  private static Optional<String> lengthUnusedReason(Scenario scenario) {
+    FaultSettings faults = scenario.faults();
+    boolean makesNodesLag =
+        faults.sequences().contains(FaultSequence.SNAPSHOT)
+            || faults.sequences().contains(FaultSequence.MEMBERSHIP);
+    return makesNodesLag && faults.plan().isEmpty()
+        ? Optional.empty()
+        : timingUnusedReason(scenario);
+  }
 }

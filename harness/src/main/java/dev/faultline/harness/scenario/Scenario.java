@@ -392,7 +392,8 @@ public record Scenario(
         get(FaultSettings.FINAL_RESTART),
         get(FaultSettings.WIPE_ON_RESTART),
         get(FaultSettings.CORRUPT_FILES),
-        get(FaultSettings.FAILPOINT), get(FaultSettings.SEQUENCES));
+        get(FaultSettings.FAILPOINT),
+        get(FaultSettings.SEQUENCES));
   }
 
   public UpgradeSettings upgrade() {

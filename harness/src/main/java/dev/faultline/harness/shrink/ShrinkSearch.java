@@ -173,9 +173,7 @@ final class ShrinkSearch {
     reduce(ClusterSettings.NODES, nodeCounts);
     reduce(KEYS_OPTION, KEY_COUNTS);
     reduce(LoadSettings.CONCURRENCY, CLIENT_COUNTS);
-    minimize(
-        smallestReproduction.candidate().plan().steps(),
-        this::tryOnlySteps);
+    minimize(smallestReproduction.candidate().plan().steps(), this::tryOnlySteps);
     startFaultsEarlier();
     shortenRun();
     if (isSimulated()) {
@@ -211,14 +209,15 @@ final class ShrinkSearch {
   }
 
   /** Tries to remove all steps other than {@code kept}, along with those that depend on them. */
-private boolean tryOnlySteps(List<FaultStep> kept) throws IOException, EnvironmentException {
-Candidate current = smallestReproduction.candidate();
-List<String> removed = new ArrayList<>(current.plan().steps().stream().map(FaultStep::id).toList());
-kept.forEach(step -> removed.remove(step.id()));
-return removed.isEmpty() || adoptIfSmallerReproduction(current.withoutSteps(removed));
-}
+  private boolean tryOnlySteps(List<FaultStep> kept) throws IOException, EnvironmentException {
+    Candidate current = smallestReproduction.candidate();
+    List<String> removed =
+        new ArrayList<>(current.plan().steps().stream().map(FaultStep::id).toList());
+    kept.forEach(step -> removed.remove(step.id()));
+    return removed.isEmpty() || adoptIfSmallerReproduction(current.withoutSteps(removed));
+  }
 
-private Candidate withDuration(Duration duration) {
+  private Candidate withDuration(Duration duration) {
     return smallestReproduction.candidate().with(LoadSettings.DURATION, duration);
   }
 

@@ -18,7 +18,6 @@ import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.PlanJson;
-import dev.faultline.nemeses.plan.Trigger;
 import dev.faultline.results.text.ShellCommand;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -62,7 +61,8 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
 
   /** Returns a copy without the steps named {@code ids}, and without those that wait for them. */
   public Candidate withoutSteps(Collection<String> ids) {
-    return with(plan.withoutSteps(ids)); }
+    return with(plan.withoutSteps(ids));
+  }
 
   /**
    * Like {@link #withoutSteps}, but keeps the simulator's setup, so that a simulated run is
@@ -85,7 +85,11 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
   /** Returns a copy without the faults that need more nodes than the cluster has. */
   public Candidate withPlanThatFits() {
     List<String> nodes = scenario().cluster().nodeNames();
-    return withoutSteps(plan.steps().stream().filter(step -> !isValidForNodes(step, nodes)).map(FaultStep::id).toList());
+    return withoutSteps(
+        plan.steps().stream()
+            .filter(step -> !isValidForNodes(step, nodes))
+            .map(FaultStep::id)
+            .toList());
   }
 
   private static boolean isValidForNodes(FaultStep step, List<String> nodes) {

@@ -3,6 +3,7 @@ package dev.faultline.harness.cli;
 import static dev.faultline.harness.cli.CommandLineFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.faultline.harness.Seed;
 import dev.faultline.harness.cli.CommandLineFixture.Ran;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntRecord;
@@ -56,6 +57,25 @@ class HuntCommandTest {
         "--runs",
         "1");
     assertThat(others).doesNotExist();
+  }
+
+  @Tag("nightly")
+  @Test
+  void aValidRunIsRepeatedByItsNumberEvenAfterAResume() throws Exception {
+    hunt(new String[] {"--duration", "1s", "--rate", "50", "--seed", "1"}, "--runs", "2");
+    hunt(new String[] {"--resume"}, "--runs", "3");
+    String out = directory.toString();
+
+    for (String number : List.of("1", "3")) {
+      run("hunt", "--rerun", number, "--out", out);
+      assertThat(directory.resolve("latest/scenario.yaml"))
+          .content()
+          .contains(new Seed(1).fork("run " + number).toString(), "rate: 50");
+    }
+    assertThat(run("hunt", "--rerun", "99", "--out", out).err())
+        .containsIgnoringWhitespaces("has not recorded run 99");
+    assertThat(run("hunt", "--rerun", "1", "--nodes", "5", "--out", out).err())
+        .containsIgnoringWhitespaces("remove --nodes");
   }
 
   /** Splits a line as a shell does. */

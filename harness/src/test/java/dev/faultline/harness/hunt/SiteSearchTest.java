@@ -125,18 +125,20 @@ class SiteSearchTest {
   }
 
   @Test
-void aFrequentSiteWithoutAHitIsNotStarvedByRareOnes() {
-Map<String, Long> calls = new TreeMap<>();
-LongStream.range(0, 9).forEach(i -> calls.put("rename:db:save@00000" + i, 1L));
-String[] rare = calls.keySet().toArray(String[]::new);
-calls.put(LOG, 1_000_000L);
-coverage.add(run(1, Verdict.valid(), calls, rare));
-coverage.add(run(2, Verdict.valid(), Map.of(LOG, 1_000_000L)));
+  void aFrequentSiteWithoutAHitIsNotStarvedByRareOnes() {
+    Map<String, Long> calls = new TreeMap<>();
+    LongStream.range(0, 9).forEach(i -> calls.put("rename:db:save@00000" + i, 1L));
+    String[] rare = calls.keySet().toArray(String[]::new);
+    calls.put(LOG, 1_000_000L);
+    coverage.add(run(1, Verdict.valid(), calls, rare));
+    coverage.add(run(2, Verdict.valid(), Map.of(LOG, 1_000_000L)));
 
-assertThat(aimed(SEARCH, coverage)).isNotEmpty().allSatisfy(run -> assertThat(run.get(FaultSettings.FAILPOINT)).contains(LOG));
-}
+    assertThat(aimed(SEARCH, coverage))
+        .isNotEmpty()
+        .allSatisfy(run -> assertThat(run.get(FaultSettings.FAILPOINT)).contains(LOG));
+  }
 
-@Test
+  @Test
   void aFailpointThatWasNotAimedAtASiteIsAHitButNoAttempt() {
     coverage.add(run(1, Verdict.valid(), Map.of(DEFRAG, 2L), DEFRAG));
     HuntedRun aimed = run(2, Verdict.valid(), Map.of(LOG, 2L), LOG);

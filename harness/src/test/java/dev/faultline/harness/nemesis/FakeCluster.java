@@ -27,7 +27,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster in virtual time that does what it is told, unless it is told to fail, to hang or to
@@ -50,6 +52,7 @@ final class FakeCluster implements Cluster {
   final CallInjector calls = new CallInjector();
   final Map<String, CompletableFuture<FailpointHit>> armed = new HashMap<>();
   private int probes;
+  @Nullable Function<Link, CompletableFuture<?>> interceptor;
 
   /** Whether the answer to a probe comes back on the link in the other direction. */
   boolean answersTravelOnLinks;
@@ -114,6 +117,11 @@ final class FakeCluster implements Cluster {
   @Override
   public void disarm(String id) {
     armed.remove(id);
+  }
+
+  @Override
+  public void interceptMessages(@Nullable Function<Link, CompletableFuture<?>> next) {
+    interceptor = next;
   }
 
   private CompletionStage<Void> act(String name, String node, NodeCondition becomes) {

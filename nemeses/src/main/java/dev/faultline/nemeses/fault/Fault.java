@@ -52,15 +52,15 @@ public record Fault(FaultAction action, Variant variant, List<String> nodes, Str
   }
 
   /** Returns the entries of {@link #nodes} that are not yet the names of nodes. */
-public List<NodeSelector> selectors() {
-return nodes.stream().flatMap(entry -> NodeSelector.parse(entry).stream()).toList();
-}
+  public List<NodeSelector> selectors() {
+    return nodes.stream().flatMap(entry -> NodeSelector.parse(entry).stream()).toList();
+  }
 
-public Fault withNodes(List<String> newNodes) {
-return new Fault(action, variant, newNodes, target);
-}
+  public Fault withNodes(List<String> newNodes) {
+    return new Fault(action, variant, newNodes, target);
+  }
 
-public boolean needsLeader() {
+  public boolean needsLeader() {
     return variant.needsLeader();
   }
 

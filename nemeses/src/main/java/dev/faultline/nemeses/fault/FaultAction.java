@@ -146,18 +146,24 @@ public sealed interface FaultAction {
           variant instanceof PartitionShape shape ? shape.linkState() : LinkState.CUT);
     }
 
-static Partition fromParameters(FaultKind kind, Variant variant, FaultParameters values) {
-Partition plain = of(variant);
-return plain.linkState.cut() && values.getBoolean(FaultParameter.HOLD) ? new Partition(LinkState.HELD) : plain;
-}
+    static Partition fromParameters(FaultKind kind, Variant variant, FaultParameters values) {
+      Partition plain = of(variant);
+      return plain.linkState.cut() && values.getBoolean(FaultParameter.HOLD)
+          ? new Partition(LinkState.HELD)
+          : plain;
+    }
 
-@Override
-public FaultParameters parameters() {
-return linkState.holds() ? FaultParameters.of(FaultParameter.HOLD, true) : FaultParameters.NONE;
-}
+    @Override
+    public FaultParameters parameters() {
+      return linkState.holds()
+          ? FaultParameters.of(FaultParameter.HOLD, true)
+          : FaultParameters.NONE;
+    }
 
-@Override
-public String description() { return linkState.holds() ? "held back" : ""; }
+    @Override
+    public String description() {
+      return linkState.holds() ? "held back" : "";
+    }
 
     @Override
     public FaultKind kind() {

@@ -92,7 +92,9 @@ final class FaultChecks {
   private static void requireKnownDistinctNodes(Fault fault, List<String> clusterNodes) {
     Set<String> seen = new HashSet<>();
     for (String node : fault.nodes()) {
-if (NodeSelector.parse(node).isPresent()) { continue; }
+      if (NodeSelector.parse(node).isPresent()) {
+        continue;
+      }
       if (!clusterNodes.contains(node)) {
         throw new PlanException(
             "%s names node '%s', which %s does not have%s"

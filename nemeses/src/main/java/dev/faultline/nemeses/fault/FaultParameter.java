@@ -27,7 +27,7 @@ public enum FaultParameter {
   SITE("site", ""),
   SITE_CALL_NUMBER("call", 1),
   OPTIONAL("optional", false),
-HOLD("hold", false);
+  HOLD("hold", false);
 
   private final String key;
   private final Object defaultValue;

@@ -1,7 +1,8 @@
 package dev.faultline.nemeses.fault;
 
-import java.util.Optional;
 import java.util.Locale;
+import java.util.Optional;
+
 /** An entry in the nodes of a fault that is replaced with a node when the fault is due. */
 public sealed interface NodeSelector {
   /** The prefix that distinguishes a selector from the name of a node. */

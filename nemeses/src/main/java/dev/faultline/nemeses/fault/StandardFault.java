@@ -34,7 +34,8 @@ public enum StandardFault implements FaultKind {
       Capability.CUT,
       "Partition the network between nodes.",
       List.of(PartitionShape.values()),
-      new ActionFactory((kind, variant, random) -> Partition.of(variant), Partition::fromParameters)),
+      new ActionFactory(
+          (kind, variant, random) -> Partition.of(variant), Partition::fromParameters)),
   KILL(
       Capability.KILL,
       "Crash nodes with SIGKILL, then restart them with their data.",

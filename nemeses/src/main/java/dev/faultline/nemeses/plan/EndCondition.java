@@ -1,11 +1,11 @@
 package dev.faultline.nemeses.plan;
 
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import dev.faultline.nemeses.PlanException;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A condition that ends a fault before its duration has elapsed. Its string form is the one that
@@ -34,26 +34,33 @@ public sealed interface EndCondition {
   }
 
   /** Another step starts. */
-record StepStarted(String step) implements EndCondition {
-private static final Pattern PATTERN = Pattern.compile("(.+) started");
+  record StepStarted(String step) implements EndCondition {
+    private static final Pattern PATTERN = Pattern.compile("(.+) started");
 
-@Override
-public String toString() { return step + " started"; }
-}
+    @Override
+    public String toString() {
+      return step + " started";
+    }
+  }
 
-/** A protocol event occurs at the first target of {@code step}, or anywhere if that is null. */
-record Observed(ProtocolEvent event, @Nullable String step) implements EndCondition {
-private static final Pattern PATTERN = Pattern.compile("(?:@(.+) )?(\\w+)");
+  /** A protocol event occurs at the first target of {@code step}, or anywhere if that is null. */
+  record Observed(ProtocolEvent event, @Nullable String step) implements EndCondition {
+    private static final Pattern PATTERN = Pattern.compile("(?:@(.+) )?(\\w+)");
 
-@Override
-public String toString() { return (step == null ? "" : "@" + step + " ") + event.label(); }
-}
+    @Override
+    public String toString() {
+      return (step == null ? "" : "@" + step + " ") + event.label();
+    }
+  }
 
-/** Returns the id of the step that this condition refers to, or null. */
-default @Nullable String step() { return null; }
+  /** Returns the id of the step that this condition refers to, or null. */
+  default @Nullable String step() {
+    return null;
+  }
 
-/**
- * Parses a condition, such as {@code 5000 writes}, {@code other-leader}, {@code f2 started} or {@code elected}.
+  /**
+   * Parses a condition, such as {@code 5000 writes}, {@code other-leader}, {@code f2 started} or
+   * {@code elected}.
    *
    * @throws PlanException if {@code text} is not a condition
    */
@@ -67,11 +74,16 @@ default @Nullable String step() { return null; }
       return new OtherLeader();
     }
     Matcher started = StepStarted.PATTERN.matcher(text.strip());
-if (started.matches()) { return new StepStarted(started.group(1)); }
-Matcher observed = Observed.PATTERN.matcher(text.strip());
-Optional<ProtocolEvent> event = observed.matches() ? ProtocolEvent.fromLabel(observed.group(2)) : Optional.empty();
-if (event.isPresent()) { return new Observed(event.get(), observed.group(1)); }
-throw new PlanException(
+    if (started.matches()) {
+      return new StepStarted(started.group(1));
+    }
+    Matcher observed = Observed.PATTERN.matcher(text.strip());
+    Optional<ProtocolEvent> event =
+        observed.matches() ? ProtocolEvent.fromLabel(observed.group(2)) : Optional.empty();
+    if (event.isPresent()) {
+      return new Observed(event.get(), observed.group(1));
+    }
+    throw new PlanException(
         "'" + text + "' is not a condition",
         "Write a number of writes, such as '5000 writes', or other-leader.");
   }

@@ -1,24 +1,24 @@
 package dev.faultline.nemeses.plan;
 
-import java.util.Optional;
-import dev.faultline.nemeses.fault.NodeSelector;
-import dev.faultline.nemeses.fault.FaultAction;
-import java.util.ArrayList;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.DiskState;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.Role;
+import dev.faultline.nemeses.fault.FaultAction;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultScope;
 import dev.faultline.nemeses.fault.FaultSpec;
+import dev.faultline.nemeses.fault.NodeSelector;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -48,18 +48,22 @@ public record FaultPlan(List<FaultStep> steps) {
   }
 
   /**
-   * Returns the kinds of fault that must take effect for a run to be valid: those of all steps, except optional failpoints and the later steps of a sequence, whose events need not occur.
+   * Returns the kinds of fault that must take effect for a run to be valid: those of all steps,
+   * except optional failpoints and the later steps of a sequence, whose events need not occur.
    */
   public Set<FaultKind> requiredKinds() {
-    return new FaultPlan(steps.stream().filter(step -> !isOptionalFailpoint(step) && !continuesSequence(step)).toList())
+    return new FaultPlan(
+            steps.stream()
+                .filter(step -> !isOptionalFailpoint(step) && !continuesSequence(step))
+                .toList())
         .kinds();
   }
 
   private static boolean continuesSequence(FaultStep step) {
-return step.predecessor().isPresent() && !step.fault().selectors().isEmpty();
-}
+    return step.predecessor().isPresent() && !step.fault().selectors().isEmpty();
+  }
 
-private static boolean isOptionalFailpoint(FaultStep step) {
+  private static boolean isOptionalFailpoint(FaultStep step) {
     Failpoint failpoint = step.fault().failpoint();
     return failpoint != null && failpoint.isOptional();
   }
@@ -83,17 +87,26 @@ private static boolean isOptionalFailpoint(FaultStep step) {
     Set<Capability> needed =
         step.fault().kind().requiredCapabilities(step.fault().variant(), nodes);
     needed.addAll(capabilitiesBeyondKind(step));
-return needed; }
+    return needed;
+  }
 
-private static Set<Capability> capabilitiesBeyondKind(FaultStep step) {
-Set<Capability> needed = EnumSet.noneOf(Capability.class);
-if (waitsForLeader(step)) { needed.add(Capability.LEADER); }
-if (step.observesProtocol() || step.fault().action().linkState().holds()) { needed.add(Capability.HOLD); }
-return needed; }
+  private static Set<Capability> capabilitiesBeyondKind(FaultStep step) {
+    Set<Capability> needed = EnumSet.noneOf(Capability.class);
+    if (waitsForLeader(step)) {
+      needed.add(Capability.LEADER);
+    }
+    if (step.observesProtocol() || step.fault().action().linkState().holds()) {
+      needed.add(Capability.HOLD);
+    }
+    return needed;
+  }
 
   /** Returns whether a step needs to know the leader in order to start or to end. */
   static boolean waitsForLeader(FaultStep step) {
-    return startsOnLeaderChange(step) || step.observesProtocol() || step.fault().selectors().contains(NodeSelector.ByState.LEADER) || step.fault().selectors().contains(NodeSelector.ByState.FOLLOWER)
+    return startsOnLeaderChange(step)
+        || step.observesProtocol()
+        || step.fault().selectors().contains(NodeSelector.ByState.LEADER)
+        || step.fault().selectors().contains(NodeSelector.ByState.FOLLOWER)
         || step.until().filter(EndCondition.OtherLeader.class::isInstance).isPresent();
   }
 
@@ -114,22 +127,30 @@ return needed; }
   }
 
   /**
- * Returns this plan without the steps named {@code ids}, and without those that cannot start without them. A step whose end refers to a removed step lasts for its whole duration.
- */
-public FaultPlan withoutSteps(Collection<String> ids) {
-List<FaultStep> remaining = new ArrayList<>();
-List<String> orphans = new ArrayList<>();
-for (FaultStep step : steps) {
-if (ids.contains(step.id())) { continue; }
-if (step.prerequisites().stream().anyMatch(ids::contains)) { orphans.add(step.id()); }
-boolean losesEnd = step.until().map(EndCondition::step).filter(ids::contains).isPresent();
-remaining.add(losesEnd ? new FaultStep(step.id(), step.trigger(), step.duration(), step.fault()) : step);
-}
-FaultPlan smaller = new FaultPlan(remaining);
-return orphans.isEmpty() ? smaller : smaller.withoutSteps(orphans);
-}
+   * Returns this plan without the steps named {@code ids}, and without those that cannot start
+   * without them. A step whose end refers to a removed step lasts for its whole duration.
+   */
+  public FaultPlan withoutSteps(Collection<String> ids) {
+    List<FaultStep> remaining = new ArrayList<>();
+    List<String> orphans = new ArrayList<>();
+    for (FaultStep step : steps) {
+      if (ids.contains(step.id())) {
+        continue;
+      }
+      if (step.prerequisites().stream().anyMatch(ids::contains)) {
+        orphans.add(step.id());
+      }
+      boolean losesEnd = step.until().map(EndCondition::step).filter(ids::contains).isPresent();
+      remaining.add(
+          losesEnd
+              ? new FaultStep(step.id(), step.trigger(), step.duration(), step.fault())
+              : step);
+    }
+    FaultPlan smaller = new FaultPlan(remaining);
+    return orphans.isEmpty() ? smaller : smaller.withoutSteps(orphans);
+  }
 
-/** Returns this plan with every step ending as soon as {@code condition} holds. */
+  /** Returns this plan with every step ending as soon as {@code condition} holds. */
   public FaultPlan withEnd(EndCondition condition) {
     return new FaultPlan(steps.stream().map(step -> step.withEnd(condition)).toList());
   }
@@ -207,29 +228,40 @@ return orphans.isEmpty() ? smaller : smaller.withoutSteps(orphans);
     if (!step.duration().isPositive()) {
       throw new PlanException("its duration must be greater than zero", "For example, use 5s.");
     }
-    for (String id : step.prerequisites()) { checkTriggerReference("step", id, step.id(), allStepIds); }
-step.until().map(EndCondition::step).ifPresent(id -> checkTriggerReference("step", id, "", allStepIds));
-if (step.trigger() instanceof Trigger.After after && after.event() instanceof Trigger.NodeRestarted(var node) && node != null) {
-checkTriggerReference("node", node, "", nodes);
-}
-checkSelectors(step);
-}
+    for (String id : step.prerequisites()) {
+      checkTriggerReference("step", id, step.id(), allStepIds);
+    }
+    step.until()
+        .map(EndCondition::step)
+        .ifPresent(id -> checkTriggerReference("step", id, "", allStepIds));
+    if (step.trigger() instanceof Trigger.After after
+        && after.event() instanceof Trigger.NodeRestarted(var node)
+        && node != null) {
+      checkTriggerReference("node", node, "", nodes);
+    }
+    checkSelectors(step);
+  }
 
-private static void checkSelectors(FaultStep step) {
-List<NodeSelector> selectors = step.fault().selectors();
-if (!selectors.isEmpty() && step.fault().action() instanceof FaultAction.ChangeAndRestart) {
-throw new PlanException(step.fault().name() + " cannot choose its node during the run", "Name the node.");
-}
-Optional<ProtocolEvent> event = step.protocolTrigger().map(Trigger.Observed::event);
-if (selectors.contains(NodeSelector.ByState.EVENT) && event.isEmpty()) {
-throw new PlanException("@event needs a protocol event", "Start the step after campaigning, voted, elected or committed.");
-}
-if (selectors.contains(NodeSelector.ByState.PEER) && event.filter(ProtocolEvent::hasPeer).isEmpty()) {
-throw new PlanException("@peer needs an event between two nodes", "Start the step after campaigning or voted.");
-}
-}
+  private static void checkSelectors(FaultStep step) {
+    List<NodeSelector> selectors = step.fault().selectors();
+    if (!selectors.isEmpty() && step.fault().action() instanceof FaultAction.ChangeAndRestart) {
+      throw new PlanException(
+          step.fault().name() + " cannot choose its node during the run", "Name the node.");
+    }
+    Optional<ProtocolEvent> event = step.protocolTrigger().map(Trigger.Observed::event);
+    if (selectors.contains(NodeSelector.ByState.EVENT) && event.isEmpty()) {
+      throw new PlanException(
+          "@event needs a protocol event",
+          "Start the step after campaigning, voted, elected or committed.");
+    }
+    if (selectors.contains(NodeSelector.ByState.PEER)
+        && event.filter(ProtocolEvent::hasPeer).isEmpty()) {
+      throw new PlanException(
+          "@peer needs an event between two nodes", "Start the step after campaigning or voted.");
+    }
+  }
 
-private static void checkTriggerReference(
+  private static void checkTriggerReference(
       String referenceKind, String name, String ownStepId, Collection<String> knownNames) {
     if (name.equals(ownStepId)) {
       throw new PlanException("it waits for itself", "Name another step.");

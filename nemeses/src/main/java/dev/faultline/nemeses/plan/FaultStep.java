@@ -1,10 +1,10 @@
 package dev.faultline.nemeses.plan;
 
-import dev.faultline.nemeses.fault.NodeSelector;
-import java.util.List;
-import java.util.ArrayList;
 import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.NodeSelector;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -32,35 +32,42 @@ public record FaultStep(
     return new FaultStep(id, trigger, duration, fault, Optional.of(condition));
   }
 
+  /** Returns the protocol event that starts this step, if one does. */
+  Optional<Trigger.Observed> protocolTrigger() {
+    return trigger instanceof Trigger.After after
+            && after.event() instanceof Trigger.Observed observed
+        ? Optional.of(observed)
+        : Optional.empty();
+  }
 
-/** Returns the protocol event that starts this step, if one does. */
-Optional<Trigger.Observed> protocolTrigger() {
-return trigger instanceof Trigger.After after && after.event() instanceof Trigger.Observed observed ? Optional.of(observed) : Optional.empty();
-}
+  /** Returns the id of the step that this one waits for, if any. */
+  Optional<String> predecessor() {
+    if (!(trigger instanceof Trigger.After after)) {
+      return Optional.empty();
+    }
+    return switch (after.event()) {
+      case Trigger.FaultStarted(String step) -> Optional.of(step);
+      case Trigger.FaultStopped(String step) -> Optional.of(step);
+      case Trigger.Observed observed -> Optional.ofNullable(observed.step());
+      case Trigger.LeaderChanged unused -> Optional.empty();
+      case Trigger.NodeRestarted unused -> Optional.empty();
+    };
+  }
 
-/** Returns the id of the step that this one waits for, if any. */
-Optional<String> predecessor() {
-if (!(trigger instanceof Trigger.After after)) { return Optional.empty(); }
-return switch (after.event()) {
-case Trigger.FaultStarted(String step) -> Optional.of(step);
-case Trigger.FaultStopped(String step) -> Optional.of(step);
-case Trigger.Observed observed -> Optional.ofNullable(observed.step());
-case Trigger.LeaderChanged unused -> Optional.empty();
-case Trigger.NodeRestarted unused -> Optional.empty();
-};
-}
+  /** Returns the ids of the steps without which this one cannot start. */
+  List<String> prerequisites() {
+    List<String> ids = new ArrayList<>(predecessor().stream().toList());
+    for (NodeSelector selector : fault.selectors()) {
+      if (selector instanceof NodeSelector.TargetOf(String step)) {
+        ids.add(step);
+      }
+    }
+    return ids;
+  }
 
-/** Returns the ids of the steps without which this one cannot start. */
-List<String> prerequisites() {
-List<String> ids = new ArrayList<>(predecessor().stream().toList());
-for (NodeSelector selector : fault.selectors()) {
-if (selector instanceof NodeSelector.TargetOf(String step)) { ids.add(step); }
-}
-return ids;
-}
-
-/** Returns whether a protocol event starts or ends this step. */
-boolean observesProtocol() {
-return protocolTrigger().isPresent() || until.filter(EndCondition.Observed.class::isInstance).isPresent();
-}
+  /** Returns whether a protocol event starts or ends this step. */
+  boolean observesProtocol() {
+    return protocolTrigger().isPresent()
+        || until.filter(EndCondition.Observed.class::isInstance).isPresent();
+  }
 }

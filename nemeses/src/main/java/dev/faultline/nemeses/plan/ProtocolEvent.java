@@ -1,8 +1,9 @@
 package dev.faultline.nemeses.plan;
 
-import java.util.stream.Stream;
-import java.util.Optional;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /** A change in the state of a leader-based protocol, at which a fault can start or end. */
 public enum ProtocolEvent {
   /** A node asks a peer for its vote. */

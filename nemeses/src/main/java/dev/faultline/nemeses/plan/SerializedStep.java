@@ -52,14 +52,18 @@ record SerializedStep(
           FaultParameter.OPTIONAL);
 
   private static final List<String> TRIGGER_EVENT_NAMES =
-      Stream.concat(Stream.of("leader-changed", "fault-started", "fault-stopped", "node-restarted"), Stream.of(ProtocolEvent.values()).map(ProtocolEvent::label)).toList();
+      Stream.concat(
+              Stream.of("leader-changed", "fault-started", "fault-stopped", "node-restarted"),
+              Stream.of(ProtocolEvent.values()).map(ProtocolEvent::label))
+          .toList();
 
   /** The JSON representation of an event trigger. */
   record SerializedTrigger(
       @Nullable String event,
       @Nullable String step,
       @Nullable String node,
-      @Nullable String delay, @Nullable String within) {}
+      @Nullable String delay,
+      @Nullable String within) {}
 
   static SerializedStep of(FaultStep step) {
     Fault fault = step.fault();
@@ -106,8 +110,10 @@ record SerializedStep(
           new SerializedTrigger("fault-started", step, null, delayText, null);
       case Trigger.FaultStopped(String step) ->
           new SerializedTrigger("fault-stopped", step, null, delayText, null);
-      case Trigger.Observed(var observed, var step, var within) -> new SerializedTrigger(observed.label(), step, null, delayText, HumanDuration.format(within));
-case Trigger.NodeRestarted(var node) ->
+      case Trigger.Observed(var observed, var step, var within) ->
+          new SerializedTrigger(
+              observed.label(), step, null, delayText, HumanDuration.format(within));
+      case Trigger.NodeRestarted(var node) ->
           new SerializedTrigger("node-restarted", null, node, delayText, null);
     };
   }
@@ -224,22 +230,29 @@ case Trigger.NodeRestarted(var node) ->
               new Trigger.FaultStopped(requireNonBlank(eventTrigger.step(), "step", "after"));
           case "node-restarted" -> new Trigger.NodeRestarted(eventTrigger.node());
           default -> parseProtocolEvent(name, eventTrigger);
-};
-if (eventTrigger.within() != null && !(event instanceof Trigger.Observed)) {
-throw new PlanException("'within' does not apply to " + name, "Remove it.");
-}
-return new Trigger.After(event, parseOrZero(eventTrigger.delay())); }
+        };
+    if (eventTrigger.within() != null && !(event instanceof Trigger.Observed)) {
+      throw new PlanException("'within' does not apply to " + name, "Remove it.");
+    }
+    return new Trigger.After(event, parseOrZero(eventTrigger.delay()));
+  }
 
-private static Trigger.Observed parseProtocolEvent(String name, SerializedTrigger trigger) {
-ProtocolEvent event = ProtocolEvent.fromLabel(name).orElseThrow(() -> new PlanException(
-"unknown event '" + name + "'" + NearestName.hint(name, TRIGGER_EVENT_NAMES),
-"Choose one of " + String.join(", ", TRIGGER_EVENT_NAMES) + "."));
-if (trigger.node() != null) {
-throw new PlanException("'node' does not apply to " + name, "Remove it.");
-}
-String within = trigger.within();
-return new Trigger.Observed(event, trigger.step(), within == null ? Trigger.Observed.DEFAULT_WAIT : HumanDuration.parse(within));
-}
+  private static Trigger.Observed parseProtocolEvent(String name, SerializedTrigger trigger) {
+    ProtocolEvent event =
+        ProtocolEvent.fromLabel(name)
+            .orElseThrow(() ->
+                new PlanException(
+                    "unknown event '" + name + "'" + NearestName.hint(name, TRIGGER_EVENT_NAMES),
+                    "Choose one of " + String.join(", ", TRIGGER_EVENT_NAMES) + "."));
+    if (trigger.node() != null) {
+      throw new PlanException("'node' does not apply to " + name, "Remove it.");
+    }
+    String within = trigger.within();
+    return new Trigger.Observed(
+        event,
+        trigger.step(),
+        within == null ? Trigger.Observed.DEFAULT_WAIT : HumanDuration.parse(within));
+  }
 
   private static Duration parseOrZero(@Nullable String text) {
     return text == null ? Duration.ZERO : HumanDuration.parse(text);

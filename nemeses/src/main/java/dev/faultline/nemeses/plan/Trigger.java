@@ -33,14 +33,13 @@ public sealed interface Trigger {
   /** A killed node was restarted; any node if {@code node} is null. */
   record NodeRestarted(@Nullable String node) implements Event {}
 
-
-/**
- * A protocol event occurred.
- *
- * @param step the step whose start begins the wait; null to wait from the start of the plan
- * @param within how long the wait lasts
- */
-record Observed(ProtocolEvent event, @Nullable String step, Duration within) implements Event {
-static final Duration DEFAULT_WAIT = Duration.ofSeconds(5);
-}
+  /**
+   * A protocol event occurred.
+   *
+   * @param step the step whose start begins the wait; null to wait from the start of the plan
+   * @param within how long the wait lasts
+   */
+  record Observed(ProtocolEvent event, @Nullable String step, Duration within) implements Event {
+    static final Duration DEFAULT_WAIT = Duration.ofSeconds(5);
+  }
 }

@@ -163,7 +163,8 @@ class ActiveFaultsTest {
         Duration.ofMillis(random.nextInt(4)),
         random.nextInt(4),
         random.nextInt(4),
-        Duration.ofMillis(random.nextInt(4)), random.nextBoolean());
+        Duration.ofMillis(random.nextInt(4)),
+        random.nextBoolean());
   }
 
   @Test

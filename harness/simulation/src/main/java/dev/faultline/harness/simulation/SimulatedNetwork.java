@@ -55,7 +55,7 @@ public final class SimulatedNetwork {
   private final RandomGenerator random;
   private final MessageRarity rarity = new MessageRarity();
   private final CallInjector callInjector = new CallInjector();
-private final HeldMessages heldMessages;
+  private final HeldMessages heldMessages;
   private SimulatorFaultRates faultRates;
   private Map<Link, LinkState> plannedLinkStates = Map.of();
 
@@ -82,11 +82,15 @@ private final HeldMessages heldMessages;
     this.scheduler = scheduler;
     this.random = random;
     this.faultRates = faultRates;
-this.heldMessages = new HeldMessages(scheduler, link -> countIfAffected(link, LinkEffect.DROP, plannedState(link).holds()));
-}
+    this.heldMessages =
+        new HeldMessages(
+            scheduler, link -> countIfAffected(link, LinkEffect.DROP, plannedState(link).holds()));
+  }
 
-/** Returns the queues through which the messages of programs reach their receivers. */
-public HeldMessages heldMessages() { return heldMessages; }
+  /** Returns the queues through which the messages of programs reach their receivers. */
+  public HeldMessages heldMessages() {
+    return heldMessages;
+  }
 
   /** Applies the latency and background fault rates in {@code rates}. */
   public void setFaultRates(SimulatorFaultRates rates) {
@@ -121,7 +125,7 @@ public HeldMessages heldMessages() { return heldMessages; }
   /** Sets the state of all links. Links that are not listed become healthy. */
   public void setLinkStates(Map<Link, LinkState> newStates) {
     plannedLinkStates = new HashMap<>(newStates); // Never iterated.
-heldMessages.onLinksChanged();
+    heldMessages.onLinksChanged();
   }
 
   /**

@@ -1,6 +1,5 @@
 package dev.faultline.harness.simulation;
 
-import java.util.function.Function;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ManagedCluster;
@@ -28,6 +27,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -304,11 +304,11 @@ public abstract class VirtualCluster implements ManagedCluster {
   }
 
   @Override
-public final void interceptMessages(@Nullable Function<Link, CompletableFuture<?>> interceptor) {
-network.heldMessages().setInterceptor(interceptor);
-}
+  public final void interceptMessages(@Nullable Function<Link, CompletableFuture<?>> interceptor) {
+    network.heldMessages().setInterceptor(interceptor);
+  }
 
-private boolean isReachable(String name) {
+  private boolean isReachable(String name) {
     Node node = node(name);
     return node.condition() == NodeCondition.RUNNING && !node.isUnplugged();
   }

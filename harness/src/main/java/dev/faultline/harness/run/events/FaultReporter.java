@@ -61,7 +61,7 @@ public final class FaultReporter implements FaultLog {
   private final Map<String, String> activeLabelsById = new LinkedHashMap<>();
   private final Map<String, Long> appliedNanosById = new HashMap<>();
   private final Map<String, String> occasionsById = new HashMap<>();
-private final Set<String> maintenanceStepIds = new HashSet<>();
+  private final Set<String> maintenanceStepIds = new HashSet<>();
   private Optional<String> failedInjection = Optional.empty();
   private Optional<String> failedRemoval = Optional.empty();
 
@@ -132,10 +132,17 @@ private final Set<String> maintenanceStepIds = new HashSet<>();
     console.accept(
         maintenanceStepIds.contains(fault.id())
             ? "maintenance started: " + describeMaintenance(fault)
-            : "fault injected: " + label(fault) + (occasionsById.containsKey(fault.id()) ? " " + occasionsById.get(fault.id()) : "")); }
+            : "fault injected: "
+                + label(fault)
+                + (occasionsById.containsKey(fault.id())
+                    ? " " + occasionsById.get(fault.id())
+                    : ""));
+  }
 
-@Override
-public void triggered(String id, String occasion) { occasionsById.put(id, occasion); }
+  @Override
+  public void triggered(String id, String occasion) {
+    occasionsById.put(id, occasion);
+  }
 
   @Override
   public void markMaintenance(String id) {
@@ -267,7 +274,8 @@ public void triggered(String id, String occasion) { occasionsById.put(id, occasi
         fault.action().killsTargets() && !awaitsCall,
         fault.kind() instanceof CustomFault,
         failpoint == null ? "" : failpoint.timing().label(),
-        failpoint == null ? "" : failpoint.site().toString(), occasionsById.getOrDefault(record.id(), ""));
+        failpoint == null ? "" : failpoint.site().toString(),
+        occasionsById.getOrDefault(record.id(), ""));
   }
 
   /** Summarizes a fault for users. Replays of stored runs compare this text. */

@@ -1,9 +1,5 @@
 package dev.faultline.harness.run.setup;
 
-import dev.faultline.harness.simulation.SimulatorFault;
-import dev.faultline.nemeses.plan.SequencePlan;
-import dev.faultline.nemeses.plan.FaultSequence;
-import dev.faultline.nemeses.plan.EndCondition;
 import com.google.common.collect.Comparators;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.CapabilityTable;
@@ -19,6 +15,7 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.simulation.Simulator;
+import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.PeerRouting;
@@ -35,10 +32,13 @@ import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.fault.Variant.Target;
+import dev.faultline.nemeses.plan.EndCondition;
 import dev.faultline.nemeses.plan.FaultPlan;
+import dev.faultline.nemeses.plan.FaultSequence;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.MaintenancePlan;
 import dev.faultline.nemeses.plan.PlanGenerator;
+import dev.faultline.nemeses.plan.SequencePlan;
 import dev.faultline.nemeses.plan.Trigger;
 import dev.faultline.results.text.ScreenText;
 import java.time.Duration;
@@ -362,29 +362,44 @@ record FaultSetup(
     for (int i = 0; i < faultSettings.failpoints().size(); i++) {
       steps.add(faultSettings.failpoints().get(i).toStep("p" + (i + 1), supported.roles()));
     }
-    if (!faultSettings.sequences().isEmpty()) { steps.addAll(sequenceSteps(supported, warnings)); }
-if (faultSettings.finalRestart()) {
+    if (!faultSettings.sequences().isEmpty()) {
+      steps.addAll(sequenceSteps(supported, warnings));
+    }
+    if (faultSettings.finalRestart()) {
       steps.add(finalRestartStep());
     }
     return new FaultPlan(steps);
   }
 
   private List<FaultStep> sequenceSteps(SupportedFaults supported, List<String> warnings) {
-Optional<String> reason = FaultSequence.unsupportedReason(supported);
-if (reason.isPresent()) { throw new UserError("sequences", "fault sequences " + reason.get()); }
-FaultSettings settings = scenario.faults();
-SequencePlan.Generated generated = SequencePlan.generate(settings.sequences(),
-new SequencePlan.Settings(supported.nodes(), scenario.cluster().options().electionTimeout(), scenario.load().duration(),
-!scenario.simulatorFaults().disabled().contains(SimulatorFault.POWER_LOSS),
-settings.until().filter(EndCondition.Writes.class::isInstance).map(EndCondition.Writes.class::cast), settings.duration()),
-scenario.seed().fork("sequences").random());
-if (!generated.omitted().isEmpty()) {
-warnings.add("these sequences do not fit into --duration and are skipped: " + generated.omitted().stream().map(FaultSequence::label).toList());
-}
-return generated.steps();
-}
+    Optional<String> reason = FaultSequence.unsupportedReason(supported);
+    if (reason.isPresent()) {
+      throw new UserError("sequences", "fault sequences " + reason.get());
+    }
+    FaultSettings settings = scenario.faults();
+    SequencePlan.Generated generated =
+        SequencePlan.generate(
+            settings.sequences(),
+            new SequencePlan.Settings(
+                supported.nodes(),
+                scenario.cluster().options().electionTimeout(),
+                scenario.load().duration(),
+                !scenario.simulatorFaults().disabled().contains(SimulatorFault.POWER_LOSS),
+                settings
+                    .until()
+                    .filter(EndCondition.Writes.class::isInstance)
+                    .map(EndCondition.Writes.class::cast),
+                settings.duration()),
+            scenario.seed().fork("sequences").random());
+    if (!generated.omitted().isEmpty()) {
+      warnings.add(
+          "these sequences do not fit into --duration and are skipped: "
+              + generated.omitted().stream().map(FaultSequence::label).toList());
+    }
+    return generated.steps();
+  }
 
-private FaultStep finalRestartStep() {
+  private FaultStep finalRestartStep() {
     Duration total = scenario.load().duration();
     Duration leadTime = Comparators.min(FINAL_RESTART_DOWNTIME.multipliedBy(2), total);
     return new FaultStep(

@@ -63,7 +63,8 @@ record OptionRule(Reason refusal, Reason warning) {
   private static final List<String> REFUSED_IF_UNUSED =
       List.of(
           "nodes",
-          "failpoint", "sequences",
+          "failpoint",
+          "sequences",
           "final-restart",
           "upgrade-rollback",
           "hosts",

@@ -1,6 +1,5 @@
 package dev.faultline.harness.run.setup;
 
-import dev.faultline.nemeses.plan.FaultSequence;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.LinkBackend;
@@ -27,6 +26,7 @@ import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.plan.FaultPlan;
+import dev.faultline.nemeses.plan.FaultSequence;
 import dev.faultline.workloads.Workload;
 import dev.faultline.workloads.commands.CommandsWorkload;
 import dev.faultline.workloads.rules.RulesWorkload;
@@ -397,6 +397,8 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
   }
 
   static boolean isRequested(FaultKind kind, Scenario scenario) {
-    return scenario.faults().kinds().stream().anyMatch(spec -> spec.kind().equals(kind)) || (kind == StandardFault.MEMBER && scenario.faults().sequences().contains(FaultSequence.MEMBERSHIP));
+    return scenario.faults().kinds().stream().anyMatch(spec -> spec.kind().equals(kind))
+        || (kind == StandardFault.MEMBER
+            && scenario.faults().sequences().contains(FaultSequence.MEMBERSHIP));
   }
 }

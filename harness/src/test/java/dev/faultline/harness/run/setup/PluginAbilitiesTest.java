@@ -170,7 +170,7 @@ class PluginAbilitiesTest {
     assertThat(EventLoopClientHost.supports(plain)).isFalse();
     assertThat(EventLoopClientHost.supports(capable)).isTrue();
     assertThat(CapabilityTable.ofSimulator(Platform.LINUX_SIMULATOR, plain))
-        .doesNotContain(Capability.MEMBERS);
+        .contains(Capability.MEMBERS);
     assertThat(CapabilityTable.ofSimulator(Platform.LINUX_SIMULATOR, capable))
         .contains(Capability.MEMBERS);
   }

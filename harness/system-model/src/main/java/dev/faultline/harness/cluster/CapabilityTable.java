@@ -1,7 +1,5 @@
 package dev.faultline.harness.cluster;
 
-import dev.faultline.harness.system.model.RoleDescription;
-import dev.faultline.harness.system.model.EventLoopDriver;
 import static dev.faultline.harness.cluster.Platform.DOCKER;
 import static dev.faultline.harness.cluster.Platform.EXISTING;
 import static dev.faultline.harness.cluster.Platform.IN_PROCESS_SIMULATOR;
@@ -35,8 +33,10 @@ import static dev.faultline.nemeses.Capability.UPGRADE;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.Timekeeping;
 import dev.faultline.harness.system.machine.FakeTime;
+import dev.faultline.harness.system.model.EventLoopDriver;
 import dev.faultline.harness.system.model.EventLoopMembership;
 import dev.faultline.harness.system.model.MembershipChanges;
+import dev.faultline.harness.system.model.RoleDescription;
 import dev.faultline.harness.system.model.StatusReporting;
 import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.Capability;
@@ -58,7 +58,8 @@ public record CapabilityTable(
     STATUS("a system that reports which node is the leader"),
     MEMBERSHIP(
         "a system that defines how to [change its membership](system-files.md#membership-changes)"),
-    SIMULATED_MEMBERSHIP("[`EventLoopMembership`](../extending.md#abilities-of-a-system), if a driver without threads makes the changes"),
+    SIMULATED_MEMBERSHIP(
+        "[`EventLoopMembership`](../extending.md#abilities-of-a-system), if a driver without threads makes the changes"),
     PROXIES("`--links proxies`, which `peers: direct` rules out"),
     PACKET_FILTER("`--links packets`, which requires root over SSH"),
     FUSE("`/dev/fuse` with root (or, for processes, `fusermount3`)"),
@@ -109,12 +110,18 @@ public record CapabilityTable(
               List.of(MEMBERS),
               List.of(PROCESS, DOCKER, SSH, IN_PROCESS_SIMULATOR),
               Requirement.MEMBERSHIP),
-          row(List.of(MEMBERS), List.of(JAVA_SIMULATOR, LINUX_SIMULATOR), Requirement.MEMBERSHIP, Requirement.SIMULATED_MEMBERSHIP),
+          row(
+              List.of(MEMBERS),
+              List.of(JAVA_SIMULATOR, LINUX_SIMULATOR),
+              Requirement.MEMBERSHIP,
+              Requirement.SIMULATED_MEMBERSHIP),
           // Each SSH host's support for FUSE is checked when the cluster starts.
           row(List.of(DISK), List.of(SSH, IN_PROCESS_SIMULATOR, JAVA_SIMULATOR, LINUX_SIMULATOR)),
           row(List.of(DISK), List.of(PROCESS), Requirement.FUSE),
           row(List.of(DISK), List.of(DOCKER), Requirement.FUSE, Requirement.DATA_DIRECTORY),
-          row(List.of(DISK_STALL, FAILPOINTS, Capability.HOLD), List.of(JAVA_SIMULATOR, LINUX_SIMULATOR)),
+          row(
+              List.of(DISK_STALL, FAILPOINTS, Capability.HOLD),
+              List.of(JAVA_SIMULATOR, LINUX_SIMULATOR)),
           row(
               List.of(UPGRADE, CORRUPT, REWRITE_FILES),
               List.of(PROCESS, DOCKER, JAVA_SIMULATOR, LINUX_SIMULATOR)),
@@ -165,17 +172,25 @@ public record CapabilityTable(
     return system.roles().values().stream().anyMatch(role -> role.timekeeping() == clock);
   }
 
-  /** A driver that blocks gets simulated threads only if it also serves clients or status queries. */
-private boolean canSimulateMembership(RoleDescription role) {
-boolean hasThreads = platform == JAVA_SIMULATOR || (role.ability(EventLoopDriver.class).map(EventLoopDriver::needsThreads).orElse(true) && (role.equals(system.clientRole()) || role.has(StatusReporting.class)));
-return hasThreads || role.has(EventLoopMembership.class) || role.ability(MembershipChanges.class).stream().allMatch(MembershipChanges::runsCommands);
-}
+  /**
+   * A driver that blocks gets simulated threads only if it also serves clients or status queries.
+   */
+  private boolean canSimulateMembership(RoleDescription role) {
+    boolean hasThreads =
+        platform == JAVA_SIMULATOR
+            || (role.ability(EventLoopDriver.class).map(EventLoopDriver::needsThreads).orElse(true)
+                && (role.equals(system.clientRole()) || role.has(StatusReporting.class)));
+    return hasThreads
+        || role.has(EventLoopMembership.class)
+        || role.ability(MembershipChanges.class).stream().allMatch(MembershipChanges::runsCommands);
+  }
 
-private boolean meets(Requirement requirement) {
+  private boolean meets(Requirement requirement) {
     return switch (requirement) {
       case STATUS -> system.has(StatusReporting.class);
       case MEMBERSHIP -> system.abilityOfAnyRole(MembershipChanges.class).isPresent();
-      case SIMULATED_MEMBERSHIP -> system.roles().values().stream().allMatch(this::canSimulateMembership);
+      case SIMULATED_MEMBERSHIP ->
+          system.roles().values().stream().allMatch(this::canSimulateMembership);
       case PROXIES -> links == LinkBackend.PROXIES;
       case PACKET_FILTER -> links == LinkBackend.PACKETS;
       case FUSE -> DiskFaultSupport.missingPrerequisite(platform.kind()).isEmpty();

@@ -200,11 +200,14 @@ final class JavaClientHost extends ClientHost {
 
   @Override
   public Membership membership(Map<String, NodeAddresses> nodes) {
-    return new SimulatedMembership(threadScheduler.callNow(process(), () ->
-            isolatedSystem()
-                .abilityOfAnyRole(MembershipChanges.class)
-                .orElseThrow()
-                .connect(addresses, nodes)),
+    return new SimulatedMembership(
+        threadScheduler.callNow(
+            process(),
+            () ->
+                isolatedSystem()
+                    .abilityOfAnyRole(MembershipChanges.class)
+                    .orElseThrow()
+                    .connect(addresses, nodes)),
         threadScheduler,
         process());
   }

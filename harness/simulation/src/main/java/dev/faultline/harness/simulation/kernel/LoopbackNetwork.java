@@ -170,16 +170,17 @@ public final class LoopbackNetwork {
   }
 
   /** Returns a task that runs {@code arrival} as soon as nothing holds the message back. */
-Runnable holdable(@Nullable Link link, int sizeBytes, Runnable arrival) {
-return link == null ? arrival : () -> links.heldMessages().arrive(link, sizeBytes > 0, arrival);
-}
+  Runnable holdable(@Nullable Link link, int sizeBytes, Runnable arrival) {
+    return link == null ? arrival : () -> links.heldMessages().arrive(link, sizeBytes > 0, arrival);
+  }
 
-/** Delivers a datagram, which may be lost, duplicated or reordered. */
+  /** Delivers a datagram, which may be lost, duplicated or reordered. */
   void deliverDatagram(@Nullable Link link, int sizeBytes, Runnable arrival) {
     if (link == null) {
       scheduler.at(nowNanos() + LOOPBACK_LATENCY_NANOS, arrival);
     } else if (!hasUnpluggedEnd(link) && !links.shouldDrop(link)) {
-      links.send(link.from(), link.to(), UdpSocket.class, sizeBytes, holdable(link, sizeBytes, arrival));
+      links.send(
+          link.from(), link.to(), UdpSocket.class, sizeBytes, holdable(link, sizeBytes, arrival));
     }
   }
 }

@@ -42,8 +42,9 @@ final class TcpFlow {
    * Sends a segment: runs {@code delivery} when it reaches the other end, after all earlier
    * segments.
    */
-  void send(int sizeBytes, Runnable delivery) { Link currentLink = link.get();
-Runnable arrival = network.holdable(currentLink, sizeBytes, delivery);
+  void send(int sizeBytes, Runnable delivery) {
+    Link currentLink = link.get();
+    Runnable arrival = network.holdable(currentLink, sizeBytes, delivery);
     OptionalLong nanos =
         retransmitQueue.isEmpty()
             ? network.latencyNanos(currentLink, sizeBytes)

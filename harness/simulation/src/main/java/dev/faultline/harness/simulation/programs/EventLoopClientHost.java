@@ -131,8 +131,13 @@ public final class EventLoopClientHost extends ClientHost {
 
   @Override
   public Membership membership(Map<String, NodeAddresses> nodes) {
-    EventLoopMembership driver = system.roleOf(nodes.keySet().iterator().next()).ability(EventLoopMembership.class).orElseThrow();
-    return driver.membership(forDriver(driver, loop), Maps.filterKeys(clients, nodes::containsKey), nodes);
+    EventLoopMembership driver =
+        system
+            .roleOf(nodes.keySet().iterator().next())
+            .ability(EventLoopMembership.class)
+            .orElseThrow();
+    return driver.membership(
+        forDriver(driver, loop), Maps.filterKeys(clients, nodes::containsKey), nodes);
   }
 
   @Override

@@ -1,7 +1,5 @@
 package dev.faultline.harness.simulation.programs;
 
-import dev.faultline.harness.system.machine.LocalCommand;
-import java.util.concurrent.CompletionException;
 import com.google.common.io.Closer;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.ExternalCommand;
@@ -11,6 +9,7 @@ import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
+import dev.faultline.harness.system.machine.LocalCommand;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -79,14 +79,19 @@ final class LinuxRuntime implements Closeable {
   }
 
   /** Runs a command that lists or changes the members, and completes with its output. */
-CompletionStage<String> runMemberCommand(List<String> arguments) {
-LocalCommand command = new LocalCommand(arguments, Path.of("").toAbsolutePath());
-return runSetup(arguments, command.directory(), LocalCommand.TIMEOUT).thenApply(result -> {
-try { return command.outputOf(result); } catch (IOException e) { throw new CompletionException(e); }
-});
-}
+  CompletionStage<String> runMemberCommand(List<String> arguments) {
+    LocalCommand command = new LocalCommand(arguments, Path.of("").toAbsolutePath());
+    return runSetup(arguments, command.directory(), LocalCommand.TIMEOUT)
+        .thenApply(result -> {
+          try {
+            return command.outputOf(result);
+          } catch (IOException e) {
+            throw new CompletionException(e);
+          }
+        });
+  }
 
-@Override
+  @Override
   public void close() throws IOException {
     try (Closer closer = Closer.create()) { // It closes in reverse order.
       if (machines != null) {

@@ -1,6 +1,5 @@
 package dev.faultline.harness.simulation.programs;
 
-import dev.faultline.harness.system.model.MembershipChanges;
 import com.google.common.collect.Maps;
 import com.google.common.io.Closer;
 import dev.faultline.harness.EnvironmentException;
@@ -27,6 +26,7 @@ import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.driver.EventLoopHttp;
 import dev.faultline.harness.system.file.HttpMaintenance;
+import dev.faultline.harness.system.model.MembershipChanges;
 import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Corruption;
@@ -78,9 +78,9 @@ public final class ProgramCluster extends VirtualCluster {
   private final Map<String, ProgramNode> nodes = new LinkedHashMap<>();
   private final PowerFailureScope powerFailureScope;
   private final CallSites sites = new CallSites(scheduler, new FailpointTargets());
-  
-/** Null until a node leaves, because creating a client could change a run that needs none. */
-private @Nullable MemberChanges memberChanges;
+
+  /** Null until a node leaves, because creating a client could change a run that needs none. */
+  private @Nullable MemberChanges memberChanges;
 
   private SimulatorFaultRates faultRates;
   private boolean isClosed;
@@ -132,7 +132,7 @@ private @Nullable MemberChanges memberChanges;
               scratch.path().resolve(ClientHost.NAME),
               provisioner.createOutput(ClientHost.NAME),
               provisioner.logFile(ClientHost.NAME)));
-      
+
     } catch (EnvironmentException | IOException | RuntimeException e) {
       try {
         close();
@@ -164,11 +164,18 @@ private @Nullable MemberChanges memberChanges;
   }
 
   private MemberChanges createMemberChanges() {
-    List<String> members = nodes().stream().filter(name -> system.roleOf(name).has(MembershipChanges.class)).toList();
-Map<String, NodeAddresses> addresses = Maps.toMap(members, name -> node(name).addresses().among(members));
-MembershipChanges changes = system.abilityOfAnyRole(MembershipChanges.class).orElseThrow();
-return new MemberChanges(members,
-changes.runsCommands() ? changes.withExecutor(linux::runMemberCommand).connect(new AddressPlan(system, nodes()).clientAddresses(), addresses) : clientHost.membership(addresses),
+    List<String> members =
+        nodes().stream().filter(name -> system.roleOf(name).has(MembershipChanges.class)).toList();
+    Map<String, NodeAddresses> addresses =
+        Maps.toMap(members, name -> node(name).addresses().among(members));
+    MembershipChanges changes = system.abilityOfAnyRole(MembershipChanges.class).orElseThrow();
+    return new MemberChanges(
+        members,
+        changes.runsCommands()
+            ? changes
+                .withExecutor(linux::runMemberCommand)
+                .connect(new AddressPlan(system, nodes()).clientAddresses(), addresses)
+            : clientHost.membership(addresses),
         new MemberChangeHosts(),
         task -> scheduler.after(RETRY_DELAY.toNanos(), task));
   }
@@ -266,8 +273,10 @@ changes.runsCommands() ? changes.withExecutor(linux::runMemberCommand).connect(n
 
   @Override
   public CompletionStage<Void> leave(String name) {
-    if (memberChanges == null && capabilities().contains(Capability.MEMBERS)) { memberChanges = createMemberChanges(); }
-return memberChanges == null ? super.leave(name) : memberChanges.leave(name);
+    if (memberChanges == null && capabilities().contains(Capability.MEMBERS)) {
+      memberChanges = createMemberChanges();
+    }
+    return memberChanges == null ? super.leave(name) : memberChanges.leave(name);
   }
 
   @Override

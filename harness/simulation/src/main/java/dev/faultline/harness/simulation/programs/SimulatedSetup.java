@@ -21,8 +21,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Runs the commands of setup steps and membership changes inside the simulation, each as a Linux program on a machine of
- * its own. Only tasks on the run's event loop may use this class.
+ * Runs the commands of setup steps and membership changes inside the simulation, each as a Linux
+ * program on a machine of its own. Only tasks on the run's event loop may use this class.
  */
 final class SimulatedSetup {
 

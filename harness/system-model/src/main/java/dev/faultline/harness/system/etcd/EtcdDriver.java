@@ -1,13 +1,12 @@
 package dev.faultline.harness.system.etcd;
 
-import dev.faultline.harness.system.model.EventLoopMembership;
 import dev.faultline.harness.system.Keyspace;
 import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.model.ErrorRules;
-import dev.faultline.harness.system.model.EventLoopDriver;
+import dev.faultline.harness.system.model.EventLoopMembership;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.etcd.ErrorTable;
 import dev.faultline.workloads.grpc.ClientLoop;
@@ -121,12 +120,10 @@ public class EtcdDriver implements SystemDriver, EventLoopMembership, ErrorRules
     return EtcdMembership.create(endpoints, nodes, tls);
   }
 
-
   @Override
   public Membership membership(
       ClientLoop loop, Map<String, InetSocketAddress> endpoints, Map<String, NodeAddresses> nodes) {
     return EtcdMembership.create(
         new EventLoopAdminTransport(loop, endpoints), nodes, loop.scheme() + "://");
   }
-
 }

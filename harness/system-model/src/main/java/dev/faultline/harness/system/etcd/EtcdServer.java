@@ -1,14 +1,9 @@
 package dev.faultline.harness.system.etcd;
 
 import dev.faultline.harness.system.ContainerImage;
-import dev.faultline.harness.system.Membership;
-import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
-import dev.faultline.harness.system.model.EventLoopMembership;
 import dev.faultline.nemeses.plan.HumanDuration;
-import dev.faultline.workloads.grpc.ClientLoop;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A base class for etcd v3 API servers that are started like etcd: etcd itself and the bundled
  * server.
  */
-public abstract class EtcdServer extends EtcdDriver
-    implements SystemUnderTest {
+public abstract class EtcdServer extends EtcdDriver implements SystemUnderTest {
 
   private static final int CLIENT_PORT = 2379;
   private static final int PEER_PORT = 2380;
@@ -104,5 +98,4 @@ public abstract class EtcdServer extends EtcdDriver
             METRICS_PORT,
             "/data"));
   }
-
 }

@@ -1,7 +1,5 @@
 package dev.faultline.harness.system.file;
 
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletableFuture;
 import dev.faultline.harness.system.BlockingProbe;
 import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
@@ -17,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -33,7 +33,9 @@ record MemberCommands(
     Templates templates,
     Map<String, InetSocketAddress> endpoints,
     Map<String, NodeAddresses> nodes,
-    MembershipChanges.CommandExecutor executor, Set<String> added) implements Membership {
+    MembershipChanges.CommandExecutor executor,
+    Set<String> added)
+    implements Membership {
 
   /** The variable for the client address of the member that receives the command. */
   static final String THROUGH_VARIABLE = "through";
@@ -60,26 +62,35 @@ record MemberCommands(
     @Override
     public Membership connect(
         Map<String, InetSocketAddress> endpoints, Map<String, NodeAddresses> nodes) {
-      return withExecutor(arguments -> BlockingProbe.ask(new LocalCommand(arguments, Path.of("."))::run)).connect(endpoints, nodes); }
+      return withExecutor(
+              arguments -> BlockingProbe.ask(new LocalCommand(arguments, Path.of("."))::run))
+          .connect(endpoints, nodes);
+    }
 
-@Override
-public boolean runsCommands() { return true; }
+    @Override
+    public boolean runsCommands() {
+      return true;
+    }
 
-@Override
-public MembershipChanges withExecutor(CommandExecutor executor) {
-return (endpoints, nodes) -> new MemberCommands(this, endpoints, nodes, executor, ConcurrentHashMap.newKeySet());
-}
+    @Override
+    public MembershipChanges withExecutor(CommandExecutor executor) {
+      return (endpoints, nodes) ->
+          new MemberCommands(this, endpoints, nodes, executor, ConcurrentHashMap.newKeySet());
+    }
 
     @Override
     public void validate(String dataDirectory, boolean inContainers) {
-      FaultCommandValidator.validateMembers(this, dataDirectory, inContainers); } }
+      FaultCommandValidator.validateMembers(this, dataDirectory, inContainers);
+    }
+  }
 
   @Override
   public CompletionStage<Map<String, Boolean>> members(String viaNode) {
-    return run(templates.list(), viaNode, viaNode).thenApply(this::parseMembers); }
+    return run(templates.list(), viaNode, viaNode).thenApply(this::parseMembers);
+  }
 
-/** Maps each member in the output of {@code list} to whether it is a voter. */
-private Map<String, Boolean> parseMembers(String output) {
+  /** Maps each member in the output of {@code list} to whether it is a voter. */
+  private Map<String, Boolean> parseMembers(String output) {
     Map<String, Boolean> members = new LinkedHashMap<>();
     nodes.forEach((node, addresses) -> {
       boolean isVoter =
@@ -103,12 +114,15 @@ private Map<String, Boolean> parseMembers(String output) {
 
   @Override
   public CompletionStage<Void> promote(String viaNode, String node) {
-    return run(templates.promote(), viaNode, node).thenCompose(unused -> members(viaNode)).thenAccept(members -> {
-if (!members.getOrDefault(node, false)) {
-throw new CompletionException(new IOException(node + " is missing from the member list of " + viaNode));
-}
-added.remove(node);
-});
+    return run(templates.promote(), viaNode, node)
+        .thenCompose(unused -> members(viaNode))
+        .thenAccept(members -> {
+          if (!members.getOrDefault(node, false)) {
+            throw new CompletionException(
+                new IOException(node + " is missing from the member list of " + viaNode));
+          }
+          added.remove(node);
+        });
   }
 
   /**
@@ -116,7 +130,8 @@ added.remove(node);
    * output.
    */
   private CompletionStage<String> run(List<Template> command, String viaNode, String node) {
-if (command.isEmpty()) { return CompletableFuture.completedFuture("");
+    if (command.isEmpty()) {
+      return CompletableFuture.completedFuture("");
     }
     NodeAddresses subject = Objects.requireNonNull(nodes.get(node), node);
     String viaAddress = NodeAddresses.text(Objects.requireNonNull(endpoints.get(viaNode), viaNode));

@@ -213,10 +213,14 @@ record RolesDefinition(
       changes.validate(dataDirectory, inContainers);
     }
 
-@Override
-public boolean runsCommands() { return changes.runsCommands(); }
+    @Override
+    public boolean runsCommands() {
+      return changes.runsCommands();
+    }
 
-@Override
-public MembershipChanges withExecutor(CommandExecutor executor) { return new MembershipOfRole(changes.withExecutor(executor), members); }
+    @Override
+    public MembershipChanges withExecutor(CommandExecutor executor) {
+      return new MembershipOfRole(changes.withExecutor(executor), members);
+    }
   }
 }

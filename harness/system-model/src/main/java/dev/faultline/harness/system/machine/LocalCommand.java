@@ -36,15 +36,15 @@ public record LocalCommand(List<String> words, Path directory) {
       throw failure("timed out after " + TIMEOUT.toSeconds() + " s", e.output());
     }
     return outputOf(result);
-}
+  }
 
-/**
- * Returns the output of an execution of this command.
- *
- * @throws IOException if its exit code is not zero
- */
-public String outputOf(ExternalCommand.Result result) throws IOException {
-if (result.exitCode() != 0) {
+  /**
+   * Returns the output of an execution of this command.
+   *
+   * @throws IOException if its exit code is not zero
+   */
+  public String outputOf(ExternalCommand.Result result) throws IOException {
+    if (result.exitCode() != 0) {
       throw failure("failed with exit code " + result.exitCode(), result.output());
     }
     return result.output().strip();

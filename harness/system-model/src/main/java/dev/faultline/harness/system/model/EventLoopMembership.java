@@ -7,7 +7,8 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 
 /**
- * The ability to make {@link MembershipChanges} on the event loop too, which simulation requires of an {@link EventLoopDriver}.
+ * The ability to make {@link MembershipChanges} on the event loop too, which simulation requires of
+ * an {@link EventLoopDriver}.
  */
 public interface EventLoopMembership extends EventLoopDriver {
 

@@ -1,12 +1,12 @@
 package dev.faultline.harness.system.model;
 
-import java.util.List;
-import java.util.concurrent.CompletionStage;
 import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemDriver;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 
 /** The ability of a role to replace nodes while the others keep serving. */
 public interface MembershipChanges extends Ability {
@@ -20,17 +20,21 @@ public interface MembershipChanges extends Ability {
   Membership connect(Map<String, InetSocketAddress> endpoints, Map<String, NodeAddresses> nodes);
 
   /** Runs a command, and completes with its output. Fails unless it exits with 0. */
-interface CommandExecutor {
-CompletionStage<String> run(List<String> arguments);
-}
+  interface CommandExecutor {
+    CompletionStage<String> run(List<String> arguments);
+  }
 
-/** Returns whether changes are made by commands, and not by a driver. */
-default boolean runsCommands() { return false; }
+  /** Returns whether changes are made by commands, and not by a driver. */
+  default boolean runsCommands() {
+    return false;
+  }
 
-/** Returns these changes with their commands, if they have any, run by {@code executor}. */
-default MembershipChanges withExecutor(CommandExecutor executor) { return this; }
+  /** Returns these changes with their commands, if they have any, run by {@code executor}. */
+  default MembershipChanges withExecutor(CommandExecutor executor) {
+    return this;
+  }
 
-/**
+  /**
    * Checks, before any node exists, that changes can be made safely.
    *
    * @param dataDirectory a path with the same special characters as the nodes' data directories
