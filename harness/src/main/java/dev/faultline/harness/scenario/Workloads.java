@@ -8,6 +8,7 @@ import dev.faultline.workloads.coordination.ExclusiveResourceWorkload;
 import dev.faultline.workloads.log.LogWorkload;
 import dev.faultline.workloads.objects.StoredObjects;
 import dev.faultline.workloads.register.RegisterWorkload;
+import dev.faultline.workloads.register.WriteOnceWorkload;
 import dev.faultline.workloads.requests.RequestsWorkload;
 import dev.faultline.workloads.revisions.DiscoveryWorkload;
 import dev.faultline.workloads.revisions.WatchWorkload;
@@ -27,7 +28,7 @@ public final class Workloads {
 
   public static final List<WorkloadFactory> ALL =
       Stream.of(
-              List.of(RegisterWorkload.FACTORY),
+              List.of(RegisterWorkload.FACTORY, WriteOnceWorkload.FACTORY),
               TransactionWorkload.FACTORIES,
               LongForkWorkload.FACTORIES,
               StoredObjects.FACTORIES,

@@ -127,7 +127,9 @@ class MainTest {
               cas: PUT /{key}?{expected} {value}
             """);
     assertThat(run("run", "--system", system, "--faults", "kill", "--workload", "watch").err())
-        .contains("clients of store do not support TimedWatch", "Supported workloads: register.");
+        .contains(
+            "clients of store do not support TimedWatch",
+            "Supported workloads: register, write-once.");
     assertThat(run("run", "--system", system, "--faults", "member").err())
         .contains("add 'members' to its system file")
         .doesNotContain("links");

@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ObjectWorkloadsTest {
 
   @ParameterizedTest
-  @ValueSource(strings = {"set", "counter", "queue", "bank", "unique-ids"})
+  @ValueSource(
+      strings = {"set", "counter", "queue", "bank", "unique-ids", "ordered-list", "write-once"})
   void holdOnASoundServer(String workload) throws Exception {
     assertThat(hunt(workload, Map.of(), 6))
         .extracting(run -> run.run().foundNothing())
@@ -24,7 +25,8 @@ class ObjectWorkloadsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"set", "counter", "queue", "bank", "unique-ids"})
+  @ValueSource(
+      strings = {"set", "counter", "queue", "bank", "unique-ids", "ordered-list", "write-once"})
   void showThatWritesWereForgotten(String workload) throws Exception {
     List<HuntedRun> runs = hunt(workload, Map.of("deviation", "acknowledge-before-commit"), 100);
     HuntedRun last = runs.getLast();

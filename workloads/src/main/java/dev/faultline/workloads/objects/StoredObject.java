@@ -21,6 +21,7 @@ import java.util.random.RandomGenerator;
  * @param workloadName the workload's name, which is also the prefix of its numbered objects' names
  * @param description a short description of what clients do and what is checked
  * @param functions the names of its operations in a history
+ * @param operationType the class of operations that clients must support
  * @param finalReads returns the operations that read an object's final state at the end of a run
  */
 record StoredObject(
@@ -28,6 +29,7 @@ record StoredObject(
     String description,
     String model,
     List<String> functions,
+    Class<? extends StoredOperation> operationType,
     OperationFactory operations,
     Function<String, List<? extends StoredOperation>> finalReads) {
 
@@ -42,11 +44,8 @@ record StoredObject(
     StoredOperation create(String name, long number, RandomGenerator random);
   }
 
-  /**
-   * Returns the workload for this type of object. It requires clients that support operations of
-   * the class {@code operationType}.
-   */
-  Workload workload(Class<? extends StoredOperation> operationType, Option.Values options) {
+  /** Returns the workload for this type of object. */
+  Workload workload(Option.Values options) {
     int objects = options.of(Option.KEYS);
     int operationsPerObject = options.of(Option.OPERATIONS_PER_KEY);
     return new StandardWorkload(

@@ -13,14 +13,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** The built-in stored object types. All are stored as numbers, separated by commas. */
 public final class StoredObjects {
 
-  private static final String COMMA = ",";
-  private static final Pattern COMMAS = Pattern.compile(COMMA);
   private static final int MAX_INCREMENT = 5;
   private static final int ACCOUNT_COUNT = 5;
   private static final long INITIAL_BALANCE = 20;
@@ -42,25 +39,41 @@ public final class StoredObjects {
               "Add elements to sets and read them. Checks that later reads contain every acknowledged element.",
               "set",
               List.of("add", "read"),
+              ListOperation.class,
               (name, number, random) ->
-                  random.nextBoolean() ? readSet(name) : appendElement("add", name, number),
-              name -> List.of(readSet(name))),
+                  random.nextBoolean()
+                      ? new ListOperation.ReadAll(name, false)
+                      : new ListOperation.Append(name, number, false),
+              name -> List.of(new ListOperation.ReadAll(name, false))),
+          new StoredObject(
+              "ordered-list",
+              "Append to single lists and read them, without transactions. Checks that no element is lost, repeated or reordered.",
+              "append",
+              List.of("txn"),
+              ListOperation.class,
+              (name, number, random) ->
+                  random.nextBoolean()
+                      ? new ListOperation.ReadAll(name, true)
+                      : new ListOperation.Append(name, number, true),
+              name -> List.of(new ListOperation.ReadAll(name, true))),
           new StoredObject(
               "counter",
               "Increment and read counters. Checks that each read is the sum of the preceding increments.",
               "counter",
               List.of("add", "read"),
+              CounterOperation.class,
               (name, number, random) ->
                   random.nextBoolean()
-                      ? readCounter(name)
-                      : incrementCounter(name, 1L + random.nextInt(MAX_INCREMENT)),
-              name -> List.of(readCounter(name))),
+                      ? new CounterOperation.ReadSum(name)
+                      : new CounterOperation.Increment(name, 1L + random.nextInt(MAX_INCREMENT)),
+              name -> List.of(new CounterOperation.ReadSum(name))),
           QUEUE,
           new StoredObject(
               "bank",
               "Transfer money between accounts and read all balances. Checks that the total never changes.",
               "bank=" + ACCOUNT_COUNT * INITIAL_BALANCE,
               List.of("transfer", "read"),
+              StoredOperation.class,
               (name, number, random) -> {
                 if (random.nextBoolean()) {
                   return readBalances(name);
@@ -75,8 +88,9 @@ public final class StoredObjects {
               "Generate IDs. Checks that none is issued twice.",
               "unique-ids",
               List.of("generate"),
-              (name, number, random) -> generate(name),
-              name -> List.of(generate(name))));
+              GenerateId.class,
+              (name, number, random) -> new GenerateId(name),
+              name -> List.of(new GenerateId(name))));
 
   /** The factories of the workloads {@code set}, {@code counter} and so on. */
   public static final List<WorkloadFactory> FACTORIES =
@@ -91,13 +105,12 @@ public final class StoredObjects {
             object.description(),
             List.of(Option.KEYS, Option.OPERATIONS_PER_KEY, Option.DUPLICATES),
             options ->
-                (options.of(Option.DUPLICATES) ? AT_LEAST_ONCE_QUEUE : QUEUE)
-                    .workload(QueueOperation.class, options))
+                (options.of(Option.DUPLICATES) ? AT_LEAST_ONCE_QUEUE : QUEUE).workload(options))
         : new WorkloadFactory(
             object.workloadName(),
             object.description(),
             List.of(Option.KEYS, Option.OPERATIONS_PER_KEY),
-            options -> object.workload(StoredOperation.class, options));
+            object::workload);
   }
 
   private static StoredObject queueType(
@@ -109,12 +122,13 @@ public final class StoredObjects {
         "Enqueue and dequeue. Checks FIFO order, and that no element is lost or duplicated.",
         checkerModel,
         operationNames,
+        QueueOperation.class,
         (name, number, random) ->
             random.nextBoolean() ? new Dequeue(name) : new Enqueue(name, number),
         name -> List.of(finalOperation.apply(name), finalOperation.apply(name)));
   }
 
-  private static long parseNumberOrZero(String text) {
+  static long parseNumberOrZero(String text) {
     return text.isEmpty() ? 0 : Long.parseLong(text);
   }
 
@@ -122,63 +136,12 @@ public final class StoredObjects {
    * Parses {@code text} as a number, or returns it as a string so that a checker sees the corrupt
    * value.
    */
-  private static Json parseValue(String text) {
+  static Json parseValue(String text) {
     try {
       return Json.of(parseNumberOrZero(text));
     } catch (NumberFormatException unused) {
       return Json.of(text);
     }
-  }
-
-  private static Effect writeEffect(String name, String newValue, Json result) {
-    return new Effect.Changed(Map.of(name, newValue), result);
-  }
-
-  private static ObjectOperation readSet(String name) {
-    return ObjectOperation.read(
-        name,
-        stored ->
-            new Json.Array(
-                COMMAS
-                    .splitAsStream(stored)
-                    .filter(element -> !element.isEmpty())
-                    .map(StoredObjects::parseValue)
-                    .toList()));
-  }
-
-  private static ObjectOperation appendElement(String operationName, String name, long number) {
-    Json value = Json.of(number);
-    return ObjectOperation.change(
-        operationName,
-        name,
-        value,
-        stored -> writeEffect(name, (stored.isEmpty() ? "" : stored + COMMA) + number, value));
-  }
-
-  private static ObjectOperation readCounter(String name) {
-    return ObjectOperation.read(name, StoredObjects::parseValue);
-  }
-
-  private static ObjectOperation incrementCounter(String name, long delta) {
-    Json value = Json.of(delta);
-    return ObjectOperation.change(
-        "add",
-        name,
-        value,
-        stored -> writeEffect(name, "" + (parseNumberOrZero(stored) + delta), value));
-  }
-
-  /** Returns an operation that issues the next ID. The object stores the last ID issued. */
-  private static ObjectOperation generate(String name) {
-    return ObjectOperation.change(
-        "generate",
-        name,
-        Json.NULL,
-        stored ->
-            writeEffect(
-                name,
-                "" + (parseNumberOrZero(stored) + 1),
-                Json.of(parseNumberOrZero(stored) + 1)));
   }
 
   private static String accountKey(String bank, int number) {
@@ -192,7 +155,7 @@ public final class StoredObjects {
   }
 
   private static ObjectOperation readBalances(String bank) {
-    return new ObjectOperation(
+    return new ComputedOperation(
         "read",
         bank,
         Json.NULL,
@@ -218,7 +181,7 @@ public final class StoredObjects {
         new Json.Obj(Map.of("from", Json.of(from)))
             .with("to", Json.of(to))
             .with("amount", Json.of(amount));
-    return new ObjectOperation(
+    return new ComputedOperation(
         "transfer",
         bank,
         value,

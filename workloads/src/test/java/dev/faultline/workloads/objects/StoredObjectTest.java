@@ -9,8 +9,7 @@ import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.linearizability.LinearizabilityChecker;
-import dev.faultline.checkers.linearizability.Models;
+import dev.faultline.workloads.Option;
 import dev.faultline.workloads.client.StoredOperation;
 import dev.faultline.workloads.client.StoredOperation.Effect;
 import dev.faultline.workloads.objects.QueueOperation.Drain;
@@ -92,8 +91,14 @@ class StoredObjectTest {
       boolean refused = guarded && changed && late instanceof Effect.Changed;
       history.append(refused ? slowly.fail(CHANGED) : end(slowly, late, store));
     }
-    return new LinearizabilityChecker(Models.named(object.model()).orElseThrow())
-        .check(history.build(), Budget.standard());
+    Option.Values defaults =
+        new Option.Values() {
+          @Override
+          public <T> T of(Option<T> option) {
+            return option.reader().apply(option.standard());
+          }
+        };
+    return object.workload(defaults).checker().check(history.build(), Budget.standard());
   }
 
   private static Event invoke(HistoryBuilder history, int process, StoredOperation operation) {

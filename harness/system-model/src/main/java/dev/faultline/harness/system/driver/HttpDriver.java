@@ -1,5 +1,6 @@
 package dev.faultline.harness.system.driver;
 
+import dev.faultline.workloads.client.StoredOperation;
 import com.google.common.collect.Maps;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.harness.UserError;
@@ -58,6 +59,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param requests the requests for {@code read}, {@code write}, {@code cas}, and the system's
  *     custom operations and rules, by name
+ * @param objects the requests for lists and counters
  * @param login how clients log in; null if they do not
  * @param headers the headers to send; one that uses a variable is sent only with the requests that
  *     have it
@@ -69,8 +71,7 @@ import org.jspecify.annotations.Nullable;
  * @param prefix the prefix added to the keys of all operations; may be empty
  */
 public record HttpDriver(
-    Map<String, HttpSequence> requests,
-    HttpOutcomeMapper outcomeMapper,
+    Map<String, HttpSequence> requests, HttpObjects objects, HttpOutcomeMapper outcomeMapper,
     @Nullable HttpLogin login,
     Map<String, String> headers,
     @Nullable HttpStateQuery stateQuery,
@@ -121,8 +122,7 @@ public record HttpDriver(
             List.of(
                 "read",
                 "write",
-                "cas",
-                "missing",
+                "cas", HttpObjects.APPEND, HttpObjects.READ_LIST, HttpObjects.INCREMENT, "missing",
                 "refused",
                 "failed",
                 "acknowledged",
@@ -167,8 +167,7 @@ public record HttpDriver(
     HttpStateQuery stateQuery = HttpStateQuery.read(keys);
     HttpReplica replica = keys.value("replica").map(HttpReplica::read).orElse(null);
     return new HttpDriver(
-        requests,
-        HttpOutcomeMapper.read(keys),
+        requests, HttpObjects.read(keys, HttpLogin.variablesOf(login)), HttpOutcomeMapper.read(keys),
         login,
         headers,
         stateQuery,
@@ -210,10 +209,12 @@ public record HttpDriver(
     return requests;
   }
 
-  /** Returns the requests of the operation or rule called {@code name}. */
-  HttpSequence sequence(String name) {
-    return Objects.requireNonNull(requests.get(name), name);
-  }
+  /** Returns the requests that perform {@code operation}. */
+HttpSequence sequence(Operation operation) {
+  if (operation instanceof StoredOperation stored) { return objects.sequence(stored, sequence(READ)); }
+  String name = SystemFileRules.commandOf(operation);
+  return Objects.requireNonNull(requests.get(name), name);
+}
 
   /**
    * Returns a driver that sends only {@code queries}, with the login, headers and statuses of
@@ -223,7 +224,7 @@ public record HttpDriver(
       Map<String, SystemFileRules.Command> queries, @Nullable HttpDriver base) {
     HttpLogin login = base == null ? null : base.login;
     return new HttpDriver(
-        parseRequests(queries, login),
+        parseRequests(queries, login), HttpObjects.NONE,
         base == null
             ? HttpOutcomeMapper.read(new YamlNode.Mapping("", Map.of()))
             : base.outcomeMapper,
@@ -301,7 +302,7 @@ public record HttpDriver(
   public Optional<? extends SystemDriver> withTls(SSLContext context) {
     return Optional.of(
         new HttpDriver(
-            requests, outcomeMapper, login, headers, stateQuery, replica, context, remove, prefix));
+            requests, objects, outcomeMapper, login, headers, stateQuery, replica, context, remove, prefix));
   }
 
   /**
@@ -317,9 +318,7 @@ public record HttpDriver(
         : Optional.of(
             HttpKeyspace.of(
                 new HttpDriver(
-                    requests,
-                    outcomeMapper,
-                    login,
+                    requests, objects, outcomeMapper, login,
                     headers,
                     stateQuery,
                     replica,
@@ -418,7 +417,7 @@ public record HttpDriver(
     if (replica != null) {
       supported.add(ReadReplica.class);
     }
-    return supported;
+    supported.addAll(objects.operations()); return supported;
   }
 
   /** Sends the requests of operations over the pooled connections of the JDK's HTTP client. */

@@ -8,6 +8,7 @@ import dev.faultline.workloads.client.ClientFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -39,12 +40,10 @@ record HttpKeyspace(HttpDriver driver, Request remove) implements Keyspace {
           "http.login",
           "on an existing cluster, a request must be limited to the run's own keys; remove 'login', and put a token under 'headers'");
     }
-    driver
-        .requests()
-        .forEach((name, sequence) ->
-            sequence
-                .requests()
-                .forEach(request -> requireConfinedByVariable(name, request, "{key}")));
+    Map<String, HttpSequence> requests = new LinkedHashMap<>(driver.requests());
+    requests.putAll(driver.objects().requests());
+    requests.forEach((name, sequence) ->
+        sequence.requests().forEach(request -> requireConfinedByVariable(name, request, "{key}")));
     requireConfinedByVariable("remove", remove, "{prefix}");
     return new HttpKeyspace(driver, remove);
   }

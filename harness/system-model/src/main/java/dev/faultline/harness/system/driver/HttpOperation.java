@@ -1,14 +1,19 @@
 package dev.faultline.harness.system.driver;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.harness.system.blocking.BlockingClients;
+import dev.faultline.harness.system.blocking.StringStoreExecutor;
 import dev.faultline.harness.system.driver.HttpDriver.Request;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.client.ReadReplica;
+import dev.faultline.workloads.objects.CounterOperation;
+import dev.faultline.workloads.objects.GenerateId;
+import dev.faultline.workloads.objects.ListOperation;
 import dev.faultline.workloads.rules.NamedOperation;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -17,6 +22,7 @@ import java.net.URLEncoder;
 import java.net.http.HttpConnectTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -87,7 +93,7 @@ final class HttpOperation {
     this.session = session;
     this.progress =
         replica == null
-            ? driver.sequence(readsVersion ? "read" : SystemFileRules.commandOf(operation)).start()
+            ? driver.sequence(readsVersion ? new Operation.Read("") : operation).start()
             : HttpSequence.of(replica.request()).start();
     this.uri = URI.create(session.origin());
     prepareRequest();
@@ -232,7 +238,7 @@ final class HttpOperation {
     Optional<Outcome> outcome =
         operation instanceof NamedOperation
             ? onCustomResponse(response)
-            : Optional.of(builtInOperationOutcome(operation, response));
+            : Optional.of(storeOutcome(response));
     return mayHaveApplied ? outcome.map(HttpOperation::indeterminateIfFailed) : outcome;
   }
 
@@ -331,7 +337,7 @@ final class HttpOperation {
       return definiteFailure(
           "unreadable", "the response has no version at " + outcomeMapper.versionLocation());
     }
-    progress = driver.sequence(cas.f()).start();
+    progress = driver.sequence(cas).start();
     arguments.put(HttpDriver.VERSION_VARIABLE, version.get());
     readsVersion = false;
     prepareRequest();
@@ -392,17 +398,48 @@ final class HttpOperation {
         : outcome;
   }
 
+  /** Maps the response to an operation on a key, a list or a counter. */
+  private Outcome storeOutcome(HttpReply response) {
+    Outcome outcome = builtInOperationOutcome(operation, response);
+    if (!(outcome instanceof Outcome.Ok(Json seen, var unused))) {
+      return outcome;
+    }
+    boolean isMissing = seen instanceof Json.Null;
+    if (operation instanceof ListOperation.ReadAll list) {
+      return new Outcome.Ok(list.result(isMissing ? Json.array() : seen), null);
+    }
+    if (operation instanceof CounterOperation.ReadSum && isMissing) {
+      return new Outcome.Ok(Json.of(0), null);
+    }
+    return operation instanceof GenerateId ? generatedId(response) : outcome;
+  }
+
+  private Outcome generatedId(HttpReply response) {
+    Json sum =
+        progress.advance(response).isPresent()
+            ? Json.NULL
+            : StringStoreExecutor.parseNumber(
+                Iterables.getOnlyElement(progress.resultValues().values()).text());
+    return sum instanceof Json.Int
+        ? new Outcome.Ok(sum, null)
+        : missingValue(HttpObjects.SUM_VARIABLE);
+  }
+
   /** Maps a response. A non-numeric value is unreadable until some read has returned a number. */
   private Outcome builtInOperationOutcome(Operation sentOperation, HttpReply response) {
     Outcome outcome = outcomeMapper.outcome(sentOperation, response);
     if (!sentOperation.isReadOnly() || !(outcome instanceof Outcome.Ok(Json seen, var unused))) {
       return outcome;
     }
-    if (seen instanceof Json.Int) {
+    List<Json> values = seen instanceof Json.Array(List<Json> elements) ? elements : List.of(seen);
+    for (Json value : values) {
+      if (value instanceof Json.Text(String text) && !hasReadNumber.get()) {
+        return HttpOutcomeMapper.unreadable(text);
+      }
+    }
+    if (values.stream().anyMatch(Json.Int.class::isInstance)) {
       hasReadNumber.set(true);
     }
-    return seen instanceof Json.Text(String text) && !hasReadNumber.get()
-        ? HttpOutcomeMapper.unreadable(text)
-        : outcome;
+    return outcome;
   }
 }

@@ -8,6 +8,7 @@ import dev.faultline.harness.system.blocking.BlockingClients;
 import dev.faultline.harness.system.blocking.StringStoreExecutor;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.objects.ListOperation;
 import dev.faultline.workloads.rules.NamedOperation;
 import java.net.http.HttpHeaders;
 import java.util.ArrayList;
@@ -115,7 +116,30 @@ record HttpOutcomeMapper(
     if (!operation.isReadOnly()) {
       return new Outcome.Ok(operation.value(), null);
     }
+    if (operation instanceof ListOperation) {
+      return readStoredList(response);
+    }
     return wantsList ? readList(response) : readValue(response);
+  }
+
+  /** Extracts a JSON array, or else numbers that are separated by commas or white space. */
+  private Outcome readStoredList(HttpReply response) {
+    Outcome array = readList(response);
+    if (array instanceof Outcome.Ok) {
+      return array;
+    }
+    if (valuePointer.isEmpty() && mayBeTruncated(response.headers())) {
+      return unreadable("(text without Content-Length, possibly truncated)");
+    }
+    Outcome value = readValue(response);
+    if (!(value instanceof Outcome.Ok ok) || ok.value() instanceof Json.Null) {
+      return value;
+    }
+    return new Outcome.Ok(
+        ok.value() instanceof Json.Text(String text)
+            ? ListOperation.ReadAll.parse(text)
+            : Json.array(ok.value()),
+        null);
   }
 
   /** Returns whether {@code response} says that a change was made, or promises it. */

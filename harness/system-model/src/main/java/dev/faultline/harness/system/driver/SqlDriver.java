@@ -1,5 +1,7 @@
 package dev.faultline.harness.system.driver;
 
+import dev.faultline.workloads.objects.CounterOperation;
+import dev.faultline.workloads.objects.ListOperation;
 import com.google.common.collect.ImmutableMap;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
@@ -58,7 +60,7 @@ import org.jspecify.annotations.Nullable;
  * @param isolation the isolation level, as a constant of {@link Connection}; null for the
  *     database's default
  * @param prepare the statements that create the tables; they may run more than once
- * @param statements the statements for {@code read}, {@code write}, {@code cas}, {@code append},
+ * @param statements the statements for {@code read}, {@code write}, {@code cas}, {@code append}, {@code increment},
  *     {@code delete} and {@code scan}, by name
  * @param customStatements the statements of the system's custom operations and rules
  * @param rollbackStates the SQLSTATE prefixes that mean a COMMIT had no effect
@@ -82,7 +84,7 @@ public record SqlDriver(
     implements SystemDriver {
 
   private static final List<String> BUILT_IN_OPERATION_NAMES =
-      List.of("read", "write", "cas", "append", "delete", "scan");
+      List.of("read", "write", "cas", "append", "increment", "delete", "scan");
 
   /**
    * The system file's names for the isolation levels of {@link Connection}. The constant for index
@@ -214,7 +216,11 @@ public record SqlDriver(
       throw keys.error(
           "'read' and 'write' are required, for example  read: select v from kv where k = :key");
     }
-    if (statements.containsKey("delete") != statements.containsKey("scan")) {
+    Statement increment = statements.get("increment");
+if (increment != null && !increment.parameters().containsAll(List.of("key", "value"))) {
+  throw keys.text("increment").orElseThrow().error("'increment' must contain :key and :value");
+}
+if (statements.containsKey("delete") != statements.containsKey("scan")) {
       throw keys.error("'delete' and 'scan' must be given together");
     }
     List<String> rollbackStates =
@@ -502,7 +508,7 @@ public record SqlDriver(
               ? perform(database, named, supportsRollback)
               : operation instanceof RangeTransaction ranges
                   ? new Rows(database).transact(ranges)
-                  : new Rows(database).perform(operation);
+                  : new Rows(database).execute(operation);
       if (outcome instanceof Outcome.Ok) {
         gate.pass();
         database.commit();
@@ -626,7 +632,18 @@ public record SqlDriver(
       this.database = database;
     }
 
-    Outcome transact(RangeTransaction transaction) throws SQLException {
+    /**
+ * Uses a single statement for {@code operation} if the file has one. Sets are always read and written
+ * back, which tests the database's isolation.
+ */
+Outcome execute(Operation operation) throws SQLException {
+  if (operation instanceof ListOperation.Append append && append.isOrdered()) { append(append.key(), append.element()); }
+  else if (operation instanceof CounterOperation.Increment increment && statements.containsKey("increment")) { executeWrite("increment", increment.key(), "" + increment.delta()); }
+  else { return perform(operation); }
+  return new Outcome.Ok(operation.value(), null);
+}
+
+Outcome transact(RangeTransaction transaction) throws SQLException {
       List<Json> results = new ArrayList<>();
       for (RangeTransaction.Step step : transaction.steps()) {
         results.add(

@@ -16,6 +16,9 @@ import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.workloads.Workload;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.objects.CounterOperation;
+import dev.faultline.workloads.objects.GenerateId;
+import dev.faultline.workloads.objects.ListOperation;
 import dev.faultline.workloads.rules.NamedOperation;
 import dev.faultline.workloads.rules.RuleWait;
 import dev.faultline.workloads.rules.RulesWorkload;
@@ -158,6 +161,12 @@ public record SystemFileRules(
     } else if (operation instanceof Operation.CompareAndSet cas) {
       arguments.put("value", "" + cas.newValue());
       arguments.put("expected", "" + cas.expected());
+    } else if (operation instanceof ListOperation.Append append) {
+      arguments.put("value", "" + append.element());
+    } else if (operation instanceof CounterOperation.Increment increment) {
+      arguments.put("value", "" + increment.delta());
+    } else if (operation instanceof GenerateId) {
+      arguments.put("value", "1");
     }
     return arguments;
   }

@@ -9,7 +9,17 @@ import java.util.List;
 final class WorkloadKeys {
   /** Omits {@code read} and {@code write}, which older system files had to have in every role. */
   private static final List<String> DRIVER_KEYS =
-      List.of("cas", "version", "acknowledged", "remove", "append", "delete", "scan", "tables");
+      List.of(
+          "cas",
+          "version",
+          "acknowledged",
+          "remove",
+          "append",
+          "read-list",
+          "increment",
+          "delete",
+          "scan",
+          "tables");
 
   private WorkloadKeys() {}
 

@@ -27,6 +27,9 @@ import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.client.ReadReplica;
+import dev.faultline.workloads.objects.CounterOperation;
+import dev.faultline.workloads.objects.GenerateId;
+import dev.faultline.workloads.objects.ListOperation;
 import dev.faultline.workloads.rules.NamedOperation;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -216,6 +219,35 @@ class HttpDriverTest {
     assertThat(heard).containsExactly("POST /kv/login", "POST /kv/orders", "PUT /kv/7");
     assertThat(outcome).isInstanceOf(Outcome.Info.class);
     assertThat(error(outcome).code()).isEqualTo("not-connected");
+  }
+
+  @Test
+  void listsAndCountersUseTheirOwnRequests() throws Exception {
+    file =
+        FILE
+            + """
+              append: POST /kv/{key}/items {value}
+              increment: {send: "POST /kv/{key}/add {value}", capture: {sum: /n}}
+            """;
+    answer = "{\"n\": 9}";
+    perform(new ListOperation.Append("x", 4, true));
+    perform(new CounterOperation.Increment("x", 3));
+    assertThat(perform(new GenerateId("x"))).isEqualTo(new Outcome.Ok(Json.of(9), null));
+    assertThat(heard).containsExactly("POST /kv/x/items 4", "POST /kv/x/add 3", "POST /kv/x/add 1");
+
+    Operation read = new ListOperation.ReadAll("x", false);
+    for (String list : List.of("[1, \"2\"]", "\"1,2,\"", "\" 1 2\"")) {
+      answer = "{\"data\": {\"value\": " + list + "}}";
+      assertThat(perform(read)).isEqualTo(new Outcome.Ok(Json.array(Json.of(1), Json.of(2)), null));
+    }
+    answer = "{\"data\": {\"value\": [{\"n\": 1}]}}";
+    assertThat(perform(read)).isInstanceOf(Outcome.Fail.class);
+    status = 404;
+    assertThat(perform(read)).isEqualTo(new Outcome.Ok(Json.array(), null));
+    assertThat(perform(new CounterOperation.ReadSum("x")))
+        .isEqualTo(new Outcome.Ok(Json.of(0), null));
+    assertThatThrownBy(() -> system(FILE + "  increment: POST /kv/{key}"))
+        .hasMessageContaining("'increment' must contain {value}");
   }
 
   @Test

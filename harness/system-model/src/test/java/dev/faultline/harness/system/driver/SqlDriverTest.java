@@ -22,6 +22,8 @@ import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.client.RangeTransaction;
 import dev.faultline.workloads.client.ReadReplica;
 import dev.faultline.workloads.client.StoredOperation;
+import dev.faultline.workloads.objects.CounterOperation;
+import dev.faultline.workloads.objects.ListOperation;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -110,6 +112,28 @@ class SqlDriverTest {
       assertThat(invoke(open(clients), new Operation.Read("k"))).isInstanceOf(Outcome.Fail.class);
       assertThat(invoke(open(clients), new Operation.Read("k")).equals(ok(Json.NULL)))
           .isEqualTo(isHarmless);
+    }
+  }
+
+  @Test
+  void listsAndCountersUseTheirOwnStatements() throws Exception {
+    String file =
+        FILE
+            + """
+              append: update kv set v = v || ' ' || :value where k = :key
+              increment: update kv set v = cast(v as int) + cast(:value as int) where k = :key
+            """;
+    try (ClientFactory clients = system(file).clients(NODES, Duration.ofSeconds(30))) {
+      Client client = open(clients);
+      Operation increment = new CounterOperation.Increment("k", 2);
+      ListOperation.ReadAll read = new ListOperation.ReadAll("k", true);
+
+      assertThat(invoke(client, increment)).asString().contains("'increment' changed no rows");
+      invoke(client, new Operation.Write("k", 7));
+      invoke(client, increment);
+      invoke(client, new ListOperation.Append("k", 4, true));
+      assertThat(invoke(client, read))
+          .isEqualTo(ok(read.result(Json.array(Json.of(9), Json.of(4)))));
     }
   }
 

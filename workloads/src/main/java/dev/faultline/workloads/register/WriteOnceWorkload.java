@@ -1,0 +1,76 @@
+package dev.faultline.workloads.register;
+
+import dev.faultline.workloads.FinalReads;
+import dev.faultline.workloads.StandardWorkload;
+import dev.faultline.workloads.WorkloadFactory;
+import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.generator.Context;
+import dev.faultline.workloads.generator.Generator;
+import dev.faultline.workloads.generator.Generators;
+import dev.faultline.workloads.generator.OnDemandGenerator;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+/**
+ * Writes each key once, and reads all keys at the end. No later write can hide that one was lost.
+ * In between, clients read recent keys, which shows stale reads, and old ones.
+ */
+public final class WriteOnceWorkload {
+  private static final String NAME = "write-once";
+
+  /** The factory of the {@code write-once} workload. */
+  public static final WorkloadFactory FACTORY =
+      new WorkloadFactory(
+          NAME,
+          "Write each key once, and read all keys at the end. Checks that no acknowledged write is lost.",
+          List.of(),
+          unused ->
+              new StandardWorkload(
+                  NAME,
+                  new LinkedHashSet<>(List.of(Operation.Read.class, Operation.Write.class)),
+                  List.of("read", "write"),
+                  "cas-register",
+                  false,
+                  (nodes, concurrency) -> new Operations(0),
+                  WriteOnceWorkload::finalReads));
+
+  private static final int RECENT_KEYS = 8;
+  private static final int OLD_KEY_READ_ONE_IN = 4;
+
+  private WriteOnceWorkload() {}
+
+  /**
+   * Each node begins at another key, so that a time limit leaves as few keys as possible unread.
+   */
+  private static Generator finalReads(List<String> nodes, Collection<String> keys) {
+    return Generators.any(
+        IntStream.range(0, nodes.size())
+            .mapToObj(node -> {
+              List<Operation> reads =
+                  new ArrayList<>(keys.stream().map(Operation.Read::new).toList());
+              Collections.rotate(reads, reads.size() / nodes.size() * node);
+              return FinalReads.onEachNode(1, reads)
+                  .onThreads(thread -> thread % nodes.size() == node);
+            })
+            .toArray(Generator[]::new));
+  }
+
+  private record Operations(long keyCount) implements OnDemandGenerator {
+    @Override
+    public NextOperation draw(Context context, int thread) {
+      RandomGenerator random = context.random();
+      if (keyCount == 0 || random.nextBoolean()) {
+        return new NextOperation(
+            new Operation.Write("k" + keyCount, keyCount + 1), new Operations(keyCount + 1));
+      }
+      long oldest =
+          random.nextInt(OLD_KEY_READ_ONE_IN) == 0 ? 0 : Math.max(0, keyCount - RECENT_KEYS);
+      return new NextOperation(new Operation.Read("k" + random.nextLong(oldest, keyCount)), this);
+    }
+  }
+}
