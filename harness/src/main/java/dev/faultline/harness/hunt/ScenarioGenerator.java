@@ -87,6 +87,7 @@ public final class ScenarioGenerator {
     if (!space.maintenance().isEmpty()) {
       all.add(new MaintenanceMix(space.maintenance()));
     }
+    all.add(CumulativeWorkloadMix.of(space));
     all.addAll(space.occasionalFaults());
     if (space.isLinuxProgram() && space.allows(KILL)) {
       all.add(ScenarioGenerator::enableFinalRestartIfFilesRewritten);

@@ -211,7 +211,9 @@ record SearchSpace(
       GivenOptions requested, Scenario scenario, GivenOptions given) {
     Map<String, Set<String>> workloads = new TreeMap<>();
     if (given.text(Workloads.WORKLOAD).isEmpty()) {
-      for (String workload : new TreeSet<>(HuntProfile.WORKLOADS)) {
+      Set<String> candidates = new TreeSet<>(HuntProfile.WORKLOADS);
+      CumulativeWorkloadMix.unwanted(scenario).forEach(candidates::remove);
+      for (String workload : candidates) {
         if (supportsWorkloadOption(requested, Workloads.WORKLOAD, workload)) {
           Scenario candidate =
               Scenario.resolve(withSimulatedCluster(requested).with(Workloads.WORKLOAD, workload));

@@ -45,7 +45,19 @@ public record HuntProfile(
 
   /** The workloads that hunts can choose. */
   public static final List<String> WORKLOADS =
-      List.of("register", "append", "watch", "discovery", "lock", "election", "queue", "requests");
+      List.of(
+          "register",
+          "append",
+          "watch",
+          "discovery",
+          "lock",
+          "election",
+          "queue",
+          "requests",
+          "write-once",
+          "ordered-list",
+          "counter",
+          "unique-ids");
 
   /** A combination of faults, timings and load that provokes one class of bugs. */
   public enum Theme {

@@ -1,6 +1,5 @@
 package dev.faultline.harness.system.driver;
 
-import dev.faultline.workloads.client.StoredOperation;
 import com.google.common.collect.Maps;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.harness.UserError;
@@ -11,6 +10,7 @@ import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.blocking.BlockingClients;
+import dev.faultline.harness.system.model.CumulativeWorkloads;
 import dev.faultline.harness.system.model.EventLoopDriver;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.NodeState;
@@ -18,7 +18,11 @@ import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.client.ReadReplica;
+import dev.faultline.workloads.client.StoredOperation;
 import dev.faultline.workloads.grpc.ClientLoop;
+import dev.faultline.workloads.objects.CounterOperation;
+import dev.faultline.workloads.objects.GenerateId;
+import dev.faultline.workloads.objects.ListOperation;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -71,7 +75,9 @@ import org.jspecify.annotations.Nullable;
  * @param prefix the prefix added to the keys of all operations; may be empty
  */
 public record HttpDriver(
-    Map<String, HttpSequence> requests, HttpObjects objects, HttpOutcomeMapper outcomeMapper,
+    Map<String, HttpSequence> requests,
+    HttpObjects objects,
+    HttpOutcomeMapper outcomeMapper,
     @Nullable HttpLogin login,
     Map<String, String> headers,
     @Nullable HttpStateQuery stateQuery,
@@ -79,7 +85,7 @@ public record HttpDriver(
     @Nullable SSLContext tls,
     @Nullable Request remove,
     String prefix)
-    implements SystemDriver, EventLoopDriver {
+    implements SystemDriver, CumulativeWorkloads, EventLoopDriver {
 
   private static final Operation READ = new Operation.Read("");
   private static final Operation WRITE = new Operation.Write("", 0);
@@ -122,7 +128,11 @@ public record HttpDriver(
             List.of(
                 "read",
                 "write",
-                "cas", HttpObjects.APPEND, HttpObjects.READ_LIST, HttpObjects.INCREMENT, "missing",
+                "cas",
+                HttpObjects.APPEND,
+                HttpObjects.READ_LIST,
+                HttpObjects.INCREMENT,
+                "missing",
                 "refused",
                 "failed",
                 "acknowledged",
@@ -167,7 +177,9 @@ public record HttpDriver(
     HttpStateQuery stateQuery = HttpStateQuery.read(keys);
     HttpReplica replica = keys.value("replica").map(HttpReplica::read).orElse(null);
     return new HttpDriver(
-        requests, HttpObjects.read(keys, HttpLogin.variablesOf(login)), HttpOutcomeMapper.read(keys),
+        requests,
+        HttpObjects.read(keys, HttpLogin.variablesOf(login)),
+        HttpOutcomeMapper.read(keys),
         login,
         headers,
         stateQuery,
@@ -210,11 +222,13 @@ public record HttpDriver(
   }
 
   /** Returns the requests that perform {@code operation}. */
-HttpSequence sequence(Operation operation) {
-  if (operation instanceof StoredOperation stored) { return objects.sequence(stored, sequence(READ)); }
-  String name = SystemFileRules.commandOf(operation);
-  return Objects.requireNonNull(requests.get(name), name);
-}
+  HttpSequence sequence(Operation operation) {
+    if (operation instanceof StoredOperation stored) {
+      return objects.sequence(stored, sequence(READ));
+    }
+    String name = SystemFileRules.commandOf(operation);
+    return Objects.requireNonNull(requests.get(name), name);
+  }
 
   /**
    * Returns a driver that sends only {@code queries}, with the login, headers and statuses of
@@ -224,7 +238,8 @@ HttpSequence sequence(Operation operation) {
       Map<String, SystemFileRules.Command> queries, @Nullable HttpDriver base) {
     HttpLogin login = base == null ? null : base.login;
     return new HttpDriver(
-        parseRequests(queries, login), HttpObjects.NONE,
+        parseRequests(queries, login),
+        HttpObjects.NONE,
         base == null
             ? HttpOutcomeMapper.read(new YamlNode.Mapping("", Map.of()))
             : base.outcomeMapper,
@@ -302,7 +317,16 @@ HttpSequence sequence(Operation operation) {
   public Optional<? extends SystemDriver> withTls(SSLContext context) {
     return Optional.of(
         new HttpDriver(
-            requests, objects, outcomeMapper, login, headers, stateQuery, replica, context, remove, prefix));
+            requests,
+            objects,
+            outcomeMapper,
+            login,
+            headers,
+            stateQuery,
+            replica,
+            context,
+            remove,
+            prefix));
   }
 
   /**
@@ -318,7 +342,10 @@ HttpSequence sequence(Operation operation) {
         : Optional.of(
             HttpKeyspace.of(
                 new HttpDriver(
-                    requests, objects, outcomeMapper, login,
+                    requests,
+                    objects,
+                    outcomeMapper,
+                    login,
                     headers,
                     stateQuery,
                     replica,
@@ -403,6 +430,21 @@ HttpSequence sequence(Operation operation) {
             http::close);
   }
 
+  @Override
+  public List<String> cumulativeWorkloads() {
+    List<String> names = new ArrayList<>(List.of("write-once"));
+    if (objects.operations().contains(ListOperation.class)) {
+      names.add("ordered-list");
+    }
+    if (objects.operations().contains(CounterOperation.class)) {
+      names.add("counter");
+    }
+    if (objects.operations().contains(GenerateId.class)) {
+      names.add("unique-ids");
+    }
+    return names;
+  }
+
   /** Returns the operations for which the system file has requests. */
   Set<Class<? extends Operation>> operations() {
     Set<Class<? extends Operation>> supported = new LinkedHashSet<>();
@@ -417,7 +459,8 @@ HttpSequence sequence(Operation operation) {
     if (replica != null) {
       supported.add(ReadReplica.class);
     }
-    supported.addAll(objects.operations()); return supported;
+    supported.addAll(objects.operations());
+    return supported;
   }
 
   /** Sends the requests of operations over the pooled connections of the JDK's HTTP client. */

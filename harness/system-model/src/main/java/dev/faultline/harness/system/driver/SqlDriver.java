@@ -1,7 +1,5 @@
 package dev.faultline.harness.system.driver;
 
-import dev.faultline.workloads.objects.CounterOperation;
-import dev.faultline.workloads.objects.ListOperation;
 import com.google.common.collect.ImmutableMap;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
@@ -14,12 +12,15 @@ import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.blocking.BlockingClients;
 import dev.faultline.harness.system.blocking.StringStoreExecutor;
+import dev.faultline.harness.system.model.CumulativeWorkloads;
 import dev.faultline.nemeses.NodeState;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.client.RangeTransaction;
 import dev.faultline.workloads.client.ReadReplica;
+import dev.faultline.workloads.objects.CounterOperation;
+import dev.faultline.workloads.objects.ListOperation;
 import dev.faultline.workloads.rules.NamedOperation;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
@@ -60,8 +61,8 @@ import org.jspecify.annotations.Nullable;
  * @param isolation the isolation level, as a constant of {@link Connection}; null for the
  *     database's default
  * @param prepare the statements that create the tables; they may run more than once
- * @param statements the statements for {@code read}, {@code write}, {@code cas}, {@code append}, {@code increment},
- *     {@code delete} and {@code scan}, by name
+ * @param statements the statements for {@code read}, {@code write}, {@code cas}, {@code append},
+ *     {@code increment}, {@code delete} and {@code scan}, by name
  * @param customStatements the statements of the system's custom operations and rules
  * @param rollbackStates the SQLSTATE prefixes that mean a COMMIT had no effect
  * @param isLeader a query for whether a node accepts writes; null if there is none
@@ -81,7 +82,7 @@ public record SqlDriver(
     List<String> tables,
     @Nullable SqlReplica replica,
     @Nullable SqlStatus status)
-    implements SystemDriver {
+    implements SystemDriver, CumulativeWorkloads {
 
   private static final List<String> BUILT_IN_OPERATION_NAMES =
       List.of("read", "write", "cas", "append", "increment", "delete", "scan");
@@ -217,10 +218,10 @@ public record SqlDriver(
           "'read' and 'write' are required, for example  read: select v from kv where k = :key");
     }
     Statement increment = statements.get("increment");
-if (increment != null && !increment.parameters().containsAll(List.of("key", "value"))) {
-  throw keys.text("increment").orElseThrow().error("'increment' must contain :key and :value");
-}
-if (statements.containsKey("delete") != statements.containsKey("scan")) {
+    if (increment != null && !increment.parameters().containsAll(List.of("key", "value"))) {
+      throw keys.text("increment").orElseThrow().error("'increment' must contain :key and :value");
+    }
+    if (statements.containsKey("delete") != statements.containsKey("scan")) {
       throw keys.error("'delete' and 'scan' must be given together");
     }
     List<String> rollbackStates =
@@ -317,6 +318,18 @@ if (statements.containsKey("delete") != statements.containsKey("scan")) {
   @Override
   public ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
     return clients(endpoints, timeout, unused -> {}, new TableSetup());
+  }
+
+  @Override
+  public List<String> cumulativeWorkloads() {
+    List<String> names = new ArrayList<>(List.of("write-once"));
+    if (statements.containsKey("append")) {
+      names.add("ordered-list");
+    }
+    if (statements.containsKey("increment")) {
+      names.add("counter");
+    }
+    return names;
   }
 
   /** Runs the {@code prepare} statements once, through the first node that accepts them. */
@@ -633,17 +646,22 @@ if (statements.containsKey("delete") != statements.containsKey("scan")) {
     }
 
     /**
- * Uses a single statement for {@code operation} if the file has one. Sets are always read and written
- * back, which tests the database's isolation.
- */
-Outcome execute(Operation operation) throws SQLException {
-  if (operation instanceof ListOperation.Append append && append.isOrdered()) { append(append.key(), append.element()); }
-  else if (operation instanceof CounterOperation.Increment increment && statements.containsKey("increment")) { executeWrite("increment", increment.key(), "" + increment.delta()); }
-  else { return perform(operation); }
-  return new Outcome.Ok(operation.value(), null);
-}
+     * Uses a single statement for {@code operation} if the file has one. Sets are always read and
+     * written back, which tests the database's isolation.
+     */
+    Outcome execute(Operation operation) throws SQLException {
+      if (operation instanceof ListOperation.Append append && append.isOrdered()) {
+        append(append.key(), append.element());
+      } else if (operation instanceof CounterOperation.Increment increment
+          && statements.containsKey("increment")) {
+        executeWrite("increment", increment.key(), "" + increment.delta());
+      } else {
+        return perform(operation);
+      }
+      return new Outcome.Ok(operation.value(), null);
+    }
 
-Outcome transact(RangeTransaction transaction) throws SQLException {
+    Outcome transact(RangeTransaction transaction) throws SQLException {
       List<Json> results = new ArrayList<>();
       for (RangeTransaction.Step step : transaction.steps()) {
         results.add(

@@ -1,0 +1,51 @@
+package dev.faultline.harness.hunt;
+
+import dev.faultline.harness.run.setup.RunSetup;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.Workloads;
+import dev.faultline.harness.system.model.CumulativeWorkloads;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/**
+ * Replaces most runs of {@code register} with workloads that never overwrite a value. The others
+ * remain, because only they test overwrites and compare-and-set.
+ *
+ * @param workloads the replacements; empty if the system has none, or declares its own weights
+ */
+record CumulativeWorkloadMix(List<String> workloads) implements Strategy {
+  private static final List<String> ALL =
+      List.of("write-once", "ordered-list", "counter", "unique-ids");
+  private static final int REGISTER_ONE_IN = 3;
+
+  static CumulativeWorkloadMix of(SearchSpace space) {
+    return new CumulativeWorkloadMix(
+        space.variants().profile().workloads().isEmpty()
+            ? ALL.stream().filter(space.workloads()::containsKey).toList()
+            : List.of());
+  }
+
+  /** Returns the cumulative workloads that neither the system's driver nor its profile asks for. */
+  static List<String> unwanted(Scenario scenario) {
+    List<String> names = new ArrayList<>(ALL);
+    names.removeAll(SystemVariants.of(scenario).profile().workloads());
+    RunSetup.querySystem(scenario, system -> system.clientRole().ability(CumulativeWorkloads.class))
+        .ifPresent(store -> names.removeAll(store.cumulativeWorkloads()));
+    return names;
+  }
+
+  @Override
+  public void apply(RunDraft run) {
+    // A workload that the system does not support falls back to register.
+    boolean usesRegister =
+        run.get(Workloads.WORKLOAD)
+            .filter(run.space().workloads()::containsKey)
+            .map("register"::equals)
+            .orElse(true);
+    RandomGenerator random = run.random("cumulative workloads");
+    if (usesRegister && random.nextInt(REGISTER_ONE_IN) > 0) {
+      run.chooseWorkload(random, workloads);
+    }
+  }
+}
