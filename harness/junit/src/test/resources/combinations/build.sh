@@ -20,12 +20,14 @@ for broken in 0 1; do
   mkdir "$build"
   cc -static -DBROKEN=$broken -o "$build/store" store.c
   cc -static -DBROKEN=$broken -DETCD="\"$(command -v etcd)\"" -o "$build/etcd" etcd.c
+  cc -static -DBROKEN=$broken -o "$build/shop" shop.c
   cp Store.class "$build"
   sed "s/BROKEN/$broken/" java.yaml >"$build/java.yaml"
   [ "${3:-}" = images ] || continue
 
   cc -static -DBROKEN=$broken -DETCD='"/usr/local/bin/etcd"' -o "$build/etcd-in-image" etcd.c
   image store scratch 'COPY store /' 'ENTRYPOINT ["/store"]'
+  image shop scratch 'COPY shop /' 'ENTRYPOINT ["/shop"]'
   image etcd faultline/etcd:latest 'COPY etcd-in-image /wrapper/etcd' 'ENV PATH=/wrapper'
   image java faultline/raft-server:latest 'COPY Store.class /store/' \
     "ENTRYPOINT [\"java\", \"-XX:TieredStopAtLevel=1\", \"-cp\", \"/store\", \"Store\", \"$broken\"]"

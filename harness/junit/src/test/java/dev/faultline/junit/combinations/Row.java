@@ -32,6 +32,7 @@ enum Row {
       "etcd"),
   HTTP_ONE("HTTP, one node", "system=~/http.yaml nodes=1", "program=~/%s/store", "store"),
   HTTP_SEVERAL("HTTP, several nodes", "system=~/http.yaml nodes=2", "program=~/%s/store", "store"),
+  LOGIN("Application with a login", "system=~/login.yaml nodes=1", "program=~/%s/shop", "shop"),
   ROLES("Roles", "system=~/roles.yaml", "program=~/%s/store", "store"),
   JAVA(
       "Java server",
