@@ -188,16 +188,12 @@ public final class RecoveryChecker implements Checker {
     if (!inconclusiveReason.isEmpty()) {
       return unknownOutcome(claim + "; this is inconclusive because " + inconclusiveReason);
     }
-    long lateNanos = number(waitEndingPhase.value(), Phase.SCHEDULING_DELAY);
-    long tasks = number(waitEndingPhase.value(), Phase.TASKS_PER_PROCESSOR);
-    if (lateNanos >= OVERLOAD_DELAY_NANOS || tasks >= OVERLOAD_TASKS_PER_CPU) {
-      return unknownOutcome(
-          "%s; this is inconclusive because the test machine was overloaded: %s"
-              .formatted(
-                  claim,
-                  lateNanos >= OVERLOAD_DELAY_NANOS
-                      ? "Faultline itself ran " + Times.duration(lateNanos) + " late"
-                      : tasks + " runnable tasks per CPU"));
+    Optional<String> overload =
+        overloadReason(
+            number(waitEndingPhase.value(), Phase.SCHEDULING_DELAY),
+            number(waitEndingPhase.value(), Phase.TASKS_PER_PROCESSOR));
+    if (overload.isPresent()) {
+      return unknownOutcome(claim + "; this is inconclusive because " + overload.get());
     }
     About about = About.NOTHING;
     HiddenCrash crash = HiddenCrash.find(logDirectory, unmetCondition).orElse(null);
@@ -217,6 +213,18 @@ public final class RecoveryChecker implements Checker {
             .with(about)
             .withImpossibleEvent(waitEndingPhase.event());
     return new CheckOutcome(List.of(finding), "", null);
+  }
+
+  /** Describes the overload that makes a timeout inconclusive; empty if there was none. */
+  public static Optional<String> overloadReason(long schedulingDelayNanos, long tasksPerProcessor) {
+    String prefix = "the test machine was overloaded: ";
+    if (schedulingDelayNanos >= OVERLOAD_DELAY_NANOS) {
+      return Optional.of(
+          prefix + "Faultline itself ran " + Times.duration(schedulingDelayNanos) + " late");
+    }
+    return tasksPerProcessor >= OVERLOAD_TASKS_PER_CPU
+        ? Optional.of(prefix + tasksPerProcessor + " runnable tasks per CPU")
+        : Optional.empty();
   }
 
   private static CheckOutcome unknownOutcome(String reason) {

@@ -9,7 +9,13 @@ public enum ReplicaAnomaly implements Finding.Kind {
   /** Linearizable reads of an idle cluster keep returning different revisions. */
   DIVERGED_REVISIONS("Replicas have different revisions"),
   /** An operation returned a revision that was already used or superseded. */
-  DECREASED_REVISION("Revision went backwards");
+  DECREASED_REVISION("Revision went backwards"),
+  /** Two nodes reported that they lead in the same term. */
+  TWO_LEADERS("Two leaders in one term"),
+  /** A node reported a lower term than before. */
+  DECREASED_TERM("Term went backwards"),
+  /** A node applied nothing after the faults were healed, while others did. */
+  STUCK_REPLICA("Stuck replica");
 
   private final String title;
 

@@ -20,11 +20,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
  * Checks the {@link ReplicaReport} of each role of a run and, for a store with revisions, the
- * {@link RevisionOrder} of all operations. See the package documentation.
+ * {@link RevisionOrder} of all operations. Also checks the states of each {@link SampledGroup}, and
+ * each {@link ReplicaLag}. See the package documentation.
  */
 public final class ReplicaChecker implements Checker {
 
@@ -57,13 +59,22 @@ public final class ReplicaChecker implements Checker {
     long startNanos = System.nanoTime();
     History history = recording.history();
     Map<String, Integer> eventByRole = new LinkedHashMap<>();
+    List<CheckOutcome> stateOutcomes = new ArrayList<>();
     for (int event = 0; event < history.size(); event++) {
-      if (history.process(event) == Event.NEMESIS
-          && history.f(event).equals(ReplicaReport.FUNCTION)) {
-        eventByRole.put(ReplicaReport.roleOf(history.value(event)), event);
+      if (history.process(event) == Event.NEMESIS) {
+        switch (history.f(event)) {
+          case ReplicaReport.FUNCTION ->
+              eventByRole.put(ReplicaReport.roleOf(history.value(event)), event);
+          case SampledGroup.FUNCTION ->
+              stateOutcomes.add(
+                  new GroupCheck(history, SampledGroup.of(history.value(event))).check());
+          case ReplicaLag.FUNCTION ->
+              stateOutcomes.add(ReplicaLag.of(history.value(event)).check(history, event));
+          default -> {}
+        }
       }
     }
-    if (eventByRole.isEmpty()) {
+    if (eventByRole.isEmpty() && stateOutcomes.isEmpty()) {
       return new CheckOutcome(List.of(), "", NO_REPORT).toResult(NAME, startNanos);
     }
     List<Finding> findings = new ArrayList<>();
@@ -76,7 +87,15 @@ public final class ReplicaChecker implements Checker {
       report.failure().ifPresent(summaries::add);
       compared += report.largestAgreeingGroup();
     }
-    return new CheckOutcome(findings, String.join("; ", summaries), null)
+    findings.addAll(0, stateOutcomes.stream().flatMap(each -> each.findings().stream()).toList());
+    stateOutcomes.forEach(each -> summaries.add(each.validSummary()));
+    String unknownReason =
+        stateOutcomes.stream()
+            .map(CheckOutcome::unknownReason)
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null);
+    return new CheckOutcome(findings, String.join("; ", summaries), unknownReason)
         .with("compared", compared)
         .toResult(NAME, startNanos);
   }

@@ -59,6 +59,7 @@ final class ScenarioOptions {
                   FaultSettings.UNTIL,
                   FaultSettings.PLAN,
                   FaultSettings.FINAL_RESTART,
+                  FaultSettings.AWAIT_CATCH_UP,
                   FaultSettings.WIPE_ON_RESTART,
                   FaultSettings.CORRUPT_FILES,
                   FaultSettings.FAILPOINT,

@@ -131,6 +131,7 @@ public final class ScenarioGenerator {
             FaultSettings.FAULT_DURATION,
             FaultSettings.UNTIL,
             FaultSettings.FINAL_RESTART,
+            FaultSettings.AWAIT_CATCH_UP,
             FaultSettings.SEQUENCES,
             Workloads.WORKLOAD,
             SimulatorFaultOptions.WITH,
@@ -231,6 +232,7 @@ public final class ScenarioGenerator {
     boolean hasOnlyMaintenanceAdded = run.space().maintenance().containsAll(run.addedFaults());
     if (rewritesFiles && hasOnlyMaintenanceAdded && run.choosesFaults()) {
       run.set(FaultSettings.FINAL_RESTART, true);
+      run.set(FaultSettings.AWAIT_CATCH_UP, true);
     }
   }
 

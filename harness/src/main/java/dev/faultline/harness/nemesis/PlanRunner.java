@@ -18,9 +18,11 @@ import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.Trigger;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,6 +48,7 @@ public final class PlanRunner {
   private final LeaderFinder.ChangeWatcher leaderWatcher;
   private final Map<String, Step> stepsById = new LinkedHashMap<>();
   private final CompletableFuture<List<FaultRecord>> finished = new CompletableFuture<>();
+  private final Set<String> heldSteps = new HashSet<>();
   private List<String> failedActions = List.of();
 
   private final List<CompletableFuture<List<String>>> awaitingHeal = new ArrayList<>();
@@ -138,8 +141,29 @@ public final class PlanRunner {
     return result.minimalCompletionStage();
   }
 
+  /** Makes the step {@code id} ignore its trigger. Must be called before {@link #begin}. */
+  public void hold(String id) {
+    heldSteps.add(id);
+  }
+
+  /**
+   * Starts a step that is {@linkplain #hold held}, if the plan has begun. Must be called on the
+   * loop.
+   */
+  public void release(String id) {
+    Optional.ofNullable(stepsById.get(id)).ifPresent(Step::begin);
+  }
+
+  /** Like {@link #release}, but records the step as skipped for {@code reason}. */
+  public void skip(String id, String reason) {
+    Optional.ofNullable(stepsById.get(id)).ifPresent(step -> step.skip(List.of(), reason));
+  }
+
   private void registerStepAndTrigger(Step step) {
     stepsById.put(step.definition().id(), step);
+    if (heldSteps.contains(step.definition().id())) {
+      return;
+    }
     if (step.definition().trigger()
         instanceof Trigger.After(Trigger.Observed event, Duration delay)) {
       String predecessor = event.step();
@@ -302,6 +326,7 @@ public final class PlanRunner {
       Step original = stepsById.get(step.id());
       if (original != null
           && !original.injector().isOneShot()
+          && !heldSteps.contains(step.id())
           && step.trigger() instanceof Trigger.At) {
         FaultStep copy =
             new FaultStep(

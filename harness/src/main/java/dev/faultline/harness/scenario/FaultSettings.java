@@ -37,6 +37,7 @@ public record FaultSettings(
     Optional<EndCondition> until,
     Optional<PlanSource> plan,
     boolean finalRestart,
+    boolean awaitCatchUp,
     boolean wipeOnRestart,
     List<String> corruptFiles,
     List<FailpointText> failpoints,
@@ -147,6 +148,15 @@ public record FaultSettings(
               "Kill and restart all nodes at the end of the workload, so that damage to their files shows in the final reads.")
           .unusedWhen(FaultSettings::unusedReasonIfPlanGiven);
 
+  public static final ScenarioKey<Boolean> AWAIT_CATCH_UP =
+      ScenarioKey.flag(
+              "await-catch-up",
+              "Delay --final-restart until every node has caught up, so that it cannot hide a stuck one. Always on if the system file has 'status'.")
+          .unusedWhen(scenario ->
+              Scenario.reasonIf(
+                  !scenario.faults().finalRestart() && scenario.faults().plan().isEmpty(),
+                  "there is no final restart (--final-restart)"));
+
   public static final ScenarioKey<Boolean> WIPE_ON_RESTART =
       ScenarioKey.flag(
           "wipe-on-restart",
@@ -200,6 +210,7 @@ public record FaultSettings(
           UNTIL,
           PLAN,
           FINAL_RESTART,
+          AWAIT_CATCH_UP,
           WIPE_ON_RESTART,
           CORRUPT_FILES,
           FAILPOINT,

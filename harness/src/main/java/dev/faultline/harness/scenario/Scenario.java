@@ -390,6 +390,7 @@ public record Scenario(
         get(FaultSettings.UNTIL),
         get(FaultSettings.PLAN),
         get(FaultSettings.FINAL_RESTART),
+        get(FaultSettings.AWAIT_CATCH_UP),
         get(FaultSettings.WIPE_ON_RESTART),
         get(FaultSettings.CORRUPT_FILES),
         get(FaultSettings.FAILPOINT),

@@ -48,7 +48,7 @@ public final class ClusterWatch {
 
   private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
-  private static final Duration STATUS_TIMEOUT = Duration.ofMillis(1_500);
+  static final Duration STATUS_TIMEOUT = Duration.ofMillis(1_500);
 
   private final Scheduler scheduler;
   private final ManagedCluster cluster;
@@ -70,7 +70,8 @@ public final class ClusterWatch {
     return pollStatus(clientNodes);
   }
 
-  private CompletionStage<ClusterView> pollStatus(List<String> nodes) {
+  /** Like {@link #pollStatus()}, for the given nodes. */
+  public CompletionStage<ClusterView> pollStatus(List<String> nodes) {
     return queryAll(nodes, STATUS_TIMEOUT, "status of ", cluster::status)
         .thenApply(responses ->
             new ClusterView(
@@ -177,7 +178,7 @@ public final class ClusterWatch {
   }
 
   /** Like {@link #untilReady(List, Duration)}, but does not wait for {@code damaged} nodes. */
-  CompletionStage<?> untilReady(List<Role> roles, Duration timeout, Set<String> damaged) {
+  public CompletionStage<?> untilReady(List<Role> roles, Duration timeout, Set<String> damaged) {
     return until(() -> describeUnready(roles, damaged), timeout, unmet -> unmet);
   }
 

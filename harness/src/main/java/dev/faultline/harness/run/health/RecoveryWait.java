@@ -71,6 +71,7 @@ public final class RecoveryWait {
 
   private long healedNanos = Long.MAX_VALUE;
   private long probeValue;
+  private boolean allowsLag;
   private Set<String> damaged = ImmutableSet.of();
   private Optional<String> inconclusiveReason = Optional.empty();
   private List<String> notServing = List.of();
@@ -181,6 +182,21 @@ public final class RecoveryWait {
     return notServing;
   }
 
+  /** Stops requiring that followers apply what was committed. */
+  public void allowLag() {
+    allowsLag = true;
+  }
+
+  /** Returns whether {@link #write} can change the system's data. */
+  public boolean canWrite() {
+    return !probeOperation().isReadOnly();
+  }
+
+  /** Attempts a write through every node, to a key that no workload uses. Never fails. */
+  public CompletionStage<?> write() {
+    return probe(nodes, nextProbe());
+  }
+
   private List<String> undamaged(List<String> nodes) {
     return nodes.stream().filter(node -> !damaged.contains(node)).toList();
   }
@@ -192,7 +208,7 @@ public final class RecoveryWait {
   private CompletionStage<?> untilCaughtUp(Duration timeout) {
     return pollUndamagedStatus()
         .thenCompose(atHeal -> {
-          long target = Math.max(atHeal.highestCommit(), 1);
+          long target = allowsLag ? 0 : Math.max(atHeal.highestCommit(), 1);
           return watch.until(
               this::pollUndamagedStatus,
               timeout,

@@ -113,6 +113,16 @@ public final class ReplicaComparison {
 
   /** Reads the nodes until they agree, a conflict is certain, or the rounds are used up. */
   public CompletionStage<ReplicaReport> compare() {
+    return readRound()
+        .thenCompose(round -> {
+          rounds.add(round);
+          return concludeOrStartNextRound(
+              new ReplicaReport(hasRevisions, rounds, Optional.empty(), firstReadFailure));
+        });
+  }
+
+  /** Reads each node once, and completes with the samples of those that answered. */
+  public CompletionStage<List<Sample>> readRound() {
     List<Sample> round = new ArrayList<>();
     CompletionStage<?> reads = CompletableFuture.completedFuture(null);
     for (String node : List.copyOf(nodes)) {
@@ -129,11 +139,7 @@ public final class ReplicaComparison {
                 }
               });
     }
-    return reads.thenCompose(unused -> {
-      rounds.add(round);
-      return concludeOrStartNextRound(
-          new ReplicaReport(hasRevisions, rounds, Optional.empty(), firstReadFailure));
-    });
+    return reads.thenApply(unused -> round);
   }
 
   private CompletionStage<ReplicaReport> concludeOrStartNextRound(ReplicaReport report) {

@@ -86,6 +86,11 @@ public final class Supervisor {
     }
   }
 
+  /** Returns whether {@code node} is or has been supervised, and so may have been started again. */
+  public boolean supervises(String node) {
+    return startupsByNode.containsKey(node);
+  }
+
   /** One restart of a node, until the node is healthy or a fault restarts it again. */
   private final class Startup {
 

@@ -7,8 +7,8 @@ import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.replicas.ReplicaReport;
-import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.checkers.recovery.RecoveryChecker;
+import dev.faultline.checkers.replicas.StateCheck;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.cluster.Upgrade;
@@ -24,7 +24,6 @@ import dev.faultline.harness.run.events.NemesisEvents;
 import dev.faultline.harness.run.events.RunListener;
 import dev.faultline.harness.run.health.ClusterWatch;
 import dev.faultline.harness.run.health.RecoveryWait;
-import dev.faultline.harness.run.health.ReplicaComparison;
 import dev.faultline.harness.run.health.SetupRunner;
 import dev.faultline.harness.run.health.Supervisor;
 import dev.faultline.harness.run.load.ClientLoad;
@@ -32,14 +31,12 @@ import dev.faultline.harness.run.load.CommandLoad;
 import dev.faultline.harness.run.load.FillerWrites;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.LoadSettings;
-import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.system.model.Replication;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.NodeStatus;
-import dev.faultline.nemeses.Role;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Outcome;
-import dev.faultline.workloads.client.ReadReplica;
 import dev.faultline.workloads.commands.CommandsWorkload;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -103,12 +100,15 @@ final class RunLifecycle {
   private final ClusterWatch watch;
   private final RecoveryWait recovery;
   private final ClientLoad load;
-  private final ClientFactory longTimeoutClients;
+  private final ReplicaObserver replicas;
   private final FaultReporter faults;
   private final PlanRunner nemesis;
   private final FillerWrites filler;
   private final RestartSetup setup;
   private final Supervisor supervisor;
+
+  /** Empty unless the plan has a final restart that waits for the nodes to catch up. */
+  private final Optional<FinalRestart> finalRestart;
 
   /** The test commands that replace the clients; null if the run uses clients. */
   private final @Nullable CommandLoad commands;
@@ -160,7 +160,7 @@ final class RunLifecycle {
         };
     this.environment = environment;
     this.listener = listener;
-    this.longTimeoutClients = longTimeoutClients;
+
     this.watch = new ClusterWatch(scheduler, cluster);
     this.recovery =
         new RecoveryWait(
@@ -216,6 +216,23 @@ final class RunLifecycle {
             watch,
             nemesis::activeFaults,
             this::announce);
+    this.replicas =
+        new ReplicaObserver(
+            request,
+            scheduler,
+            cluster,
+            watch,
+            recovery,
+            longTimeoutClients,
+            this.recorder,
+            new ObservedRun());
+    if (!Replication.of(request.system().clientRole()).requires(StateCheck.CATCH_UP)) {
+      recovery.allowLag();
+    }
+    this.finalRestart =
+        request.scenario().faults().awaitCatchUp() || replicas.samplesStates()
+            ? FinalRestart.hold(request.plan(), scheduler, nemesis)
+            : Optional.empty();
     nemesis.onRestart(this::restarting);
     this.commands =
         CommandsWorkload.NAME.equals(request.workload().name())
@@ -227,6 +244,32 @@ final class RunLifecycle {
                 this::announce,
                 this::stopNow)
             : null;
+  }
+
+  private final class ObservedRun implements ReplicaObserver.RunState {
+    @Override
+    public boolean hasExited(String node) {
+      return exited.contains(node) || exitedOnCorruption.contains(node);
+    }
+
+    @Override
+    public boolean isDamaged(String node) {
+      return nemesis.restarts().damagedNodes().contains(node);
+    }
+
+    @Override
+    public boolean isSupervised(String node) {
+      return supervisor.supervises(node);
+    }
+
+    @Override
+    public Optional<String> inconclusiveReason(long schedulingDelayNanos) {
+      return faults
+          .failedAction()
+          .or(() ->
+              RecoveryChecker.overloadReason(
+                  schedulingDelayNanos, Math.round(environment.loadPerProcessor())));
+    }
   }
 
   private final class FaultListener implements FaultReporter.Listener {
@@ -263,6 +306,7 @@ final class RunLifecycle {
     return CompletableFuture.completedFuture(null)
         .thenComposeAsync(unused -> mainPhase(), scheduler::post)
         .thenCompose(unused -> awaitRestarts())
+        .thenCompose(unused -> performFinalRestart())
         .thenCompose(unused -> heal())
         .thenCompose(unused -> finishSetup())
         .thenCompose(unused -> recover())
@@ -307,6 +351,7 @@ final class RunLifecycle {
 
   private void restarting(String node) {
     supervisor.restarting(node);
+    replicas.restarting(node);
     setup.restarted(node);
   }
 
@@ -364,7 +409,13 @@ final class RunLifecycle {
     recorder.record(
         NemesisEvents.mainPhase(
             mainStartNanos,
-            request.plan().requiredKinds().stream().map(kind -> kind.label()).toList(),
+            finalRestart
+                .map(restart -> restart.removeFrom(request.plan()))
+                .orElse(request.plan())
+                .requiredKinds()
+                .stream()
+                .map(kind -> kind.label())
+                .toList(),
             commands == null ? request.scenario().load().rate() : 0));
     if (cluster.capabilities().contains(Capability.LEADER)) {
       watch.watchLeader(
@@ -372,6 +423,7 @@ final class RunLifecycle {
           old ->
               recorder.record(NemesisEvents.deposed(scheduler.nowNanos(), old.node(), old.term())));
     }
+    replicas.start();
     var unused2 = recovery.measureBaseline();
     showProgress();
     if (stopped) {
@@ -451,6 +503,12 @@ final class RunLifecycle {
     return CompletableFuture.anyOf(idle, stopping);
   }
 
+  private CompletionStage<?> performFinalRestart() {
+    return finalRestart.isEmpty() || stopped || !exited.isEmpty()
+        ? CompletableFuture.completedFuture(null)
+        : finalRestart.get().perform(cluster.roles().all(), watch, replicas);
+  }
+
   private CompletionStage<?> heal() {
     inMainPhase = false;
     filler.stop();
@@ -516,12 +574,18 @@ final class RunLifecycle {
         });
   }
 
-  /** Stops the clients, after letting them run briefly against the recovered cluster. */
+  /**
+   * Stops the clients, after letting them run against the recovered cluster while its nodes catch
+   * up.
+   */
   private CompletionStage<?> endLoad() {
     CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
     long waitNanos = recovered && !stopped ? LOAD_AFTER_RECOVERY.toNanos() : 0;
     scheduler.after(waitNanos, () -> ended.complete(null));
+    CompletionStage<?> caughtUp =
+        recovered && !stopped ? replicas.checkCatchUp() : CompletableFuture.completedFuture(null);
     return ended
+        .thenCompose(unused -> caughtUp)
         .thenCompose(unused -> load.end())
         .thenCompose(unused ->
             commands == null || stopped
@@ -555,49 +619,13 @@ final class RunLifecycle {
         .thenRun(timeoutTimer::cancel);
   }
 
-  /**
-   * Records the state of each replica. An existing cluster holds other people's data, and is left
-   * alone.
-   */
   private CompletionStage<?> compareReplicas() {
-    Scenario scenario = request.scenario();
-    if (stopped
-        || !recovered
-        || request.workload().needs().isEmpty() // The clients only check health.
-        || scenario.cluster().kind() == ClusterKind.EXISTING) {
-      return CompletableFuture.completedFuture(null);
-    }
-    CompletionStage<?> compared =
-        longTimeoutClients.supports().contains(ReadReplica.class)
-            ? compareReplicas("", cluster.roles().clientNodes())
-            : CompletableFuture.completedFuture(null);
-    for (Role role : request.system().comparedSupportingRoles()) {
-      compared = compared.thenCompose(unused -> compareReplicas(role.name(), role.nodes()));
-    }
-    return compared;
-  }
-
-  /**
-   * Compares the {@code members} of {@code role}, which is empty for the nodes that get clients.
-   */
-  private CompletionStage<Void> compareReplicas(String role, List<String> members) {
-    Scenario scenario = request.scenario();
-    List<String> nodes =
-        members.stream()
-            .filter(cluster.nodes()::contains)
-            .filter(node -> !exited.contains(node) && !exitedOnCorruption.contains(node))
-            .toList();
-    return new ReplicaComparison(
-            scheduler, longTimeoutClients, nodes, ClientLoad.longTimeout(scenario), () -> stopped)
-        .compare()
-        .thenAccept(report ->
-            recorder.record(
-                NemesisEvents.event(
-                    scheduler.nowNanos(), ReplicaReport.FUNCTION, report.json(role))));
+    return stopped || !recovered ? CompletableFuture.completedFuture(null) : replicas.compare();
   }
 
   private CompletionStage<?> end() {
     watch.stopWatching();
+    replicas.stop();
     if (!stopped) {
       recorder.record(NemesisEvents.phase(scheduler.nowNanos(), "end"));
     } // A stopped run did not wait for recovery, and its history must not suggest that it did.

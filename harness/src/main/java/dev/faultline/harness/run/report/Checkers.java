@@ -72,7 +72,7 @@ public final class Checkers {
         "logs", "No node crashed unexpectedly. Panics and stack traces in the logs are reported.");
     descriptions.put(
         ReplicaChecker.NAME,
-        "All nodes hold the same data after the run, and revisions never decrease.");
+        "Nodes hold the same data and catch up, a term has one leader, and terms and revisions never decrease.");
     return descriptions;
   }
 

@@ -403,7 +403,7 @@ record FaultSetup(
     Duration total = scenario.load().duration();
     Duration leadTime = Comparators.min(FINAL_RESTART_DOWNTIME.multipliedBy(2), total);
     return new FaultStep(
-        "final-restart",
+        FaultSettings.FINAL_RESTART.word(),
         new Trigger.At(total.minus(leadTime)),
         leadTime.dividedBy(2),
         new Fault(StandardFault.KILL, Target.ALL, List.of()));

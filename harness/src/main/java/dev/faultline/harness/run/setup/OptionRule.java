@@ -79,6 +79,7 @@ record OptionRule(Reason refusal, Reason warning) {
    */
   private static final List<String> WARNED_IF_UNUSED =
       List.of(
+          "await-catch-up",
           "program",
           "image",
           "user",

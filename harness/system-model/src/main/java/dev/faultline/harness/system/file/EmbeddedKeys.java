@@ -36,6 +36,8 @@ public record EmbeddedKeys(Path file, String name, List<String> roles, ClassLoad
           "api",
           "http",
           "jdbc",
+          SystemFile.REPLICATION,
+          SystemFile.SKIP_CHECKS,
           SystemFileRules.OPERATIONS_KEY,
           SystemFileRules.RULES_KEY,
           "libraries",
@@ -43,7 +45,14 @@ public record EmbeddedKeys(Path file, String name, List<String> roles, ClassLoad
 
   /** The keys of a role that only answers health checks and the queries of rules. */
   private static final List<String> SUPPORTING_KEYS =
-      List.of("ports", "health", "http", "jdbc", "libraries");
+      List.of(
+          "ports",
+          "health",
+          "http",
+          "jdbc",
+          SystemFile.REPLICATION,
+          SystemFile.SKIP_CHECKS,
+          "libraries");
 
   /** Returns whether {@code keys} give Faultline a client. Rules alone imply HTTP. */
   public static boolean declaresClient(YamlNode.Mapping keys) {

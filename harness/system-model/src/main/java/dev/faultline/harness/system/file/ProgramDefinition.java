@@ -11,6 +11,7 @@ import dev.faultline.harness.system.model.FaultSource;
 import dev.faultline.harness.system.model.MembershipChanges;
 import dev.faultline.harness.system.model.NodeNetwork;
 import dev.faultline.harness.system.model.ReplicaQuery;
+import dev.faultline.harness.system.model.Replication;
 import dev.faultline.harness.system.model.RoleDescription;
 import dev.faultline.harness.system.model.StatusReporting;
 import dev.faultline.harness.system.model.SystemDescription;
@@ -40,6 +41,7 @@ record ProgramDefinition(
     NodeNetwork network,
     DeclaredProbes probes,
     Timekeeping timekeeping,
+    Replication replication,
     SystemDriver driver,
     Optional<TemplateLauncher.LaunchTemplate> tls,
     Optional<MemberCommands.Templates> members,
@@ -52,7 +54,7 @@ record ProgramDefinition(
   /** Returns the system whose only role runs this program. */
   SystemDescription describe() {
     Abilities abilities =
-        Abilities.of(Upgradable.TO_ANY_VERSION)
+        Abilities.of(Upgradable.TO_ANY_VERSION, replication)
             .with(StatusReporting.of(driver))
             .with(replicaQuery())
             .with(members.map(this::membership));
@@ -101,6 +103,7 @@ record ProgramDefinition(
                 network,
                 probes.withTls(context),
                 timekeeping,
+                replication,
                 secured,
                 tls,
                 members,

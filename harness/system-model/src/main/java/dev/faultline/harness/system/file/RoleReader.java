@@ -49,6 +49,8 @@ record RoleReader(
           "tls",
           "clock",
           "members",
+          SystemFile.REPLICATION,
+          SystemFile.SKIP_CHECKS,
           SystemFile.SIMULATED_AS,
           SystemFile.SIMULATED_INIT,
           SystemFile.SIMULATED_HOSTS);

@@ -26,6 +26,8 @@ public final class SystemFile {
   static final String SIMULATED_AS = "simulated-as";
   static final String SIMULATED_INIT = "simulated-init";
   static final String SIMULATED_HOSTS = "simulated-hosts";
+  static final String REPLICATION = "replication";
+  static final String SKIP_CHECKS = "skip-checks";
 
   static final List<String> TOP_LEVEL_KEYS =
       List.of(
@@ -48,6 +50,8 @@ public final class SystemFile {
           "tls",
           "clock",
           "members",
+          REPLICATION,
+          SKIP_CHECKS,
           SIMULATED_AS,
           VariantsReader.VARIANTS,
           VariantsReader.VARIANT_PROBE_KEY,

@@ -2,6 +2,8 @@ package dev.faultline.harness.system.file;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
+import dev.faultline.checkers.replicas.StateCheck;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.FaultProvider;
@@ -13,6 +15,7 @@ import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.Timekeeping;
 import dev.faultline.harness.system.driver.SystemFileRules;
 import dev.faultline.harness.system.model.NodeNetwork;
+import dev.faultline.harness.system.model.Replication;
 import dev.faultline.harness.system.model.SystemInfo;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -188,6 +191,7 @@ final class SystemReader {
             ports.simulatedHosts(keys, launcher.templates().toList())),
         new DeclaredProbes(readHealthCheck("health"), readHealthCheck("peer-health")),
         readTimekeeping(),
+        readReplication(),
         driver,
         readTlsLaunchTemplate(),
         members,
@@ -258,6 +262,15 @@ final class SystemReader {
     return templates.parseCommand(
         TemplateParser.resolveExecutable(members.list(key)),
         List.of(MemberCommands.THROUGH_VARIABLE));
+  }
+
+  private Replication readReplication() {
+    return new Replication(
+        keys.text(SystemFile.REPLICATION)
+            .map(mode -> mode.choice(List.of(Replication.Mode.values()), Replication.Mode::label)),
+        keys.list(SystemFile.SKIP_CHECKS).stream()
+            .map(check -> check.choice(List.of(StateCheck.values()), StateCheck::label))
+            .collect(Sets.toImmutableEnumSet()));
   }
 
   private Timekeeping readTimekeeping() {

@@ -1,0 +1,241 @@
+package dev.faultline.harness.run.lifecycle;
+
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.replicas.ReplicaLag;
+import dev.faultline.checkers.replicas.ReplicaReport;
+import dev.faultline.checkers.replicas.SampledGroup;
+import dev.faultline.checkers.replicas.StateCheck;
+import dev.faultline.checkers.replicas.StateSample;
+import dev.faultline.harness.interpreter.Recorder;
+import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.run.events.NemesisEvents;
+import dev.faultline.harness.run.health.CatchUpWait;
+import dev.faultline.harness.run.health.ClusterWatch;
+import dev.faultline.harness.run.health.Positions;
+import dev.faultline.harness.run.health.RecoveryWait;
+import dev.faultline.harness.run.health.ReplicaComparison;
+import dev.faultline.harness.run.health.StateSampler;
+import dev.faultline.harness.run.load.ClientLoad;
+import dev.faultline.harness.run.setup.RunRequest;
+import dev.faultline.harness.scenario.ChaosSettings;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.nemeses.Cluster;
+import dev.faultline.workloads.client.ClientFactory;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records the evidence for the check {@code replicas}: the nodes' states throughout a run, which
+ * nodes do not catch up, and their data at the end. Confined to the scheduler's thread.
+ */
+final class ReplicaObserver {
+
+  /** How long the hashes of the idle cluster are sampled. */
+  private static final Duration IDLE_SAMPLING = Duration.ofSeconds(2);
+
+  /** What has happened in the run so far. */
+  interface RunState {
+    boolean hasExited(String node);
+
+    boolean isDamaged(String node);
+
+    /** See {@link Supervisor#supervises}. */
+    boolean isSupervised(String node);
+
+    /** Returns why the system is not to blame for a timeout; empty if it is. */
+    Optional<String> inconclusiveReason(long schedulingDelayNanos);
+  }
+
+  private final Scenario scenario;
+  private final Scheduler scheduler;
+  private final ClusterWatch watch;
+  private final RecoveryWait recovery;
+  private final ClientFactory clients;
+  private final Recorder recorder;
+  private final RunState run;
+  private final List<ReplicaGroup> groups;
+  private final List<ReplicaGroup> sampledGroups;
+  private final StateSampler sampler;
+
+  ReplicaObserver(
+      RunRequest request,
+      Scheduler scheduler,
+      Cluster cluster,
+      ClusterWatch watch,
+      RecoveryWait recovery,
+      ClientFactory clients,
+      Recorder recorder,
+      RunState run) {
+    this.scenario = request.scenario();
+    this.scheduler = scheduler;
+    this.watch = watch;
+    this.recovery = recovery;
+    this.clients = clients;
+    this.recorder = recorder;
+    this.run = run;
+    this.groups = ReplicaGroup.allOf(request, cluster.roles(), clients);
+    this.sampledGroups =
+        groups.stream()
+            .filter(group -> group.reportsState() && keepsNodeState(request.scenario()))
+            .toList();
+    this.sampler =
+        new StateSampler(
+            scheduler,
+            cluster,
+            sampledGroups.stream().flatMap(group -> group.nodes().stream()).toList(),
+            run::isSupervised,
+            sample -> record(StateSample.FUNCTION, sample.json()));
+  }
+
+  /** No protocol keeps its invariants if nodes are wiped, which another tool may also do. */
+  private static boolean keepsNodeState(Scenario scenario) {
+    return !scenario.faults().wipeOnRestart()
+        && scenario.chaos().equals(new ChaosSettings(Optional.empty(), Optional.empty()));
+  }
+
+  /** Returns whether any node's state is sampled. */
+  boolean samplesStates() {
+    return !sampledGroups.isEmpty();
+  }
+
+  void start() {
+    sampledGroups.forEach(group -> record(SampledGroup.FUNCTION, group.toSampledGroup().json()));
+    sampler.poll();
+  }
+
+  void restarting(String node) {
+    sampler.restarting(node);
+  }
+
+  void stop() {
+    sampler.stop();
+  }
+
+  /**
+   * Completes when every node has reached the position that its group has now. Fails like {@link
+   * ClusterWatch#until}, and records nothing.
+   */
+  CompletionStage<?> untilCaughtUp(Duration timeout) {
+    return inTurn(
+        groups.stream().filter(ReplicaGroup::mustCatchUp).toList(),
+        group ->
+            anyPositions(group)
+                .thenCompose(initial ->
+                    watch.until(
+                        () -> anyPositions(group),
+                        timeout,
+                        now ->
+                            now.behind(initial.target()).stream()
+                                .map(node -> node + " has not caught up")
+                                .collect(Collectors.joining("; ")))));
+  }
+
+  /** Records the nodes whose states show that they do not catch up. The clients must be running. */
+  CompletionStage<?> checkCatchUp() {
+    return inTurn(
+        sampledGroups.stream().filter(group -> group.checksState(StateCheck.CATCH_UP)).toList(),
+        group ->
+            statusPositions(group)
+                .thenCompose(initial -> recordLags(initial, () -> statusPositions(group))));
+  }
+
+  /** Records the final state of each replica. The cluster must have recovered, and be idle. */
+  CompletionStage<?> compare() {
+    CompletableFuture<@Nullable Void> sampled = new CompletableFuture<>();
+    if (sampledGroups.stream().anyMatch(group -> group.checksState(StateCheck.HASHES))) {
+      scheduler.after(IDLE_SAMPLING.toNanos(), () -> sampled.complete(null));
+    } else {
+      sampled.complete(null);
+    }
+    return inTurn(groups.stream().filter(ReplicaGroup::readsReplicas).toList(), this::compare)
+        .thenCompose(unused -> sampled);
+  }
+
+  private CompletionStage<?> compare(ReplicaGroup group) {
+    return comparison(group.nodes().stream().filter(node -> !run.hasExited(node)).toList())
+        .compare()
+        .thenCompose(report -> {
+          record(ReplicaReport.FUNCTION, report.json(group.name()));
+          return checkCatchUpOfReplicas(group, report);
+        });
+  }
+
+  /** Follows up on the nodes that lag in {@code report}, if their status has no position. */
+  private CompletionStage<Void> checkCatchUpOfReplicas(ReplicaGroup group, ReplicaReport report) {
+    boolean isChecked = report.hasRevisions() || group.checksState(StateCheck.CATCH_UP);
+    if (isChecked
+        || !group.mustCatchUp()
+        || !keepsNodeState(scenario)
+        || !recovery.canWrite()
+        || report.conflict().isPresent()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return recordLags(
+        group.positionsIn(
+            report.latest().stream().filter(sample -> !run.isDamaged(sample.node())).toList()),
+        () -> recovery.write().thenCompose(unused -> replicaPositions(group)));
+  }
+
+  private CompletionStage<Void> recordLags(
+      Positions initial, Supplier<CompletionStage<Positions>> poll) {
+    if (initial.behind(initial.target()).isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    SchedulingDelayMeter delayMeter = new SchedulingDelayMeter(scheduler);
+    return new CatchUpWait(scheduler, poll, scenario.recoveryTimeout(), watch::isAbandoned)
+        .await(initial)
+        .thenAccept(lags -> {
+          String reason = run.inconclusiveReason(delayMeter.stop()).orElse("");
+          lags.forEach(lag -> record(ReplicaLag.FUNCTION, lag.inconclusiveBecause(reason).json()));
+        });
+  }
+
+  private CompletionStage<Positions> anyPositions(ReplicaGroup group) {
+    return statusPositions(group)
+        .thenCompose(positions ->
+            positions.applied().isEmpty() && group.readsReplicas()
+                ? replicaPositions(group)
+                : CompletableFuture.completedFuture(positions));
+  }
+
+  private CompletionStage<Positions> statusPositions(ReplicaGroup group) {
+    return watch
+        .pollStatus(group.role().hasStatusProbe() ? intactNodes(group) : List.of())
+        .thenApply(view -> Positions.of(view.statuses()));
+  }
+
+  private CompletionStage<Positions> replicaPositions(ReplicaGroup group) {
+    return comparison(intactNodes(group)).readRound().thenApply(group::positionsIn);
+  }
+
+  private List<String> intactNodes(ReplicaGroup group) {
+    return group.nodes().stream()
+        .filter(node -> !run.hasExited(node) && !run.isDamaged(node))
+        .toList();
+  }
+
+  private ReplicaComparison comparison(List<String> nodes) {
+    return new ReplicaComparison(
+        scheduler, clients, nodes, ClientLoad.longTimeout(scenario), watch::isAbandoned);
+  }
+
+  private static CompletionStage<?> inTurn(
+      List<ReplicaGroup> groups, Function<ReplicaGroup, CompletionStage<?>> action) {
+    CompletionStage<?> done = CompletableFuture.completedFuture(null);
+    for (ReplicaGroup group : groups) {
+      done = done.thenCompose(unused -> action.apply(group));
+    }
+    return done;
+  }
+
+  private void record(String function, Json value) {
+    recorder.record(NemesisEvents.event(scheduler.nowNanos(), function, value));
+  }
+}

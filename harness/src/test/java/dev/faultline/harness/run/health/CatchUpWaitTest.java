@@ -1,0 +1,65 @@
+package dev.faultline.harness.run.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ImmutableMap;
+import dev.faultline.checkers.replicas.ReplicaLag;
+import dev.faultline.harness.loop.VirtualScheduler;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+class CatchUpWaitTest {
+
+  /** Waits for two nodes, whose positions are functions of the time in seconds. */
+  private static List<ReplicaLag> await(LongUnaryOperator leader, LongUnaryOperator follower) {
+    VirtualScheduler scheduler = new VirtualScheduler();
+    Supplier<Positions> positions =
+        () -> {
+          long seconds = Duration.ofNanos(scheduler.nowNanos()).toSeconds();
+          return new Positions(
+              ImmutableMap.of(
+                  "n1", leader.applyAsLong(seconds), "n2", follower.applyAsLong(seconds)),
+              0);
+        };
+    CompletionStage<List<ReplicaLag>> lags =
+        new CatchUpWait(
+                scheduler,
+                () -> CompletableFuture.completedFuture(positions.get()),
+                Duration.ofSeconds(30),
+                () -> false)
+            .await(positions.get());
+    scheduler.runUntilIdle();
+    return lags.toCompletableFuture().resultNow();
+  }
+
+  @Test
+  void aNodeThatStandsStillIsStuck() {
+    assertThat(await(time -> 560 + time, time -> Math.min(37, 35 + time)))
+        .containsExactly(new ReplicaLag("n2", 37, 592, Duration.ofSeconds(30).toNanos(), ""));
+  }
+
+  @Test
+  void aNodeMayAlwaysTrailOrInstallASnapshot() {
+    assertThat(await(time -> 560 + time, time -> 557 + time)).isEmpty();
+    assertThat(await(time -> 560 + time, time -> time < 29 ? 37 : 560)).isEmpty();
+  }
+
+  @Test
+  void aSlowNodeIsNotStuck() {
+    assertThat(await(time -> 560 + time, time -> time / 20))
+        .extracting(ReplicaLag::stuckNanos)
+        .containsExactly(0L);
+  }
+
+  @Test
+  void nothingIsProvedUnlessOthersAdvance() {
+    assertThat(await(time -> 560, time -> 559))
+        .extracting(ReplicaLag::stuckNanos)
+        .containsExactly(0L);
+  }
+}

@@ -1,0 +1,68 @@
+package dev.faultline.harness.system.model;
+
+import com.google.common.collect.Sets;
+import dev.faultline.checkers.replicas.StateCheck;
+import dev.faultline.nemeses.NodeState;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What a role's replication guarantees, which determines the checks of its nodes' states.
+ *
+ * @param mode empty if the system does not declare it; consensus is then assumed
+ * @param skipped the checks that the system opts out of
+ */
+public record Replication(Optional<Mode> mode, Set<StateCheck> skipped) implements Ability {
+
+  /** When a node may apply an entry. */
+  public enum Mode {
+    /** Only once it is committed, so that a position always means the same entry. */
+    CONSENSUS,
+    /** At once, so that a failover may discard it. */
+    ASYNCHRONOUS;
+
+    /** Returns the mode's name in system files. */
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  public Replication {
+    skipped = Sets.immutableEnumSet(skipped);
+  }
+
+  /** Returns what {@code role} declares, or the default. */
+  public static Replication of(RoleDescription role) {
+    return role.ability(Replication.class)
+        .orElseGet(() -> new Replication(Optional.empty(), Set.of()));
+  }
+
+  public boolean isAsynchronous() {
+    return mode.equals(Optional.of(Mode.ASYNCHRONOUS));
+  }
+
+  /** Returns whether the role must pass {@code check}, if its nodes report enough for it. */
+  public boolean requires(StateCheck check) {
+    boolean needsElections = check == StateCheck.ONE_LEADER || check == StateCheck.TERM_ORDER;
+    return !skipped.contains(check) && !(needsElections && isAsynchronous());
+  }
+
+  /** Returns the values that {@code check} needs, and the nodes of {@code role} do not report. */
+  public static List<NodeState.Field> missingFields(RoleDescription role, StateCheck check) {
+    List<NodeState.Field> needed =
+        switch (check) {
+          case ONE_LEADER ->
+              role.has(StatusReporting.class)
+                  ? List.of(NodeState.Field.TERM)
+                  : List.of(NodeState.Field.ROLE, NodeState.Field.TERM);
+          case TERM_ORDER -> List.of(NodeState.Field.TERM);
+          case HASHES -> List.of(NodeState.Field.APPLIED, NodeState.Field.HASH);
+          case CATCH_UP -> List.of(NodeState.Field.APPLIED);
+        };
+    return needed.stream()
+        .filter(field -> !role.driver().nodeStateFields().contains(field))
+        .toList();
+  }
+}
