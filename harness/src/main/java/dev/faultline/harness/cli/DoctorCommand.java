@@ -6,6 +6,7 @@ import dev.faultline.harness.cluster.DiskFaultSupport;
 import dev.faultline.harness.docker.Engine;
 import dev.faultline.harness.doctor.ControlRun;
 import dev.faultline.harness.doctor.Diagnosis;
+import dev.faultline.harness.doctor.Omissions;
 import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.harness.process.ProcessTree;
 import dev.faultline.harness.run.Run;
@@ -45,7 +46,7 @@ import picocli.CommandLine.Option;
     description = {
       "Check this machine, or the set-up of a system.",
       "Reports each requirement as ok, optional (only some features need it) or missing, with instructions for fixing it.",
-      "With --system, it runs two short controls instead: without faults the system must be VALID, and with all data wiped in mid-run it must be INVALID. If either fails, it names the likely mistake."
+      "With --system, it runs two short controls instead: without faults the system must be VALID, and with all data wiped in mid-run it must be INVALID. If either fails, it names the likely mistake. Otherwise it lists what is not checked or not injected, and how to enable it."
     },
     footer = {
       "Examples:",
@@ -95,10 +96,12 @@ final class DoctorCommand extends FaultlineCommand {
 
   /** Executes the control runs until one fails, and returns the exit status. */
   private int runControls(GivenOptions given) throws IOException, EnvironmentException {
-    boolean isExisting = Scenario.resolve(given).cluster().kind() == ClusterKind.EXISTING;
+    Scenario scenario = Scenario.resolve(given);
+    boolean isExisting = scenario.cluster().kind() == ClusterKind.EXISTING;
     for (ControlRun control : ControlRun.values()) {
       if (control == ControlRun.DATA_LOSS && isExisting) {
         printLine("skipped", "Faultline never erases the data of an existing cluster.");
+        printOmissions(scenario);
         return ExitCode.VALID.status();
       }
       ExitCode code = runControl(control, given);
@@ -106,8 +109,13 @@ final class DoctorCommand extends FaultlineCommand {
         return code.status();
       }
     }
+    printOmissions(scenario);
     out().println("Both controls passed.");
     return ExitCode.VALID.status();
+  }
+
+  private void printOmissions(Scenario scenario) {
+    Omissions.of(scenario).lines().forEach(line -> out().println(RunOutput.wrapListLine(line)));
   }
 
   private ExitCode runControl(ControlRun control, GivenOptions given)

@@ -1,6 +1,8 @@
 package dev.faultline.harness.cli;
 
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.doctor.Omissions;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntFinding;
 import dev.faultline.harness.hunt.MethodCoverageFile;
@@ -25,7 +27,6 @@ import dev.faultline.results.RunDirectory;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ResultScreen;
 import dev.faultline.results.text.ScreenStyle;
-import dev.faultline.results.text.ScreenText;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,7 +88,14 @@ record HuntReport(
         commonOptions == null
             ? hunt.record().evidenceGap()
             : hunt.record().evidenceGap(commonOptions);
-    HuntSummary summary = new HuntSummary(hunt, points, findings, gap);
+    Omissions omissions =
+        commonOptions == null
+            ? Omissions.NONE
+            : Omissions.of(
+                Scenario.resolve(
+                    commonOptions.withValue(ClusterSettings.CLUSTER, ClusterKind.SIMULATED)),
+                hunt.record().exercised().faults().keySet());
+    HuntSummary summary = new HuntSummary(hunt, points, findings, gap, omissions);
     if (json) {
       command.print(JsonFiles.toJson(summary.toJsonDocument()));
       return summary.exitCode();
@@ -97,6 +105,7 @@ record HuntReport(
       new MethodCoverageFile(runsDirectory)
           .summary()
           .ifPresent(text -> lines.add("code coverage: " + text));
+      lines.addAll(omissions.lines());
       Optional<DetectionRates> measured =
           isInjected || common == null
               ? Optional.empty()
@@ -116,7 +125,7 @@ record HuntReport(
       }
     }
     print("\n");
-    lines.forEach(this::printWrapped);
+    lines.forEach(line -> print(RunOutput.wrapListLine(line) + "\n"));
     print("\n" + summary.verdict(style(), resumeCommand()));
     return summary.exitCode();
   }
@@ -139,13 +148,6 @@ record HuntReport(
     if (!json) {
       command.print(text);
     }
-  }
-
-  /** Prints a line, with its continuation lines indented by two more blanks. */
-  private void printWrapped(String line) {
-    String indent = line.startsWith(" ") ? "  " : "";
-    List<String> rows = ScreenText.wrap(indent, line.strip(), RunOutput.columns() - 2);
-    print(String.join("\n  ", rows) + "\n");
   }
 
   /**

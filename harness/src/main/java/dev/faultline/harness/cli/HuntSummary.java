@@ -4,6 +4,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.google.common.collect.Maps;
 import dev.faultline.harness.compat.HuntMembers;
+import dev.faultline.harness.doctor.Omission;
+import dev.faultline.harness.doctor.Omissions;
 import dev.faultline.harness.hunt.ExercisedCounts;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntMetrics;
@@ -36,7 +38,8 @@ record HuntSummary(
     HuntFile hunt,
     List<String> coveragePoints,
     List<Finding> findings,
-    Optional<String> evidenceGap) {
+    Optional<String> evidenceGap,
+    Omissions omissions) {
 
   /** More would push the verdict off a small terminal. All are shown in full above it. */
   private static final int MAX_FURTHER_FINDINGS = 3;
@@ -91,6 +94,8 @@ record HuntSummary(
       Map<String, Long> accepted,
       Coverage coverage,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CallSites callSites,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Omission> notChecked,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Omission> notInjected,
       List<Finding> findings) {}
 
   private HuntRecord.Totals totals() {
@@ -125,6 +130,8 @@ record HuntSummary(
         hunt.record().acceptedRuns(),
         coverage(),
         callSites(),
+        omissions.notChecked(),
+        omissions.notInjected(),
         findings);
   }
 

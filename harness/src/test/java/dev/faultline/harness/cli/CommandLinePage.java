@@ -190,6 +190,9 @@ final class CommandLinePage {
             case "accepted" -> "The number of runs with each accepted finding, by its identifier.";
             case "coverage" ->
                 "The numbers of coverage points `reached` and in `total`, and the names of those `notReached`.";
+            case "notChecked" ->
+                "The checks that a system file does not enable, each with its `subject` and `remedy`. Absent if there are none.";
+            case "notInjected" -> "Likewise, the faults that no run had.";
             case "callSites" ->
                 "The numbers of [call sites](../how-to/failpoints.md#hunts) `seen` and `hit` by a failpoint, and the names of those `notHit`. Only for unmodified servers.";
             case "findings" ->

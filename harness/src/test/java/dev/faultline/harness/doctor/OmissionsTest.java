@@ -1,0 +1,83 @@
+package dev.faultline.harness.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.Scenario;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("nightly")
+class OmissionsTest {
+
+  @TempDir Path directory;
+
+  private Omissions of(String keys) throws IOException {
+    Path file =
+        Files.writeString(
+            Files.createTempFile(directory, "kv", ".yaml"),
+            """
+            name: kv
+            program: sh
+            peers: direct
+            http:
+              read: GET /{key}
+              write: PUT /{key} {value}
+            """
+                + keys);
+    return Omissions.of(
+        Scenario.resolve(GivenOptions.NONE.with(ClusterSettings.SYSTEM, file.toString())));
+  }
+
+  @Test
+  void theSuggestedLineEnablesTheChecks() throws IOException {
+    Omissions before = of("");
+    Omissions after = of("  " + before.notChecked().getFirst().remedy().split("'", -1)[3]);
+
+    assertThat(before.notChecked().getFirst().subject())
+        .contains("one leader per term", "followers catch up");
+    assertThat(before.notInjected())
+        .extracting(Omission::subject)
+        .contains("membership changes", "faults aimed at the leader");
+    assertThat(after.lines()).noneMatch(line -> line.contains("status"));
+  }
+
+  @Test
+  void theSuggestedLinesEnableTheFaults() throws IOException {
+    List<String> subjects = List.of("membership changes", "lag that forces a snapshot");
+    String lines =
+        of("").notInjected().stream()
+            .filter(each -> subjects.contains(each.subject()))
+            .map(each -> each.remedy().split("'", -1)[1].replace(": N", ": 100"))
+            .collect(Collectors.joining("\n"));
+
+    assertThat(of(lines).notInjected())
+        .extracting(Omission::subject)
+        .doesNotContainAnyElementsOf(subjects);
+  }
+
+  @Test
+  void optingOutIsReported() throws IOException {
+    assertThat(
+            of("  status: {request: GET /s, applied: /a}\nreplication: asynchronous\nskip-checks: catch-up")
+                .lines())
+        .contains(
+            "  one leader per term, terms never decrease: only with 'replication: consensus'",
+            "  replicas agree during the run: under 'status', add 'hash: /hash'",
+            "  followers catch up: remove catch-up from 'skip-checks'");
+  }
+
+  @Test
+  void aSingleNodeGetsNoAdviceOnReplication() throws IOException {
+    assertThat(String.join("\n", of("run: {nodes: 1, faults: [kill]}").lines()))
+        .contains("pause")
+        .doesNotContain("leader", "member", "kill");
+  }
+}
