@@ -157,6 +157,9 @@ public final class Workers implements Closeable {
     try (WorkerPool.Lease lease = pool.acquire(request)) {
       long startNanos = System.nanoTime();
       try {
+        if (lease.isLocal()) {
+          pool.guardLocalRuns();
+        }
         return task.execute(lease);
       } catch (IOException | Simulator.HangException | WorkerLostException | RuntimeException e) {
         lease.retire();

@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,23 +28,8 @@ class WorkersIT {
   @Test
   void aKilledWorkerCostsOneRunAndAKilledHuntLeavesNoWorker() throws Exception {
     assumeTrue(Runtime.version().feature() == 25, "the Java simulator needs Java 25");
-    List<String> command = new ArrayList<>(HarnessProcess.JVM);
-    command.addAll(
-        List.of(
-            "hunt",
-            "--system=raft-server",
-            "--threads=1",
-            "--runs=2",
-            "--seed=1",
-            "--duration=100h",
-            "--every=1h",
-            "--out=" + directory));
     Path screen = directory.resolve("screen.txt");
-    Process hunt =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(screen.toFile())
-            .start();
+    Process hunt = startEndlessHunt("raft-server");
     try {
       await().atMost(TIMEOUT).until(() -> runDirectories() == 1);
       hunt.children().forEach(ProcessHandle::destroyForcibly);
@@ -63,5 +50,53 @@ class WorkersIT {
     try (Stream<Path> entries = Files.list(directory)) {
       return entries.filter(entry -> Files.exists(new RunDirectory(entry).logs("n1"))).count();
     }
+  }
+
+  @Test
+  void aKilledHuntThatSimulatesInItsOwnJvmLeavesNoFiles() throws Exception {
+    assumeTrue(
+        Runtime.version().feature() >= 25 && Files.exists(Path.of("/usr/bin/etcd")),
+        "needs etcd and Java 25");
+    Process hunt = startEndlessHunt("etcd");
+    try {
+      Path data =
+          await()
+              .atMost(TIMEOUT)
+              .until(
+                  () ->
+                      hunt.descendants()
+                          .flatMap(node -> node.info().commandLine().stream())
+                          .flatMap(line ->
+                              Pattern.compile("/\\S*/faultline-0\\d+").matcher(line).results())
+                          .map(match -> Path.of(match.group()))
+                          .findFirst(),
+                  Optional::isPresent)
+              .orElseThrow();
+      assertThat(data).exists();
+
+      hunt.destroyForcibly();
+
+      await().atMost(TIMEOUT).until(() -> !Files.exists(data));
+    } finally {
+      hunt.destroyForcibly();
+    }
+  }
+
+  private Process startEndlessHunt(String system) throws IOException {
+    List<String> command = new ArrayList<>(HarnessProcess.JVM);
+    command.addAll(
+        List.of(
+            "hunt",
+            "--system=" + system,
+            "--threads=1",
+            "--runs=2",
+            "--seed=1",
+            "--duration=100h",
+            "--every=1h",
+            "--out=" + directory));
+    return new ProcessBuilder(command)
+        .redirectErrorStream(true)
+        .redirectOutput(directory.resolve("screen.txt").toFile())
+        .start();
   }
 }

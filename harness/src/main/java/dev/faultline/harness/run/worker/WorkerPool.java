@@ -33,6 +33,7 @@ public final class WorkerPool implements Closeable {
   private final Deque<Worker> idle = new ArrayDeque<>();
   private int size = 1;
   private boolean isThisJvmUsable = true;
+  private @Nullable WorkerProcess standby;
 
   /** A worker process, and the system of each run that it has executed. */
   private record Worker(WorkerProcess process, boolean isPatched, List<String> systems) {
@@ -93,10 +94,22 @@ public final class WorkerPool implements Closeable {
     }
   }
 
+  /** Makes sure that the nodes' files are deleted even if this JVM is killed while it simulates. */
+  public synchronized void guardLocalRuns() throws IOException, EnvironmentException {
+    // A patched JVM is the child of the command, and cleans up when that dies.
+    if (standby == null && !isThisJvmPatched) {
+      standby = WorkerProcess.standby(launcher.command(false));
+    }
+  }
+
   /** Ends the workers. All leases must have been closed. */
   @Override
   public synchronized void close() throws IOException {
     idle.forEach(worker -> worker.process.requestExit());
+    if (standby != null) {
+      standby.dismiss();
+      standby = null;
+    }
     while (!idle.isEmpty()) {
       idle.remove().process.close();
     }

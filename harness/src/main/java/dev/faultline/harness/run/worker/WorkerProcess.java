@@ -65,6 +65,23 @@ public final class WorkerProcess implements Closeable {
     input = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), true);
   }
 
+  /**
+   * Starts a shell that becomes a worker only if this JVM dies. That worker then cleans up and
+   * exits, like any other.
+   */
+  static WorkerProcess standby(List<String> command) throws IOException, EnvironmentException {
+    List<String> shell =
+        new ArrayList<>(List.of("/bin/sh", "-c", "read -r line || exec \"$@\"", "sh"));
+    shell.addAll(command);
+    return new WorkerProcess(shell);
+  }
+
+  /** Ends a {@link #standby} without starting its JVM. */
+  void dismiss() throws IOException {
+    send(WorkerSignal.CANCEL);
+    close();
+  }
+
   /** Returns the directory through which jobs and replies are exchanged. */
   public Path directory() {
     return directory;
