@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.results.RunDirectory;
 import java.io.File;
 import java.io.IOException;
@@ -343,5 +344,19 @@ class SimulatedGalleryIT {
     return new ProcessBuilder(words)
         .redirectErrorStream(true)
         .redirectOutput(new File(runs + ".txt"));
+  }
+
+  @Test
+  void threadsThatContendForAMonitorDoNotHangAWorker() throws Exception {
+    run(
+        "hunt",
+        "--system=zookeeper",
+        "--runs=1",
+        "--seed=21",
+        "--duration=2s",
+        "--faults=none",
+        "--out=" + directory);
+
+    assertThat(HuntFile.read(directory).record().totals().operations()).isPositive();
   }
 }
