@@ -19,6 +19,7 @@ import dev.faultline.harness.hunt.RunIndex;
 import dev.faultline.harness.run.OutputDirectoryException;
 import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.setup.RunSetup;
+import dev.faultline.harness.run.worker.WorkerCount;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.HostSettings;
@@ -39,6 +40,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -254,7 +256,8 @@ final class HuntCommand extends FaultlineCommand {
     Workers workers =
         new Workers(
             Optional.ofNullable(threads),
-            PatchedJvmCommand.compilers(common, runs, timeLimit),
+            PatchedJvmCommand.compilers(
+                runs, timeLimit, Objects.requireNonNullElseGet(threads, WorkerCount::byDefault)),
             new RunOutput(err())::note);
     Hunt hunt =
         new Hunt(

@@ -2,7 +2,6 @@ package dev.faultline.harness.cli;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cli.FaultlineCommand.GracefulExit;
-import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.process.ParentDeathSignal;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.run.worker.WorkerCount;
@@ -32,25 +31,8 @@ final class PatchedJvmCommand {
   /** The exit code of a process killed by SIGKILL, for example by the OOM killer. */
   private static final int SIGKILL_EXIT_CODE = 137;
 
-  /**
-   * Minimum hunt size at which C2 is enabled for Linux programs, where it pays off from the fifth
-   * run.
-   */
-  private static final HuntSize C2_THRESHOLD_LINUX = new HuntSize(10, Duration.ofMinutes(2));
-
-  /**
-   * Minimum hunt size at which C2 is enabled for Java servers. Compiling them takes minutes, which
-   * pays off only over a JVM's full number of runs.
-   */
-  private static final HuntSize C2_THRESHOLD_JAVA =
-      new HuntSize(WorkerPool.MAX_PATCHED_RUNS, Duration.ofMinutes(10));
-
-  private record HuntSize(long runs, Duration time) {
-
-    boolean isAtLeast(HuntSize threshold) {
-      return runs >= threshold.runs && time.compareTo(threshold.time) >= 0;
-    }
-  }
+  /** C2 needs a minute or more in each worker, which pays off only in a long hunt. */
+  private static final Duration MIN_TIME_FOR_C2 = Duration.ofMinutes(10);
 
   private PatchedJvmCommand() {}
 
@@ -58,17 +40,10 @@ final class PatchedJvmCommand {
    * Chooses the JIT compilers (C1 only, or C1 and C2) for a hunt that is limited to {@code runs}
    * and {@code time}.
    */
-  static Compilers compilers(Scenario commonScenario, long runs, Duration time) {
-    HuntSize size = new HuntSize(runs, time);
+  static Compilers compilers(long runs, Duration time, int workers) {
     boolean isLong =
-        size.isAtLeast(C2_THRESHOLD_JAVA)
-            || (size.isAtLeast(C2_THRESHOLD_LINUX) && usesLinuxSimulator(commonScenario));
+        runs / workers >= WorkerPool.MAX_PATCHED_RUNS && time.compareTo(MIN_TIME_FOR_C2) >= 0;
     return isLong ? Compilers.BOTH : Compilers.FIRST;
-  }
-
-  private static boolean usesLinuxSimulator(Scenario scenario) {
-    return RunSetup.querySimulator(
-        scenario, simulator -> simulator.platform() == Platform.LINUX_SIMULATOR);
   }
 
   /** Returns whether this JVM is the patched child. */

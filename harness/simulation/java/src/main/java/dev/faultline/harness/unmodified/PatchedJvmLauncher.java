@@ -118,6 +118,19 @@ public final class PatchedJvmLauncher implements PatchedJvm {
       command.add("-XX:TieredStopAtLevel=1");
       // Switching to and from a thread is slow until its main loop has been compiled.
       command.add("-XX:CompileThresholdScaling=0.1");
+    } else {
+      // As in the launcher: C2 competes with the other workers, so it compiles only the hottest
+      // methods, and inlines less.
+      command.addAll(
+          List.of(
+              "-XX:Tier4InvocationThreshold=50000",
+              "-XX:Tier4MinInvocationThreshold=6000",
+              "-XX:Tier4CompileThreshold=150000",
+              "-XX:Tier4BackEdgeThreshold=400000",
+              "-XX:MaxInlineLevel=5",
+              "-XX:InlineSmallCode=600",
+              "-XX:FreqInlineSize=80",
+              "-XX:LoopUnrollLimit=0"));
     }
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(option -> INHERITED_OPTIONS.stream().anyMatch(option::startsWith))
