@@ -5,8 +5,13 @@ import com.google.common.io.MoreFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -14,17 +19,41 @@ import java.util.regex.Pattern;
 public final class Checksums {
   private static final Pattern LINE = Pattern.compile("(?:# )?(\\p{XDigit}{64})  (.+)");
 
+  /** File times are coarse, so a file that has just changed may change again unnoticed. */
+  private static final Duration MIN_AGE_TO_CACHE = Duration.ofSeconds(3);
+
+  /** Each stored run covers the same large programs. The key is the file's {@link #version}. */
+  private static final Map<Map<String, Object>, String> CACHE = new ConcurrentHashMap<>();
+
   private Checksums() {}
 
   /** Returns the checksum of {@code file}; empty unless it is a readable regular file. */
   public static String of(Path file) {
     try {
-      return Files.isRegularFile(file)
-          ? MoreFiles.asByteSource(file).hash(Hashing.sha256()).toString()
-          : "";
+      if (!Files.isRegularFile(file)) {
+        return "";
+      }
+      Map<String, Object> version = version(file);
+      String checksum = CACHE.get(version);
+      if (checksum == null) {
+        Instant settled = Instant.now().minus(MIN_AGE_TO_CACHE);
+        checksum = MoreFiles.asByteSource(file).hash(Hashing.sha256()).toString();
+        if (version.get("ctime") instanceof FileTime changed
+            && changed.toInstant().isBefore(settled)) {
+          CACHE.put(version, checksum);
+        }
+      }
+      return checksum;
     } catch (IOException unused) {
       return "";
     }
+  }
+
+  /** Unlike the modification time, ctime cannot be preserved by a copy or a reproducible build. */
+  private static Map<String, Object> version(Path file) throws IOException {
+    return file.getFileSystem().supportedFileAttributeViews().contains("unix")
+        ? Files.readAttributes(file, "unix:dev,ino,size,ctime")
+        : Map.of();
   }
 
   /**

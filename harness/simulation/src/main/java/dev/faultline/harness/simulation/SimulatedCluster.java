@@ -98,6 +98,9 @@ public final class SimulatedCluster extends VirtualCluster {
   private @Nullable QuorumLivenessCheck quorumCheck;
   private @Nullable SimulatedHost isolatedHost;
 
+  /** Cached, because each finished operation asks for them. */
+  private @Nullable Set<Capability> capabilities;
+
   // State shared by the hosts.
   final RandomGenerator random;
   final TargetedFaults targetedFaults;
@@ -374,7 +377,12 @@ public final class SimulatedCluster extends VirtualCluster {
 
   @Override
   public Set<Capability> capabilities() {
-    return CapabilityTable.ofSimulator(Platform.IN_PROCESS_SIMULATOR, description);
+    if (capabilities == null) {
+      capabilities =
+          Collections.unmodifiableSet(
+              CapabilityTable.ofSimulator(Platform.IN_PROCESS_SIMULATOR, description));
+    }
+    return capabilities;
   }
 
   @Override

@@ -43,6 +43,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -84,6 +85,9 @@ public final class ProgramCluster extends VirtualCluster {
 
   private SimulatorFaultRates faultRates;
   private boolean isClosed;
+
+  /** Cached, because each finished operation asks for them. */
+  private @Nullable Set<Capability> capabilities;
 
   /**
    * Creates a cluster that has no nodes until {@link #prepare} is called. It owns {@code
@@ -457,7 +461,10 @@ public final class ProgramCluster extends VirtualCluster {
 
   @Override
   public Set<Capability> capabilities() {
-    return CapabilityTable.ofSimulator(platform, system);
+    if (capabilities == null) {
+      capabilities = Collections.unmodifiableSet(CapabilityTable.ofSimulator(platform, system));
+    }
+    return capabilities;
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,7 @@ public final class FileSystemView {
   private final List<Path> inputs;
   private final List<Path> writable = new ArrayList<>();
   private final Set<Path> passedThrough = new LinkedHashSet<>();
+  private final Set<Path> fixedNonLinks = new HashSet<>();
 
   /**
    * Creates a view.
@@ -197,7 +199,7 @@ public final class FileSystemView {
       }
       Path host = onHost(next);
       crossesPrivate |= !host.equals(next);
-      Path target = follow && links < MAXSYMLINKS ? linkTarget(host) : null;
+      Path target = follow && links < MAXSYMLINKS ? linkTarget(next, host) : null;
       if (target == null) {
         current = next;
       } else {
@@ -209,6 +211,20 @@ public final class FileSystemView {
       }
     }
     return new Lookup(current, crossesPrivate);
+  }
+
+  /** Remembers the answer for the entries that no simulated program can replace. */
+  private @Nullable Path linkTarget(Path path, Path host) {
+    if (fixedNonLinks.contains(path)) {
+      return null;
+    }
+    Path target = linkTarget(host);
+    if (target == null
+        && host.equals(path)
+        && (path.startsWith("/usr") ? isHostFile(path) : dataDirectory().startsWith(path))) {
+      fixedNonLinks.add(path);
+    }
+    return target;
   }
 
   private static @Nullable Path linkTarget(Path path) {
