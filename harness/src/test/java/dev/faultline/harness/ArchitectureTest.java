@@ -140,7 +140,8 @@ class ArchitectureTest {
   /** The classes that start processes which run as long as a node, a connection or a whole run. */
   private static final DescribedPredicate<JavaClass> LAUNCHERS =
       nameMatching(
-              ".*\\.(process\\.(NodeProcess|LocalCommandRunner|BackgroundCommand|ProcessTree)"
+              ".*\\.(process\\.(NodeProcess|LocalCommandRunner|LocalClientLauncher"
+                  + "|BackgroundCommand|ProcessTree)"
                   + "|ssh\\.(SshCommand|SshHost|HostFiles)"
                   + "|cli\\.PatchedJvmCommand|run\\.worker\\.WorkerProcess)")
           .forSubtype();
@@ -164,7 +165,7 @@ class ArchitectureTest {
           .layer("file")
           .definedBy(SYSTEM + ".file")
           .layer("driver")
-          .definedBy(SYSTEM + ".driver")
+          .definedBy(SYSTEM + ".driver", SYSTEM + ".client")
           .layer("etcd")
           .definedBy(SYSTEM + ".etcd")
           .layer("machine")

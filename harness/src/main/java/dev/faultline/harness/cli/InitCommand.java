@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -27,7 +28,12 @@ import picocli.CommandLine.Parameters;
       "Writes the directory chaos/ with a commented system file, an example to replace with your"
           + " system, a nightly campaign and JSON Schemas for your editor. Never overwrites a file."
     },
-    footer = {"Examples:", "  faultline init http", "  faultline init sql --ci gitlab"})
+    footer = {
+      "Examples:",
+      "  faultline init http",
+      "  faultline init sql --ci gitlab",
+      "  faultline init python"
+    })
 final class InitCommand extends FaultlineCommand {
 
   /** The CI recipes in {@code docs/ci} expect the files in this directory. */
@@ -49,13 +55,28 @@ final class InitCommand extends FaultlineCommand {
   enum Api {
     HTTP,
     SQL,
-    JAVA;
+    JAVA,
+    PYTHON,
+    GO,
+    NODE;
+
+    /** Returns the executable of the client program; empty if Faultline itself is the client. */
+    Optional<String> clientProgram() {
+      return switch (this) {
+        case HTTP, SQL, JAVA -> Optional.empty();
+        case PYTHON -> Optional.of("client.py");
+        case GO -> Optional.of("client");
+        case NODE -> Optional.of("client.mjs");
+      };
+    }
 
     List<String> exampleFiles() {
       return switch (this) {
         case HTTP -> List.of("Server.java");
         case SQL -> List.of("node.sh");
         case JAVA -> List.of("Driver.java", "Server.java");
+        case PYTHON, NODE -> List.of(clientProgram().orElseThrow(), "Server.java");
+        case GO -> List.of("client.go", "Server.java");
       };
     }
   }
@@ -69,11 +90,11 @@ final class InitCommand extends FaultlineCommand {
   }
 
   @Parameters(
-      paramLabel = "http|sql|java",
+      paramLabel = "CLIENT",
       arity = "0..1",
       description =
-          "How clients reach the system: by HTTP, by SQL over JDBC, or through a driver that you"
-              + " write in Java. Default: http.")
+          "How clients reach the system: http, sql (over JDBC), java (a driver), or a client program"
+              + " in python, go or node. Default: http.")
   Api api = Api.HTTP;
 
   @Option(
@@ -111,6 +132,9 @@ final class InitCommand extends FaultlineCommand {
     }
     String system = project.resolve(DIRECTORY).resolve("system.yaml").toString();
     out().println("\nRun the example, then edit the system file to test your system:");
+    if (api == Api.GO) {
+      out().println("  " + goBuildCommand(project.resolve(DIRECTORY)));
+    }
     out().println("  " + ShellCommand.of(List.of("run", "--system", system)));
     if (ci != Ci.NONE) {
       out().println("The CI job needs the variable FAULTLINE_REPOSITORY; see its first lines.");
@@ -121,15 +145,23 @@ final class InitCommand extends FaultlineCommand {
   /** Returns the content of each file to create. */
   private Map<Path, String> files() throws IOException {
     Path directory = project.resolve(DIRECTORY);
-    String templates = api.name().toLowerCase(Locale.ROOT) + "/";
+    String templates =
+        api.clientProgram().isPresent() ? "program/" : api.name().toLowerCase(Locale.ROOT) + "/";
     Map<Path, String> files = new LinkedHashMap<>();
-    files.put(directory.resolve("system.yaml"), readTemplate(templates + "system.yaml"));
+    files.put(
+        directory.resolve("system.yaml"),
+        readTemplate(templates + "system.yaml")
+            .replace("CLIENT_PROGRAM", api.clientProgram().orElse("")));
     for (String name : api.exampleFiles()) {
       files.put(directory.resolve(name), readTemplate(templates + name));
     }
     files.put(directory.resolve("nightly.yaml"), readTemplate("nightly.yaml"));
     files.put(
-        directory.resolve("build.sh"), readTemplate("build.sh") + detectBuildCommand() + "\n");
+        directory.resolve("build.sh"),
+        readTemplate("build.sh")
+            + (api == Api.GO ? goBuildCommand(Path.of(DIRECTORY)) + "\n" : "")
+            + detectBuildCommand()
+            + "\n");
     for (String kind : List.of("system", "scenario", "campaign")) {
       String schema = "schemas/" + kind + ".schema.json";
       files.put(directory.resolve(schema), readTemplate(schema));
@@ -143,6 +175,11 @@ final class InitCommand extends FaultlineCommand {
       case NONE -> {}
     }
     return files;
+  }
+
+  private static String goBuildCommand(Path directory) {
+    return ShellCommand.joinQuoted(
+        List.of("go", "build", "-o", directory + "/client", directory + "/client.go"));
   }
 
   private String detectBuildCommand() {

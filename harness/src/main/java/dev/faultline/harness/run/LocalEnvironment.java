@@ -16,6 +16,7 @@ import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.harness.loop.BlockingTasks;
 import dev.faultline.harness.loop.RealScheduler;
 import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.process.LocalClientLauncher;
 import dev.faultline.harness.process.LocalCommandRunner;
 import dev.faultline.harness.process.ProcessCluster;
 import dev.faultline.harness.run.events.ChaosSource;
@@ -29,6 +30,8 @@ import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.ssh.SshCluster;
 import dev.faultline.harness.ssh.SshSettings;
 import dev.faultline.harness.system.ProgramOutput;
+import dev.faultline.harness.system.client.ClientLauncher;
+import dev.faultline.harness.system.machine.RunCertificates;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.RunSummary.HarnessHealth;
@@ -215,6 +218,20 @@ final class LocalEnvironment implements RunEnvironment {
           new HealthCommandRunner(cluster.nodes(), cluster::checkHealth, List.copyOf(runners)));
     }
     return runners;
+  }
+
+  @Override
+  public ClientLauncher clientLauncher() throws IOException {
+    LocalClientLauncher launcher =
+        new LocalClientLauncher(
+            scheduler(),
+            ClientLauncher.logIn(directory.logs()),
+            request
+                .certificates()
+                .map(unused ->
+                    RunCertificates.clientFilesIn(RunFiles.certificatesDirectory(directory))));
+    launcher.registerIn(ledger);
+    return launcher;
   }
 
   @Override

@@ -21,6 +21,7 @@ import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.VirtualCluster;
 import dev.faultline.harness.simulation.sites.SiteCount;
+import dev.faultline.harness.system.client.ClientLauncher;
 import dev.faultline.results.compare.RunMetric;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -222,6 +223,11 @@ final class SimulatedEnvironment implements RunEnvironment {
   @Override
   public List<CommandRunner> commandRunners(ManagedCluster cluster) {
     return runners;
+  }
+
+  @Override
+  public ClientLauncher clientLauncher() throws EnvironmentException, IOException {
+    return cluster().clientLauncher();
   }
 
   @Override

@@ -15,6 +15,7 @@ import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.Keyspace;
 import dev.faultline.harness.system.NodeAddresses;
+import dev.faultline.harness.system.client.ProgramDriver;
 import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Link;
@@ -103,7 +104,9 @@ public final class ExistingCluster implements ManagedCluster {
 
   /** Returns the keys under {@code prefix}; empty if the clients cannot be confined to them. */
   static Optional<Keyspace> keyspaceOf(SystemDescription system, String prefix) {
-    return system.driver().withKeyPrefix(prefix);
+    return system.driver() instanceof ProgramDriver driver
+        ? Optional.of(ProgramKeyspace.of(driver, prefix))
+        : system.driver().withKeyPrefix(prefix);
   }
 
   @Override
@@ -113,6 +116,9 @@ public final class ExistingCluster implements ManagedCluster {
 
   @Override
   public ClientFactory clients(SystemDescription system, Duration timeout) {
+    if (keyspace instanceof ProgramKeyspace keys) { // Only the given system has running processes.
+      return keyspaceOf(system, keys.prefix()).orElseThrow().clients(endpoints, timeout);
+    }
     return keyspace.clients(endpoints, timeout);
   }
 

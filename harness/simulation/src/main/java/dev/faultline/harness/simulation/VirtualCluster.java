@@ -8,6 +8,7 @@ import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.simulation.sites.SiteCount;
+import dev.faultline.harness.system.client.ClientLauncher;
 import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.ClockReading;
 import dev.faultline.nemeses.ClockState;
@@ -112,6 +113,15 @@ public abstract class VirtualCluster implements ManagedCluster {
    */
   public CommandRunner commands(CommandFiles files) throws EnvironmentException, IOException {
     throw new UnsupportedOperationException("the nodes have no sockets for test commands");
+  }
+
+  /**
+   * Creates the launcher of the run's client program. It is closed with the cluster at the latest.
+   */
+  public ClientLauncher clientLauncher() throws EnvironmentException, IOException {
+    throw new EnvironmentException(
+        "a client program cannot connect to nodes that are simulated in process",
+        "Use --cluster process.");
   }
 
   /**

@@ -19,6 +19,7 @@ import dev.faultline.harness.run.load.HealthClients;
 import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.results.RunResults;
 import dev.faultline.results.RunSummary.HarnessHealth;
@@ -132,7 +133,6 @@ public record ClusterPhase(
   }
 
   private CompletionStage<Result> openClientsAndRunLifecycle(ManagedCluster cluster) {
-    BlockingTasks blocking = environment.blocking();
     Scenario scenario = request.scenario();
     CompletionStage<Optional<String>> ready =
         request
@@ -144,20 +144,27 @@ public record ClusterPhase(
                     .thenCompose(unused -> versionOf(cluster)))
             .orElseGet(() -> versionOf(cluster));
     return ready.thenCompose(version ->
-        blocking.using(
-            () -> createClientFactory(cluster, scenario.load().timeout()),
-            clients ->
-                blocking.using(
-                    () -> createClientFactory(cluster, ClientLoad.longTimeout(scenario)),
-                    longTimeoutClients ->
-                        blocking.using(
-                            this::openHistory,
-                            recorder ->
-                                runLifecycle(
-                                    cluster, version, clients, longTimeoutClients, recorder),
-                            this::close),
-                    ClientFactory::close),
-            ClientFactory::close));
+        new ClientProgramPhase(request, environment, listener, interruptions)
+            .execute(cluster, system -> runWithClients(cluster, system, version)));
+  }
+
+  private CompletionStage<Result> runWithClients(
+      ManagedCluster cluster, SystemDescription system, Optional<String> version) {
+    BlockingTasks blocking = environment.blocking();
+    Scenario scenario = request.scenario();
+    return blocking.using(
+        () -> createClientFactory(cluster, system, scenario.load().timeout()),
+        clients ->
+            blocking.using(
+                () -> createClientFactory(cluster, system, ClientLoad.longTimeout(scenario)),
+                longTimeoutClients ->
+                    blocking.using(
+                        this::openHistory,
+                        recorder ->
+                            runLifecycle(cluster, version, clients, longTimeoutClients, recorder),
+                        this::close),
+                ClientFactory::close),
+        ClientFactory::close);
   }
 
   private Recorder openHistory() throws Exception {
@@ -174,13 +181,14 @@ public record ClusterPhase(
     }
   }
 
-  private ClientFactory createClientFactory(ManagedCluster cluster, Duration timeout)
+  private ClientFactory createClientFactory(
+      ManagedCluster cluster, SystemDescription system, Duration timeout)
       throws EnvironmentException {
     if (request.workload().needs().isEmpty()) {
       return new HealthClients(cluster); // Health checks need no client of the system.
     }
     try {
-      return cluster.clients(request.system(), timeout);
+      return cluster.clients(system, timeout);
     } catch (UnsupportedOperationException e) { // For example, a system that only a test accesses.
       throw new EnvironmentException(
           "Faultline has no client for " + request.system().name(),

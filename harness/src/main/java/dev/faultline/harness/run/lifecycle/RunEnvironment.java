@@ -10,6 +10,7 @@ import dev.faultline.harness.loop.BlockingTasks;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.run.health.LogTail;
 import dev.faultline.harness.simulation.sites.SiteCount;
+import dev.faultline.harness.system.client.ClientLauncher;
 import dev.faultline.results.RunSummary.HarnessHealth;
 import dev.faultline.results.compare.RunMetric;
 import java.io.IOException;
@@ -71,6 +72,13 @@ public interface RunEnvironment extends AutoCloseable {
   /** Returns the locations of test commands for the running {@code cluster}. */
   default List<CommandRunner> commandRunners(ManagedCluster cluster) {
     return cluster.commandRunners();
+  }
+
+  /**
+   * Creates the launcher of the system's client program, which the caller must close. May block.
+   */
+  default ClientLauncher clientLauncher() throws EnvironmentException, IOException {
+    throw new UnsupportedOperationException("this environment cannot run programs");
   }
 
   /** Returns the files to which programs append assertions; see {@link ManagedCluster}. */

@@ -20,6 +20,7 @@ import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.client.ClientProgram;
 import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.harness.system.file.Systems;
@@ -318,6 +319,14 @@ record LoadedSystem(
     if (run.scenario().cluster().kind() == ClusterKind.EXISTING) {
       ExistingCluster.validate(run.system());
     }
+    Optional<ClientProgram> program = ClientProgram.of(run.system());
+    if (program.isPresent() && !run.workload().needs().isEmpty()) {
+      var unused = program.get().require(run.workload());
+      if (run.simulator().isPresent()) {
+        SimulatorChoice.linuxPrograms(); // The client is a Linux program even if the nodes are not.
+      }
+      return;
+    }
     Set<Class<? extends Operation>> supported = supportedOperations(run.system(), run.scenario());
     List<Class<? extends Operation>> missing = unsupportedOperations(run.workload(), supported);
     if (!missing.isEmpty()) {
@@ -338,7 +347,10 @@ record LoadedSystem(
 
   /** Returns whether the system's clients have all operations that {@code workload} needs. */
   boolean supportsOperations(Workload workload, Scenario scenario) {
-    return unsupportedOperations(workload, supportedOperations(system, scenario)).isEmpty();
+    return ClientProgram.of(system)
+        .map(program -> program.supports(workload))
+        .orElseGet(
+            () -> unsupportedOperations(workload, supportedOperations(system, scenario)).isEmpty());
   }
 
   private static Set<Class<? extends Operation>> supportedOperations(

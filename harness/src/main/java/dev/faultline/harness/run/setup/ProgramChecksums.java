@@ -1,8 +1,10 @@
 package dev.faultline.harness.run.setup;
 
+import com.google.common.collect.Maps;
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.Loopback;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.docker.Engine;
@@ -10,6 +12,7 @@ import dev.faultline.harness.scenario.Checksums;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.client.ClientProgram;
 import dev.faultline.harness.system.model.InstalledProgram;
 import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.results.RunDirectory;
@@ -33,8 +36,9 @@ import java.util.stream.Stream;
 
 /**
  * The SHA-256 checksums of the files that make up the system under test: its system file, the
- * plugins, the executables, scripts and jars on the nodes' command lines, and the container images.
- * Programs that a script starts and shared libraries are not covered.
+ * plugins, the executables, scripts and jars on the command lines of the nodes and of a client
+ * program, and the container images. Programs that a script starts and shared libraries are not
+ * covered.
  *
  * <p>A seed reproduces a run only with the same programs, so a run stores their checksums, in the
  * format of sha256sum(1). An image's line is a comment for that program.
@@ -61,6 +65,8 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
     ClusterSettings cluster = request.scenario().cluster();
     NavigableSet<Path> files = new TreeSet<>(cluster.plugins());
     request.scenario().system().file().ifPresent(files::add);
+    ClientProgram.of(request.system())
+        .ifPresent(client -> files.addAll(filesOf(client, cluster.nodeNames())));
     boolean isLocal =
         cluster.kind() == ClusterKind.PROCESS || cluster.kind() == ClusterKind.SIMULATED;
     // Such a system is part of Faultline or of a plugin, which a run records anyway.
@@ -108,6 +114,15 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
       // The run reports a missing or lost engine. Its client wraps I/O errors in plain exceptions.
     }
     return new ProgramChecksums(checksums);
+  }
+
+  /** Returns the files that the command of {@code client} names, also relative to its directory. */
+  private static List<Path> filesOf(ClientProgram client, List<String> nodes) {
+    return client.launches(nodes, Maps.toMap(nodes, unused -> Loopback.at(0))).values().stream()
+        .flatMap(launch -> launch.words().stream())
+        .flatMap(
+            word -> filesIn(word.startsWith("/") ? word : client.directory() + "/" + word).stream())
+        .toList();
   }
 
   private static NavigableSet<String> commandWordsOfAllNodes(

@@ -14,6 +14,12 @@ public final class Defects {
   /** The error code of an operation that ended because of a bug in its client. */
   public static final String CODE = "client-defect";
 
+  /**
+   * The error code of an operation whose client program exited or did not start. A fault may cause
+   * that, so the run continues, but it is no evidence that the system is unavailable.
+   */
+  public static final String PROGRAM_DOWN_CODE = "client-program-down";
+
   private static final List<Class<? extends Throwable>> PROGRAMMING_ERRORS =
       List.of(
           Error.class,
@@ -39,6 +45,7 @@ public final class Defects {
    */
   public static boolean isDefectCode(String code) {
     return code.equals(CODE)
+        || code.equals(PROGRAM_DOWN_CODE)
         || code.endsWith("IndexOutOfBoundsException")
         || PROGRAMMING_ERRORS.stream().anyMatch(type -> type.getSimpleName().equals(code));
   }

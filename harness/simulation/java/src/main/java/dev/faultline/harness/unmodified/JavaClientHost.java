@@ -245,13 +245,13 @@ final class JavaClientHost extends ClientHost {
   }
 
   @Override
-  public ClientFactory clients(Duration timeout) {
-    Optional<EventLoopDriver> driver = eventLoopDriver(system.clientRole());
+  public ClientFactory clients(SystemDescription clientSystem, Duration timeout) {
+    Optional<EventLoopDriver> driver = eventLoopDriver(clientSystem.clientRole());
     if (driver.isPresent()) {
-      return system.openClients(
+      return clientSystem.openClients(
           addresses,
           (each, nodes) ->
-              each.equals(system.driver())
+              each.equals(clientSystem.driver())
                   ? driver.get().clients(forDriver(driver.get(), sockets()), addresses, timeout)
                   : supportingRoleClients(each, nodes, timeout));
     }

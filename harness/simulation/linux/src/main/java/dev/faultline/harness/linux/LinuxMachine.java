@@ -2,6 +2,7 @@ package dev.faultline.harness.linux;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.linux.abi.Signal;
+import dev.faultline.harness.linux.fs.FdTable;
 import dev.faultline.harness.linux.fs.FileMetadata;
 import dev.faultline.harness.linux.fs.FileSystemView;
 import dev.faultline.harness.linux.fs.LinuxDisk;
@@ -9,6 +10,7 @@ import dev.faultline.harness.linux.task.LinuxClock;
 import dev.faultline.harness.linux.task.LinuxNode;
 import dev.faultline.harness.linux.task.LinuxProcess;
 import dev.faultline.harness.linux.task.LinuxSnapshots;
+import dev.faultline.harness.linux.task.OpenDescriptor;
 import dev.faultline.harness.linux.task.SignalInfo;
 import dev.faultline.harness.linux.task.SimulatedKernel;
 import dev.faultline.harness.linux.trace.SharedPage;
@@ -16,6 +18,7 @@ import dev.faultline.harness.simulation.NodeSnapshot;
 import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
+import dev.faultline.harness.simulation.kernel.Descriptor;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.simulation.programs.NodeMachine;
 import dev.faultline.harness.simulation.sites.CallSites;
@@ -25,6 +28,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -150,6 +154,18 @@ final class LinuxMachine implements NodeMachine {
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
+  }
+
+  /**
+   * The program has not run yet when its descriptors are replaced. Calls on them are traced from
+   * its first scheduled call on, and a shell makes such a call before it uses its streams.
+   */
+  @Override
+  public void startWithStreams(Descriptor input, Descriptor output) throws IOException {
+    start();
+    FdTable fds = Objects.requireNonNull(node).processes().getFirst().fds();
+    fds.put(0, new OpenDescriptor(input, /* isNonBlocking= */ false), /* isCloseOnExec= */ false);
+    fds.put(1, new OpenDescriptor(output, /* isNonBlocking= */ false), /* isCloseOnExec= */ false);
   }
 
   /**

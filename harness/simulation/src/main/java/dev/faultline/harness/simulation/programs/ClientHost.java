@@ -133,8 +133,12 @@ public abstract class ClientHost implements AutoCloseable {
   /** Applies the background fault rates in {@code rates} to nodes that share this host's JVM. */
   public void setFaultRates(SimulatorFaultRates rates) {}
 
-  /** Returns the system's clients. Each of their calls completes within {@code timeout}. */
-  public abstract ClientFactory clients(Duration timeout);
+  /**
+   * Returns the system's clients. Each of their calls completes within {@code timeout}.
+   *
+   * @param clientSystem this host's system, whose driver has the processes of any client program
+   */
+  public abstract ClientFactory clients(SystemDescription clientSystem, Duration timeout);
 
   /** Returns a client that changes the membership of the cluster of {@code nodes}. */
   public abstract Membership membership(Map<String, NodeAddresses> nodes);

@@ -120,8 +120,8 @@ public final class EventLoopClientHost extends ClientHost {
   }
 
   @Override
-  public ClientFactory clients(Duration timeout) {
-    return system.openClients(
+  public ClientFactory clients(SystemDescription clientSystem, Duration timeout) {
+    return clientSystem.openClients(
         clients,
         (each, nodes) -> {
           EventLoopDriver driver = (EventLoopDriver) each;

@@ -9,6 +9,7 @@ import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
+import dev.faultline.harness.system.client.ClientLauncher;
 import dev.faultline.harness.system.machine.LocalCommand;
 import java.io.Closeable;
 import java.io.IOException;
@@ -22,8 +23,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the Linux programs of a {@link ProgramCluster}: nodes, test commands and setup commands. It
- * starts the Linux simulator on first use, because a cluster of Java servers may never need it.
+ * Runs the Linux programs of a {@link ProgramCluster}: nodes, client programs, test commands and
+ * setup commands. It starts the Linux simulator on first use, because a cluster of Java servers may
+ * never need it.
  */
 final class LinuxRuntime implements Closeable {
 
@@ -35,6 +37,7 @@ final class LinuxRuntime implements Closeable {
   private NodePrograms.@Nullable Machines machines;
 
   private @Nullable SimulatedSetup setup;
+  private @Nullable ClientLauncher clientLauncher;
 
   /** The number of test commands and setup commands that have been started. */
   private int commandsStarted;
@@ -62,6 +65,13 @@ final class LinuxRuntime implements Closeable {
             context.seed().fork("clock of " + CommandFiles.NAME).random()),
         Files.createDirectory(scratchDirectory.toRealPath().resolve(CommandFiles.NAME)),
         () -> ++commandsStarted);
+  }
+
+  ClientLauncher createClientLauncher() throws EnvironmentException, IOException {
+    clientLauncher =
+        new SimulatedClientLauncher(
+            machines(), context, scratchDirectory.toRealPath().resolve("client.program"));
+    return clientLauncher;
   }
 
   CompletionStage<ExternalCommand.Result> runSetup(
@@ -99,6 +109,9 @@ final class LinuxRuntime implements Closeable {
       }
       if (setup != null) {
         closer.register(setup::close);
+      }
+      if (clientLauncher != null) {
+        closer.register(clientLauncher);
       }
     }
   }

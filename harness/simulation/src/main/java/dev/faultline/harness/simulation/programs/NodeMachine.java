@@ -4,6 +4,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.simulation.NodeSnapshot;
 import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
+import dev.faultline.harness.simulation.kernel.Descriptor;
 import dev.faultline.harness.simulation.sites.CallSites;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.nemeses.DiskState;
@@ -53,6 +54,14 @@ public interface NodeMachine {
 
   /** Starts the program, which must not be running. */
   void start() throws IOException;
+
+  /**
+   * Like {@link #start}, with emulated files as the standard input and output. Only standard error
+   * goes to the log. The command must be a shell, which may execute another program.
+   */
+  default void startWithStreams(Descriptor input, Descriptor output) throws IOException {
+    throw new UnsupportedOperationException("only Linux programs have emulated standard streams");
+  }
 
   /**
    * Kills the program immediately if it is running. The operating system stays up, so written data

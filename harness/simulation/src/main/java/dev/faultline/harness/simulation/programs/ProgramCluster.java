@@ -24,6 +24,7 @@ import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.client.ClientLauncher;
 import dev.faultline.harness.system.driver.EventLoopHttp;
 import dev.faultline.harness.system.file.HttpMaintenance;
 import dev.faultline.harness.system.model.MembershipChanges;
@@ -191,6 +192,11 @@ public final class ProgramCluster extends VirtualCluster {
   @Override
   public CommandRunner commands(CommandFiles commands) throws EnvironmentException, IOException {
     return linux.createCommandRunner(commands);
+  }
+
+  @Override
+  public ClientLauncher clientLauncher() throws EnvironmentException, IOException {
+    return linux.createClientLauncher();
   }
 
   @Override
@@ -506,7 +512,7 @@ public final class ProgramCluster extends VirtualCluster {
 
   @Override
   public ClientFactory clients(SystemDescription clientSystem, Duration timeout) {
-    return clientHost.clients(timeout);
+    return clientHost.clients(clientSystem, timeout);
   }
 
   /** Idempotent, because a time limit can abandon a run that has just closed its cluster. */

@@ -40,6 +40,9 @@ record DriverFactory(
   /** The API of a system that only a test's own clients access. */
   static final String NONE = "none";
 
+  static final String CLIENT_CONFLICT =
+      "'client' cannot be combined with 'api', 'http' or 'jdbc'; keep only one";
+
   /** Returns whether {@code mapping} has any key that specifies the API. */
   static boolean isDeclaredIn(YamlNode.Mapping mapping) {
     return Stream.of("api", HTTP, JDBC, "client").anyMatch(mapping.entries()::containsKey);
@@ -67,7 +70,9 @@ record DriverFactory(
       libraryLoader = DriverClasses.loader(fetched, parent);
     }
     Optional<YamlNode.Text> source =
-        keys.text("client").filter(client -> client.value().endsWith(".java"));
+        ClientProgramReader.isDeclaredIn(keys)
+            ? Optional.empty()
+            : keys.text("client").filter(client -> client.value().endsWith(".java"));
     if (source.isEmpty()) {
       return new DriverFactory(libraryLoader, Optional.empty(), variables);
     }
@@ -91,9 +96,7 @@ record DriverFactory(
     Optional<YamlNode> jdbc = keys.value("jdbc");
     if (client.isPresent()) {
       if (api.isPresent() || http.isPresent() || jdbc.isPresent()) {
-        throw client
-            .get()
-            .error("'client' cannot be combined with 'api', 'http' or 'jdbc'; keep only one");
+        throw client.get().error(CLIENT_CONFLICT);
       }
       return DriverClasses.driver(
           compiledClassName.orElse(client.get().value()), client.get().location(), loader, options);

@@ -177,6 +177,9 @@ public final class SystemFile {
       entries.put("workload", entry(system, RulesWorkload.NAME));
     } else if (Stream.of("http", "jdbc").anyMatch(api -> hasApiSectionWithoutCas(system, api))) {
       entries.put("cas", entry(system, "0"));
+    } else {
+      ClientProgramReader.firstWorkload(system)
+          .ifPresent(name -> entries.put("workload", new YamlNode.Entry(name.location(), name)));
     }
     if (entries.isEmpty() || !(declaration.orElse(system) instanceof YamlNode.Mapping run)) {
       return declaration;

@@ -13,6 +13,7 @@ import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.ProgramKind;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.Timekeeping;
+import dev.faultline.harness.system.client.ProgramDriver;
 import dev.faultline.harness.system.driver.SystemFileRules;
 import dev.faultline.harness.system.model.NodeNetwork;
 import dev.faultline.harness.system.model.Replication;
@@ -156,8 +157,13 @@ final class SystemReader {
     if (routing == PeerRouting.SOCKS) {
       checkSocksIsUsed(launch, files);
     }
+    Optional<SystemDriver> programDriver =
+        ClientProgramReader.isDeclaredIn(keys)
+            ? Optional.of(new ProgramDriver(ClientProgramReader.read(keys, templates, directory)))
+            : Optional.empty();
     SystemFileRules rules = SystemFileRules.read(keys, roleNames, hasClients);
-    SystemDriver driver = driverFactory.read(file, keys, rules, options);
+    SystemDriver driver =
+        programDriver.orElseGet(() -> driverFactory.read(file, keys, rules, options));
     List<Template> program =
         templates.parseCommand(TemplateParser.resolveExecutable(keys.list("program")), List.of());
     SystemInfo info =

@@ -31,6 +31,9 @@ final class WorkloadKeys {
         "move the rules next to 'roles', and name this role under 'role' in each");
     reject(role, SystemFileRules.OPERATIONS_KEY, "remove it, or name this role under 'clients'");
     reject(role, VariantsReader.VARIANT_PROBE_KEY, "remove it");
+    if (ClientProgramReader.isDeclaredIn(role)) {
+      reject(role, "client", "remove it, or name this role under 'clients'");
+    }
     reject(
         role.childMapping("jdbc", List.of()),
         "prepare",

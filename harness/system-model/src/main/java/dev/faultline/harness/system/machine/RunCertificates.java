@@ -94,8 +94,15 @@ public final class RunCertificates {
   public void writeClient(Path directory) throws IOException {
     Files.createDirectories(directory);
     writeAuthority(TlsFiles.in(directory.toString()));
-    Files.writeString(directory.resolve("client.crt"), client.certificatePem());
-    Files.writeString(directory.resolve("client.key"), client.keyPem());
+    TlsFiles files = clientFilesIn(directory);
+    Files.writeString(Path.of(files.certificate()), client.certificatePem());
+    Files.writeString(Path.of(files.key()), client.keyPem());
+  }
+
+  /** Returns the files that {@link #writeClient} creates in {@code directory}. */
+  public static TlsFiles clientFilesIn(Path directory) {
+    String path = directory.toAbsolutePath().toString();
+    return new TlsFiles(path + "/client.crt", path + "/client.key", TlsFiles.in(path).authority());
   }
 
   /** Writes the {@linkplain TlsFiles files} of {@code node} into {@code directory}. */
