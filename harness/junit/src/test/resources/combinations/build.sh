@@ -6,6 +6,7 @@ cp -r "$(dirname "$0")/." "$1"
 cd "$1"
 chmod +x commands/*
 "$2/bin/javac" --release 21 Store.java
+cc -static -o client client.c
 
 # image NAME BASE INSTRUCTION... builds faultline-test/NAME for the current build. It never pulls the base.
 image() {

@@ -44,7 +44,8 @@ enum Row {
       "Test commands",
       "system=~/http.yaml nodes=1 commands=~/commands",
       "program=~/%s/store",
-      "store");
+      "store"),
+  CLIENT_PROGRAM("Client program", "system=~/client.yaml nodes=1", "program=~/%s/store", "store");
 
   final String title;
   final String options;
