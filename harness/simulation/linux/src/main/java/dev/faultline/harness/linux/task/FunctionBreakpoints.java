@@ -1,5 +1,6 @@
 package dev.faultline.harness.linux.task;
 
+import dev.faultline.harness.linux.stack.ApplicationCode;
 import static dev.faultline.harness.linux.abi.Ptrace.RIP;
 
 import dev.faultline.harness.linux.trace.Tracee;

@@ -1,4 +1,4 @@
-package dev.faultline.harness.linux.task;
+package dev.faultline.harness.linux.stack;
 
 import dev.faultline.harness.simulation.sites.StackFrame;
 import java.util.Collection;
@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * Distinguishes a program's own functions from those of the libraries that are linked into it.
  * Executables do not record that, so it is inferred from the position of the main function.
  */
-final class ApplicationCode {
+public final class ApplicationCode {
 
   /** The functions of the standard libraries of Go, Rust and C++, and reserved names of C. */
   private static final Pattern STANDARD_LIBRARY =
@@ -31,7 +31,7 @@ final class ApplicationCode {
   private String crate = "";
 
   /** Infers the rule from the functions of one executable, of which there must be at least one. */
-  ApplicationCode(Collection<StackFrame> functions) {
+  public ApplicationCode(Collection<StackFrame> functions) {
     this.executable = functions.iterator().next().binary();
     for (StackFrame each : functions) {
       Matcher rustMain = RUST_MAIN.matcher(each.function());
@@ -44,11 +44,11 @@ final class ApplicationCode {
   }
 
   /** Returns whether a function belongs to the language's runtime or standard library. */
-  static boolean isStandardLibrary(StackFrame frame) {
+  public static boolean isStandardLibrary(StackFrame frame) {
     return frame.file().endsWith(".s") || STANDARD_LIBRARY.matcher(frame.function()).find();
   }
 
-  boolean isApplicationFrame(StackFrame frame) {
+  public boolean isApplicationFrame(StackFrame frame) {
     if (!frame.binary().equals(executable) || isStandardLibrary(frame)) {
       return false;
     }
