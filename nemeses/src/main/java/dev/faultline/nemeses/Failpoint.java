@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A fault that happens once, at a system call of a simulated program.
+ * A fault that happens once, at a system call or an instruction of a simulated program.
  *
  * @param site the call sites whose calls count
  * @param call which of these calls triggers the fault, from 1. Each node counts its own calls.
@@ -69,6 +69,9 @@ public record Failpoint(
     if (call < 1) {
       throw new PlanException("call must be at least 1, but is " + call, "The first call is 1.");
     }
+    if (site.call().isInstruction()) {
+      checkInstructionSite(action, timing, site);
+    }
     if (!isPossible(action, timing, site.call())) {
       throw new PlanException(
           "a "
@@ -80,8 +83,28 @@ public record Failpoint(
     }
   }
 
+  private static void checkInstructionSite(Action action, Timing timing, SitePattern site) {
+    String kind = site.call().label();
+    if (!isPossible(action, timing, site.call())) {
+      throw new PlanException(
+          "'%s %s' is not possible at %s".formatted(action.label(), timing.label(), site),
+          "Use 'stall before', 'crash before' or 'power-loss before'.");
+    }
+    if (site.functions().size() != 1
+        || !site.hash().isEmpty()
+        || !site.target().matches("\\*|[1-9]\\d*")) {
+      throw new PlanException(
+          "'" + site + "' must have a position and one function",
+          "Write %s:*:FUNCTION, or %s:2:FUNCTION for the second in that function."
+              .formatted(kind, kind));
+    }
+  }
+
   /** Returns whether {@code action} can happen with this timing at such a call. */
   public static boolean isPossible(Action action, Timing timing, SiteCall call) {
+    if (call.isInstruction()) {
+      return action != Action.ERROR && timing == Timing.BEFORE;
+    }
     return action != Action.ERROR || timing == Timing.BEFORE || call == SiteCall.FSYNC;
   }
 

@@ -3,8 +3,8 @@ package dev.faultline.nemeses;
 import java.util.Locale;
 
 /**
- * The kinds of system call that have call sites. Variants of a call share one kind, so that the
- * name of a site does not depend on the C library or the language.
+ * The kinds of system call and instruction that have call sites. Variants of a call share one kind,
+ * so that the name of a site does not depend on the C library or the language.
  */
 public enum SiteCall {
   /** write(2) to a file, with its positional and vectored variants. */
@@ -19,12 +19,21 @@ public enum SiteCall {
   /** ftruncate(2) and fallocate(2). */
   RESIZE,
   /** Any write to a TCP connection. */
-  SEND;
+  SEND,
+  /** An instruction of a Linux program that acquires a lock, or calls a function that does. */
+  LOCK,
+  /** Any other instruction that accesses memory outside the stack, or calls a function. */
+  ACCESS;
 
   private final String label = name().toLowerCase(Locale.ROOT);
 
   /** Returns its name, as users write it. */
   public String label() {
     return label;
+  }
+
+  /** Returns whether this is an instruction inside the program, and not a system call. */
+  public boolean isInstruction() {
+    return this == LOCK || this == ACCESS;
   }
 }

@@ -11,7 +11,8 @@ import java.util.stream.Collectors;
  * such as {@code rename:db:backend.defrag@3fa2c1}, is a pattern that selects only that site. In the
  * target and in a function, {@code *} matches any text.
  *
- * @param target the kind of file or peer
+ * @param target the kind of file or peer; for an instruction, its position among those of its kind
+ *     in its function, from 1
  * @param functions functions that must be on the stack, outermost first. Each may omit leading
  *     parts of its qualified name.
  * @param hash identifies the whole stack, in which case {@code functions} only describe it; empty
@@ -71,7 +72,7 @@ public record SitePattern(SiteCall call, String target, List<String> functions, 
    * @param stack its functions, innermost first, with a dot between the parts of each name
    */
   public boolean matches(SitePattern name, List<String> stack) {
-    if (call != name.call || !name.target.matches(globToRegex(target))) {
+    if (call != name.call || !matchesTarget(name.target)) {
       return false;
     }
     if (!hash.isEmpty()) {
@@ -85,6 +86,11 @@ public record SitePattern(SiteCall call, String target, List<String> functions, 
       }
     }
     return found == functions.size();
+  }
+
+  /** Returns whether this pattern's target selects that of a site. */
+  public boolean matchesTarget(String siteTarget) {
+    return target.equals(ANY) || siteTarget.matches(globToRegex(target));
   }
 
   private static String globToRegex(String glob) {

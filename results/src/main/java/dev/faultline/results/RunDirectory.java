@@ -130,6 +130,11 @@ public record RunDirectory(Path path) {
     return path.resolve("sites.txt");
   }
 
+  /** Returns the path of the list of random thread stalls, if a simulated run had any. */
+  public Path stalls() {
+    return path.resolve("stalls.json");
+  }
+
   /** Returns the path of the checksums of the programs that ran. */
   public Path checksums() {
     return path.resolve("checksums.txt");

@@ -155,8 +155,7 @@ public final class Explainer {
         replay
             .filter(each -> damaged.isEmpty() || each.platform() == Platform.IN_PROCESS_SIMULATOR)
             .map(Replay::story)
-            .orElseGet(() ->
-                Story.of(report.history(), report.results(), new NodeEventCollector(), damaged));
+            .orElseGet(() -> Story.of(report, new NodeEventCollector(), damaged));
     Explanation explanation =
         new Explanation(
             Explanation.VERSION,

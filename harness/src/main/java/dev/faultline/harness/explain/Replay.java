@@ -83,7 +83,7 @@ record Replay(
               simulator.platform(),
               offsetNanos,
               capture,
-              Story.of(stored.report().history(), stored.report().results(), nodes)));
+              Story.of(stored.report(), nodes, List.of())));
     }
   }
 

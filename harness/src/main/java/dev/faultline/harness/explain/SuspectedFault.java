@@ -9,6 +9,7 @@ import dev.faultline.harness.shrink.Violation;
 import dev.faultline.harness.simulation.InjectedFault;
 import dev.faultline.harness.simulation.InjectedFault.Kind;
 import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.harness.story.NearbyStalls;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.nemeses.plan.FaultStep;
@@ -18,7 +19,9 @@ import dev.faultline.results.text.ScreenText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -37,7 +40,7 @@ record SuspectedFault(String description, Branches without) {
   /** One power loss can affect several files on each node. */
   private static final int MAX_LOST_FILES = 6;
 
-  /** The background faults that exist in the Java simulator but have no {@link InjectedFault}. */
+  /** The background faults that only the Java simulator has. */
   private static final Set<SimulatorFault> THREAD_FAULTS =
       EnumSet.of(
           SimulatorFault.RACE, SimulatorFault.THREAD_STALLS, SimulatorFault.STATIC_FIELD_RACES);
@@ -46,6 +49,7 @@ record SuspectedFault(String description, Branches without) {
   static List<SuspectedFault> allIn(Replay replay, TraceAnalysis trace) {
     List<SuspectedFault> suspects =
         new ArrayList<>(plannedFaultSuspects(replay, trace.callFaults()));
+    suspects.addAll(threadStalls(replay));
     for (Kind kind : List.of(Kind.POWER_LOSS, Kind.LOST_WRITE, Kind.STALL, Kind.DROP, Kind.DELAY)) {
       suspects.addAll(injected(replay, kind, trace.losses()));
     }
@@ -86,11 +90,7 @@ record SuspectedFault(String description, Branches without) {
     int max = kind == Kind.LOST_WRITE ? MAX_LOST_FILES : MAX_PER_KIND;
     boolean isFrequent = all.size() > max;
     if (isFrequent) {
-      suspects.add(
-          new SuspectedFault(
-              "all %s %s".formatted(NumberText.count(all.size()), pluralDescription(kind)),
-              Branches.withoutFault(
-                  replay.candidate(), new FaultSuppressor(kind, null), replay.mainPhaseNanos())));
+      suspects.add(allOfKind(replay, kind, all.size()));
     }
     Stream.concat(
             rankedLosses.stream()
@@ -101,14 +101,47 @@ record SuspectedFault(String description, Branches without) {
         .sorted(Comparator.comparingLong(fault -> -fault.durationNanos()))
         .limit(isFrequent && (kind == Kind.DELAY || kind == Kind.DROP) ? 1 : max)
         .sorted(Comparator.comparingLong(InjectedFault::nanos))
-        .forEach(fault ->
-            suspects.add(
-                new SuspectedFault(
-                    describe(fault, fault.nanos() - replay.offsetNanos()),
-                    // The branch follows the fault, so that the fault is the same in every run.
-                    Branches.withoutFault(
-                        replay.candidate(), new FaultSuppressor(kind, fault), fault.nanos() + 1))));
+        .forEach(fault -> suspects.add(single(replay, fault)));
     return suspects;
+  }
+
+  /**
+   * Returns a suspect for each function in which a thread stalled near the violation, and one for
+   * all stalls.
+   */
+  private static List<SuspectedFault> threadStalls(Replay replay) {
+    Violation violation = replay.violation();
+    List<InjectedFault> all =
+        replay.capture().faults().stream()
+            .filter(fault -> fault.kind() == Kind.THREAD_STALL)
+            .toList();
+    NearbyStalls nearby =
+        new NearbyStalls(violation.history(), violation.invocations(), violation.nanos());
+    Map<String, SuspectedFault> byFunction = new LinkedHashMap<>();
+    for (InjectedFault stall : nearby.among(all, each -> each.nanos() - replay.offsetNanos())) {
+      byFunction.putIfAbsent(stall.subject(), single(replay, stall));
+    }
+    List<SuspectedFault> suspects = new ArrayList<>(byFunction.values());
+    if (all.size() > 1
+        && replay.platform() == Platform.LINUX_SIMULATOR) { // For Java, background() has them.
+      suspects.add(allOfKind(replay, Kind.THREAD_STALL, all.size()));
+    }
+    return suspects;
+  }
+
+  private static SuspectedFault single(Replay replay, InjectedFault fault) {
+    return new SuspectedFault(
+        describe(fault, fault.nanos() - replay.offsetNanos()),
+        // The branch follows the fault, so that the fault is the same in every run.
+        Branches.withoutFault(
+            replay.candidate(), new FaultSuppressor(fault.kind(), fault), fault.nanos() + 1));
+  }
+
+  private static SuspectedFault allOfKind(Replay replay, Kind kind, int count) {
+    return new SuspectedFault(
+        "all %s %s".formatted(NumberText.count(count), pluralDescription(kind)),
+        Branches.withoutFault(
+            replay.candidate(), new FaultSuppressor(kind, null), replay.mainPhaseNanos()));
   }
 
   private static String pluralDescription(Kind kind) {
@@ -116,6 +149,7 @@ record SuspectedFault(String description, Branches without) {
       case DELAY -> "random message delays";
       case DROP -> "random message losses";
       case STALL -> "stalled syncs";
+      case THREAD_STALL -> "thread stalls";
       case POWER_LOSS -> "brief power losses";
       case LOST_WRITE -> "losses of unsynced changes to files";
     };
@@ -138,6 +172,8 @@ record SuspectedFault(String description, Branches without) {
           case DELAY -> "a delay of %s from %s".formatted(duration, link);
           case DROP -> "the loss of a message from " + link;
           case STALL -> "a sync on %s that stalls for %s".formatted(fault.node(), duration);
+          case THREAD_STALL ->
+              "thread stalls in %s, starting on %s".formatted(fault.subject(), fault.node());
           case POWER_LOSS -> "a brief power loss on " + fault.node();
           case LOST_WRITE ->
               "the loss of the unsynced changes to %s on %s"

@@ -89,6 +89,9 @@ public final class ScenarioGenerator {
     }
     all.add(CumulativeWorkloadMix.of(space));
     all.addAll(space.occasionalFaults());
+    if (space.isLinuxProgram()) {
+      all.add(new ThreadRaces());
+    }
     if (space.isLinuxProgram() && space.allows(KILL)) {
       all.add(ScenarioGenerator::enableFinalRestartIfFilesRewritten);
     }
@@ -181,7 +184,7 @@ public final class ScenarioGenerator {
       generatedOptions = withOnlyMaintenance(run, generatedOptions);
     }
     generatedOptions = withoutUnused(scenario, generatedOptions);
-    // Linux programs support none of the optional simulator faults.
+    // ThreadRaces chooses the optional simulator faults of Linux programs.
     if (!space.isLinuxProgram() && given.text(SimulatorFaultOptions.WITH).isEmpty()) {
       generatedOptions =
           generatedOptions.withValue(SimulatorFaultOptions.WITH, simulatorFaults(run));

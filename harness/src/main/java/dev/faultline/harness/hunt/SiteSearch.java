@@ -150,7 +150,7 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
         switch (SitePattern.parse(entry.getKey()).call()) {
           case RENAME -> 8;
           case FSYNC -> 4;
-          case WRITE, CREATE, UNLINK, RESIZE, SEND -> 1;
+          case WRITE, CREATE, UNLINK, RESIZE, SEND, LOCK, ACCESS -> 1;
         };
     return callWeight / Math.sqrt((double) site.calls()) / Math.pow(1.0 + site.attempts(), 2);
   }

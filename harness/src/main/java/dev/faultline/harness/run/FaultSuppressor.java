@@ -8,12 +8,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * A tracer that suppresses some of the simulator's random faults, and ignores all events.
  *
- * @param only the one fault to suppress; null for all of that kind
+ * @param only the one fault to suppress; null for all of that kind. A thread stall is suppressed
+ *     with the later ones in its function, which would trigger the same race.
  */
 public record FaultSuppressor(InjectedFault.Kind kind, @Nullable InjectedFault only)
     implements Tracer {
   @Override
   public boolean allows(InjectedFault fault) {
+    if (only != null && kind == InjectedFault.Kind.THREAD_STALL) {
+      return fault.kind() != kind
+          || fault.nanos() < only.nanos()
+          || !fault.subject().equals(only.subject());
+    }
     return only == null ? fault.kind() != kind : !only.equals(fault);
   }
 

@@ -116,6 +116,7 @@ public final class Run {
               .orElseThrow();
       performanceMetrics = environment::performanceMetrics;
       SitesFile.write(directory, environment.callSites());
+      StallsFile.write(directory, environment.threadStalls(run.history()));
     } catch (EnvironmentException e) {
       data.copyTo(directory, listener); // The configuration files may explain a failed start.
       if (isSimulated()) {

@@ -21,6 +21,7 @@ import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.VirtualCluster;
 import dev.faultline.harness.simulation.sites.SiteCount;
+import dev.faultline.harness.simulation.sites.ThreadStall;
 import dev.faultline.harness.system.client.ClientLauncher;
 import dev.faultline.results.compare.RunMetric;
 import java.io.IOException;
@@ -292,6 +293,15 @@ final class SimulatedEnvironment implements RunEnvironment {
   @Override
   public List<SiteCount> callSites() {
     return cluster.map(VirtualCluster::callSites).orElse(List.of());
+  }
+
+  @Override
+  public List<ThreadStall> threadStalls(History history) {
+    long beginNanos = beginNanos(history);
+    return cluster.stream()
+        .flatMap(each -> each.threadStalls().stream())
+        .map(stall -> stall.since(beginNanos))
+        .toList();
   }
 
   @Override

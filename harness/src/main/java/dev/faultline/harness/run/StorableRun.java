@@ -81,6 +81,7 @@ final class StorableRun {
     } else {
       writeHistoryAndMarkLatest(run.get().history());
       SitesFile.write(directory, run.get().sites());
+      StallsFile.write(directory, environment.threadStalls(run.get().history()));
       var unused = store.store(record.orElseThrow(), data, false);
     }
     return run;

@@ -179,7 +179,7 @@ public record FaultSettings(
               "failpoint",
               "SPEC",
               "",
-              "Add a fault at a system call of a simulated program, such as 'crash after fsync:db:defrag call 2 on n1'. The action is crash, power-loss, error or stall. A run's sites.txt lists the call sites. Separate several with commas.",
+              "Add a fault at a system call or a lock of a simulated program, such as 'crash after fsync:db:defrag call 2 on n1'. The action is crash, power-loss, error or stall. A run's sites.txt lists the call sites. Separate several with commas.",
               (given, unused) -> parseFailpoints(given.text()),
               all -> all.isEmpty() ? "" : ScenarioKey.quoted(formatFailpoints(all)))
           .unusedWhen(FaultSettings::unusedReasonIfPlanGiven);

@@ -11,7 +11,9 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.logs.LogsChecker;
 import dev.faultline.checkers.rules.RulesChecker;
+import dev.faultline.harness.run.StallsFile;
 import dev.faultline.harness.run.events.NemesisEvents;
+import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.system.StoryStep;
 import dev.faultline.harness.system.StoryStep.Importance;
 import dev.faultline.harness.system.StorySubject;
@@ -67,23 +69,31 @@ public final class Story {
    */
   public static List<StoryStep> of(
       History history, List<CheckResult> results, NodeEventCollector nodes) {
-    return of(history, results, nodes, List.of());
+    return of(history, results, nodes, List.of(), List.of());
   }
 
   /**
-   * Like the other method. If the finding does not say which operation violated a rule, the story
-   * shows the invocations {@code suspects} or, if there are none, the most suspicious ones.
+   * Returns the story of a stored run, which also says where threads stalled. If the finding does
+   * not say which operation violated a rule, the story shows the invocations {@code suspects} or,
+   * if there are none, the most suspicious ones.
    */
   public static List<StoryStep> of(
+      RunReport run, NodeEventCollector nodes, List<Integer> suspects) {
+    return of(run.history(), run.results(), nodes, suspects, StallsFile.read(run.directory()));
+  }
+
+  private static List<StoryStep> of(
       History history,
       List<CheckResult> results,
       NodeEventCollector nodes,
-      List<Integer> suspects) {
+      List<Integer> suspects,
+      List<StallsFile.Stall> stalls) {
     StorySubject subject = subjectOfFirstViolation(history, results, suspects);
     long endNanos = subject.endNanos() + subject.offsetNanos();
     FaultWindows nemesis = FaultWindows.of(history);
     List<StoryStep> steps = new ArrayList<>(ClientSteps.of(subject));
     steps.addAll(nodes.steps(subject));
+    steps.addAll(new NearbyStalls(history, subject.invocations(), endNanos).steps(stalls));
     IdentityHashMap<StoryStep, StoryStep> faultStarts = new IdentityHashMap<>();
     for (FaultWindow fault : nemesis.windows()) {
       List<StoryStep> startAndEnd =

@@ -36,7 +36,7 @@ public record RunOutcome(
   public record Stored(RunReport report, List<StoryStep> story) {
 
     static Stored of(RunReport report, NodeEventCollector nodeEvents) {
-      return new Stored(report, Story.of(report.history(), report.results(), nodeEvents));
+      return new Stored(report, Story.of(report, nodeEvents, List.of()));
     }
   }
 

@@ -207,6 +207,7 @@ class ScenarioGeneratorTest {
         RunSetup.of(Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(drawn)))).close();
       }
       runs.merge(drawn.get(option("workload")), 1, Integer::sum);
+      runs.merge(drawn.getOrDefault(SimulatorFaultOptions.WITH, ""), 1, Integer::sum);
       if (drawn.containsKey(FaultSettings.FINAL_RESTART)) {
         runs.merge("final-restart", 1, Integer::sum);
         assertThat(drawn.get(FaultSettings.FAULTS)).doesNotContain("member");
@@ -228,6 +229,7 @@ class ScenarioGeneratorTest {
             "compact",
             "defragment",
             "final-restart");
+    assertThat(runs.get("lock-stalls,access-stalls")).isBetween(DRAWS / 4, DRAWS);
     assertThat(runs.get("disk:stall-leader")).isBetween(1, DRAWS / 4);
     assertThat(runs.get("watch")).isGreaterThan(DRAWS / 2);
   }

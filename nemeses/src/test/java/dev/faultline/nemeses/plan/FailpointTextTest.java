@@ -87,4 +87,17 @@ class FailpointTextTest {
             + "}]}";
     assertThatThrownBy(() -> new PlanJson().read(json, "plan")).hasMessageContaining(message);
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "error before lock:*:put, is not possible",
+    "stall after lock:*:put, is not possible",
+    "stall before lock, one function",
+    "stall before access:put, one function",
+    "stall before lock:0:put, a position",
+    "stall before lock:*:serve/put, one function"
+  })
+  void refusesWhatCannotHappenAtAnInstruction(String text, String message) {
+    assertThatThrownBy(() -> FailpointText.parse(text)).hasMessageContaining(message);
+  }
 }

@@ -6,7 +6,7 @@ package dev.faultline.harness.simulation;
  *
  * @param nanos the simulator's time
  * @param node the affected node, or the sender of the affected message
- * @param subject the receiver of a message, the name of a file, or empty
+ * @param subject the receiver of a message, the name of a file or function, or empty
  * @param durationNanos the length of a delay or stall, or 0
  */
 public record InjectedFault(
@@ -23,6 +23,8 @@ public record InjectedFault(
     /** The power of a node fails briefly. */
     POWER_LOSS,
     /** A power loss discards the unsynced changes of one file. */
-    LOST_WRITE
+    LOST_WRITE,
+    /** A thread is suspended inside the function that the subject names. */
+    THREAD_STALL
   }
 }

@@ -62,7 +62,13 @@ public enum SimulatorFault {
       1, "Run up to three uncoordinated membership changes at once, through any nodes."),
   /** Enabled or disabled; it has no rate. */
   LEADER_CHURN(
-      1, "Isolate two to five leaders in a row, most of them as soon as they are elected.");
+      1, "Isolate two to five leaders in a row, most of them as soon as they are elected."),
+  /** Enabled or disabled; it has no rate. */
+  LOCK_STALLS(1, "Suspend threads of a Linux program for up to 0.2 s before they acquire a lock."),
+  /** Enabled or disabled; it has no rate. */
+  ACCESS_STALLS(
+      1,
+      "Like lock-stalls, but before memory accesses and function calls. This exposes missing locks.");
 
   /** The faults that affect individual messages. */
   static final List<SimulatorFault> MESSAGE_FAULTS = List.of(LOSS, DUPLICATION, DELAY);
@@ -75,7 +81,9 @@ public enum SimulatorFault {
           CRASH_AFTER_WRITE,
           IDLE_CLIENTS,
           CONCURRENT_RECONFIGURATION,
-          LEADER_CHURN);
+          LEADER_CHURN,
+          LOCK_STALLS,
+          ACCESS_STALLS);
 
   private final double maxRate;
 

@@ -1,6 +1,7 @@
 package dev.faultline.harness.simulation;
 
 import dev.faultline.harness.simulation.sites.StackFrame;
+import dev.faultline.harness.simulation.sites.ThreadStall;
 import dev.faultline.harness.system.NodeWatch;
 import java.util.List;
 import java.util.function.Supplier;
@@ -25,6 +26,18 @@ public interface Tracer extends NodeWatch {
    * The simulator consumes the same random numbers either way.
    */
   boolean allows(InjectedFault fault);
+
+  /** Returns whether {@code watch} lets a thread stall. Only a tracer can suppress that. */
+  static boolean allowsStall(NodeWatch watch, ThreadStall stall) {
+    return !(watch instanceof Tracer tracer)
+        || tracer.allows(
+            new InjectedFault(
+                stall.nanos(),
+                InjectedFault.Kind.THREAD_STALL,
+                stall.node(),
+                stall.function(),
+                stall.durationNanos()));
+  }
 
   /** A tracer does not need the many events about threads and their system calls. */
   @Override

@@ -8,6 +8,7 @@ import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.simulation.sites.SiteCount;
+import dev.faultline.harness.simulation.sites.ThreadStall;
 import dev.faultline.harness.system.client.ClientLauncher;
 import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.ClockReading;
@@ -176,6 +177,11 @@ public abstract class VirtualCluster implements ManagedCluster {
    * Returns the call sites that unmodified programs reached in the main phase, the rarest first.
    */
   public List<SiteCount> callSites() {
+    return List.of();
+  }
+
+  /** Returns the random stalls of the threads of unmodified programs, in order. */
+  public List<ThreadStall> threadStalls() {
     return List.of();
   }
 

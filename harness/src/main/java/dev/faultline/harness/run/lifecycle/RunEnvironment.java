@@ -10,6 +10,7 @@ import dev.faultline.harness.loop.BlockingTasks;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.run.health.LogTail;
 import dev.faultline.harness.simulation.sites.SiteCount;
+import dev.faultline.harness.simulation.sites.ThreadStall;
 import dev.faultline.harness.system.client.ClientLauncher;
 import dev.faultline.results.RunSummary.HarnessHealth;
 import dev.faultline.results.compare.RunMetric;
@@ -136,6 +137,14 @@ public interface RunEnvironment extends AutoCloseable {
 
   /** Returns the call sites that simulated programs have reached, the rarest first. */
   default List<SiteCount> callSites() {
+    return List.of();
+  }
+
+  /**
+   * Returns the random stalls of simulated threads, with their times on the clock of {@code
+   * history}.
+   */
+  default List<ThreadStall> threadStalls(History history) {
     return List.of();
   }
 }

@@ -23,6 +23,7 @@ import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.file.HttpMaintenance;
 import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.Capability;
+import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.CustomFault;
@@ -254,11 +255,25 @@ record FaultSetup(
     try {
       FaultPlan plan = userPlan.orElseGet(() -> generatePlan(supported, warnings));
       plan.check(scenario.cluster().nodeNames(), supported);
+      checkInstructionSites(plan);
       return plan;
     } catch (PlanException e) {
       throw new UserError(
           userPlan.isPresent() ? "plan" : "faults",
           String.join(" ", withReasons(e.messageWithRemedy(), links)));
+    }
+  }
+
+  private void checkInstructionSites(FaultPlan plan) {
+    for (FaultStep step : plan.steps()) {
+      Failpoint failpoint = step.fault().failpoint();
+      if (failpoint != null
+          && failpoint.site().call().isInstruction()
+          && platform() != Platform.LINUX_SIMULATOR) {
+        throw new PlanException(
+            "only Linux programs have sites such as " + failpoint.site(),
+            "For a Java server, use --with thread-stalls.");
+      }
     }
   }
 

@@ -212,6 +212,8 @@ record OptionRule(Reason refusal, Reason warning) {
       boolean isSupported =
           switch (fault) {
             case THREAD_STALLS, STATIC_FIELD_RACES -> hasJavaNodes;
+            case LOCK_STALLS, ACCESS_STALLS ->
+                run.simulator().filter(LinuxSimulator.class::isInstance).isPresent();
             case CRASH_AFTER_WRITE -> hasJavaNodes || isInProcess;
             case CONCURRENT_RECONFIGURATION, LEADER_CHURN -> isInProcess;
             default -> true;

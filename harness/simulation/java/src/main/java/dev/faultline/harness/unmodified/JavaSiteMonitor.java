@@ -1,9 +1,12 @@
 package dev.faultline.harness.unmodified;
 
+import dev.faultline.harness.simulation.Tracer;
 import dev.faultline.harness.simulation.kernel.StreamSocket;
 import dev.faultline.harness.simulation.sites.CallSites;
 import dev.faultline.harness.simulation.sites.CallSites.Trigger;
 import dev.faultline.harness.simulation.sites.StackFrame;
+import dev.faultline.harness.simulation.sites.ThreadStall;
+import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.unmodified.hooks.FileHooks;
 import dev.faultline.harness.unmodified.hooks.Jdk;
 import dev.faultline.harness.unmodified.hooks.Statics;
@@ -166,6 +169,22 @@ final class JavaSiteMonitor implements FileHooks.Disk {
       fireAndBlock(trigger);
     }
     return count;
+  }
+
+  /**
+   * Records where the current thread is about to stall. Returns false if {@code watch} suppresses
+   * the stall.
+   */
+  boolean reportStall(long nowNanos, long durationNanos, NodeWatch watch) {
+    int steps = suspendPreemption();
+    ThreadStall stall =
+        ThreadStall.of(nowNanos, durationNanos, process.name(), "", JavaStacks.current());
+    boolean isAllowed = Tracer.allowsStall(watch, stall);
+    if (isAllowed) {
+      sites.recordStall(stall);
+    }
+    Statics.stepsLeft = steps;
+    return isAllowed;
   }
 
   // Call sites.

@@ -314,7 +314,10 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
         observer.onEvent(
             new NodeEvent.Preempted(now(), process().name(), running().displayName(), location));
       }
-      running().stallNanos = stallNanos;
+      JavaSiteMonitor sites = process().siteMonitor();
+      boolean isSuppressed =
+          stallNanos > 0 && sites != null && !sites.reportStall(now(), stallNanos, observer);
+      running().stallNanos = isSuppressed ? 0 : stallNanos;
       Thread.yield();
       running().stallNanos = 0; // In case the thread could not yield.
     }

@@ -6,6 +6,7 @@ import dev.faultline.harness.linux.fs.FdTable;
 import dev.faultline.harness.linux.fs.FileMetadata;
 import dev.faultline.harness.linux.fs.FileSystemView;
 import dev.faultline.harness.linux.fs.LinuxDisk;
+import dev.faultline.harness.linux.task.Instrumentation;
 import dev.faultline.harness.linux.task.LinuxClock;
 import dev.faultline.harness.linux.task.LinuxNode;
 import dev.faultline.harness.linux.task.LinuxProcess;
@@ -13,6 +14,7 @@ import dev.faultline.harness.linux.task.LinuxSnapshots;
 import dev.faultline.harness.linux.task.OpenDescriptor;
 import dev.faultline.harness.linux.task.SignalInfo;
 import dev.faultline.harness.linux.task.SimulatedKernel;
+import dev.faultline.harness.linux.task.StallSchedule;
 import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.simulation.NodeSnapshot;
 import dev.faultline.harness.simulation.SimulationContext;
@@ -22,6 +24,7 @@ import dev.faultline.harness.simulation.kernel.Descriptor;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.simulation.programs.NodeMachine;
 import dev.faultline.harness.simulation.sites.CallSites;
+import dev.faultline.harness.simulation.sites.FunctionCoverage;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.nemeses.DiskState;
 import java.io.IOException;
@@ -56,6 +59,7 @@ final class LinuxMachine implements NodeMachine {
   private final Set<String> knownProbes;
   private final LinuxClock clock;
   private final LinuxDisk disk;
+  private final StallSchedule stalls;
   private ProgramInvocation program;
   private FileSystemView view;
   private int incarnationCount;
@@ -93,6 +97,7 @@ final class LinuxMachine implements NodeMachine {
     this.knownProbes = knownProbes;
     this.simulationSupplier = simulationSupplier;
     this.clock = new LinuxClock(setup.clock());
+    this.stalls = new StallSchedule(context.randomStream("thread stalls of " + setup.node()));
     FileMetadata.normalizePermissions(setup.dataDirectory());
     this.disk =
         new LinuxDisk(
@@ -137,6 +142,9 @@ final class LinuxMachine implements NodeMachine {
             status -> context.scheduler().post(() -> reportExit(incarnation, status)));
     started.refusals().addKnownProbes(knownProbes);
     started.reportCallsTo(sites);
+    if (sites != null && mayNeedBreakpoints()) {
+      started.instrument(new Instrumentation(sites, stalls, context.watch()));
+    }
     node = started;
     unsupportedFeature = null;
     disk.onProgramStart();
@@ -154,6 +162,13 @@ final class LinuxMachine implements NodeMachine {
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
+  }
+
+  /** A run with failpoints counts as having disk faults. */
+  private boolean mayNeedBreakpoints() {
+    return context.hasDiskFaults()
+        || context.watch() instanceof FunctionCoverage
+        || !StallSchedule.kindsOf(context.faultRates()).isEmpty();
   }
 
   /**
@@ -269,6 +284,7 @@ final class LinuxMachine implements NodeMachine {
 
   @Override
   public void setFaultRates(SimulatorFaultRates settings) {
+    stalls.setFaultRates(settings);
     try {
       disk.setFaultRates(settings);
     } catch (IOException e) {

@@ -10,6 +10,9 @@
  * jumps to the next timer or packet arrival. No thread ever blocks in the kernel and no two threads
  * access memory at once, so the seed determines the order of all events.
  *
+ * <p>To expose races, breakpoints can also stall a thread between two system calls; see {@link
+ * dev.faultline.harness.linux.task.StallSchedule}.
+ *
  * <h2>System calls</h2>
  *
  * Each {@link dev.faultline.harness.linux.task.Call} is dispatched to one {@link

@@ -19,6 +19,7 @@ import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.VirtualCluster;
 import dev.faultline.harness.simulation.sites.CallSites;
 import dev.faultline.harness.simulation.sites.SiteCount;
+import dev.faultline.harness.simulation.sites.ThreadStall;
 import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.Maintenance;
@@ -402,6 +403,11 @@ public final class ProgramCluster extends VirtualCluster {
     return sites.counts();
   }
 
+  @Override
+  public List<ThreadStall> threadStalls() {
+    return sites.stalls();
+  }
+
   // Background faults.
 
   @Override
@@ -421,6 +427,8 @@ public final class ProgramCluster extends VirtualCluster {
                 EnumSet.of(
                     SimulatorFault.POWER_LOSS,
                     SimulatorFault.THREAD_STALLS,
+                    SimulatorFault.LOCK_STALLS,
+                    SimulatorFault.ACCESS_STALLS,
                     SimulatorFault.STATIC_FIELD_RACES,
                     SimulatorFault.CRASH_AFTER_WRITE)));
   }

@@ -73,14 +73,15 @@ public record CallSite(SitePattern name, List<StackFrame> stack) {
 
   /** Returns whether {@code pattern} selects this site. */
   public boolean matches(SitePattern pattern) {
-    return pattern.matches(name, plainFunctionNames(stack));
+    return pattern.matches(
+        name, name.call().isInstruction() ? name.functions() : plainFunctionNames(stack));
   }
 
   /** Describes the innermost of the program's own frames, with short file names. */
   List<String> summary() {
     return applicationFrames(stack).stream()
         .limit(SUMMARY_FRAMES)
-        .map(frame -> frame.toString().replaceAll("[^ (]*/", ""))
+        .map(StackFrame::toShortString)
         .toList();
   }
 
@@ -89,7 +90,10 @@ public record CallSite(SitePattern name, List<StackFrame> stack) {
     return applicationFrames(stack);
   }
 
-  private static List<StackFrame> applicationFrames(List<StackFrame> stack) {
+  /**
+   * Returns the frames of {@code stack} outside the standard libraries, or all if there are none.
+   */
+  public static List<StackFrame> applicationFrames(List<StackFrame> stack) {
     List<StackFrame> frames =
         stack.stream().filter(frame -> !isStandardLibraryFrame(frame)).toList();
     return frames.isEmpty() ? stack : frames;
@@ -110,7 +114,7 @@ public record CallSite(SitePattern name, List<StackFrame> stack) {
    * Returns a function's name without import path or type arguments, and safe for a shell. A
    * closure is named after the function that contains it, because compilers renumber closures.
    */
-  private static String plainName(String function) {
+  public static String plainName(String function) {
     synchronized (PLAIN_NAMES) {
       if (PLAIN_NAMES.size() >= MAX_PLAIN_NAMES) {
         PLAIN_NAMES.clear();

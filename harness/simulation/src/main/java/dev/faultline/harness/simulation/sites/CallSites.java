@@ -4,6 +4,7 @@ import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.FailpointHit;
 import dev.faultline.nemeses.SiteCall;
+import dev.faultline.nemeses.SitePattern;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -83,6 +84,7 @@ public final class CallSites {
   private final Map<String, SiteCount> byName = new TreeMap<>();
   private final Map<String, String> fileKindsByPath = new HashMap<>();
   private final Map<String, ArmedFailpoint> armed = new LinkedHashMap<>();
+  private final List<ThreadStall> stalls = new ArrayList<>();
   private boolean isCounting;
   private long sendCount;
 
@@ -144,7 +146,49 @@ public final class CallSites {
     return false;
   }
 
+  /**
+   * Returns the instructions of {@code node} that must be reported, because a failpoint counts
+   * them.
+   */
+  public List<SitePattern> watchedInstructions(String node) {
+    if (armed.isEmpty() || !isCounting) {
+      return List.of();
+    }
+    List<SitePattern> patterns = new ArrayList<>();
+    for (ArmedFailpoint each : armed.values()) {
+      if (!each.hasFired
+          && each.failpoint.site().call().isInstruction()
+          && each.calls.containsKey(node)) {
+        patterns.add(each.failpoint.site());
+      }
+    }
+    return patterns;
+  }
+
+  // Random stalls.
+
+  /** Records where a thread has stalled at random. */
+  public void recordStall(ThreadStall stall) {
+    stalls.add(stall);
+  }
+
+  /** Returns the recorded stalls, in order. */
+  public List<ThreadStall> stalls() {
+    return List.copyOf(stalls);
+  }
+
   // Calls.
+
+  /**
+   * Counts an instruction that is about to execute, and returns the failpoint that it triggers, if
+   * any.
+   */
+  public @Nullable Trigger onInstruction(String node, CallSite site) {
+    String name = site.name().toString();
+    SiteCount count = byName.computeIfAbsent(name, unused -> new SiteCount(site, new TreeMap<>()));
+    count.calls().merge(node, 1L, Long::sum);
+    return countAndFindTrigger(node, new NamedSite(name, count), site.stack());
+  }
 
   /**
    * Counts a call on a file, and returns the failpoint that it triggers, if any.

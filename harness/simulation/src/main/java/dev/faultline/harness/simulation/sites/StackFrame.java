@@ -19,4 +19,9 @@ public record StackFrame(String function, String file, int line, String binary, 
   public String toString() {
     return line > 0 ? function + " (" + file + ":" + line + ")" : function;
   }
+
+  /** Like {@link #toString}, without directories and import paths. */
+  public String toShortString() {
+    return toString().replaceAll("[^ (]*/", "");
+  }
 }

@@ -38,7 +38,13 @@ public final class Elf {
 
   // Section types.
   public static final int SHT_SYMTAB = 2;
+  public static final int SHT_RELA = 4;
   public static final int SHT_DYNSYM = 11;
+
+  // Size and member offsets of Elf64_Rela. The symbol's index is the upper half of r_info.
+  public static final int SIZEOF_ELF64_RELA = 24;
+  public static final int R_SYM = 12;
+  public static final int R_ADDEND = 16;
 
   // Size and member offsets of Elf64_Sym.
   public static final int SIZEOF_ELF64_SYM = 24;

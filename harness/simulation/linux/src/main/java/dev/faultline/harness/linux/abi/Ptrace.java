@@ -40,6 +40,7 @@ public final class Ptrace {
 
   // Indexes of the 64-bit words of struct user_regs_struct. ORIG_RAX holds the system call number.
   public static final int RBX = 5;
+  public static final int R14 = 1;
   public static final int R10 = 7;
   public static final int R9 = 8;
   public static final int R8 = 9;

@@ -3,9 +3,13 @@ package dev.faultline.harness.linux.stack;
 import dev.faultline.harness.simulation.sites.StackFrame;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +24,7 @@ final class Binary {
   private final Map<Long, Location> locationsByOffset = new HashMap<>();
   private @Nullable ElfSymbols symbols;
   private @Nullable GoTable goTable;
+  private @Nullable ProgramCode code;
 
   Binary(Path path) throws IOException {
     this.file = new ElfFile(path);
@@ -60,6 +65,74 @@ final class Binary {
             ? goTable.entries()
             : symbols != null ? symbols.entries() : LongStream.empty();
     return entries.map(file::offsetOf);
+  }
+
+  /**
+   * Returns the program's own code in this file. The parameters are those of {@link
+   * #functionOffsets}.
+   */
+  synchronized ProgramCode code(long offset, long mappedAt, Memory memory) {
+    if (code == null) {
+      var _ = locate(offset, mappedAt, memory); // Loads the tables.
+      List<FunctionBody> functions;
+      try {
+        functions = goTable == null ? elfFunctions() : goFunctions(goTable);
+      } catch (IndexOutOfBoundsException | IllegalArgumentException _) { // A damaged table.
+        functions = List.of();
+      }
+      code = new ProgramCode(file, goTable, functions);
+    }
+    return code;
+  }
+
+  private List<FunctionBody> goFunctions(GoTable table) {
+    List<FunctionBody> functions = new ArrayList<>();
+    table
+        .functionSizes()
+        .forEach((address, size) -> {
+          GoTable.Entry entry = table.find(address, path.toString());
+          if (entry != null) {
+            functions.add(
+                new FunctionBody(
+                    entry.frames().getLast(),
+                    file.offsetOf(address),
+                    size.intValue(),
+                    /* hasName= */ true));
+          }
+        });
+    return functions;
+  }
+
+  /**
+   * Returns the functions in {@code .text}. Those without a symbol still have call frame
+   * information.
+   */
+  private List<FunctionBody> elfFunctions() {
+    ElfFile.Section text = file.section(".text");
+    if (text == null || symbols == null || GoTable.isGo(file)) {
+      return List.of();
+    }
+    NavigableMap<Long, Long> sizes = new TreeMap<>(symbols.functionSizes());
+    if (file.section(".symtab") == null) {
+      ehFrame.functionSizes().forEach(sizes::putIfAbsent);
+    }
+    long textEnd = text.address() + text.size();
+    List<FunctionBody> functions = new ArrayList<>();
+    for (Map.Entry<Long, Long> each : sizes.subMap(text.address(), textEnd).entrySet()) {
+      long address = each.getKey();
+      long size =
+          Math.min(
+              each.getValue(),
+              Objects.requireNonNullElse(sizes.higherKey(address), textEnd) - address);
+      String name = symbols.function(address);
+      functions.add(
+          new FunctionBody(
+              frame(name == null ? fileNamePlusAddress(address) : name, address),
+              file.offsetOf(address),
+              (int) size,
+              name != null));
+    }
+    return functions;
   }
 
   private Location lookUpInTables(long unrelocatedAddress, long loadBias, Memory memory) {

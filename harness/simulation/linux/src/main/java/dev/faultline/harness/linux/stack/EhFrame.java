@@ -5,6 +5,8 @@ import static dev.faultline.harness.linux.abi.Elf.PT_GNU_EH_FRAME;
 import dev.faultline.harness.linux.stack.ElfFile.Section;
 import dev.faultline.harness.linux.stack.ElfFile.Segment;
 import java.nio.ByteBuffer;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class EhFrame {
 
-  /** The address at which a function begins, and its rule at the address that was looked up. */
-  record Entry(long function, UnwindRule rule) {}
+  /**
+   * The first address and the size of a function, and its rule at the address that was looked up.
+   */
+  record Entry(long function, long size, UnwindRule rule) {}
 
   // Pointer encodings. The low four bits are the format, and the next three the base.
   private static final int DW_EH_PE_PCREL = 0x10;
@@ -31,14 +35,42 @@ final class EhFrame {
 
   /** Returns the entry for {@code address}, or null if no FDE covers it. */
   @Nullable Entry find(long address) {
-    for (Segment each : file.segments()) {
-      if (each.type() == PT_GNU_EH_FRAME
-          && bytes.get((int) each.offset() + 3) == DW_EH_PE_DATAREL_SDATA4) {
-        return findByBinarySearch(each, address);
-      }
+    Segment header = indexHeader();
+    if (header != null) {
+      return findByBinarySearch(header, address);
     }
     Section section = file.section(".eh_frame"); // A static executable may have no index.
     return section == null ? null : findByLinearScan(section, address);
+  }
+
+  private @Nullable Segment indexHeader() {
+    for (Segment each : file.segments()) {
+      if (each.type() == PT_GNU_EH_FRAME
+          && bytes.get((int) each.offset() + 3) == DW_EH_PE_DATAREL_SDATA4) {
+        return each;
+      }
+    }
+    return null;
+  }
+
+  /** Returns the size of each function in {@code .eh_frame_hdr}, by its first address. */
+  SortedMap<Long, Long> functionSizes() {
+    SortedMap<Long, Long> sizes = new TreeMap<>();
+    Segment header = indexHeader();
+    if (header == null) {
+      return sizes;
+    }
+    int start = (int) header.offset();
+    Cursor in = new Cursor(bytes, start + 4);
+    readEncodedPointer(in, bytes.get(start + 1));
+    for (long left = readEncodedPointer(in, bytes.get(start + 2)); left > 0; left--) {
+      long function = header.address() + in.readSigned(Integer.BYTES);
+      Entry entry = read(file.offsetOf(header.address() + in.readSigned(Integer.BYTES)), function);
+      if (entry != null) {
+        sizes.put(function, entry.size);
+      }
+    }
+    return sizes;
   }
 
   /** Searches the sorted table in {@code .eh_frame_hdr}. */
@@ -98,7 +130,8 @@ final class EhFrame {
     }
     Cursor in = new Cursor(bytes, fde + 8);
     long function = readEncodedPointer(in, encoding);
-    if (address < function || address - function >= readEncodedPointer(in, encoding & 0xf)) {
+    long size = readEncodedPointer(in, encoding & 0xf);
+    if (address < function || address - function >= size) {
       return null;
     }
     if (augmentation.startsWith("z")) {
@@ -108,7 +141,7 @@ final class EhFrame {
         new CallFrameRule(codeAlignment, dataAlignment, augmentation.contains("S"));
     rule.execute(common, entryEndOffset(cie), Long.MAX_VALUE);
     rule.execute(in, entryEndOffset(fde), address - function);
-    return new Entry(function, rule);
+    return new Entry(function, size, rule);
   }
 
   private long readEncodedPointer(Cursor in, int encoding) {

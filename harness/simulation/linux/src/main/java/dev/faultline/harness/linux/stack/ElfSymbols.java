@@ -6,6 +6,8 @@ import dev.faultline.harness.linux.stack.ElfFile.Section;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,12 +58,25 @@ final class ElfSymbols {
     return Arrays.stream(sorted).map(each -> each >>> INDEX_BITS);
   }
 
+  /** Returns the size of each function, by its first address. */
+  SortedMap<Long, Long> functionSizes() {
+    SortedMap<Long, Long> sizes = new TreeMap<>();
+    for (long each : sorted) {
+      sizes.put(each >>> INDEX_BITS, bytes.getLong(symbolOffset(each) + ST_SIZE));
+    }
+    return sizes;
+  }
+
+  private int symbolOffset(long sortedEntry) {
+    return symbolTableOffset + (int) (sortedEntry & ((1 << INDEX_BITS) - 1)) * SIZEOF_ELF64_SYM;
+  }
+
   /** Returns the demangled name of the function that contains {@code address}, or null. */
   @Nullable String function(long address) {
     int last = -Arrays.binarySearch(sorted, ((address + 1) << INDEX_BITS) - 1) - 2;
     String best = null;
     for (int i = last; i >= 0 && sorted[i] >>> INDEX_BITS == sorted[last] >>> INDEX_BITS; i--) {
-      int at = symbolTableOffset + (int) (sorted[i] & ((1 << INDEX_BITS) - 1)) * SIZEOF_ELF64_SYM;
+      int at = symbolOffset(sorted[i]);
       if (address < bytes.getLong(at + ST_VALUE) + bytes.getLong(at + ST_SIZE)) {
         String name = ElfFile.string(bytes, stringTableOffset + bytes.getInt(at));
         best = best == null || PREFERENCE.compare(name, best) < 0 ? name : best;

@@ -7,7 +7,11 @@ import dev.faultline.harness.linux.stack.ElfFile.Segment;
 import dev.faultline.harness.simulation.sites.StackFrame;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -147,7 +151,7 @@ final class GoTable {
    * if it has none.
    */
   static @Nullable GoTable of(ElfFile file, long loadBias, Memory memory) {
-    if (file.sections().stream().noneMatch(section -> section.name().matches(GO_SECTIONS))) {
+    if (!isGo(file)) {
       return null;
     }
     for (Segment segment : file.segments()) {
@@ -164,6 +168,10 @@ final class GoTable {
       }
     }
     return null;
+  }
+
+  static boolean isGo(ElfFile file) {
+    return file.sections().stream().anyMatch(section -> section.name().matches(GO_SECTIONS));
   }
 
   /** Returns the format of the table that starts at {@code address}, or null if none does. */
@@ -239,6 +247,15 @@ final class GoTable {
     return IntStream.range(0, functionCount).mapToLong(this::entryAddress);
   }
 
+  /** Returns the size of each function, with its padding, by its first address. */
+  SortedMap<Long, Long> functionSizes() {
+    SortedMap<Long, Long> sizes = new TreeMap<>();
+    for (int i = 0; i < functionCount; i++) {
+      sizes.put(entryAddress(i), entryAddress(i + 1) - entryAddress(i));
+    }
+    return sizes;
+  }
+
   private long readTableWord(int offset) {
     return new Cursor(table, offset).readUnsigned(format.wordBytes);
   }
@@ -307,6 +324,26 @@ final class GoTable {
         ? -1
         : pcValue(
             function, readFuncField(function, format.fieldsBytes + 4 * PCDATA_INL_TREE_INDEX), pc);
+  }
+
+  /** Returns the names of the functions that are inlined into the one at {@code address}. */
+  Set<String> inlinedInto(long address) {
+    Set<String> names = new LinkedHashSet<>();
+    Function function = functionAt(address);
+    if (function == null || readFuncField(function, NPCDATA) <= PCDATA_INL_TREE_INDEX) {
+      return names;
+    }
+    int offset = readFuncField(function, format.fieldsBytes + 4 * PCDATA_INL_TREE_INDEX);
+    Cursor in = new Cursor(table, pctabOffset + offset);
+    for (long pc = function.entry;
+        offset != 0 && (in.unsignedLeb128() != 0 || pc == function.entry);
+        pc += in.unsignedLeb128()) {
+      int inlinedCallOffset = inlinedCall(function, pc);
+      if (inlinedCallOffset >= 0) {
+        names.add(inlinedName(inlinedCallOffset));
+      }
+    }
+    return names;
   }
 
   /** Returns the file offset of the valid {@code inlinedCall} that covers {@code pc}, or -1. */

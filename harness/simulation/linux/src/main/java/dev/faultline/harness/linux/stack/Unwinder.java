@@ -4,6 +4,7 @@ import static dev.faultline.harness.linux.stack.Registers.RIP;
 import static dev.faultline.harness.linux.stack.Registers.RSP;
 
 import dev.faultline.harness.linux.trace.BinaryCache;
+import dev.faultline.harness.linux.trace.MemoryRegion;
 import dev.faultline.harness.linux.trace.Tracee;
 import dev.faultline.harness.simulation.sites.StackFrame;
 import java.io.IOException;
@@ -71,6 +72,19 @@ public final class Unwinder {
   /** Returns the functions of a file that a thread has mapped, by their first addresses. */
   public SortedMap<Long, StackFrame> functions(Tracee tracee, Path file, AddressSpace space) {
     return space.functions(file, tracee.tid(), new Memory(tracee), this::cachedBinary);
+  }
+
+  /**
+   * Returns the program's own code in an executable mapping of {@code hostPath}, or null if that is
+   * no ELF file.
+   */
+  public @Nullable ProgramCode code(Tracee tracee, MemoryRegion mapping, Path hostPath) {
+    Binary binary = cachedBinary(hostPath);
+    // The first and the last page of a mapping can have parts of other segments.
+    long middle = mapping.length() / 2;
+    return binary == null
+        ? null
+        : binary.code(mapping.offset() + middle, mapping.start() + middle, new Memory(tracee));
   }
 
   private @Nullable Binary cachedBinary(Path path) {

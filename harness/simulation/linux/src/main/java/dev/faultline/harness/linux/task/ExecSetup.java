@@ -265,6 +265,7 @@ public final class ExecSetup {
         }
       }
       thread.process().setProgram(rdtscLengths, code.isGo());
+      thread.process().setBreakpoints(ProgramBreakpoints.onExec(thread, entry));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

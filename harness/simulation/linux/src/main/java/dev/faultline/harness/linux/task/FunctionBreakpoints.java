@@ -1,8 +1,9 @@
 package dev.faultline.harness.linux.task;
 
-import dev.faultline.harness.linux.stack.ApplicationCode;
 import static dev.faultline.harness.linux.abi.Ptrace.RIP;
+import static dev.faultline.harness.linux.trace.Tracee.INT3;
 
+import dev.faultline.harness.linux.stack.ApplicationCode;
 import dev.faultline.harness.linux.trace.Tracee;
 import dev.faultline.harness.simulation.TraceEvent;
 import dev.faultline.harness.simulation.Tracer;
@@ -28,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  * however long it is. The stops take no simulated time.
  */
 final class FunctionBreakpoints {
-
-  private static final byte INT3 = (byte) 0xcc;
 
   /**
    * The breakpoints of one executable on one node. Its processes all load it at the same address,

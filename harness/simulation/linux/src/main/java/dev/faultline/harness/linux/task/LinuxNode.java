@@ -47,6 +47,7 @@ public final class LinuxNode implements DescriptorOwner {
   private final RealFds realFds = new RealFds();
   private final TimeStampCounter tsc;
   private @Nullable CallSites callSites;
+  private @Nullable Instrumentation instrumentation;
   private final Map<Object, Long> inodeNumbers = new WeakHashMap<>();
   private long lastInodeNumber;
   private int lastPid;
@@ -138,6 +139,15 @@ public final class LinuxNode implements DescriptorOwner {
 
   @Nullable CallSites callSites() {
     return callSites;
+  }
+
+  /** Gives breakpoints to the programs that start from now on. */
+  public void instrument(Instrumentation reasons) {
+    instrumentation = reasons;
+  }
+
+  @Nullable Instrumentation instrumentation() {
+    return instrumentation;
   }
 
   TimeStampCounter tsc() {

@@ -37,6 +37,7 @@ public final class LinuxProcess {
   private @Nullable Epoll lastEpoll;
   private int lastEpollFd;
   private final GoIoFastPath goFastPath;
+  private @Nullable ProgramBreakpoints breakpoints;
   private boolean isGo;
   private boolean generatesCode;
   private int hostPid;
@@ -72,12 +73,15 @@ public final class LinuxProcess {
 
   /** Creates a child process. The arguments correspond to CLONE_FILES and CLONE_VM. */
   LinuxProcess child(boolean sharesFdTable, boolean sharesMemory) {
-    return new LinuxProcess(
-        node,
-        node.newPid(),
-        this,
-        sharesFdTable ? fds.share() : fds.fork(),
-        sharesMemory ? addressSpace : node.newAddressSpaceId());
+    LinuxProcess child =
+        new LinuxProcess(
+            node,
+            node.newPid(),
+            this,
+            sharesFdTable ? fds.share() : fds.fork(),
+            sharesMemory ? addressSpace : node.newAddressSpaceId());
+    child.breakpoints = breakpoints == null || sharesMemory ? breakpoints : breakpoints.fork();
+    return child;
   }
 
   public String nodeName() {
@@ -234,6 +238,14 @@ public final class LinuxProcess {
     this.isGo = isGo;
   }
 
+  @Nullable ProgramBreakpoints breakpoints() {
+    return breakpoints;
+  }
+
+  void setBreakpoints(@Nullable ProgramBreakpoints breakpoints) {
+    this.breakpoints = breakpoints;
+  }
+
   public boolean isGo() {
     return isGo;
   }
@@ -321,6 +333,7 @@ public final class LinuxProcess {
   void markExited(int waitStatus) {
     this.hasExited = true;
     this.waitStatus = waitStatus;
+    breakpoints = null;
     fds.closeAll();
 
     node.disk().semaphores().values().forEach(set -> set.undo(pid));

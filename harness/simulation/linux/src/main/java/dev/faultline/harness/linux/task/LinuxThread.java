@@ -93,6 +93,7 @@ public final class LinuxThread implements Call {
 
   private int pendingSignal;
   private boolean isSpinning;
+  private boolean isStalled;
   private final PollingBackoff pollingBackoff = new PollingBackoff();
 
   /**
@@ -244,6 +245,25 @@ public final class LinuxThread implements Call {
   void markSpinning() {
     isSpinning = true;
     process.threads().forEach(LinuxThread::cutBackoffShort);
+  }
+
+  /**
+   * Lets a thread that is not in a call sleep. Go's sysmon is woken, so that it preempts the
+   * goroutine.
+   */
+  void stall(long nanos) {
+    isStalled = true;
+    process.threads().forEach(LinuxThread::cutBackoffShort);
+    var _ =
+        kernel
+            .scheduler()
+            .forAnyThread()
+            .after(
+                nanos,
+                () -> {
+                  isStalled = false;
+                  makeReady();
+                });
   }
 
   /** Reads the call's number and arguments at a seccomp stop. */
@@ -486,11 +506,12 @@ public final class LinuxThread implements Call {
   }
 
   /**
-   * Returns whether this thread is spinning, polling or blocked and sysmon has yet to react. Sysmon
-   * notices a blocked call at its second check. Each invocation counts as a check.
+   * Returns whether this thread is spinning, stalled, polling or blocked and sysmon has yet to
+   * react. Sysmon notices a blocked call at its second check. Each invocation counts as a check.
    */
   private boolean needsSysmon() {
     return isSpinning
+        || isStalled
         || isDelayedForPolling()
         || (isBlocked() && !isIdleWait() && sysmonChecks++ < MAX_PROMPT_SYSMON_CHECKS);
   }

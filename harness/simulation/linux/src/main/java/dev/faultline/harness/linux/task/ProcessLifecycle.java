@@ -4,6 +4,7 @@ import static dev.faultline.harness.linux.abi.Ptrace.RIP;
 import static dev.faultline.harness.linux.abi.Signal.SIGKILL;
 import static dev.faultline.harness.linux.abi.Signal.SIGRTMAX;
 import static dev.faultline.harness.linux.abi.Signal.SIGSTOP;
+import static dev.faultline.harness.linux.abi.Signal.SIGTRAP;
 
 import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.linux.fs.FdTable;
@@ -95,7 +96,11 @@ public final class ProcessLifecycle {
       int stop = thread.takeDeferredExec() ? exec(thread) : resume(thread, signal);
       signal = 0;
 
-      if (kernel.handleTracerStop(thread, stop)) {
+      ProgramBreakpoints breakpoints = thread.process().breakpoints();
+      if (stop == SIGTRAP && breakpoints != null) {
+        stop = breakpoints.onTrap(thread);
+      }
+      if (stop == ProgramBreakpoints.HANDLED || kernel.handleTracerStop(thread, stop)) {
         continue;
       }
       if (stop == Tracee.SECCOMP_STOP) {
@@ -124,6 +129,9 @@ public final class ProcessLifecycle {
           if (!onClone(thread)) {
             return false;
           }
+        }
+        case ProgramBreakpoints.STALLED -> {
+          return false;
         }
         case Tracee.EXEC_STOP -> onExec(thread);
         case Tracee.EXIT_STOP -> {

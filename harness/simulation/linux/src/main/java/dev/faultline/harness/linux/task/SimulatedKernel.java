@@ -301,6 +301,10 @@ public final class SimulatedKernel implements AutoCloseable {
     if (threadTracer != null) {
       threadTracer.beforeResume(thread, page.data(node.sharedPageSlot()));
     }
+    ProgramBreakpoints breakpoints = thread.process().breakpoints();
+    if (breakpoints != null) {
+      breakpoints.beforeResume(thread);
+    }
     watchdog.beginSlice(thread);
     boolean keepsRunning = lifecycle.runToNextCall(thread);
     watchdog.endSlice();

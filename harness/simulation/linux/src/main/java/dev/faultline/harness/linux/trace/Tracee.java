@@ -116,6 +116,9 @@ public final class Tracee {
 
   public static final int SYSCALL_INSTRUCTION_BYTES = 2;
 
+  /** The breakpoint instruction. It raises SIGTRAP, with the instruction pointer just after it. */
+  public static final byte INT3 = (byte) 0xcc;
+
   private static final int MAX_XSAVE_BYTES = 1 << 14;
 
   private final CLibrary libc;
@@ -447,6 +450,18 @@ public final class Tracee {
       if (error < 0) {
         throw new IllegalStateException("cannot patch the code of a program: errno " + -error);
       }
+    }
+  }
+
+  /**
+   * Replaces one byte of code, if it is mapped. Unlike {@link #patch}, this also works at the end
+   * of a mapping.
+   */
+  public void patchByte(long address, byte value) {
+    long word = address & -Long.BYTES;
+    if (libc.call(SystemCall.PTRACE, PTRACE_PEEKTEXT, tid, word, result.address(), 0, 0) >= 0) {
+      result.set(JAVA_BYTE, address - word, value);
+      libc.call(SystemCall.PTRACE, PTRACE_POKETEXT, tid, word, result.get(JAVA_LONG, 0), 0, 0);
     }
   }
 

@@ -1,0 +1,50 @@
+package dev.faultline.harness.hunt;
+
+import static dev.faultline.nemeses.fault.StandardFault.KILL;
+import static dev.faultline.nemeses.fault.StandardFault.PARTITION;
+import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
+
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.harness.simulation.SimulatorFault;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/** Stalls the threads of a Linux program in some runs, and makes the clients contend for keys. */
+final class ThreadRaces implements Strategy {
+
+  private static final int ONE_IN = 3;
+
+  /** A single node has no protocol to test, so races are a larger share of its bugs. */
+  private static final int SINGLE_NODE_ONE_IN = 2;
+
+  private static final int SINGLE_NODE_CLIENTS = 8;
+  private static final int MAX_CONCURRENT_KEYS = 2;
+
+  @Override
+  public void apply(RunDraft run) {
+    RandomGenerator random = run.random("thread races");
+    // Stalls can make a node miss heartbeats, so a cluster must tolerate the loss of a node.
+    boolean isTolerated =
+        run.hasOneNode() || Stream.of(PAUSE, PARTITION, KILL).anyMatch(run.space()::allows);
+    if (!isTolerated
+        || run.hasEndCondition() // Such a run needs thousands of writes in a short time.
+        || run.space().given().text(SimulatorFaultOptions.WITH).isPresent()
+        || random.nextInt(run.hasOneNode() ? SINGLE_NODE_ONE_IN : ONE_IN) != 0) {
+      return;
+    }
+    List<SimulatorFault> stalls =
+        new ArrayList<>(List.of(SimulatorFault.LOCK_STALLS, SimulatorFault.ACCESS_STALLS));
+    run.get(SimulatorFaultOptions.WITHOUT).ifPresent(stalls::removeAll);
+    if (stalls.isEmpty()) {
+      return;
+    }
+    run.set(SimulatorFaultOptions.WITH, stalls);
+    run.concurrentKeys = Math.min(run.concurrentKeys, MAX_CONCURRENT_KEYS);
+    if (run.hasOneNode()) {
+      run.setClientsPerNode(SINGLE_NODE_CLIENTS);
+      run.choose(CommonOptions.READERS, random, 0, 50);
+    }
+  }
+}
