@@ -515,6 +515,11 @@ final class HuntCommand extends FaultlineCommand {
         return PatchedJvmCommand.run(spec);
       }
       save(merged, out);
+      MethodCoverageFile coverage = new MethodCoverageFile(out);
+      coverage.reset();
+      for (Path directory : directories) {
+        coverage.add(new MethodCoverageFile(directory));
+      }
       ExitCode code =
           new HuntReport(this, merged, given, out, List.of(), false, json)
               .show(new RegressionFile(regressions));

@@ -102,9 +102,7 @@ record HuntReport(
     }
     List<String> lines = new ArrayList<>(summary.statistics());
     if (hunt.record().totals().invalidRuns() == 0) {
-      new MethodCoverageFile(runsDirectory)
-          .summary()
-          .ifPresent(text -> lines.add("code coverage: " + text));
+      lines.addAll(new MethodCoverageFile(runsDirectory).summary());
       lines.addAll(omissions.lines());
       Optional<DetectionRates> measured =
           isInjected || common == null

@@ -391,7 +391,8 @@ public final class Hunt {
       SimulationResult result =
           workers.simulate(
               storageOptions != null && request.simulatesPrograms()
-                  ? SimulationTask.storedIf(request, run -> !triage(run, request).isAccepted())
+                  ? SimulationTask.storedIf(
+                      workers.withCoverage(request), run -> !triage(run, request).isAccepted())
                   : SimulationTask.unstored(request),
               stopSignal);
       Optional<HuntedRun> run =

@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 /**
  * A simulated run of a hunt or an experiment, and what to keep of it.
  *
- * @param request its watch must be none or a {@link FaultSuppressor}, since others cannot be sent
- *     to a worker
+ * @param request its watch must be none, a {@link FaultSuppressor} or that of {@link
+ *     Workers#withCoverage}, since others cannot be sent to a worker
  * @param shouldStore decides, on any thread, whether a run with a finding is stored; empty if the
  *     run gets no directory
  * @param logs where a run without a directory leaves its nodes' logs

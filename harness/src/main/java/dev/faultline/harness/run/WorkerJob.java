@@ -6,6 +6,7 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.simulation.Simulator;
+import dev.faultline.harness.simulation.sites.FunctionCoverage;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.nemeses.plan.PlanJson;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ record WorkerJob(
     List<String> reproduceCommands,
     boolean keepData,
     int scratchSlot,
+    boolean recordsCoverage,
     @Nullable FaultSuppressor suppressor,
     @Nullable String logs) {
   /** When the run's results are stored. */
@@ -50,6 +52,7 @@ record WorkerJob(
         request.reproduceCommands(),
         request.keepData(),
         request.simulator().map(Simulator::scratchSlot).orElse(0),
+        request.watch() instanceof FunctionCoverage,
         request.watch() instanceof FaultSuppressor watch ? watch : null,
         logs.map(Path::toString).orElse(null));
   }

@@ -9,16 +9,19 @@ import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.run.worker.CoordinatorConnection;
 import dev.faultline.harness.simulation.programs.PatchedJvm;
+import dev.faultline.harness.simulation.sites.FunctionCoverage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The main class of a worker process. It executes the jobs of a {@link RemoteRun}. */
 final class WorkerMain {
   private final WorkerFiles files;
+  private final FunctionCoverage functionCoverage = new FunctionCoverage();
   private Map<String, Boolean> reportedCoverage = Map.of();
 
   private WorkerMain(WorkerFiles files) {
@@ -45,7 +48,8 @@ final class WorkerMain {
     WorkerJob job = files.readJob();
     WorkerReply reply;
     try (RunSetup setup = job.prepare()) {
-      RunRequest request = job.request(setup);
+      RunRequest request =
+          job.recordsCoverage() ? job.request(setup).with(functionCoverage) : job.request(setup);
       reply =
           job.storage() == WorkerJob.Storage.ALWAYS
               ? runAndStore(request, control)
@@ -99,6 +103,9 @@ final class WorkerMain {
   private Map<String, Boolean> newCoverage() {
     Map<String, Boolean> earlier = reportedCoverage;
     reportedCoverage = PatchedJvm.find().orElseThrow().methodCoverage();
-    return Maps.filterEntries(reportedCoverage, method -> !earlier.entrySet().contains(method));
+    Map<String, Boolean> changes = new TreeMap<>(functionCoverage.takeChanges());
+    changes.putAll(
+        Maps.filterEntries(reportedCoverage, method -> !earlier.entrySet().contains(method)));
+    return changes;
   }
 }

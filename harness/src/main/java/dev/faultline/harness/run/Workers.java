@@ -8,6 +8,7 @@ import dev.faultline.harness.run.worker.WorkerLostException;
 import dev.faultline.harness.run.worker.WorkerPool;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.programs.PatchedJvm;
+import dev.faultline.harness.simulation.sites.FunctionCoverage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,6 +39,7 @@ public final class Workers implements Closeable {
   private final WorkerPool pool;
   private final Consumer<String> warnings;
   private final Map<String, Boolean> methodCoverage = new ConcurrentHashMap<>();
+  private final FunctionCoverage localCoverage = new FunctionCoverage();
   private boolean hasGrown;
   private long finishedRuns;
 
@@ -132,6 +134,11 @@ public final class Workers implements Closeable {
               lease.isLocal()
                   ? task.execute(cancellation, unused -> {}, () -> {})
                   : new RemoteRun(lease.process()).simulate(task, cancellation, methodCoverage);
+          if (lease.isLocal() && result instanceof SimulationResult.Checked) {
+            localCoverage
+                .takeChanges()
+                .forEach((name, ran) -> methodCoverage.merge(name, ran, Boolean::logicalOr));
+          }
           if (result instanceof SimulationResult.Failed failed) {
             if (failed.cause() instanceof WorkerLostException lost) {
               warnings.accept(
@@ -170,7 +177,12 @@ public final class Workers implements Closeable {
     }
   }
 
-  /** Returns the methods of the simulated Java servers, and whether each has run in any worker. */
+  /** Returns a copy of {@code request} whose Linux programs add to {@link #methodCoverage}. */
+  public RunRequest withCoverage(RunRequest request) {
+    return request.with(localCoverage);
+  }
+
+  /** Returns the functions of the simulated programs, and whether each has run in any worker. */
   public Map<String, Boolean> methodCoverage() {
     return Collections.unmodifiableMap(methodCoverage);
   }

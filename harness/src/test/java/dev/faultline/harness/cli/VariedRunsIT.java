@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Minimizes the lost write of a one-node C server, and confirms or refutes changes to it. */
+/** Minimizes the bugs of one-node C servers, and confirms or refutes changes to them. */
 @Tag("nightly")
 class VariedRunsIT {
 
@@ -73,6 +73,22 @@ class VariedRunsIT {
         .hasSize(3);
     JsonNode result = confirm("-Dsave=persist -DATOMIC", 10, 2);
     assertThat(result.at("/newBuild/passed").asInt()).isPositive();
+  }
+
+  @Test
+  void aHuntFindsARaceAndItsStoryNamesThePlace() throws Exception {
+    for (String name : List.of("racy.c", "racy.yaml")) {
+      Files.copy(Path.of("src/test/resources/races", name), directory.resolve(name));
+    }
+    execute(0, List.of("cc", "-g", "-pthread", "-o", "racy", "racy.c"));
+
+    faultline(1, "hunt --system=racy.yaml --workload=register --seed=1 --runs=40 --until-found");
+    assertThat(directory.resolve("results/runs/code.txt"))
+        .content()
+        .containsPattern("ran .*racy.c: put");
+
+    faultline(1, "shrink latest --time-limit=5s");
+    assertThat(latest().story()).content().contains("a thread of n1 stalls", "(racy.c:");
   }
 
   private void findTheBug(String flags, int rate) throws Exception {
