@@ -86,7 +86,7 @@ final class JavaMachine implements NodeMachine {
             setup.clock(),
             code -> context.scheduler().post(() -> onExit(code)));
     if (sites != null) {
-      started.reportCallsTo(sites);
+      started.reportCallsTo(sites, new StackCache(command.applicationClasses()));
     }
     process = started;
     disk.onProgramStart();

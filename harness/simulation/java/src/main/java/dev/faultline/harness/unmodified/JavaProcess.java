@@ -385,8 +385,8 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
   }
 
   /** Makes this process, which must have a disk, report its calls to {@code callSites}. */
-  void reportCallsTo(CallSites callSites) {
-    siteMonitor = new JavaSiteMonitor(this, Objects.requireNonNull(disk), callSites);
+  void reportCallsTo(CallSites callSites, StackCache stacks) {
+    siteMonitor = new JavaSiteMonitor(this, Objects.requireNonNull(disk), callSites, stacks);
   }
 
   @Nullable JavaSiteMonitor siteMonitor() {

@@ -38,12 +38,14 @@ final class JavaSiteMonitor implements FileHooks.Disk {
   private final JavaProcess process;
   private final JavaDisk disk;
   private final CallSites sites;
+  private final StackCache stacks;
   private @Nullable Pending pending;
 
-  JavaSiteMonitor(JavaProcess process, JavaDisk disk, CallSites sites) {
+  JavaSiteMonitor(JavaProcess process, JavaDisk disk, CallSites sites, StackCache stacks) {
     this.process = process;
     this.disk = disk;
     this.sites = sites;
+    this.stacks = stacks;
   }
 
   // The hooks. A failpoint acts before the disk's, because nothing may come between a report to the
@@ -157,7 +159,7 @@ final class JavaSiteMonitor implements FileHooks.Disk {
     Trigger trigger = null;
     if (sites.isCounting()) {
       int steps = suspendPreemption();
-      trigger = sites.onSend(process.name(), socket.peerName(), JavaStacks::current);
+      trigger = sites.onSend(process.name(), socket.peerName(), stacks::current);
       Statics.stepsLeft = steps;
     }
     boolean isBefore = trigger != null && trigger.failpoint().timing() == Timing.BEFORE;
@@ -225,7 +227,7 @@ final class JavaSiteMonitor implements FileHooks.Disk {
       return;
     }
     int steps = suspendPreemption();
-    List<StackFrame> stack = JavaStacks.current();
+    List<StackFrame> stack = stacks.current();
     Trigger trigger =
         sites.onFileCall(process.name(), call, disk.model().directory().relativize(file), stack);
     Statics.stepsLeft = steps;

@@ -61,14 +61,13 @@ public record CallSite(SitePattern name, List<StackFrame> stack) {
 
   /** Names the site of a call. {@code target} is a {@link #fileKind}, or a kind of peer. */
   public static CallSite of(SiteCall call, String target, List<StackFrame> stack) {
+    List<StackFrame> frames = applicationFrames(stack);
     // Without duplicates, the depth of a recursion makes no new sites.
-    List<String> functions =
-        plainFunctionNames(applicationFrames(stack)).stream().distinct().toList();
+    List<String> functions = plainFunctionNames(frames).stream().distinct().toList();
     CRC32 checksum = new CRC32();
     checksum.update(String.join("\n", functions).getBytes(UTF_8));
     String hash = "%06x".formatted(checksum.getValue() & 0xffffff);
-    return new CallSite(
-        new SitePattern(call, target, label(applicationFrames(stack)), hash), stack);
+    return new CallSite(new SitePattern(call, target, label(frames), hash), stack);
   }
 
   /** Returns whether {@code pattern} selects this site. */
@@ -79,8 +78,13 @@ public record CallSite(SitePattern name, List<StackFrame> stack) {
 
   /** Describes the innermost of the program's own frames, with short file names. */
   List<String> summary() {
-    return applicationFrames(stack).stream()
-        .limit(SUMMARY_FRAMES)
+    List<StackFrame> frames = applicationFrames(stack);
+    return Stream.concat(
+            frames.stream().limit(SUMMARY_FRAMES),
+            frames.stream()
+                .skip(SUMMARY_FRAMES)
+                .filter(CallSite::isOutsideLibraries)
+                .limit(SUMMARY_FRAMES))
         .map(StackFrame::toShortString)
         .toList();
   }
@@ -157,10 +161,16 @@ public record CallSite(SitePattern name, List<StackFrame> stack) {
         break;
       }
     }
+    // Frameworks put dozens of layers between an application and its system calls.
+    outer = named.stream().filter(CallSite::isOutsideLibraries).findFirst().orElse(outer);
     return Stream.of(outer, inner)
         .map(frame -> shortName(plainName(frame.function())))
         .distinct()
         .toList();
+  }
+
+  private static boolean isOutsideLibraries(StackFrame frame) {
+    return frame.binary().equals(StackFrame.APPLICATION_CLASSES);
   }
 
   private static boolean isGo(StackFrame frame) {

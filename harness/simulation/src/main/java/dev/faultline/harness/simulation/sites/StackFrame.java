@@ -14,6 +14,12 @@ package dev.faultline.harness.simulation.sites;
  */
 public record StackFrame(String function, String file, int line, String binary, long address) {
 
+  /**
+   * The {@code binary} of a Java frame that is known to belong to the application, and not to a
+   * library in its jar.
+   */
+  public static final String APPLICATION_CLASSES = "application classes";
+
   /** Returns the function, followed by its position in parentheses if that is known. */
   @Override
   public String toString() {

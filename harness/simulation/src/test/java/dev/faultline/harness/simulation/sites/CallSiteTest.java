@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.nemeses.SiteCall;
 import dev.faultline.nemeses.SitePattern;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -100,5 +102,18 @@ class CallSiteTest {
   })
   void filesThatDifferOnlyInNumbersAreOfOneKind(String path, String kind) {
     assertThat(CallSite.fileKind(Path.of(path))).isEqualTo(kind);
+  }
+
+  @Test
+  void aNameShowsTheApplicationBelowAFramework() {
+    List<StackFrame> stack = new ArrayList<>();
+    for (int layer = 0; layer < 20; layer++) {
+      stack.add(new StackFrame("lib.Layer" + layer + ".call", "", 0, "", 0));
+    }
+    stack.add(new StackFrame("shop.Payments.book", "", 0, StackFrame.APPLICATION_CLASSES, 0));
+    CallSite site = CallSite.of(SiteCall.SEND, "peer", stack);
+
+    assertThat(site.name().functions()).containsExactly("Payments.book", "Layer0.call");
+    assertThat(site.summary()).endsWith("shop.Payments.book");
   }
 }
