@@ -69,7 +69,7 @@ public record SeriesEvidence(
     if (conclusive == 0) {
       return Optional.of(
           inconclusive == 0
-              ? "no run finished in time; raise the limit, for example with --time-limit 10m"
+              ? "no run finished in time; raise --time-limit, or shorten the runs with --duration"
               : "no run was conclusive: " + reason);
     }
     return requestedFaults.stream()

@@ -304,6 +304,7 @@ final class HuntCommand extends FaultlineCommand {
               interrupted.set(true);
               hunt.stop();
             });
+        SilenceTimer unusedTimer = screen.showSlowRuns();
         workers) {
       Shard selectedShard = huntFile.shard();
       screen.printLine(

@@ -30,6 +30,9 @@ final class HuntScreen {
   private final long startNanos = System.nanoTime();
   private long lastReportNanos = startNanos;
   private long lastSaveNanos = startNanos;
+  private final SilenceTimer silence =
+      new SilenceTimer(Duration.ofNanos(LINE_INTERVAL_NANOS), this::showSlowRun);
+  private volatile boolean hasFinishedRun;
 
   HuntScreen(RunOutput output, HuntFile hunt, Path directory) {
     this.output = output;
@@ -41,13 +44,36 @@ final class HuntScreen {
         Duration.ofMillis(hunt.record().totals().elapsedMillis()).toNanos();
   }
 
-  void printLine(String text) {
+  /** Shows progress even while no run ends, until the result is closed or the hunt ends. */
+  SilenceTimer showSlowRuns() {
+    return silence.start();
+  }
+
+  private void showSlowRun(Duration waited) {
+    showProgress(
+        (hasFinishedRun
+                ? "waiting for the next run to finish (%s)"
+                : "waiting for the first run, which also loads the programs (%s)")
+            .formatted(formatDuration(waited.toMillis())));
+  }
+
+  private synchronized void showProgress(String line) {
+    if (output.mode() == ProgressMode.live) {
+      liveLines.draw(List.of(line));
+    } else {
+      printLine(line);
+    }
+  }
+
+  synchronized void printLine(String text) {
     liveLines.erase();
     output.progress(text);
   }
 
   void runEnded(HuntedRun run) throws IOException {
     index.add(run);
+    silence.reset();
+    hasFinishedRun = true;
     if (hunt.record().add(run)) {
       printLine(findingLine(run.number(), run.summary()));
     }
@@ -56,11 +82,7 @@ final class HuntScreen {
     boolean redraws = output.mode() == ProgressMode.live;
     if (now - lastReportNanos >= (redraws ? REDRAW_INTERVAL_NANOS : LINE_INTERVAL_NANOS)) {
       lastReportNanos = now;
-      if (redraws) {
-        liveLines.draw(List.of(progressLine(hunt.record().totals())));
-      } else {
-        printLine(progressLine(hunt.record().totals()));
-      }
+      showProgress(progressLine(hunt.record().totals()));
     }
     if (now - lastSaveNanos >= SAVE_INTERVAL_NANOS) {
       save();
@@ -77,6 +99,7 @@ final class HuntScreen {
 
   /** Erases the progress line and saves the finished hunt. */
   void end() throws IOException {
+    silence.close();
     liveLines.erase();
     hunt.record()
         .recordElapsed(Duration.ofNanos(elapsedBeforeResumeNanos + System.nanoTime() - startNanos));
