@@ -113,13 +113,20 @@
       <resource>
         <directory>src/main/resources</directory>
       </resource>
-      <!-- Package the etcd system file, so that etcd can be tested without a checkout. -->
+      <!-- Package the built-in systems, so that they can be tested without a checkout. -->
       <resource>
         <directory>../scenarios/systems</directory>
         <includes>
           <include>etcd.yaml</include>
         </includes>
         <targetPath>dev/faultline/harness/system/file</targetPath>
+      </resource>
+      <resource>
+        <directory>../systems</directory>
+        <excludes>
+          <exclude>*/README.md</exclude>
+        </excludes>
+        <targetPath>dev/faultline/harness/system/file/systems</targetPath>
       </resource>
     </resources>
     <plugins>

@@ -1,5 +1,8 @@
 package dev.faultline.harness.system.file;
 
+import com.google.common.base.Suppliers;
+import dev.faultline.harness.Plugins;
+import dev.faultline.harness.UnpackedFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -7,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -17,10 +21,21 @@ public final class BuiltInSystems {
 
   private static final String FOLDER = "harness/systems";
 
+  private static final Supplier<Path> PACKAGED_FOLDER =
+      Suppliers.memoize(() ->
+          PackagedSystems.unpack(
+              Plugins.codeSourceOf(BuiltInSystems.class), UnpackedFiles.ofUser()));
+
   private BuiltInSystems() {}
 
+  /** Returns the folder in the checkout or release; empty if Faultline is used as a library. */
+  private static Optional<Path> installedFolder() {
+    return Optional.ofNullable(System.getProperty("faultline.home"))
+        .map(home -> Path.of(home, FOLDER));
+  }
+
   private static Path folder() {
-    return Path.of(System.getProperty("faultline.home", "."), FOLDER);
+    return installedFolder().orElseGet(PACKAGED_FOLDER);
   }
 
   /**
@@ -30,7 +45,8 @@ public final class BuiltInSystems {
    */
   public static Optional<Path> file(String name) {
     String system = withoutVersion(name);
-    if (!system.matches("[a-z0-9-]+")) {
+    if (!system.matches("[a-z0-9-]+")
+        || (installedFolder().isEmpty() && !PackagedSystems.contains(system))) {
       return Optional.empty();
     }
     return Optional.of(folder().resolve(system).resolve(system + ".yaml"))
