@@ -3,6 +3,7 @@ package dev.faultline.junit;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.cli.EmbeddedHunt;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunSeries;
 import dev.faultline.harness.run.events.RunListener;
@@ -11,14 +12,18 @@ import dev.faultline.harness.run.setup.IgnoredOptions;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.text.NumberText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -72,6 +77,73 @@ public final class Faultline {
     return Cluster.start(configure(scenario), List.of());
   }
 
+  /**
+   * Searches for a violation with many randomized, simulated runs, as {@code faultline hunt
+   * --until-found} does. Blocks until a run finds one or all have finished. Interrupting the
+   * calling thread ends the hunt early.
+   *
+   * @param runs the number of runs; up to ten are added if they tested too little
+   * @param scenario sets the options that all runs share; the hunt varies the others. The system
+   *     property {@code faultline.seed} overrides its seed.
+   * @return the result, whatever the verdict; call {@link HuntResult#assertValid} to require VALID
+   * @throws IllegalArgumentException if the scenario is invalid; the message gives the reason
+   * @throws NotReadyException if the system cannot be simulated on this machine
+   */
+  public static HuntResult hunt(int runs, Consumer<ScenarioBuilder> scenario) {
+    if (runs < 1) {
+      throw new IllegalArgumentException("runs must be at least 1, not " + runs);
+    }
+    return hunt("--runs=" + runs, configure(scenario));
+  }
+
+  /**
+   * Like {@link #hunt(int, Consumer)}, but makes as many runs as fit into {@code timeLimit} of real
+   * time.
+   */
+  public static HuntResult hunt(Duration timeLimit, Consumer<ScenarioBuilder> scenario) {
+    if (!timeLimit.isPositive()) {
+      throw new IllegalArgumentException("timeLimit must be positive, not " + timeLimit);
+    }
+    return hunt("--time-limit=" + HumanDuration.format(timeLimit), configure(scenario));
+  }
+
+  private static HuntResult hunt(String limitArgument, ScenarioBuilder builder) {
+    String seed =
+        Optional.ofNullable(System.getProperty(ChaosTestExtension.SEED_PROPERTY))
+            .filter(text -> !text.isBlank())
+            .or(() -> builder.explicitOptions().text(Scenario.SEED))
+            .map(Seed::parse)
+            .orElseGet(Seed::fresh)
+            .toString();
+    try {
+      Path directory = createHuntDirectory();
+      List<String> arguments = new ArrayList<>(builder.seed(seed).commandLine());
+      arguments.addAll(
+          List.of(
+              limitArgument,
+              "--until-found",
+              "--progress=none",
+              "--out=" + directory,
+              "--regressions=" + directory.resolve("hunt-regressions.txt")));
+      EmbeddedHunt hunt = new EmbeddedHunt(arguments);
+      return new HuntResult(await(hunt::execute, hunt::interrupt), seed, directory);
+    } catch (IOException | UserError e) {
+      throw unchecked(e);
+    }
+  }
+
+  /** Creates a directory that no other hunt uses, even if tests run in parallel. */
+  private static Path createHuntDirectory() throws IOException {
+    Path parent = Files.createDirectories(runs());
+    for (int number = 1; ; number++) {
+      try {
+        return Files.createDirectory(parent.resolve("hunt-" + number));
+      } catch (FileAlreadyExistsException unused) {
+        // Try the next number.
+      }
+    }
+  }
+
   private static ScenarioBuilder configure(Consumer<ScenarioBuilder> scenario) {
     ScenarioBuilder builder = new ScenarioBuilder();
     scenario.accept(builder);
@@ -116,7 +188,8 @@ public final class Faultline {
       GivenOptions explicitOptions, Scenario scenario, List<String> reproduceCommands) {
     try (RunSetup setup = RunSetup.of(scenario, runs(), reproduceCommands)) {
       List<String> warnings = IgnoredOptions.check(explicitOptions, setup.request());
-      RunReport report = await(new Run(setup.request(), RunListener.SILENT));
+      Run run = new Run(setup.request(), RunListener.SILENT);
+      RunReport report = await(run::execute, run::interrupt);
       return warnings.isEmpty()
           ? report
           : report.withWarning("options", String.join("; ", warnings));
@@ -126,24 +199,25 @@ public final class Faultline {
   }
 
   /**
-   * Executes the run on a separate thread, and turns an interrupt of the caller into an orderly
-   * stop. The run's own thread must not be interrupted, because it has to shut down the cluster.
+   * Executes a run or a hunt on a separate thread, and turns an interrupt of the caller into an
+   * orderly stop. The run's own thread must not be interrupted, because it has to shut down the
+   * cluster.
    */
-  private static RunReport await(Run run) {
-    CompletableFuture<RunReport> report = new CompletableFuture<>();
+  private static <T> T await(Callable<T> task, Runnable stop) {
+    CompletableFuture<T> report = new CompletableFuture<>();
     Thread.ofPlatform()
         .name("faultline-run")
         .start(() -> {
           try {
-            report.complete(run.execute());
-          } catch (EnvironmentException | IOException | RuntimeException | Error e) {
+            report.complete(task.call());
+          } catch (Exception | Error e) {
             report.completeExceptionally(e);
           }
         });
     try {
       return report.get();
     } catch (InterruptedException unused) {
-      run.interrupt();
+      stop.run();
       try {
         return report.join();
       } catch (CompletionException e) {

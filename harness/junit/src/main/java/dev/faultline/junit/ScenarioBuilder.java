@@ -14,7 +14,9 @@ import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -140,5 +142,15 @@ public final class ScenarioBuilder {
     } catch (IOException e) {
       throw new IllegalArgumentException(file + " cannot be read: " + e.getMessage(), e);
     }
+  }
+
+  /** Returns the options and the file as command-line arguments. */
+  List<String> commandLine() {
+    List<String> arguments = new ArrayList<>();
+    if (file != null) {
+      arguments.add("--file=" + file);
+    }
+    options.forEach((key, value) -> arguments.addAll(key.arguments(value)));
+    return arguments;
   }
 }

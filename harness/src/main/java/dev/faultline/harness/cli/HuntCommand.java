@@ -44,7 +44,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -170,6 +170,12 @@ final class HuntCommand extends FaultlineCommand {
 
   @Option(names = "--json", description = JSON_HELP)
   boolean json;
+
+  /** Completing this ends the hunt early, as Ctrl-C does. */
+  final CompletableFuture<Boolean> interruption = new CompletableFuture<>();
+
+  /** The result; null until the hunt has ended. */
+  @Nullable HuntSummary summary;
 
   @Override
   public Integer call() throws IOException, EnvironmentException {
@@ -298,12 +304,8 @@ final class HuntCommand extends FaultlineCommand {
       hunt.enableStorage(storageOptions(huntFile));
       hunt.recordCallSitesIn(huntFile.record().callSites());
     }
-    AtomicBoolean interrupted = new AtomicBoolean();
-    try (GracefulExit unused =
-            new GracefulExit(() -> {
-              interrupted.set(true);
-              hunt.stop();
-            });
+    var unusedStop = interruption.thenRun(hunt::stop);
+    try (GracefulExit unused = new GracefulExit(() -> interruption.complete(true));
         SilenceTimer unusedTimer = screen.showSlowRuns();
         workers) {
       Shard selectedShard = huntFile.shard();
@@ -328,11 +330,12 @@ final class HuntCommand extends FaultlineCommand {
         screen.printLine("note: this shard got no runs, because there are more shards than --runs");
       }
       List<String> resumeArguments =
-          interrupted.get() ? resumeArguments() : acceptedFileArguments();
-      boolean skipsReruns = interrupted.get() || (unmodified && hunt.isOutOfTime());
-      return new HuntReport(this, huntFile, given, out, resumeArguments, skipsReruns, json)
-          .show(new RegressionFile(regressions))
-          .status();
+          interruption.isDone() ? resumeArguments() : acceptedFileArguments();
+      boolean skipsReruns = interruption.isDone() || (unmodified && hunt.isOutOfTime());
+      summary =
+          new HuntReport(this, huntFile, given, out, resumeArguments, skipsReruns, json)
+              .show(new RegressionFile(regressions));
+      return summary.exitCode().status();
     }
   }
 
@@ -523,7 +526,8 @@ final class HuntCommand extends FaultlineCommand {
       }
       ExitCode code =
           new HuntReport(this, merged, given, out, List.of(), false, json)
-              .show(new RegressionFile(regressions));
+              .show(new RegressionFile(regressions))
+              .exitCode();
       List<Shard> missing = Shard.missing(shards.values().stream().map(HuntFile::shard).toList());
       ShardOptions.reportMixedBuilds(
           shards.values().stream().flatMap(part -> part.record().recordedFingerprint().stream()),

@@ -63,7 +63,7 @@ record HuntReport(
    *
    * @param regressions where to add the runs with violations, unless the bug was injected
    */
-  ExitCode show(RegressionFile regressions) throws IOException {
+  HuntSummary show(RegressionFile regressions) throws IOException {
     boolean isInjected =
         commonOptions == null
             ? hunt.options().containsKey(ClusterSettings.DEVIATION)
@@ -98,7 +98,7 @@ record HuntReport(
     HuntSummary summary = new HuntSummary(hunt, points, findings, gap, omissions);
     if (json) {
       command.print(JsonFiles.toJson(summary.toJsonDocument()));
-      return summary.exitCode();
+      return summary;
     }
     List<String> lines = new ArrayList<>(summary.statistics());
     if (hunt.record().totals().invalidRuns() == 0) {
@@ -125,7 +125,7 @@ record HuntReport(
     print("\n");
     lines.forEach(line -> print(RunOutput.wrapListLine(line) + "\n"));
     print("\n" + summary.verdict(style(), resumeCommand()));
-    return summary.exitCode();
+    return summary;
   }
 
   private String resumeCommand() {
