@@ -70,6 +70,15 @@
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
+    <!-- The published POM keeps only direct dependencies, and these two are not bundled. -->
+    <dependency>
+      <groupId>net.java.dev.jna</groupId>
+      <artifactId>jna</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-commons</artifactId>
@@ -104,6 +113,164 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <!-- An earlier install leaves the shaded jar here. -->
+          <forceCreation>true</forceCreation>
+          <archive>
+            <manifest>
+              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+            </manifest>
+          </archive>
+        </configuration>
+      </plugin>
+      <!-- The published jar bundles the harness and its libraries, which get other package names. A project can then
+           use any versions of Jackson, Netty and gRPC. Only install and deploy pay for this; .ci/published tests it. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>install</phase>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <dependencyReducedPomLocation>${project.build.directory}/published.pom</dependencyReducedPomLocation>
+              <artifactSet>
+                <excludes>
+                  <!-- It has no dependencies, and projects also use it alone. -->
+                  <exclude>dev.faultline:faultline-checkers</exclude>
+                  <!-- Shared with the project: logging, native code, and ~/.testcontainers.properties, which holds
+                       a class name. -->
+                  <exclude>ch.qos.logback</exclude>
+                  <exclude>org.slf4j</exclude>
+                  <exclude>net.java.dev.jna</exclude>
+                  <exclude>org.testcontainers</exclude>
+                  <exclude>com.github.docker-java</exclude>
+                  <exclude>org.rnorth.duct-tape</exclude>
+                  <!-- Annotations that are not needed at run time. -->
+                  <exclude>com.google.code.findbugs</exclude>
+                  <exclude>javax.annotation</exclude>
+                  <exclude>org.codehaus.mojo</exclude>
+                  <exclude>org.jetbrains</exclude>
+                  <exclude>org.jspecify</exclude>
+                </excludes>
+              </artifactSet>
+              <relocations>
+                <relocation>
+                  <pattern>com.fasterxml.</pattern>
+                  <shadedPattern>dev.faultline.shaded.com.fasterxml.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>com.google.</pattern>
+                  <shadedPattern>dev.faultline.shaded.com.google.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>dev.failsafe.</pattern>
+                  <shadedPattern>dev.faultline.shaded.dev.failsafe.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>eu.rekawek.</pattern>
+                  <shadedPattern>dev.faultline.shaded.eu.rekawek.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.etcd.</pattern>
+                  <shadedPattern>dev.faultline.shaded.io.etcd.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.grpc.</pattern>
+                  <shadedPattern>dev.faultline.shaded.io.grpc.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.netty.</pattern>
+                  <shadedPattern>dev.faultline.shaded.io.netty.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.perfmark.</pattern>
+                  <shadedPattern>dev.faultline.shaded.io.perfmark.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.vertx.</pattern>
+                  <shadedPattern>dev.faultline.shaded.io.vertx.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.HdrHistogram.</pattern>
+                  <shadedPattern>dev.faultline.shaded.org.HdrHistogram.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.apache.commons.</pattern>
+                  <shadedPattern>dev.faultline.shaded.org.apache.commons.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.objectweb.</pattern>
+                  <shadedPattern>dev.faultline.shaded.org.objectweb.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.snakeyaml.</pattern>
+                  <shadedPattern>dev.faultline.shaded.org.snakeyaml.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>picocli.</pattern>
+                  <shadedPattern>dev.faultline.shaded.picocli.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>tools.jackson.</pattern>
+                  <shadedPattern>dev.faultline.shaded.tools.jackson.</shadedPattern>
+                </relocation>
+              </relocations>
+              <filters>
+                <filter>
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <exclude>**/*.proto</exclude>
+                    <exclude>module-info.class</exclude>
+                    <exclude>META-INF/io.netty.versions.properties</exclude>
+                    <exclude>META-INF/native-image/**</exclude>
+                    <exclude>META-INF/services/reactor.*</exclude>
+                    <exclude>META-INF/versions/**</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/LICENSE</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/LICENSE.txt</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/NOTICE</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/NOTICE.txt</resource>
+                </transformer>
+              </transformers>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- The default execution would run before the shading. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-install-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-install</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>install-shaded</id>
+            <goals>
+              <goal>install</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Copy JUnit 5.10, the oldest supported version. ExampleProjectIT also runs against it. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

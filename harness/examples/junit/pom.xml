@@ -20,13 +20,6 @@
   <dependencyManagement>
     <dependencies>
       <dependency>
-        <groupId>dev.faultline</groupId>
-        <artifactId>faultline-bom</artifactId>
-        <version>${faultline.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
         <version>${junit.version}</version>
@@ -40,6 +33,7 @@
     <dependency>
       <groupId>dev.faultline</groupId>
       <artifactId>faultline-junit</artifactId>
+      <version>${faultline.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -246,6 +246,7 @@ final class SharedLoader extends URLClassLoader {
             "dev.faultline.workloads.etcd.",
             "dev.faultline.workloads.jetcd.",
             "dev.faultline.raft.",
+            "dev.faultline.shaded.", // The libraries inside faultline-junit.
             "dev.faultline.harness.system.etcd.",
             "dev.faultline.harness.simulation.bundled.");
 
