@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
   private static final Path PROC = Path.of("/proc/self");
 
   private static final String FDINFO_FLAGS_PREFIX = "flags:";
+  private static final Pattern NUMBER = Pattern.compile("\\d+");
 
   /** This bit is also set in O_SYNC. See open(2). */
   private static final int O_DSYNC = 0x1000;
@@ -316,7 +318,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     if (probability == 0) {
       return;
     }
-    String kind = Path.of(path).getFileName().toString().replaceAll("\\d+", "#");
+    String kind = NUMBER.matcher(Path.of(path).getFileName().toString()).replaceAll("#");
     int earlierChanges = changesByKind.merge(kind, 1, Integer::sum) - 1;
     if (crashAfterWriteRandom.nextDouble() < probability / (1 + earlierChanges / HALVING_CHANGES)) {
       requestPowerLoss();

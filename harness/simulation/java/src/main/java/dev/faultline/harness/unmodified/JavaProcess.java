@@ -72,6 +72,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
   private final Map<String, String> environment;
   private final Map<String, Object> settings = new LinkedHashMap<>();
   private final Path writableDirectory;
+  private final Path realWritableDirectory;
   private final @Nullable JavaDisk disk;
   private @Nullable JavaSiteMonitor siteMonitor;
   private final SimulatedClock clock;
@@ -139,7 +140,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
     properties.setProperty("java.io.tmpdir", this.writableDirectory.toString());
     command.properties().forEach(properties::setProperty);
     command.openedPackages().forEach(JavaProcess::openPackage);
-    Files.createDirectories(this.writableDirectory);
+    this.realWritableDirectory = Files.createDirectories(this.writableDirectory).toRealPath();
     Files.createDirectories(log.toAbsolutePath().getParent());
     this.output =
         new PrintStream(
@@ -428,7 +429,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
       return;
     }
     Path real = realPath(full, followsFinalLink);
-    if (!real.startsWith(realPath(writableDirectory, true))
+    if (!real.startsWith(realWritableDirectory)
         && !real.startsWith(realPath(reportDirectory(), true))) {
       recordUnsupported("permission to write to " + path);
       throw new AccessDeniedException(

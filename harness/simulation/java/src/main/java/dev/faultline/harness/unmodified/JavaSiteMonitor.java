@@ -41,6 +41,10 @@ final class JavaSiteMonitor implements FileHooks.Disk {
   private final StackCache stacks;
   private @Nullable Pending pending;
 
+  // The most recently used descriptor and its file. A removal or a rename may change the path.
+  private @Nullable FileDescriptor lastDescriptor;
+  private Path lastFile = Path.of("");
+
   JavaSiteMonitor(JavaProcess process, JavaDisk disk, CallSites sites, StackCache stacks) {
     this.process = process;
     this.disk = disk;
@@ -107,12 +111,14 @@ final class JavaSiteMonitor implements FileHooks.Disk {
   public void beforeRemove(String path) throws IOException {
     beginCall(SiteCall.UNLINK, path);
     disk.beforeRemove(path);
+    lastDescriptor = null;
   }
 
   @Override
   public void beforeRename(String from, String to) throws IOException {
     beginCall(SiteCall.RENAME, to);
     disk.beforeRename(from, to);
+    lastDescriptor = null;
   }
 
   @Override
@@ -193,10 +199,13 @@ final class JavaSiteMonitor implements FileHooks.Disk {
 
   private void beginCall(SiteCall call, FileDescriptor descriptor) throws IOException {
     if (sites.isCounting() && descriptor.valid()) {
-      int steps = suspendPreemption();
-      Path file = Files.readSymbolicLink(JavaDisk.procFdLink(Jdk.fd(descriptor)));
-      Statics.stepsLeft = steps;
-      beginCall(call, file, "");
+      if (!descriptor.equals(lastDescriptor)) {
+        int steps = suspendPreemption();
+        lastFile = Files.readSymbolicLink(JavaDisk.procFdLink(Jdk.fd(descriptor)));
+        lastDescriptor = descriptor;
+        Statics.stepsLeft = steps;
+      }
+      beginCall(call, lastFile, "");
     }
   }
 

@@ -3,8 +3,6 @@ package dev.faultline.harness.unmodified;
 import dev.faultline.harness.unmodified.hooks.MethodCoverageMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.MethodVisitor;
@@ -32,8 +30,8 @@ final class MethodCoverageInstrumenter extends ClassVisitor {
   }
 
   /** Returns the methods of all loaded server classes, each mapped to whether it has run. */
-  static SortedMap<String, Boolean> coverage() {
-    SortedMap<String, Boolean> all = new TreeMap<>();
+  static Map<String, Boolean> coverage() {
+    Map<String, Boolean> all = new LinkedHashMap<>();
     synchronized (INDEXES) {
       INDEXES.forEach((name, index) -> all.put(name, MethodCoverageMap.MARKS[index] != 0));
     }

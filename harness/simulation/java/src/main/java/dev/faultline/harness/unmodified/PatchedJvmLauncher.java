@@ -24,7 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 
@@ -150,7 +150,7 @@ public final class PatchedJvmLauncher implements PatchedJvm {
   }
 
   @Override
-  public SortedMap<String, Boolean> methodCoverage() {
+  public Map<String, Boolean> methodCoverage() {
     return MethodCoverageInstrumenter.coverage();
   }
 

@@ -6,9 +6,9 @@ import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.model.SystemDescription;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
-import java.util.SortedMap;
 
 /**
  * The service interface of the module that runs Java code in virtual time, in a JVM whose JDK
@@ -77,5 +77,5 @@ public interface PatchedJvm {
    * Returns method coverage for the Java server classes that this JVM has loaded. Each qualified
    * method name maps to whether the method has run in any simulation.
    */
-  SortedMap<String, Boolean> methodCoverage();
+  Map<String, Boolean> methodCoverage();
 }
