@@ -174,6 +174,11 @@ public final class SimulatedNetwork {
     return plannedState(link).equals(LinkState.HEALTHY);
   }
 
+  /** Returns whether a partition drops everything on {@code link}. */
+  public boolean isCut(Link link) {
+    return plannedState(link).cut() || isDroppedByIsolation(link.from(), link.to());
+  }
+
   private LinkState plannedState(Link link) {
     return plannedLinkStates.getOrDefault(link, LinkState.HEALTHY);
   }

@@ -68,7 +68,14 @@ public enum SimulatorFault {
   /** Enabled or disabled; it has no rate. */
   ACCESS_STALLS(
       1,
-      "Like lock-stalls, but before memory accesses and function calls. This exposes missing locks.");
+      "Like lock-stalls, but before memory accesses and function calls. This exposes missing locks."),
+  /** Enabled or disabled; it has no rate. */
+  WRITE_REORDERING(
+      1, "Let a power loss keep later unsynced writes to a file, and drop earlier ones."),
+  /** Enabled or disabled; it has no rate. */
+  HALF_OPEN_CONNECTIONS(
+      1,
+      "Send nothing from a machine without power, so that its peers keep their connections. TCP keepalive and retransmissions time out.");
 
   /** The faults that affect individual messages. */
   static final List<SimulatorFault> MESSAGE_FAULTS = List.of(LOSS, DUPLICATION, DELAY);
@@ -83,7 +90,9 @@ public enum SimulatorFault {
           CONCURRENT_RECONFIGURATION,
           LEADER_CHURN,
           LOCK_STALLS,
-          ACCESS_STALLS);
+          ACCESS_STALLS,
+          WRITE_REORDERING,
+          HALF_OPEN_CONNECTIONS);
 
   private final double maxRate;
 

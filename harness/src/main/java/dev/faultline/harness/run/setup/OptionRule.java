@@ -216,6 +216,7 @@ record OptionRule(Reason refusal, Reason warning) {
                 run.simulator().filter(LinuxSimulator.class::isInstance).isPresent();
             case CRASH_AFTER_WRITE -> hasJavaNodes || isInProcess;
             case CONCURRENT_RECONFIGURATION, LEADER_CHURN -> isInProcess;
+            case WRITE_REORDERING, HALF_OPEN_CONNECTIONS -> !isInProcess;
             default -> true;
           };
       if (!isSupported) {

@@ -104,9 +104,10 @@ public final class CrashModel implements Closeable {
   private record FileRange(long inode, long from, long to) implements Part {}
 
   private final Path directory;
-  private final WritebackOrder order;
+
   private final DataFile.Opener opener;
   private final UnsyncedEntries entries;
+  private WritebackOrder order;
   private Listener listener = (call, file, offset, length) -> {};
 
   /** The files that are dirty or mapped, by inode number, oldest first. */
@@ -128,6 +129,11 @@ public final class CrashModel implements Closeable {
   /** Replaces the observer of changes. Initially there is none. */
   public void setListener(Listener observer) {
     listener = observer;
+  }
+
+  /** Sets which unsynced writes later power losses can keep. */
+  public void setWritebackOrder(WritebackOrder order) {
+    this.order = order;
   }
 
   /** Returns the real path of the data directory. */

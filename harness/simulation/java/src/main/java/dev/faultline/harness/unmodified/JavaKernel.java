@@ -258,7 +258,7 @@ final class JavaKernel implements Kernel {
       FileDescriptor file, boolean mayNeedConversion, int level, int name, int value, boolean ipv6)
       throws IOException {
     socket(file).setOption(level, name, value);
-    String ignored = value == 0 ? null : IgnoredSocketOptions.describe(level, name);
+    String ignored = value == 0 ? null : IgnoredSocketOptions.describe(socket(file), level, name);
     if (ignored != null) {
       currentProcess().reportIgnored(ignored);
     }

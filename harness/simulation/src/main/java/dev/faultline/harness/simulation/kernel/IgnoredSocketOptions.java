@@ -113,8 +113,13 @@ public final class IgnoredSocketOptions {
   private IgnoredSocketOptions() {}
 
   /** Returns the name of an option for users, or null if it is implemented or harmless. */
-  public static @Nullable String describe(int level, int name) {
-    if (isImplementedOrHarmless(level, name)) {
+  public static @Nullable String describe(Descriptor socket, int level, int name) {
+    boolean isTimeout =
+        (level == SOL_SOCKET && name == SO_KEEPALIVE)
+            || (level == IPPROTO_TCP && name == TCP_USER_TIMEOUT);
+    boolean hasTimeouts =
+        socket instanceof NetworkSocket ip && ip.network.halfOpenConnections().isEnabled();
+    if (isImplementedOrHarmless(level, name) || (isTimeout && hasTimeouts)) {
       return null;
     }
     String numbered = "socket option " + name + " of level " + level;

@@ -32,6 +32,7 @@ public final class LoopbackNetwork {
   private final Ports<StreamSocket> tcpPorts = new Ports<>();
   private final Ports<UdpSocket> udpPorts = new Ports<>();
   private final SocketPaths unixPaths = new SocketPaths();
+  private final HalfOpenConnections halfOpenConnections = new HalfOpenConnections(tcpPorts);
   private final Set<String> unpluggedNodes = new LinkedHashSet<>();
   private @Nullable SocketTracer tracer;
   private final Map<String, Host> hosts = new LinkedHashMap<>();
@@ -80,6 +81,10 @@ public final class LoopbackNetwork {
 
   CallInjector callInjector() {
     return links.callInjector();
+  }
+
+  public HalfOpenConnections halfOpenConnections() {
+    return halfOpenConnections;
   }
 
   public SocketPaths unixPaths() {
@@ -150,8 +155,20 @@ public final class LoopbackNetwork {
     return to.name().equals(from.name()) ? null : new Link(from.name(), to.name());
   }
 
-  private boolean hasUnpluggedEnd(Link link) {
-    return isUnplugged(link.from()) || isUnplugged(link.to());
+  private boolean hasOfflineEnd(Link link) {
+    return isOffline(link.from()) || isOffline(link.to());
+  }
+
+  private boolean isOffline(String node) {
+    return isUnplugged(node) || halfOpenConnections.isPoweredOff(node);
+  }
+
+  /** Returns whether a segment on {@code link} and its acknowledgement would both arrive now. */
+  boolean allowsRoundTrip(@Nullable Link link) {
+    return link == null
+        || !(hasOfflineEnd(link)
+            || links.isCut(link)
+            || links.isCut(new Link(link.to(), link.from())));
   }
 
   /** Returns the latency of a TCP segment, or empty while the link is partitioned. */
@@ -159,9 +176,7 @@ public final class LoopbackNetwork {
     if (link == null) {
       return OptionalLong.of(LOOPBACK_LATENCY_NANOS);
     }
-    return hasUnpluggedEnd(link)
-        ? OptionalLong.empty()
-        : links.segmentLatencyNanos(link, sizeBytes);
+    return hasOfflineEnd(link) ? OptionalLong.empty() : links.segmentLatencyNanos(link, sizeBytes);
   }
 
   /** Returns whether a fault on {@code link} resets a connection within {@code nanos}. */
@@ -178,7 +193,7 @@ public final class LoopbackNetwork {
   void deliverDatagram(@Nullable Link link, int sizeBytes, Runnable arrival) {
     if (link == null) {
       scheduler.at(nowNanos() + LOOPBACK_LATENCY_NANOS, arrival);
-    } else if (!hasUnpluggedEnd(link) && !links.shouldDrop(link)) {
+    } else if (!hasOfflineEnd(link) && !links.shouldDrop(link)) {
       links.send(
           link.from(), link.to(), UdpSocket.class, sizeBytes, holdable(link, sizeBytes, arrival));
     }

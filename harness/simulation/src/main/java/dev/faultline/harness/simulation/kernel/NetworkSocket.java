@@ -88,7 +88,11 @@ public abstract class NetworkSocket extends Descriptor {
 
   public final void setOption(int level, int name, int value) {
     options.put(optionKey(level, name), value);
+    onOptionChanged();
   }
+
+  /** Called after each {@link #setOption}. */
+  void onOptionChanged() {}
 
   /** Copies the options of the listening socket that accepted this one. */
   final void inheritOptions(NetworkSocket listener) {

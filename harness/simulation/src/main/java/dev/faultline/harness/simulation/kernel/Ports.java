@@ -2,6 +2,8 @@ package dev.faultline.harness.simulation.kernel;
 
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Table;
+import com.google.common.collect.TreeBasedTable;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -23,6 +25,9 @@ public final class Ports<S extends NetworkSocket> {
 
   /** The addresses that each host has ever bound with a fixed port, by the host's name. */
   private final SetMultimap<String, InetSocketAddress> everBound = LinkedHashMultimap.create();
+
+  /** The latest socket that each owner has bound to a fixed port, even if it is closed. */
+  private final Table<Integer, String, S> lastBound = TreeBasedTable.create();
 
   private int lastEphemeralPort = MIN_EPHEMERAL_PORT;
 
@@ -53,6 +58,9 @@ public final class Ports<S extends NetworkSocket> {
     }
     if (port != 0 && socket.host() != null) {
       everBound.put(socket.owner().name(), new InetSocketAddress(host, port));
+    }
+    if (port != 0) {
+      lastBound.put(port, socket.owner().name(), socket);
     }
     add(socket, chosenPort);
     return chosenPort;
@@ -129,6 +137,13 @@ public final class Ports<S extends NetworkSocket> {
             .toList());
   }
 
+  /** Returns the names of the owners that {@code sender} could ever reach at a fixed port. */
+  List<String> formerOwners(S sender, InetSocketAddress to) {
+    return reachableSockets(sender, to, List.copyOf(lastBound.row(to.getPort()).values())).stream()
+        .map(socket -> socket.owner().name())
+        .toList();
+  }
+
   private boolean hasEverBound(Host host, InetSocketAddress to) {
     return everBound.get(host.name()).stream()
         .anyMatch(each ->
@@ -143,10 +158,12 @@ public final class Ports<S extends NetworkSocket> {
 
   /** Returns the bound sockets that belong to {@code owner}. */
   List<S> ownedBy(DescriptorOwner owner) {
-    return socketsByPort.values().stream()
-        .flatMap(List::stream)
-        .filter(socket -> socket.owner().equals(owner))
-        .toList();
+    return all().stream().filter(socket -> socket.owner().equals(owner)).toList();
+  }
+
+  /** Returns all bound sockets. */
+  List<S> all() {
+    return socketsByPort.values().stream().flatMap(List::stream).toList();
   }
 
   void unbind(S socket) {

@@ -86,6 +86,11 @@ public final class StreamSocket extends NetworkSocket {
 
   private Scheduler.@Nullable Timer connectTimer;
 
+  /** Null unless the socket is connected to another node, with {@link HalfOpenConnections}. */
+  private @Nullable TcpTimeouts timeouts;
+
+  private boolean hasForgottenConnection;
+
   /** The pending errno that the next call reports (SO_ERROR), or 0. */
   private int error;
 
@@ -105,7 +110,8 @@ public final class StreamSocket extends NetworkSocket {
     this.ports = ports;
     setOption(SOL_SOCKET, SO_SNDBUF, 1 << 13);
     setOption(SOL_SOCKET, SO_RCVBUF, 1 << 16);
-    this.outgoing = new TcpFlow(network, this::link, this::resetBothEnds);
+    this.outgoing =
+        new TcpFlow(network, this::link, this::resetBothEnds, this::onRetransmittingChanged);
   }
 
   /** Creates an unconnected TCP socket. */
@@ -129,7 +135,15 @@ public final class StreamSocket extends NetworkSocket {
       return LoopbackNetwork.link(owner(), other.owner());
     }
     Host host = network.hostAt(Objects.requireNonNull(remote()).getAddress());
-    return host == null ? null : LoopbackNetwork.link(owner(), host::name);
+    String target = host == null ? poweredOffTarget() : host.name();
+    return target == null ? null : LoopbackNetwork.link(owner(), () -> target);
+  }
+
+  /** Returns the node at the remote address if it has no power, and otherwise null. */
+  private @Nullable String poweredOffTarget() {
+    return network
+        .halfOpenConnections()
+        .poweredOffNodeAt(ports, this, Objects.requireNonNull(remote()));
   }
 
   /**
@@ -224,6 +238,7 @@ public final class StreamSocket extends NetworkSocket {
     accepted.connectionId = tracer == null ? 0 : tracer.nextConnection();
     client.connectionId = accepted.connectionId;
     accepted.outgoing.send(0, client::onConnected);
+    accepted.startTimeouts();
     acceptQueue.add(accepted);
     changed();
   }
@@ -286,9 +301,9 @@ public final class StreamSocket extends NetworkSocket {
           if (state != State.CONNECTING || isClosed()) {
             return;
           }
-          if (server == null) {
+          if (server == null && poweredOffTarget() == null) {
             failConnect(Errno.ECONNREFUSED);
-          } else if (server.acceptQueue.size() > server.backlog) {
+          } else if (server == null || server.acceptQueue.size() > server.backlog) {
             network.scheduler().after(retryDelayNanos, () -> sendSyn(2 * retryDelayNanos));
           } else {
             server.establishAndQueueForAccept(this);
@@ -316,6 +331,7 @@ public final class StreamSocket extends NetworkSocket {
     if (state == State.CONNECTING) {
       state = State.CONNECTED;
       cancelConnectTimer();
+      startTimeouts();
       changed();
     }
   }
@@ -400,13 +416,14 @@ public final class StreamSocket extends NetworkSocket {
   }
 
   private void onSegment(byte[] segment) {
-    if (isClosed()) {
+    if (isClosed() || hasForgottenConnection) {
       sendReset();
     } else if (isInputShut && isOutputShut) { // The socket is effectively closed.
       sendReset();
       reset();
     } else if (!isReset) {
       received.add(segment);
+      noteActivityAtBothEnds();
       changed(POLLIN);
     }
   }
@@ -457,6 +474,84 @@ public final class StreamSocket extends NetworkSocket {
     return 1;
   }
 
+  // Timeouts and half-open connections.
+
+  private void startTimeouts() {
+    if (network.halfOpenConnections().isEnabled() && link() != null) {
+      timeouts = new TcpTimeouts(this, outgoing);
+      timeouts.reschedule();
+    }
+  }
+
+  private void rescheduleTimeouts() {
+    if (timeouts != null) {
+      timeouts.reschedule();
+    }
+  }
+
+  @Override
+  void onOptionChanged() {
+    rescheduleTimeouts();
+  }
+
+  private void onRetransmittingChanged() {
+    if (timeouts != null && !outgoing.isRetransmitting()) {
+      timeouts.onActivity();
+    }
+    rescheduleTimeouts();
+  }
+
+  /** Notes that data has arrived, and that its sender gets an acknowledgement. */
+  private void noteActivityAtBothEnds() {
+    if (timeouts != null) {
+      timeouts.onActivity();
+    }
+    if (peer != null && peer.timeouts != null) {
+      peer.timeouts.onActivity();
+    }
+  }
+
+  /** Returns whether the peer answers the probe, which it may do with an RST. */
+  boolean sendKeepaliveProbe() {
+    boolean isAnswered = network.allowsRoundTrip(link());
+    if (isAnswered && peer != null && peer.hasForgottenConnection) {
+      peer.sendReset();
+    }
+    return isAnswered;
+  }
+
+  /** Fails the connection with ETIMEDOUT. */
+  void timeOut() {
+    forgetConnection();
+    error = Errno.ETIMEDOUT;
+    changed();
+  }
+
+  /** Drops the connection without telling the peer. Later segments are answered with an RST. */
+  void forgetConnection() {
+    if (hasForgottenConnection) {
+      return;
+    }
+    hasForgottenConnection = true;
+    isReset = true;
+    outgoing.stopRetransmitting();
+    // A peer that repeats its SYN or probes a zero window provokes an RST once it gets through.
+    if (peer != null
+        && (peer.isConnecting()
+            || peer.sendWindow() <= 0
+            || network.halfOpenConnections().isResetWhileIdle(peer))) {
+      sendReset();
+    }
+  }
+
+  boolean hasForgottenConnection() {
+    return hasForgottenConnection;
+  }
+
+  @Nullable StreamSocket peer() {
+    return peer;
+  }
+
   // Shutdown and close.
 
   /** Shuts down reading, writing or both. Returns 0 or a negative errno. See shutdown(2). */
@@ -489,6 +584,10 @@ public final class StreamSocket extends NetworkSocket {
       outgoing.send(
           0,
           () -> {
+            if (to.hasForgottenConnection) {
+              to.sendReset();
+              return;
+            }
             to.finReceived = true;
             to.changed();
             changed(); // Linux wakes waiters when the FIN is acknowledged.
@@ -496,7 +595,7 @@ public final class StreamSocket extends NetworkSocket {
     }
   }
 
-  private void sendReset() {
+  void sendReset() {
     StreamSocket to = peer;
     if (to != null) {
       outgoing.send(0, to::reset);
@@ -533,7 +632,9 @@ public final class StreamSocket extends NetworkSocket {
   public void abort() {
     if (!isClosed()) {
       isOutputShut = true;
-      sendReset();
+      if (!hasForgottenConnection) {
+        sendReset();
+      }
       close();
     }
   }
@@ -549,8 +650,13 @@ public final class StreamSocket extends NetworkSocket {
       callFaults.closed();
     }
     cancelConnectTimer();
+    rescheduleTimeouts();
     abortAcceptQueue();
-    if (state == State.CONNECTING || received.size() > 0 || getOption(SOL_SOCKET, SO_LINGER) == 0) {
+    if (hasForgottenConnection) {
+      sentFinFirst = false;
+    } else if (state == State.CONNECTING
+        || received.size() > 0
+        || getOption(SOL_SOCKET, SO_LINGER) == 0) {
       sendReset();
       sentFinFirst = false;
     } else {

@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation.kernel;
 
+import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.nemeses.Link;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -20,10 +21,13 @@ final class TcpFlow {
   private final LoopbackNetwork network;
   private final Supplier<@Nullable Link> link;
   private final Runnable onReset;
+  private final Runnable onRetransmittingChanged;
 
   /** The segments that await retransmission. */
   private final Queue<Runnable> retransmitQueue = new ArrayDeque<>();
 
+  private Scheduler.@Nullable Timer retransmitTimer;
+  private long retransmittingSinceNanos;
   private long lastArrivalNanos;
 
   /**
@@ -31,11 +35,17 @@ final class TcpFlow {
    *
    * @param link supplies the network link, or null if both ends are on the same node
    * @param onReset called when a fault on the link resets the connection
+   * @param onRetransmittingChanged called when retransmission begins or succeeds
    */
-  TcpFlow(LoopbackNetwork network, Supplier<@Nullable Link> link, Runnable onReset) {
+  TcpFlow(
+      LoopbackNetwork network,
+      Supplier<@Nullable Link> link,
+      Runnable onReset,
+      Runnable onRetransmittingChanged) {
     this.network = network;
     this.link = link;
     this.onReset = onReset;
+    this.onRetransmittingChanged = onRetransmittingChanged;
   }
 
   /**
@@ -52,7 +62,9 @@ final class TcpFlow {
     if (nanos.isEmpty()) {
       retransmitQueue.add(arrival);
       if (retransmitQueue.size() == 1) {
+        retransmittingSinceNanos = network.nowNanos();
         retransmitAfter(FIRST_RETRY_NANOS);
+        onRetransmittingChanged.run();
       }
       return;
     }
@@ -61,6 +73,23 @@ final class TcpFlow {
       return;
     }
     scheduleArrivalInOrder(nanos.getAsLong(), arrival);
+  }
+
+  boolean isRetransmitting() {
+    return !retransmitQueue.isEmpty();
+  }
+
+  /** Returns when the oldest segment that awaits retransmission was first sent. */
+  long retransmittingSinceNanos() {
+    return retransmittingSinceNanos;
+  }
+
+  /** Drops the segments that await retransmission. Those in flight still arrive. */
+  void stopRetransmitting() {
+    if (retransmitTimer != null && isRetransmitting()) {
+      retransmitTimer.cancel();
+      retransmitQueue.clear();
+    }
   }
 
   /** Holds all segments that are sent from now on back for at least {@code nanos}. */
@@ -74,19 +103,21 @@ final class TcpFlow {
   }
 
   private void retransmitAfter(long delayNanos) {
-    network
-        .scheduler()
-        .after(
-            delayNanos,
-            () -> {
-              OptionalLong nanos = network.latencyNanos(link.get(), 0);
-              if (nanos.isEmpty()) {
-                retransmitAfter(Math.min(2 * delayNanos, MAX_RETRY_NANOS));
-                return;
-              }
-              for (Runnable arrival; (arrival = retransmitQueue.poll()) != null; ) {
-                scheduleArrivalInOrder(nanos.getAsLong(), arrival);
-              }
-            });
+    retransmitTimer =
+        network
+            .scheduler()
+            .after(
+                delayNanos,
+                () -> {
+                  OptionalLong nanos = network.latencyNanos(link.get(), 0);
+                  if (nanos.isEmpty()) {
+                    retransmitAfter(Math.min(2 * delayNanos, MAX_RETRY_NANOS));
+                    return;
+                  }
+                  for (Runnable arrival; (arrival = retransmitQueue.poll()) != null; ) {
+                    scheduleArrivalInOrder(nanos.getAsLong(), arrival);
+                  }
+                  onRetransmittingChanged.run();
+                });
   }
 }

@@ -201,10 +201,11 @@ public final class UdpSocket extends NetworkSocket {
       }
     } else {
       UdpSocket recipient = receiver(target, sent.from());
-      if (recipient == null) {
-        network.deliverDatagram(null, 0, this::onPortUnreachable);
-      } else {
+      if (recipient != null) {
         sendTo(recipient, sent);
+      } else if (network.halfOpenConnections().poweredOffNodeAt(network.udpPorts(), this, target)
+          == null) {
+        network.deliverDatagram(null, 0, this::onPortUnreachable);
       }
     }
     return length;

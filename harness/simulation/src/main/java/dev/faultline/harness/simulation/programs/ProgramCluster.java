@@ -126,6 +126,9 @@ public final class ProgramCluster extends VirtualCluster {
     try {
       AddressPlan plan = new AddressPlan(system, names);
       plan.addHostsTo(clientHost.network());
+      if (simulation.faultRates().rate(SimulatorFault.HALF_OPEN_CONNECTIONS) > 0) {
+        clientHost.network().halfOpenConnections().enable(plan.nodes());
+      }
       addNodes(plan, factory);
       Set<String> notes = new LinkedHashSet<>(List.of(note));
       nodes.values().forEach(node -> notes.addAll(node.machine().simulationWarnings()));
@@ -420,6 +423,7 @@ public final class ProgramCluster extends VirtualCluster {
   public void stopMachineFaults() {
     sites.setCounting(false);
     nodes.values().forEach(node -> node.machine().beginRecovery());
+    clientHost.network().halfOpenConnections().beginRecovery();
     setFaultRates(
         simulation
             .faultRates()

@@ -95,6 +95,10 @@ public abstract class ProgramDisk {
   /** Sets the sync latency and the rates of random faults, and makes all earlier writes durable. */
   public final void setFaultRates(SimulatorFaultRates rates) throws IOException {
     faultRates = rates;
+    model.setWritebackOrder(
+        rates.rate(SimulatorFault.WRITE_REORDERING) > 0
+            ? WritebackOrder.ANY_ORDER
+            : WritebackOrder.IN_ORDER);
     model.syncAll();
   }
 

@@ -63,6 +63,7 @@ final class ProgramNode implements VirtualCluster.Node {
   private boolean isTerminating;
 
   private boolean isUpgraded;
+  private boolean isPowerLossPlanned;
 
   /** The number of fsyncs by machines that have since been replaced. */
   private long earlierSyncs;
@@ -120,6 +121,7 @@ final class ProgramNode implements VirtualCluster.Node {
   public void start() throws IOException {
     if (!isAlive()) {
       new ProgramOutput(context.provisioner.outputDirectory(name)).rotate();
+      context.network.halfOpenConnections().powerOn(name);
       machine.reportCallsTo(context.sites);
       machine.start();
       condition = NodeCondition.RUNNING;
@@ -128,6 +130,7 @@ final class ProgramNode implements VirtualCluster.Node {
 
   @Override
   public void kill() throws IOException {
+    powerOffIfPlanned();
     machine.kill();
     condition = NodeCondition.DOWN;
     isTerminating = false;
@@ -167,6 +170,17 @@ final class ProgramNode implements VirtualCluster.Node {
   @Override
   public void setDisk(DiskState state) {
     machine.setDisk(state);
+    isPowerLossPlanned = state.losesUnsyncedWrites();
+    if (!isAlive()) {
+      powerOffIfPlanned();
+    }
+  }
+
+  /** A planned power loss consists of a disk fault and a kill, in either order. */
+  private void powerOffIfPlanned() {
+    if (isPowerLossPlanned) {
+      context.network.halfOpenConnections().powerOff(name);
+    }
   }
 
   @Override
@@ -223,6 +237,7 @@ final class ProgramNode implements VirtualCluster.Node {
     condition = NodeCondition.DOWN;
     hasLostPower = true;
     isTerminating = false;
+    context.network.halfOpenConnections().powerOff(name);
     machine.losePower();
   }
 

@@ -47,6 +47,7 @@ import dev.faultline.harness.linux.task.SyscallHandler;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.linux.trace.TimeStructs;
+import dev.faultline.harness.simulation.kernel.Descriptor;
 import dev.faultline.harness.simulation.kernel.Errno;
 import dev.faultline.harness.simulation.kernel.IgnoredSocketOptions;
 import dev.faultline.harness.simulation.kernel.NetworkSocket;
@@ -90,7 +91,7 @@ final class SocketOptions implements SyscallHandler {
       }
       return length < 0
           ? -Errno.EINVAL
-          : setsockopt(socket, level, name, readValue(call, level, name));
+          : setsockopt(socket, level, name, readValue(call, socket, level, name));
     }
     return level == IPPROTO_UDP
         ? refuseUnsupportedOption(call, level, name)
@@ -98,10 +99,11 @@ final class SocketOptions implements SyscallHandler {
   }
 
   /** Returns the value that a program sets, and reports if that enables an ignored option. */
-  private static byte[] readValue(Call call, int level, int name) throws BadAddressException {
+  private static byte[] readValue(Call call, Descriptor socket, int level, int name)
+      throws BadAddressException {
     int length = (int) call.argument(4);
     byte[] value = call.read(call.argument(3), Math.clamp(length, 0, MAX_VALUE_BYTES));
-    String ignored = IgnoredSocketOptions.describe(level, name);
+    String ignored = IgnoredSocketOptions.describe(socket, level, name);
     if (ignored != null && !Arrays.equals(value, new byte[value.length])) {
       call.process().node().reportIgnored(ignored);
     }
@@ -113,7 +115,7 @@ final class SocketOptions implements SyscallHandler {
     if (level != SOL_SOCKET) {
       return -Errno.EOPNOTSUPP;
     }
-    ByteBuffer value = Structs.of(readValue(call, level, name));
+    ByteBuffer value = Structs.of(readValue(call, socket, level, name));
     boolean isTimeout = name == SO_RCVTIMEO || name == SO_SNDTIMEO;
     if (value.capacity() < (isTimeout ? SIZEOF_TIMEVAL : Integer.BYTES)) {
       return -Errno.EINVAL;
