@@ -47,6 +47,7 @@ class ConformanceIT {
         "suspend",
         "stops",
         "time",
+        "cputimers",
         "sockets",
         "epoll",
         "datagrams",

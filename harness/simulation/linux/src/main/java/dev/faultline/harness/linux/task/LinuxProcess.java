@@ -29,6 +29,7 @@ public final class LinuxProcess {
   private final List<SignalFd> signalFds = new ArrayList<>();
   private final List<PidFd> pidFds = new ArrayList<>();
   private final TreeMap<Integer, SignalTimers.Timer> timers = new TreeMap<>();
+  private final Map<Integer, CpuTimer> cpuTimers = new TreeMap<>();
   private final List<SignalInfo> sentSignals = new ArrayList<>();
   private int pgid;
   private int sid;
@@ -207,6 +208,18 @@ public final class LinuxProcess {
   /** Returns the POSIX timers and the ITIMER_REAL timer, by id. */
   NavigableMap<Integer, SignalTimers.Timer> timers() {
     return timers;
+  }
+
+  /** Returns the timers of CPU time, by their ITIMER_* constant. */
+  Map<Integer, CpuTimer> cpuTimers() {
+    return cpuTimers;
+  }
+
+  /** Notes that one of the threads has been running for {@code nanos} of virtual time. */
+  void chargeCpuTime(long nanos) {
+    if (!cpuTimers.isEmpty()) {
+      cpuTimers.values().forEach(timer -> timer.advance(nanos));
+    }
   }
 
   /** Remembers the epoll instance that the process most recently waited on. */

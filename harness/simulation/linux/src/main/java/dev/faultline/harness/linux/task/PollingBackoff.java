@@ -53,6 +53,7 @@ final class PollingBackoff {
           EPOLL_PWAIT2,
           SystemCall.IO_GETEVENTS,
           SystemCall.IO_PGETEVENTS,
+          SystemCall.GETITIMER,
           WAIT4,
           NANOSLEEP,
           CLOCK_NANOSLEEP);

@@ -147,7 +147,9 @@ public final class ProcessLifecycle {
             thread.markSpinning();
             kernel.watchdog().onPreemption();
             kernel.scheduler().advance(PollingBackoff.PREEMPTION_NANOS);
-            kernel.makeReadyAfter(thread.pollingBackoff().delayAfterPreemption(), thread);
+            long delayNanos = thread.pollingBackoff().delayAfterPreemption();
+            thread.process().chargeCpuTime(PollingBackoff.PREEMPTION_NANOS + delayNanos);
+            kernel.makeReadyAfter(delayNanos, thread);
             return false;
           }
           if (node.tsc().emulate(thread, stop)) {

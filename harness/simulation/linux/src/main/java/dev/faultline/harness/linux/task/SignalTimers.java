@@ -6,7 +6,9 @@ import static dev.faultline.harness.linux.abi.Signal.SIGEV_NOTIFY;
 import static dev.faultline.harness.linux.abi.Signal.SIGEV_NOTIFY_THREAD_ID;
 import static dev.faultline.harness.linux.abi.Signal.SIGEV_SIGNO;
 import static dev.faultline.harness.linux.abi.Signal.SIGEV_THREAD_ID;
+import static dev.faultline.harness.linux.abi.Signal.SIGPROF;
 import static dev.faultline.harness.linux.abi.Signal.SIGRTMAX;
+import static dev.faultline.harness.linux.abi.Signal.SIGVTALRM;
 import static dev.faultline.harness.linux.abi.Signal.SIZEOF_SIGEVENT;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 import static dev.faultline.harness.linux.abi.Time.CLOCK_MONOTONIC;
@@ -148,32 +150,58 @@ public final class SignalTimers implements SyscallHandler {
     };
   }
 
-  /** Implements setitimer(2). Only ITIMER_REAL has an effect. */
+  /** Implements setitimer(2). */
   private long setitimer(Call call, int which, long address) throws BadAddressException {
     if (which < 0 || which > ITIMER_PROF) {
       return -Errno.EINVAL;
     }
-    if (which != ITIMER_REAL) { // The other timers count CPU time, and never expire here.
-      if (address != 0 && TimeStructs.readTimeval(call, address + SIZEOF_TIMEVAL) > 0) {
-        call.process().node().reportIgnored("setitimer with CPU time");
-      }
-      return 0;
-    }
+
     long interval = address == 0 ? 0 : TimeStructs.readTimeval(call, address);
     long initial = address == 0 ? 0 : TimeStructs.readTimeval(call, address + SIZEOF_TIMEVAL);
     if (interval < 0 || initial < 0) {
       return -Errno.EINVAL;
     }
-    Timer alarm = getOrCreateItimerReal(call);
-    writeItimerval(call, call.argument(2), alarm);
-    alarm.set(
-        initial == 0 ? 0 : readClockNanos(call.process(), CLOCK_MONOTONIC) + initial, interval);
+    if (call.argument(2) != 0) {
+      getitimer(call, which, call.argument(2));
+    }
+    LinuxProcess process = call.process();
+    if (which == ITIMER_REAL) {
+      getOrCreateItimerReal(call)
+          .set(initial == 0 ? 0 : readClockNanos(process, CLOCK_MONOTONIC) + initial, interval);
+    } else {
+      int signal = which == ITIMER_PROF ? SIGPROF : SIGVTALRM;
+      process
+          .cpuTimers()
+          .put(which, new CpuTimer(initial, interval, () -> sendLater(process, signal)));
+    }
     return 0;
   }
 
-  /** Implements getitimer(2). Timers other than ITIMER_REAL are always disarmed. */
+  /** Sends a signal from a task of its own, because a thread is in the middle of its turn. */
+  private void sendLater(LinuxProcess process, int signal) {
+    scheduler.after(
+        0,
+        () -> {
+          if (!process.hasExited()) {
+            signals.sendFromTimer(process, null, signal);
+          }
+        });
+  }
+
+  /** Implements getitimer(2). */
   private long getitimer(Call call, int which, long address) throws BadAddressException {
-    writeItimerval(call, address, which == ITIMER_REAL ? getOrCreateItimerReal(call) : null);
+    if (which < 0 || which > ITIMER_PROF) {
+      return -Errno.EINVAL;
+    }
+    CpuTimer cpuTimer = call.process().cpuTimers().get(which);
+    if (which == ITIMER_REAL) {
+      Timer alarm = getOrCreateItimerReal(call);
+      writeItimerval(call, address, alarm.intervalNanos, alarm.remainingNanos());
+    } else if (cpuTimer != null) {
+      writeItimerval(call, address, cpuTimer.intervalNanos(), cpuTimer.remainingNanos());
+    } else {
+      writeItimerval(call, address, 0, 0);
+    }
     return 0;
   }
 
@@ -186,13 +214,12 @@ public final class SignalTimers implements SyscallHandler {
     return (remainingNanos + 999_999_999) / 1_000_000_000;
   }
 
-  private static void writeItimerval(Call call, long address, @Nullable Timer timer)
-      throws BadAddressException {
-    if (address != 0) {
-      TimeStructs.writeTimeval(call, address, timer == null ? 0 : timer.intervalNanos);
-      TimeStructs.writeTimeval(
-          call, address + SIZEOF_TIMEVAL, timer == null ? 0 : timer.remainingNanos());
-    }
+  private static void writeItimerval(
+      Call call, long address, long intervalNanos, long remainingNanos) throws BadAddressException {
+    TimeStructs.writeTimeval(call, address, intervalNanos);
+    // A timer with less than a microsecond left must not appear to be disarmed.
+    TimeStructs.writeTimeval(
+        call, address + SIZEOF_TIMEVAL, remainingNanos == 0 ? 0 : Math.max(remainingNanos, 1_000));
   }
 
   /** Implements timer_create(2). */

@@ -229,6 +229,7 @@ public final class SimulatedKernel implements AutoCloseable {
           ExecSetup.traceLowFds(thread);
         }
         long delayNanos = thread.pollingDelay(result);
+        thread.process().chargeCpuTime(CALL_NANOS + delayNanos);
         boolean yields = deliverResult(thread, result);
         if (delayNanos > 0) {
           makeReadyAfter(delayNanos, thread);
@@ -312,6 +313,7 @@ public final class SimulatedKernel implements AutoCloseable {
     if (elapsedNanos > 0) {
       node.clock().markObserved(monotonicNanos + elapsedNanos);
       scheduler.advance(elapsedNanos);
+      thread.process().chargeCpuTime(elapsedNanos);
     }
     return keepsRunning;
   }
