@@ -17,6 +17,7 @@ int main(void) {
     int self = DO(open_pid(getpid(), 0));
     SHOW(fcntl(self, F_GETFD)); SHOW(send_signal(self, 0)); await(self, -1);
     SHOW(open_pid(0, 0)); SHOW(open_pid(getpid(), 1)); SHOW(send_signal(1, 0)); await(1, -1);
+    SHOW(send_signal(open("/proc/self", O_DIRECTORY), 0)); SHOW(send_signal(open("/proc/self/fd", O_DIRECTORY), 0));
 
     pid_t child = fork();
     if (!child) pause();

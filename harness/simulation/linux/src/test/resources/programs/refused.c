@@ -18,5 +18,6 @@ int main(void) {
     setsockopt(tcp, IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
     setsockopt(tcp, IPPROTO_TCP, TCP_USER_TIMEOUT, &word, sizeof word);
     for (int i = 0; i < 2; i++) setsockopt(tcp, SOL_SOCKET, SO_KEEPALIVE, &one, sizeof one);
+    show_result("posix_openpt", posix_openpt(O_RDWR));
     return 0;
 }

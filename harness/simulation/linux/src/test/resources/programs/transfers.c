@@ -34,6 +34,7 @@ int main(void) {
     int end = file("end", O_APPEND); write(end, "abc", 3); lseek(end, 0, SEEK_SET); SHOW(write(end, "def", 3)); SHOW(pwrite(end, "g", 1, 0)); show_file("appended", end);
     int synced = file("synced", O_DSYNC); SHOW(write(synced, "abc", 3)); SHOW(pwrite(synced, "d", 1, 1)); show_file("synced", synced); SHOW(fcntl(synced, F_GETFL) & (O_DSYNC | O_APPEND));
     int s = file("synced", O_SYNC | O_APPEND); SHOW(writev(s, v, 2)); SHOW(pwritev2(s, v, 2, 0, RWF_DSYNC)); show_file("synced", s);
+    struct stat group; stat("/etc/group", &group); SHOW(lseek(open("/etc/group", O_RDONLY), 0, SEEK_END) == group.st_size);
     unlink("from"); unlink("to"); unlink("large"); unlink("end"); unlink("synced");
     return 0;
 }

@@ -259,6 +259,8 @@ class ConformanceIT {
             ioctl: Inappropriate ioctl for device
             [simulation: the simulator does not provide netlink requests of type 30]
             [simulation: SO_KEEPALIVE has no effect]
+            [simulation: the simulator does not provide pseudo-terminals]
+            posix_openpt: No such device
             """);
   }
 

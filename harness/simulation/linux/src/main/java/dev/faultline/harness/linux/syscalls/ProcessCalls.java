@@ -14,6 +14,7 @@ import dev.faultline.harness.linux.task.CloneArgs;
 import dev.faultline.harness.linux.task.LinuxProcess;
 import dev.faultline.harness.linux.task.LinuxThread;
 import dev.faultline.harness.linux.task.PidFd;
+import dev.faultline.harness.linux.task.ProcPath;
 import dev.faultline.harness.linux.task.ProcessLifecycle;
 import dev.faultline.harness.linux.task.SignalInfo;
 import dev.faultline.harness.linux.task.Signals;
@@ -212,6 +213,12 @@ final class ProcessCalls implements SyscallHandler {
   private long pidfdSendSignal(Call call, int fd, int signal) throws BadAddressException {
     LinuxProcess sender = call.process();
     LinuxProcess target = PidFd.process(call, fd);
+    if (target == null) { // An open /proc/PID directory is accepted too.
+      ProcPath directory = ProcPath.of(call, fd, ProcPath.directory(call, fd));
+      if (directory != null && directory.thread() == null && directory.subpath().isEmpty()) {
+        target = directory.process();
+      }
+    }
     if (target == null || (int) call.argument(3) != 0) {
       return target == null ? -Errno.EBADF : -Errno.EINVAL;
     }

@@ -6,6 +6,10 @@ import static dev.faultline.harness.linux.abi.Fcntl.AT_SYMLINK_NOFOLLOW;
 import static dev.faultline.harness.linux.abi.Stat.PATH_MAX;
 import static dev.faultline.harness.linux.abi.Stat.SIZEOF_STATX;
 import static dev.faultline.harness.linux.abi.Stat.STATX_ALL;
+import static dev.faultline.harness.linux.abi.Stat.STX_MODE;
+import static dev.faultline.harness.linux.abi.Stat.STX_SIZE;
+import static dev.faultline.harness.linux.abi.Stat.S_IFMT;
+import static dev.faultline.harness.linux.abi.Stat.S_IFREG;
 import static dev.faultline.harness.linux.abi.Stat.UTIME_NOW;
 import static dev.faultline.harness.linux.abi.Stat.UTIME_OMIT;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
@@ -33,9 +37,11 @@ import java.util.function.LongSupplier;
 final class StatCalls implements SyscallHandler {
 
   private final LongSupplier now;
+  private final SystemInfoFiles systemFiles;
 
   /** Creates the handler. {@code now} supplies the simulation time. */
-  StatCalls(LongSupplier now) {
+  StatCalls(LongSupplier now, SystemInfoFiles systemFiles) {
+    this.systemFiles = systemFiles;
     this.now = now;
   }
 
@@ -123,6 +129,13 @@ final class StatCalls implements SyscallHandler {
           isByFd ? 0 : file.flags & AT_SYMLINK_NOFOLLOW);
     }
     metadata.virtualize(statx, nanos);
+    String emulated =
+        name != null && name.startsWith("/etc")
+            ? systemFiles.systemFile(call, name.toString())
+            : null;
+    if (emulated != null && (statx.getShort(STX_MODE) & S_IFMT) == S_IFREG) {
+      statx.putLong(STX_SIZE, emulated.length());
+    }
     Structs.write(call, statAddress, call.syscall() == STATX ? statx : FileMetadata.toStat(statx));
     return 0;
   }

@@ -35,9 +35,10 @@ public final class Syscalls {
     new ClockCalls(scheduler::nowNanos).registerIn(calls);
     new SignalTimers(scheduler, kernel.lifecycle().signals()).registerIn(calls);
     new SystemInfoCalls(scheduler::nowNanos, network).registerIn(calls);
-    new SystemInfoFiles(scheduler::nowNanos, network, new LoaderCache(clusterDirectory))
-        .registerIn(calls);
-    new StatCalls(scheduler::nowNanos).registerIn(calls);
+    SystemInfoFiles systemFiles =
+        new SystemInfoFiles(scheduler::nowNanos, network, new LoaderCache(clusterDirectory));
+    systemFiles.registerIn(calls);
+    new StatCalls(scheduler::nowNanos, systemFiles).registerIn(calls);
     new SchedulingCalls().registerIn(calls);
     new UserCalls().registerIn(calls);
     new XattrCalls().registerIn(calls);

@@ -112,6 +112,9 @@ final class SystemInfoFiles implements SyscallHandler {
       return call.inject(
           OPENAT, AT_FDCWD, copyString(call, loaderCache.file().toString()), flags, 0);
     }
+    if (path.equals("/dev/ptmx")) {
+      return call.refuse("pseudo-terminals", Errno.ENODEV);
+    }
     if (RANDOM_DEVICES.contains(path)) {
       return OpenDescriptor.open(call, new DevRandom(call.process().node()), flags);
     }
@@ -169,7 +172,8 @@ final class SystemInfoFiles implements SyscallHandler {
     return fd;
   }
 
-  private @Nullable String systemFile(Call call, String path) {
+  /** Returns the content of an emulated file that belongs to no process, or null. */
+  @Nullable String systemFile(Call call, String path) {
     long seconds = 1000 + TimeUnit.NANOSECONDS.toSeconds(now.getAsLong());
     return switch (path) {
       case "/etc/passwd" -> {
