@@ -28,6 +28,7 @@ int main(void) {
     SHOW(splice(p[0], 0, e[0], 0, 99, 0)); settle(); SHOW(read(e[1], copy, 99)); printf("%.5s\n", copy);
     write(e[0], "from a socket", 13); settle(); SHOW(splice(e[1], 0, p[1], 0, 99, 0)); lseek(to, 0, SEEK_END); SHOW(splice(p[0], 0, to, 0, 99, 0)); show_file("to", to);
     SHOW(splice(p[0], 0, to, 0, 1, SPLICE_F_NONBLOCK)); SHOW(splice(from, 0, to, 0, 1, 0)); SHOW(splice(e[0], &a, p[1], 0, 1, 0));
+    write(p[1], data, 40000); SHOW(splice(p[0], 0, q[1], 0, 1 << 20, 0)); SHOW(read(q[0], copy, sizeof copy));
     close(p[1]); SHOW(splice(p[0], 0, to, 0, 9, 0));
     struct iovec v[2] = {{"one", 3}, {" two", 4}}; SHOW(vmsplice(q[1], v, 2, 0)); SHOW(read(q[0], copy, 99)); printf("%.7s\n", copy);
 

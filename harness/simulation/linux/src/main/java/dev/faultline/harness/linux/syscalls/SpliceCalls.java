@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Handles sendfile(2), splice(2), tee(2) and vmsplice(2), which copy data between descriptors. */
 final class SpliceCalls implements SyscallHandler {
 
-  /** The most bytes that one call transfers. Programs must handle short transfers anyway. */
+  /** The most bytes that one call transfers to or from a real file, through scratch memory. */
   private static final int MAX_TRANSFER_BYTES = 1 << 14;
 
   private final ReadWriteCalls transfers;
@@ -183,7 +183,9 @@ final class SpliceCalls implements SyscallHandler {
   private static long copyFromEmulated(
       Call call, Endpoint from, Endpoint to, long maxBytes, long flags) throws BadAddressException {
     OpenDescriptor source = Objects.requireNonNull(from.emulated);
-    ByteBuffer data = ByteBuffer.allocate((int) Math.min(maxBytes, MAX_TRANSFER_BYTES));
+    int limitBytes =
+        Math.max(MAX_TRANSFER_BYTES, to.emulated == null ? 0 : source.descriptor().available());
+    ByteBuffer data = ByteBuffer.allocate((int) Math.min(maxBytes, limitBytes));
     int available = source.descriptor().peek(data);
     if (available == 0 || (available < 0 && available != -Errno.EAGAIN)) {
       return available;
