@@ -29,11 +29,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StreamSocket extends NetworkSocket {
 
-  /**
-   * The flow-control window: the number of bytes that may be in flight or unread before the sender
-   * must wait.
-   */
-  private static final int WINDOW_BYTES = 1 << 18;
+  // The bounds of the flow-control window: the bytes that may be in flight or unread.
+  private static final int MIN_WINDOW_BYTES = 1 << 13;
+  private static final int MAX_WINDOW_BYTES = 1 << 18;
+
+  // Half of what getsockopt(2) reports. Linux grows these buffers unless a program sets them.
+  private static final int DEFAULT_SNDBUF_BYTES = 1 << 13;
+  private static final int DEFAULT_RCVBUF_BYTES = 1 << 16;
 
   /**
    * The time after which a connection attempt fails with ETIMEDOUT. See tcp_syn_retries in tcp(7).
@@ -76,6 +78,9 @@ public final class StreamSocket extends NetworkSocket {
    */
   private int unread;
 
+  /** The value of {@link #unread} at which the peer must wait. */
+  private int windowBytes = MAX_WINDOW_BYTES;
+
   private @Nullable StreamSocket peer;
 
   /** Applies call faults to this connection; null if both ends are on the same node. */
@@ -108,8 +113,8 @@ public final class StreamSocket extends NetworkSocket {
       LoopbackNetwork network, Ports<StreamSocket> ports, DescriptorOwner owner, boolean isIpv6) {
     super(network, owner, isIpv6);
     this.ports = ports;
-    setOption(SOL_SOCKET, SO_SNDBUF, 1 << 13);
-    setOption(SOL_SOCKET, SO_RCVBUF, 1 << 16);
+    setOption(SOL_SOCKET, SO_SNDBUF, DEFAULT_SNDBUF_BYTES);
+    setOption(SOL_SOCKET, SO_RCVBUF, DEFAULT_RCVBUF_BYTES);
     this.outgoing =
         new TcpFlow(network, this::link, this::resetBothEnds, this::onRetransmittingChanged);
   }
@@ -229,6 +234,7 @@ public final class StreamSocket extends NetworkSocket {
     accepted.isServerSide = true;
     ports.addAccepted(accepted);
     client.peer = accepted;
+    client.resizeWindows();
     Link link = client.link();
     accepted.callFaults =
         link == null ? null : network.callInjector().connection(link, accepted::resetBothEnds);
@@ -353,7 +359,28 @@ public final class StreamSocket extends NetworkSocket {
   // Data transfer.
 
   private int sendWindow() {
-    return peer == null ? 0 : WINDOW_BYTES - peer.unread;
+    return peer == null ? 0 : peer.windowBytes - peer.unread;
+  }
+
+  private void resizeWindows() {
+    if (peer != null) {
+      resizeWindowFor(peer);
+      peer.resizeWindowFor(this);
+    }
+  }
+
+  /** Narrows the window if both ends have chosen small buffers. Linux doubles their values. */
+  private void resizeWindowFor(StreamSocket sender) {
+    long sendBytes = sender.getOption(SOL_SOCKET, SO_SNDBUF);
+    long receiveBytes = getOption(SOL_SOCKET, SO_RCVBUF);
+    boolean wasFull = unread >= windowBytes;
+    windowBytes =
+        sendBytes == DEFAULT_SNDBUF_BYTES || receiveBytes == DEFAULT_RCVBUF_BYTES
+            ? MAX_WINDOW_BYTES
+            : Math.clamp(2 * (sendBytes + receiveBytes), MIN_WINDOW_BYTES, MAX_WINDOW_BYTES);
+    if (wasFull && unread < windowBytes) {
+      sender.changed(POLLOUT);
+    }
   }
 
   /** Returns whether a write of {@code bytes} bytes would be accepted in full now. */
@@ -443,7 +470,7 @@ public final class StreamSocket extends NetworkSocket {
       boolean wouldBlock = state == State.CONNECTING || (state == State.CONNECTED && !isReset);
       return wouldBlock ? -Errno.EAGAIN : state == State.REFUSED || isReset ? 0 : -Errno.ENOTCONN;
     }
-    boolean wasFull = unread >= WINDOW_BYTES;
+    boolean wasFull = unread >= windowBytes;
     int count = received.read(to);
     unread -= count;
     SocketTracer tracer = network.tracer();
@@ -491,6 +518,7 @@ public final class StreamSocket extends NetworkSocket {
 
   @Override
   void onOptionChanged() {
+    resizeWindows();
     rescheduleTimeouts();
   }
 

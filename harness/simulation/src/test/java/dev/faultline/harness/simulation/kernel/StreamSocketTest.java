@@ -229,4 +229,13 @@ class StreamSocketTest {
     assertThat(client.connect(elsewhere)).isEqualTo(-Errno.EHOSTUNREACH);
     assertThat(datagrams.send(ByteBuffer.allocate(1), elsewhere)).isEqualTo(-Errno.EHOSTUNREACH);
   }
+
+  @Test
+  void smallBuffersAtBothEndsLimitTheUnreadData() {
+    listener.setOption(Socket.SOL_SOCKET, Socket.SO_RCVBUF, 4096);
+    connect();
+    client.setOption(Socket.SOL_SOCKET, Socket.SO_SNDBUF, 4096);
+
+    assertThat(client.write(ByteBuffer.allocate(1 << 20))).isEqualTo(16_384);
+  }
 }
