@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,6 +36,8 @@ public final class CrashModel implements Closeable {
 
   /** Each dirty file takes a file descriptor. Beyond this many, the oldest becomes durable. */
   static final int MAX_DIRTY_FILES = 4096;
+
+  private static final int MAX_CLEAN_FILES = 8;
 
   private static final String MODE_ATTRIBUTE = "unix:mode";
   private static final int OWNER_READ_WRITE = 0600;
@@ -112,6 +113,9 @@ public final class CrashModel implements Closeable {
 
   /** The files that are dirty or mapped, by inode number, oldest first. */
   private final Map<Long, UnsyncedFile> files = new LinkedHashMap<>();
+
+  /** The files that were synced last, by inode number. They stay open for their next write. */
+  private final Map<Long, DataFile> cleanFiles = new LinkedHashMap<>();
 
   /**
    * Creates a model in which the current contents of {@code directory} are durable. Until their
@@ -206,7 +210,8 @@ public final class CrashModel implements Closeable {
       if (files.size() >= MAX_DIRTY_FILES) {
         forget(files.keySet().iterator().next());
       }
-      known = new UnsyncedFile(open(path));
+      DataFile clean = cleanFiles.remove(inode);
+      known = new UnsyncedFile(clean == null ? open(path) : clean);
       files.put(inode, known);
     }
     return known;
@@ -232,9 +237,17 @@ public final class CrashModel implements Closeable {
 
   /** Treats the current contents of a file as durable, and closes the model's handle on it. */
   public void forget(long inode) throws IOException {
-    UnsyncedFile file = files.remove(inode);
+    UnsyncedFile dirty = files.remove(inode);
+    DataFile file = dirty == null ? cleanFiles.remove(inode) : dirty.file();
     if (file != null) {
       file.close();
+    }
+  }
+
+  /** Closes the model's handles on files without unsynced changes. */
+  public void closeCleanFiles() throws IOException {
+    for (long inode : List.copyOf(cleanFiles.keySet())) {
+      forget(inode);
     }
   }
 
@@ -254,6 +267,7 @@ public final class CrashModel implements Closeable {
     resolvePendingChange();
     if (isBelowDataDirectory(entry)) {
       listener.beforeChange("remove", entry, 0, 0);
+      closeCleanFiles(); // A handle would keep the space of a removed file in use.
       entries.beforeRemove(entry);
     }
   }
@@ -272,6 +286,7 @@ public final class CrashModel implements Closeable {
     resolvePendingChange();
     if (isBelowDataDirectory(from) && isBelowDataDirectory(to)) {
       listener.beforeRename(from, to);
+      closeCleanFiles();
       entries.beforeRename(from, to, isExchange);
     } else if (isBelowDataDirectory(from) || isBelowDataDirectory(to)) {
       entries.commit(entries.mark()); // It cannot be undone, so neither can anything before it.
@@ -380,12 +395,15 @@ public final class CrashModel implements Closeable {
         }
       }
     }
-    for (Iterator<UnsyncedFile> all = files.values().iterator(); all.hasNext(); ) {
-      UnsyncedFile file = all.next();
-      if (file.isClean()) {
-        file.close();
+    for (var all = files.entrySet().iterator(); all.hasNext(); ) {
+      Map.Entry<Long, UnsyncedFile> each = all.next();
+      if (each.getValue().isClean()) {
+        cleanFiles.put(each.getKey(), each.getValue().file());
         all.remove();
       }
+    }
+    while (cleanFiles.size() > MAX_CLEAN_FILES) {
+      forget(cleanFiles.keySet().iterator().next());
     }
   }
 
@@ -408,6 +426,7 @@ public final class CrashModel implements Closeable {
   }
 
   private void closeFiles() throws IOException {
+    closeCleanFiles();
     for (long inode : List.copyOf(files.keySet())) {
       forget(inode);
     }

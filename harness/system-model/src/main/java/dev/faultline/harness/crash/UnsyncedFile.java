@@ -357,7 +357,7 @@ final class UnsyncedFile {
     return log.isEmpty() && mappedPages == null && failedBlocks.isEmpty() && failedSize == null;
   }
 
-  void close() throws IOException {
-    file.close();
+  DataFile file() {
+    return file;
   }
 }

@@ -10,6 +10,8 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -354,5 +356,26 @@ class CrashModelTest {
     assertThat(outside.toFile().list()).containsExactlyInAnyOrder("created", "renamed");
     assertThat(outside.resolve("created")).hasContent("mine");
     assertThat(root.resolve("link")).doesNotExist();
+  }
+
+  @Test
+  void aLogIsOpenedOnceForManySyncs() throws IOException {
+    List<DataFile> opened = new ArrayList<>();
+    model =
+        new CrashModel(
+            root,
+            WritebackOrder.IN_ORDER,
+            path -> {
+              opened.add(new DataFile(path));
+              return opened.getLast();
+            });
+    for (int i = 0; i < 3; i++) {
+      write("log", i, "a");
+      sync("log");
+    }
+    model.close();
+
+    assertThat(opened).hasSize(1);
+    assertThat(opened.getFirst().getFD().valid()).isFalse();
   }
 }

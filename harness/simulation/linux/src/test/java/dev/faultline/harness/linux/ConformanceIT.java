@@ -112,6 +112,15 @@ class ConformanceIT {
     assertThat(events).anyMatch(event -> event.matches(".*write\\(.*\\) without a stop = .*"));
   }
 
+  @Tag("nightly")
+  @Test
+  void aProgramThatWasJustWrittenCanBeExecuted() throws IOException {
+    String script = "cp /bin/echo a; ./a dirty; cp /bin/echo b; sync b; ./b synced";
+
+    assertThat(OneProgram.run(folder, 1, "/bin/sh", "-c", script).output())
+        .isEqualTo("dirty\nsynced\n");
+  }
+
   /** Runs a program on the kernel, and then with several schedules, each in an empty directory. */
   private void assertConforms(Path program) throws IOException, InterruptedException {
     Path expected = folder.resolve("expected");

@@ -50,7 +50,8 @@ final class ProcessCalls implements SyscallHandler {
         call -> CloneArgs.of((LinuxThread) call).isUntraced() ? -Errno.EPERM : PASS_THROUGH,
         CLONE,
         CLONE3);
-    table.register(call -> PASS_THROUGH, FORK, VFORK, EXECVE, EXECVEAT, EXIT, EXIT_GROUP);
+    table.register(call -> PASS_THROUGH, FORK, VFORK, EXIT, EXIT_GROUP);
+    table.register(new ExecCalls(), EXECVE, EXECVEAT);
     table.register(
         this,
         GETPID,
