@@ -60,8 +60,10 @@ public final class ConformanceBenchmark extends LabCommand {
           "CPython test modules, such as test_os, or Go packages. Default: those about system calls")
   List<String> suites =
       List.of(
+          "test_asyncio.test_sendfile",
           "test_epoll",
           "test_fcntl",
+          "test_file_eintr",
           "test_fileio",
           "test_mmap",
           "test_os",
@@ -75,6 +77,8 @@ public final class ConformanceBenchmark extends LabCommand {
           "test_subprocess",
           "test_threading",
           "test_time",
+          "test_wait3",
+          "test_wait4",
           "os",
           "os/signal",
           "net",

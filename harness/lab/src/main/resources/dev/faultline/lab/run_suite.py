@@ -20,10 +20,10 @@ EXCLUDED = re.compile(
     r"|VSOCK|CAN|ISOTP|J1939|RDS|TIPC|Bluetooth|QIPCRTR|KernelCrypto|UDPLITE|SCTP"
     r"|[sS]tress|[lL]arge|test_no_leaking$|above_fd|ProcessTestCaseNoPoll")
 
-# Most other tests of Go's net package use DNS or outside addresses. TestSplice takes minutes in the simulator.
+# Most other tests of Go's net package use DNS or outside addresses.
 GO_LOOPBACK_TESTS = re.compile(
     r"Test(Accept|Read|Write|Close|Unix|Pipe|Sendfile|RawConn|File|ZeroByte|Buffers|ConnAndListener|ConnClose"
-    r"|ListenerClose|PacketConnClose|UDPZero|(TCP|UDP)(Conn|Listener)SpecificMethods)")
+    r"|Splice|ListenerClose|PacketConnClose|UDPZero|(TCP|UDP)(Conn|Listener)SpecificMethods)")
 
 
 def python_tests(module):
