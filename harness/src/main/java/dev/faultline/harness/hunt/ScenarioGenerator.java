@@ -58,7 +58,11 @@ public final class ScenarioGenerator {
   private final SearchSpace space;
   private final List<Strategy> strategies;
 
-  private ScenarioGenerator(SearchSpace space, Exclusions exclusions) {
+  /** Whether all systems that get these runs are unmodified programs. */
+  private final boolean runsOnlyPrograms;
+
+  private ScenarioGenerator(SearchSpace space, Exclusions exclusions, boolean runsOnlyPrograms) {
+    this.runsOnlyPrograms = runsOnlyPrograms;
     this.space = exclusions.applyTo(space);
     this.strategies = new ArrayList<>(strategies(this.space));
     if (!exclusions.names().isEmpty()) {
@@ -107,7 +111,8 @@ public final class ScenarioGenerator {
    * Like {@link #of(GivenOptions)}, but never chooses the {@linkplain Exclusions excluded} names.
    */
   static ScenarioGenerator of(GivenOptions requested, List<String> excluded) {
-    return new ScenarioGenerator(SearchSpace.of(requested), new Exclusions(excluded));
+    SearchSpace space = SearchSpace.of(requested);
+    return new ScenarioGenerator(space, new Exclusions(excluded), !space.isInProcess());
   }
 
   /**
@@ -115,7 +120,10 @@ public final class ScenarioGenerator {
    * systems get the same runs.
    */
   public ScenarioGenerator inCommonWith(ScenarioGenerator other) {
-    return new ScenarioGenerator(space.inCommonWith(other.space), new Exclusions(List.of()));
+    return new ScenarioGenerator(
+        space.inCommonWith(other.space),
+        new Exclusions(List.of()),
+        runsOnlyPrograms && other.runsOnlyPrograms);
   }
 
   /** Returns whether a hunt chooses the value of {@code key} for each run, unless it is given. */
@@ -189,8 +197,29 @@ public final class ScenarioGenerator {
       generatedOptions =
           generatedOptions.withValue(SimulatorFaultOptions.WITH, simulatorFaults(run));
     }
+    if (runsOnlyPrograms
+        && !space.faultsDisabled()
+        && given.text(SimulatorFaultOptions.WITH).isEmpty()) {
+      generatedOptions = withPowerLossEffects(run, generatedOptions);
+    }
     GivenOptions all = SIMULATED.overlaidWith(generatedOptions.without(ClusterSettings.CLUSTER));
     return all.withoutAll(key -> all.text(key).isEmpty()).withValue(Scenario.SEED, seed);
+  }
+
+  /**
+   * Randomly adds the simulator faults that make a power loss harsher. Some runs lack them, because
+   * peers that notice a failure at once get through more failovers in the same time.
+   */
+  private static GivenOptions withPowerLossEffects(RunDraft run, GivenOptions options) {
+    RandomGenerator random = run.random("power loss effects");
+    List<SimulatorFault> faults = new ArrayList<>(options.value(SimulatorFaultOptions.WITH));
+    if (random.nextInt(4) > 0) {
+      faults.add(SimulatorFault.WRITE_REORDERING);
+    }
+    if (random.nextBoolean()) {
+      faults.add(SimulatorFault.HALF_OPEN_CONNECTIONS);
+    }
+    return options.withValue(SimulatorFaultOptions.WITH, faults);
   }
 
   /** Appends the generated arguments to the user's, except those that the user has set. */

@@ -117,11 +117,17 @@ class ScenarioGeneratorTest {
         .anyMatch(scenario -> scenario.cluster().nodes() == 5);
     assertThat(killed)
         .extracting(scenario -> scenario.simulatorFaults().enabled())
-        .as("worlds of Java servers have what no seed brings, or not")
-        .contains(
-            List.of(),
-            List.of(SimulatorFault.THREAD_STALLS),
-            List.of(SimulatorFault.THREAD_STALLS, SimulatorFault.CRASH_AFTER_WRITE));
+        .as("each optional fault of Java servers is enabled in some runs, but not in all")
+        .satisfies(runs -> {
+          for (SimulatorFault fault :
+              List.of(
+                  SimulatorFault.THREAD_STALLS,
+                  SimulatorFault.CRASH_AFTER_WRITE,
+                  SimulatorFault.WRITE_REORDERING,
+                  SimulatorFault.HALF_OPEN_CONNECTIONS)) {
+            assertThat(runs.stream().map(enabled -> enabled.contains(fault))).contains(true, false);
+          }
+        });
   }
 
   @Tag("nightly")
@@ -207,7 +213,9 @@ class ScenarioGeneratorTest {
         RunSetup.of(Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(drawn)))).close();
       }
       runs.merge(drawn.get(option("workload")), 1, Integer::sum);
-      runs.merge(drawn.getOrDefault(SimulatorFaultOptions.WITH, ""), 1, Integer::sum);
+      for (String fault : drawn.getOrDefault(SimulatorFaultOptions.WITH, "").split(",", -1)) {
+        runs.merge(fault, 1, Integer::sum);
+      }
       if (drawn.containsKey(FaultSettings.FINAL_RESTART)) {
         runs.merge("final-restart", 1, Integer::sum);
         assertThat(drawn.get(FaultSettings.FAULTS)).doesNotContain("member");
@@ -229,7 +237,10 @@ class ScenarioGeneratorTest {
             "compact",
             "defragment",
             "final-restart");
-    assertThat(runs.get("lock-stalls,access-stalls")).isBetween(DRAWS / 4, DRAWS);
+    assertThat(runs.get("lock-stalls"))
+        .isEqualTo(runs.get("access-stalls"))
+        .isBetween(DRAWS / 4, DRAWS);
+    assertThat(runs.get("write-reordering")).isGreaterThan(DRAWS);
     assertThat(runs.get("disk:stall-leader")).isBetween(1, DRAWS / 4);
     assertThat(runs.get("watch")).isGreaterThan(DRAWS / 2);
   }

@@ -2,6 +2,7 @@ package dev.faultline.harness.unmodified;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableMap;
 import dev.faultline.harness.simulation.SimulatorFault;
 import java.io.File;
 import java.io.FileOutputStream;
@@ -107,6 +108,43 @@ class LostPowerIT {
             SimulatedProgram.run(
                 Cutter.class, 1, Map.of(SimulatorFault.POWER_LOSS, 1.0), 1, directory))
         .containsExactly("true true", "[exit code 0]");
+  }
+
+  /** Appends data and then updates a header in each file, without a sync between the two. */
+  static final class MissingBarrier {
+    private static final int FILES = 60;
+
+    public static void main(String[] arguments) throws IOException {
+      boolean isRestarted = Files.exists(Path.of(arguments[0], "db0"));
+      for (int i = 0; i < FILES; i++) {
+        try (RandomAccessFile file = new RandomAccessFile(arguments[0] + "/db" + i, "rw")) {
+          if (!isRestarted) {
+            file.setLength(4096);
+            file.seek(4096);
+            file.write(1);
+            file.seek(0);
+            file.write(1);
+          } else if (file.read() == 1 && file.length() <= 4096) {
+            System.out.println("header without data");
+          }
+        }
+      }
+      if (!isRestarted) {
+        syncDirectory(Path.of(arguments[0]));
+        try (FileOutputStream other = new FileOutputStream(arguments[0] + "/other")) {
+          other.getFD().sync();
+        }
+      }
+    }
+  }
+
+  @Test
+  void aHeaderCanReachTheDiskBeforeItsData() throws Exception {
+    var faults =
+        ImmutableMap.of(SimulatorFault.POWER_LOSS, 1.0, SimulatorFault.WRITE_REORDERING, 1.0);
+
+    assertThat(SimulatedProgram.run(MissingBarrier.class, 1, faults, 1, directory))
+        .contains("header without data");
   }
 
   /** Writes several blocks at once into each file; its power fails when it syncs another. */
