@@ -114,6 +114,7 @@ public final class ConformanceBenchmark extends LabCommand {
         SuiteResults real =
             runNatively(
                 suiteCommand(scratchDirectory, suite, 0, goBinaryAndDirectory), scratchDirectory);
+        require(!real.passed().isEmpty(), "no test of " + suite + " passes natively");
         SuiteResults simulated = new SuiteResults();
         while (simulated.add(
             simulate(
@@ -149,7 +150,17 @@ public final class ConformanceBenchmark extends LabCommand {
   private List<String> compileGo(String goPackage, Path scratchDirectory) throws IOException {
     String binary = scratchDirectory.resolve(goPackage.replace('/', '-') + ".test").toString();
     runForOutput(
-        List.of("env", "CGO_ENABLED=0", "go", "test", "-vet=off", "-c", "-o", binary, goPackage),
+        List.of(
+            "env",
+            "CGO_ENABLED=0",
+            "go",
+            "test",
+            "-vet=off",
+            "-tags=timetzdata",
+            "-c",
+            "-o",
+            binary,
+            goPackage),
         scratchDirectory);
     return List.of(
         binary,

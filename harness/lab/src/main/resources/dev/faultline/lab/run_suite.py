@@ -53,7 +53,8 @@ def go_tests(package, binary, sources):
 
     def run(name):
         done = execute("-test.short", "-test.v", f"-test.run=^{name}$")
-        return "FAIL" if done.returncode else "SKIP" if f"--- SKIP: {name} " in done.stdout else "PASS", done.stdout
+        outcome = "FAIL" if done.returncode else "SKIP" if f"--- SKIP: {name} " in done.stdout else "PASS"
+        return outcome, done.stdout.split("\ngoroutine ")[0]  # The cause of a crash precedes its stacks.
 
     return [(name, lambda name=name: run(name)) for name in execute("-test.list=^Test").stdout.split()
             if name.startswith("Test") and (package != "net" or GO_LOOPBACK_TESTS.match(name))]
