@@ -181,8 +181,8 @@ record SearchSpace(
 
   private static List<FaultSequence> sequences(GivenOptions requested) {
     Scenario scenario = Scenario.resolve(withSimulatedCluster(requested));
-    boolean isSupported =
-        scenario.upgrade().target().isEmpty()
+    // Sequences have their own timing, and would ignore an interval that the user has asked for.
+boolean isSupported = requested.text(FaultSettings.EVERY).isEmpty() && scenario.upgrade().target().isEmpty()
             && RunSetup.hasSimulator(scenario, Simulator::runsPrograms)
             && FaultSequence.unsupportedReason(RunSetup.supportedFaults(scenario)).isEmpty();
     return isSupported ? List.of(FaultSequence.values()) : List.of();

@@ -26,7 +26,10 @@ final class SequenceMix implements Strategy {
   /** The duration of a run in election timeouts, which is enough for its sequences. */
   private static final int RUN_TIMEOUTS = 26;
 
-  private static final Duration MAX_DURATION = Duration.ofMinutes(1);
+  /** A shorter run would end during the first election of a sequence. */
+private static final Duration MIN_DURATION = Duration.ofSeconds(3);
+
+private static final Duration MAX_DURATION = Duration.ofMinutes(1);
 
   /** Returns the sequences that the system supports, given the faults that it must tolerate. */
   static List<FaultSequence> usable(SearchSpace space) {
@@ -74,7 +77,7 @@ final class SequenceMix implements Strategy {
             .toList();
     if (weighted.isEmpty()
         || random.nextBoolean()
-        || !run.choosesFaults()
+        || !run.choosesFaults() || isTooShort(run)
         || run.hasEndCondition()
         || !run.addedFaults().isEmpty()
         || run.get(ClusterSettings.NODES).orElse(0) < FaultSequence.MIN_NODES) {
@@ -88,7 +91,11 @@ final class SequenceMix implements Strategy {
     configure(run, random);
   }
 
-  private static void configure(RunDraft run, RandomGenerator random) {
+  private static boolean isTooShort(RunDraft run) {
+return run.space().given().text(LoadSettings.DURATION).isPresent() && run.get(LoadSettings.DURATION).orElseThrow().compareTo(MIN_DURATION) < 0;
+}
+
+private static void configure(RunDraft run, RandomGenerator random) {
     SearchSpace space = run.space();
     HuntProfile profile = space.variants().profile();
     run.setFaults(List.of());
