@@ -69,6 +69,7 @@ public final class MemberChanges implements AutoCloseable {
   private final Set<String> removalRequested = new HashSet<>();
   private CompletableFuture<?> lastChange = CompletableFuture.completedFuture(null);
   private boolean closed;
+  private boolean mayAskAffectedNode;
 
   /**
    * Creates an instance for a cluster in which all nodes are members.
@@ -82,6 +83,19 @@ public final class MemberChanges implements AutoCloseable {
     this.hosts = hosts;
     this.retryExecutor = retryExecutor;
     nodes.forEach(node -> stages.put(node, Stage.MEMBER));
+  }
+
+  /**
+   * Sets whether a change that all other members refuse is sent to the affected node itself. It may
+   * be the leader, to which a user's commands need not find their way from a follower.
+   */
+  public synchronized MemberChanges askingAffectedNode(boolean isAllowed) {
+    mayAskAffectedNode = isAllowed;
+    return this;
+  }
+
+  private synchronized boolean mayAskAffectedNode() {
+    return mayAskAffectedNode;
   }
 
   /** See {@link dev.faultline.nemeses.Cluster#leave}. */
@@ -111,11 +125,18 @@ public final class MemberChanges implements AutoCloseable {
         .thenCompose(unused -> hosts.setExitAllowed(node, true))
         .thenCompose(unused ->
             tryMarkLeaving(node)
-                ? viaOtherMembers(node, via -> membership.remove(via, node))
+                ? requestRemoval(node)
                 : hosts
                     .setExitAllowed(node, false)
                     .thenCompose(unused2 -> failedStage("it is wanted again")))
         .thenRun(() -> setStage(node, Stage.REMOVED));
+  }
+
+  private CompletionStage<Void> requestRemoval(String node) {
+    CompletionStage<Void> viaOthers = viaOtherMembers(node, via -> membership.remove(via, node));
+    return mayAskAffectedNode()
+        ? viaOthers.exceptionallyCompose(unused -> membership.remove(node, node))
+        : viaOthers;
   }
 
   /**
@@ -191,8 +212,22 @@ public final class MemberChanges implements AutoCloseable {
     return retryUntilSuccess(() -> viaOtherMembers(node, via -> queryMembersIncluding(node, via)))
         .thenCompose(members -> hosts.startJoining(node, members))
         .thenCompose(unused ->
-            viaOtherMembers(node, via -> membership.promote(via, node))
+            requestPromotion(node)
                 .exceptionallyCompose(failure -> retryLater(() -> startAndPromote(node), failure)));
+  }
+
+  /** A node whose promotion was never confirmed may have been elected since. */
+  private CompletionStage<Void> requestPromotion(String node) {
+    CompletionStage<Void> viaOthers = viaOtherMembers(node, via -> membership.promote(via, node));
+    if (!mayAskAffectedNode()) {
+      return viaOthers;
+    }
+    return viaOthers.exceptionallyCompose(failure ->
+        isVoter(node)
+            .thenCompose(isListed ->
+                isListed
+                    ? membership.promote(node, node)
+                    : CompletableFuture.failedFuture(failure)));
   }
 
   /** Asks one member for the member list, and fails if that does not include {@code node} yet. */

@@ -109,10 +109,11 @@ public final class ThreadedCluster implements ManagedCluster {
             .abilityOfAnyRole(MembershipChanges.class)
             .map(changes ->
                 new MemberChanges(
-                    membershipFaultNodes(),
-                    changes.connect(infrastructure.clients(), addresses),
-                    new Hosts(),
-                    CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS)))
+                        membershipFaultNodes(),
+                        changes.connect(infrastructure.clients(), addresses),
+                        new Hosts(),
+                        CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS))
+                    .askingAffectedNode(changes.runsCommands()))
             .orElse(null);
   }
 

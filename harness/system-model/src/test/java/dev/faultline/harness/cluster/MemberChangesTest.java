@@ -28,6 +28,9 @@ class MemberChangesTest {
 
   private final Set<String> dead = new HashSet<>();
 
+  /** The nodes that neither remove nor promote members, and do not forward such requests. */
+  private final Set<String> followers = new HashSet<>();
+
   /** What is done without an answer, once each. */
   private final Set<String> unanswered = new HashSet<>();
 
@@ -108,6 +111,19 @@ class MemberChangesTest {
   }
 
   @Test
+  void aLeaderIsAskedAboutItselfIfFollowersDoNotForward() {
+    followers.addAll(List.of("n1", "n2"));
+    assertThat(changes.askingAffectedNode(true).leave("n3")).isCompleted();
+
+    CompletionStage<Void> joined = changes.join("n3");
+    pass(3);
+    assertThat(joined).as("a node that is no voter cannot lead").isNotCompleted();
+    agreed.put("n3", true);
+    pass(1);
+    assertThat(joined).isCompleted();
+  }
+
+  @Test
   void noNodeStaysAlone() {
     assertThat(changes.leave("n3")).isCompleted();
     CompletionStage<Void> left = changes.leave("n2");
@@ -178,6 +194,9 @@ class MemberChangesTest {
 
     @Override
     public CompletionStage<Void> remove(String through, String node) {
+      if (followers.contains(through)) {
+        return CompletableFuture.failedFuture(new IOException("not the leader"));
+      }
       return act("remove " + node, () -> agreed.remove(node));
     }
 
@@ -188,6 +207,9 @@ class MemberChangesTest {
 
     @Override
     public CompletionStage<Void> promote(String through, String node) {
+      if (followers.contains(through)) {
+        return CompletableFuture.failedFuture(new IOException("not the leader"));
+      }
       return act("promote " + node, () -> agreed.put(node, true));
     }
 

@@ -71,6 +71,9 @@ public final class ProgramCluster extends VirtualCluster {
   /** The delay before a membership change that the members have not accepted is retried. */
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
+  /** Longer, because each attempt starts several programs, which is slow in simulation. */
+  private static final Duration COMMAND_RETRY_DELAY = Duration.ofMillis(600);
+
   private final SystemDescription system;
   private final Platform platform;
   private final SimulationContext simulation;
@@ -178,15 +181,17 @@ public final class ProgramCluster extends VirtualCluster {
     Map<String, NodeAddresses> addresses =
         Maps.toMap(members, name -> node(name).addresses().among(members));
     MembershipChanges changes = system.abilityOfAnyRole(MembershipChanges.class).orElseThrow();
+    Duration retryDelay = changes.runsCommands() ? COMMAND_RETRY_DELAY : RETRY_DELAY;
     return new MemberChanges(
-        members,
-        changes.runsCommands()
-            ? changes
-                .withExecutor(linux::runMemberCommand)
-                .connect(new AddressPlan(system, nodes()).clientAddresses(), addresses)
-            : clientHost.membership(addresses),
-        new MemberChangeHosts(),
-        task -> scheduler.after(RETRY_DELAY.toNanos(), task));
+            members,
+            changes.runsCommands()
+                ? changes
+                    .withExecutor(linux::runMemberCommand)
+                    .connect(new AddressPlan(system, nodes()).clientAddresses(), addresses)
+                : clientHost.membership(addresses),
+            new MemberChangeHosts(),
+            task -> scheduler.after(retryDelay.toNanos(), task))
+        .askingAffectedNode(changes.runsCommands());
   }
 
   NodePrograms.Machines linuxMachines() throws EnvironmentException {
