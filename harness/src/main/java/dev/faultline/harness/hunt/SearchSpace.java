@@ -182,7 +182,9 @@ record SearchSpace(
   private static List<FaultSequence> sequences(GivenOptions requested) {
     Scenario scenario = Scenario.resolve(withSimulatedCluster(requested));
     // Sequences have their own timing, and would ignore an interval that the user has asked for.
-boolean isSupported = requested.text(FaultSettings.EVERY).isEmpty() && scenario.upgrade().target().isEmpty()
+    boolean isSupported =
+        requested.text(FaultSettings.EVERY).isEmpty()
+            && scenario.upgrade().target().isEmpty()
             && RunSetup.hasSimulator(scenario, Simulator::runsPrograms)
             && FaultSequence.unsupportedReason(RunSetup.supportedFaults(scenario)).isEmpty();
     return isSupported ? List.of(FaultSequence.values()) : List.of();

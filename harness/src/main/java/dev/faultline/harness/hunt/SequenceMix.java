@@ -14,6 +14,7 @@ import dev.faultline.nemeses.plan.FaultSequence;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -27,9 +28,9 @@ final class SequenceMix implements Strategy {
   private static final int RUN_TIMEOUTS = 26;
 
   /** A shorter run would end during the first election of a sequence. */
-private static final Duration MIN_DURATION = Duration.ofSeconds(3);
+  private static final Duration MIN_DURATION = Duration.ofSeconds(3);
 
-private static final Duration MAX_DURATION = Duration.ofMinutes(1);
+  private static final Duration MAX_DURATION = Duration.ofMinutes(1);
 
   /** Returns the sequences that the system supports, given the faults that it must tolerate. */
   static List<FaultSequence> usable(SearchSpace space) {
@@ -77,7 +78,8 @@ private static final Duration MAX_DURATION = Duration.ofMinutes(1);
             .toList();
     if (weighted.isEmpty()
         || random.nextBoolean()
-        || !run.choosesFaults() || isTooShort(run)
+        || !run.choosesFaults()
+        || isTooShort(run)
         || run.hasEndCondition()
         || !run.addedFaults().isEmpty()
         || run.get(ClusterSettings.NODES).orElse(0) < FaultSequence.MIN_NODES) {
@@ -87,15 +89,22 @@ private static final Duration MAX_DURATION = Duration.ofMinutes(1);
         FaultSettings.SEQUENCES,
         Stream.generate(() -> RunDraft.pickOne(weighted, random))
             .limit(SEQUENCES_PER_RUN)
+            .sorted(Comparator.comparing(SequenceMix::testsCatchingUp))
             .toList());
     configure(run, random);
   }
 
-  private static boolean isTooShort(RunDraft run) {
-return run.space().given().text(LoadSettings.DURATION).isPresent() && run.get(LoadSettings.DURATION).orElseThrow().compareTo(MIN_DURATION) < 0;
-}
+  /** These come last in a run, because a later election would free a follower that is stuck. */
+  private static boolean testsCatchingUp(FaultSequence sequence) {
+    return sequence == FaultSequence.RECOVERY || sequence == FaultSequence.SNAPSHOT;
+  }
 
-private static void configure(RunDraft run, RandomGenerator random) {
+  private static boolean isTooShort(RunDraft run) {
+    return run.space().given().text(LoadSettings.DURATION).isPresent()
+        && run.get(LoadSettings.DURATION).orElseThrow().compareTo(MIN_DURATION) < 0;
+  }
+
+  private static void configure(RunDraft run, RandomGenerator random) {
     SearchSpace space = run.space();
     HuntProfile profile = space.variants().profile();
     run.setFaults(List.of());

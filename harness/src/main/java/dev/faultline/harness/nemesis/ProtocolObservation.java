@@ -21,7 +21,8 @@ record ProtocolObservation(
               : node + " asked " + peer + " for its vote";
       case VOTED -> node + " answered " + (isInferred ? "" : "the candidate ") + peer;
       case ELECTED -> node + " was elected";
-      case COMMITTED -> isInferred ? "a write was acknowledged" : node + " committed entries";
+      case COMMITTED ->
+          isInferred ? node + " made progress as leader" : node + " committed entries";
     };
   }
 }

@@ -40,6 +40,12 @@ final class ProtocolWatcher {
   /** After a longer time without a wait, the statuses are too old to compare with. */
   private static final Duration MAX_IDLE_TIME = Duration.ofMillis(100);
 
+  /**
+   * Without positions, a new leader is assumed to commit after one to this many replies, in turn.
+   * The true number depends on the logs, and the first acknowledged write comes too late.
+   */
+  private static final int MAX_REPLIES_TO_COMMIT = 3;
+
   private record Wait(
       ProtocolEvent event, Predicate<String> nodes, Consumer<ProtocolObservation> onEvent) {}
 
@@ -50,6 +56,7 @@ final class ProtocolWatcher {
   private final Map<String, WatchedNode> nodes = new LinkedHashMap<>();
   private final Set<Link> unansweredRequests = new HashSet<>();
   private long idleSinceNanos;
+  private int elections;
 
   ProtocolWatcher(ClusterAccess access, Predicate<Link> isCut, LongSupplier acknowledgedWrites) {
     this.access = access;
@@ -108,7 +115,12 @@ final class ProtocolWatcher {
               if (timeout == null && !isCut.test(link)) {
                 classifyMessage(link, sender.status, receiver.status);
               }
-              access.loop.after(INJECTION_TIME.toNanos(), () -> released.complete(true));
+              access.loop.after(
+                  INJECTION_TIME.toNanos(),
+                  () -> {
+                    receiver.repliesToCommit--;
+                    released.complete(true);
+                  });
             }));
     return released;
   }
@@ -158,6 +170,7 @@ final class ProtocolWatcher {
     private @Nullable NodeStatus status;
     private boolean hasBaseline;
     private long writesAtLastStatus;
+    private long repliesToCommit = Long.MAX_VALUE;
     private boolean isQuerying;
     private @Nullable CompletableFuture<Boolean> nextQuery;
 
@@ -199,9 +212,10 @@ final class ProtocolWatcher {
       if (hasBaseline && current != null && current.claimsLeadership() && reachesAnyPeer()) {
         boolean lacksPosition = position(current) == 0;
         if (previous == null || !previous.claimsLeadership()) {
+          repliesToCommit = 1L + elections++ % MAX_REPLIES_TO_COMMIT;
           report(new ProtocolObservation(ProtocolEvent.ELECTED, name, null, false));
         } else if (lacksPosition
-            ? writes > writesAtLastStatus
+            ? repliesToCommit <= 0 || writes > writesAtLastStatus
             : position(current) > position(previous)) {
           report(new ProtocolObservation(ProtocolEvent.COMMITTED, name, null, lacksPosition));
         }

@@ -65,6 +65,6 @@ class SequenceMixTest {
     assertThat(sequences(LEADS, "", "sequences")).isEmpty();
     assertThat(sequences(LEADS, "run: {faults: partition}")).isEmpty();
     assertThat(sequences("", "")).isEmpty();
-assertThat(sequences(LEADS, "run: {duration: 1s}")).isEmpty();
+    assertThat(sequences(LEADS, "run: {duration: 1s}")).isEmpty();
   }
 }

@@ -104,6 +104,15 @@ class ProtocolWatcherTest extends PlansOnACluster {
   }
 
   @Test
+  void withoutPositionsAReplyToANewLeaderStandsForItsCommit() {
+    start(ProtocolEvent.COMMITTED, "@event");
+    cluster.statuses.put("n3", NodeStatus.of("n3", true));
+    assertThat(isDelivered("n3", "n2")).isTrue();
+    assertThat(isDelivered("n2", "n3")).isTrue();
+    assertThat(isDelivered("n3", "n2")).isFalse();
+  }
+
+  @Test
   void anotherNodeIsNeitherFaultedNorThatOfTheEvent() {
     PlanRunner runner = start(ProtocolEvent.CAMPAIGNING, "@other");
     var unused = isDelivered("n3", "n2");

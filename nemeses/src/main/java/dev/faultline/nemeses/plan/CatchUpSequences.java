@@ -92,7 +92,7 @@ record CatchUpSequences(
    */
   private double interruptCatchUp(TargetOf node, SiteCall call) {
     Trigger healed = steps.afterEnd(node, 0);
-    int number = steps.oneOf(1, 1, 2, 2, 3, 4);
+    int number = steps.oneOf(1, 1, 1, 2, 2, 2, 3, 4);
     Timing timing = steps.oneOf(Timing.BEFORE, Timing.AFTER);
     switch (random.nextInt(6)) {
       case 0, 1 ->

@@ -48,8 +48,8 @@ public final class SequencePlan {
   private SequencePlan() {}
 
   /**
-   * Generates {@code sequences} in turn, which must not be empty. The same random numbers give the
-   * same steps.
+   * Generates {@code sequences} in order, and repeats the last. There must be at least one. The
+   * same random numbers give the same steps.
    *
    * @throws PlanException if the cluster is too small, or a setting that a sequence needs is absent
    */
@@ -73,7 +73,7 @@ public final class SequencePlan {
             List.of(steps.time(QUIET_TIMEOUTS), settings.mainPhaseDuration().dividedBy(4)));
     int count = 0;
     do {
-      FaultSequence sequence = sequences.get(count++ % sequences.size());
+      FaultSequence sequence = sequences.get(Math.min(count++, sequences.size() - 1));
       Trigger start = new Trigger.At(time);
       steps.begin(sequence);
       double length =
