@@ -119,6 +119,9 @@ public record FinishedRun(
     if (reason.contains(CommandsChecker.SETUP_ERROR)) {
       return List.of("Correct the test command or its environment, and run again.");
     }
+    if (reason.startsWith("the client program ")) {
+      return List.of("Correct the client program; see docs/how-to/client-program.md.");
+    }
     if (reason.contains(AssertionsChecker.MAY_BE_LOST)) {
       return List.of("Correct how the program reports assertions; see docs/how-to/assertions.md.");
     }

@@ -72,7 +72,8 @@ class ClientProgramIT {
 
     assertThat(ran.said())
         .contains("UNKNOWN", "reconnecting")
-        .containsIgnoringWhitespaces("a line that is not JSON");
+        .containsIgnoringWhitespaces("a line that is not JSON")
+        .containsIgnoringWhitespaces("Correct the client program");
     assertThat(directory.resolve("project/server.log"))
         .content()
         .containsPattern("removed [1-9]\\d* left 0");

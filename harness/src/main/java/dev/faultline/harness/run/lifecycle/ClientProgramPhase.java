@@ -98,7 +98,7 @@ record ClientProgramPhase(
         StageFailure.message(failure),
         (lines.isEmpty()
                 ? ""
-                : "Its standard error ends with:\n  " + String.join("\n  ", lines) + "\n")
+                : "Its standard error ends with:\n  " + String.join("\n  ", lines) + "\n  ")
             + "It must answer 'init' with one line of JSON, and flush its output. See docs/how-to/client-program.md.");
   }
 
