@@ -18,10 +18,13 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Lists the checks of node states that one role does not get, and how to enable each. */
+/** Lists the checks that one role does not get, and how to enable each. */
 record MissingChecks(RoleDescription role) {
 
-  /** Returns the missing checks of the roles that have several nodes and a way to query them. */
+  /**
+   * Returns the missing workloads, and the missing checks of the roles that have several nodes and
+   * a way to query them.
+   */
   static List<Omission> of(Scenario scenario, SystemDescription system) {
     if (scenario.faults().wipeOnRestart()) {
       return List.of(new Omission("node states", "remove --wipe-on-restart"));
@@ -42,7 +45,20 @@ record MissingChecks(RoleDescription role) {
                         remedy)));
       }
     }
+    all.addAll(missingWorkloads(system));
     return all;
+  }
+
+  /** An overwrite that is applied twice or out of order rarely shows, whereas an append does. */
+  private static List<Omission> missingWorkloads(SystemDescription system) {
+    return system.rules().isEmpty()
+            && system.driver() instanceof HttpDriver http
+            && !http.cumulativeWorkloads().contains("ordered-list")
+        ? List.of(
+            new Omission(
+                "each write is applied once, in order",
+                "under 'http', add 'append: POST /lists/{key} {value}'"))
+        : List.of();
   }
 
   /** The checks that lack values share one remedy, so that a single line enables them all. */

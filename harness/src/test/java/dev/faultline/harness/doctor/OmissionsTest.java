@@ -64,6 +64,14 @@ class OmissionsTest {
   }
 
   @Test
+  void theSuggestedRequestEnablesAWorkload() throws IOException {
+    String line = of("").notChecked().getLast().remedy().split("'", -1)[3];
+
+    assertThat(line).startsWith("append:");
+    assertThat(of("  " + line).lines()).noneMatch(each -> each.contains("append"));
+  }
+
+  @Test
   void optingOutIsReported() throws IOException {
     assertThat(
             of("  status: {request: GET /s, applied: /a}\nreplication: asynchronous\nskip-checks: catch-up")
