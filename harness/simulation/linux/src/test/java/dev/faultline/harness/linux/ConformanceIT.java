@@ -121,6 +121,12 @@ class ConformanceIT {
         .isEqualTo("dirty\nsynced\n");
   }
 
+  @Tag("nightly")
+  @Test
+  void lazyBindingFitsOnASmallSignalStack() throws IOException, InterruptedException {
+    assertConforms(compile("altstack"));
+  }
+
   /** Runs a program on the kernel, and then with several schedules, each in an empty directory. */
   private void assertConforms(Path program) throws IOException, InterruptedException {
     Path expected = folder.resolve("expected");

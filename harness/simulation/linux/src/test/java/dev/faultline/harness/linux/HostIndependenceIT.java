@@ -100,7 +100,7 @@ class HostIndependenceIT {
   void theProcessorIsMasked() throws IOException {
     String flags = Files.readString(Path.of("/proc/cpuinfo"));
     assumeTrue(
-        Stream.of(" cpuid_fault", " avx2", " adx", " rdseed").allMatch(flags::contains),
+        Stream.of(" cpuid_fault", " avx2", " adx", " rdseed", " xsavec").allMatch(flags::contains),
         "CPUID cannot be masked here");
 
     assertThat(

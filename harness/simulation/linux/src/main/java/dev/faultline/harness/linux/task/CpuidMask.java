@@ -48,7 +48,8 @@ final class CpuidMask {
           "adx",
           "rdrand",
           "rdseed",
-          "rdtscp");
+          "rdtscp",
+          "xsavec");
 
   private static final boolean IS_AVAILABLE = isAvailable();
 
@@ -141,12 +142,7 @@ final class CpuidMask {
       case 7 -> subleaf == 0 ? new Leaf(0, 0xc0328, 0, 0) : Leaf.ZERO;
       // One thread in one core.
       case 0xb -> subleaf < 2 ? new Leaf(0, 1, (subleaf + 1) << 8 | subleaf, 0) : Leaf.ZERO;
-      case 0xd ->
-          switch (subleaf) {
-            case 0 -> new Leaf(7, XSAVE_BYTES, XSAVE_BYTES, 0);
-            case 2 -> new Leaf(256, 576, 0, 0); // The size and offset of the AVX state.
-            default -> Leaf.ZERO;
-          };
+      case 0xd -> xsaveLeaf(subleaf);
       case 0x80000000 -> new Leaf(0x80000008, 0, 0, 0);
       // LAHF, LZCNT and PREFETCHW; SYSCALL, NX, RDTSCP and long mode.
       case 0x80000001 -> new Leaf(0, 0, 0x121, 0x28100800);
@@ -154,6 +150,27 @@ final class CpuidMask {
       case 0x80000006 -> new Leaf(0, 0, 0x1006040, 0); // The level 2 cache.
       case 0x80000007 -> new Leaf(0, 0, 0, 0x100); // An invariant time-stamp counter.
       case 0x80000008 -> new Leaf(0x302e, 0, 0, 0); // Address sizes.
+      default -> Leaf.ZERO;
+    };
+  }
+
+  /**
+   * Describes the XSAVE area. The dynamic linker saves the registers on the stack when it resolves
+   * a symbol. Without XSAVEC it would take {@link #XSAVE_BYTES}, and overflow a signal stack. With
+   * it, it adds up the sizes of the components that it saves, so those of any host must be listed.
+   */
+  private static Leaf xsaveLeaf(int subleaf) {
+    return switch (subleaf) {
+      case 0 -> new Leaf(7, XSAVE_BYTES, XSAVE_BYTES, 0);
+      case 1 -> new Leaf(2, XSAVE_BYTES, 0, 0); // XSAVEC.
+      case 2 -> new Leaf(256, 576, 0, 0); // The size and offset of the AVX state.
+      case 3 -> new Leaf(64, 960, 0, 0); // MPX.
+      case 5 -> new Leaf(64, 1088, 0, 0); // The three parts of AVX-512.
+      case 6 -> new Leaf(512, 1152, 0, 0);
+      case 7 -> new Leaf(1024, 1664, 0, 0);
+      case 17 -> new Leaf(64, 2752, 2, 0); // The two parts of AMX, aligned to 64 bytes.
+      case 18 -> new Leaf(8192, 2816, 2, 0);
+      case 19 -> new Leaf(128, 960, 0, 0); // APX.
       default -> Leaf.ZERO;
     };
   }
