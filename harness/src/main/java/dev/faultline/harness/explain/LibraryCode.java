@@ -34,7 +34,7 @@ final class LibraryCode {
       Pattern.compile(
           "\\s+at (\\S*/)?"
               + JAVA_PACKAGES
-              + "|\\s+at .*(\\$\\$|/node_modules/|\\bnode:)|\\s+File \".*/(lib/python[\\d.]*|site-packages)/");
+              + "|\\s+at .*(\\$\\$|/node_modules/|faultline\\.harness\\.unmodified\\.|\\bnode:)|\\s+File \".*/(lib/python[\\d.]*|site-packages)/");
 
   private LibraryCode() {}
 

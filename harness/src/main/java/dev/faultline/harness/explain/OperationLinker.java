@@ -4,6 +4,7 @@ import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.SetMultimap;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.results.OperationText;
 import dev.faultline.results.explain.Message;
 import java.util.ArrayList;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  *       node after its invocation.
  *   <li>An operation can take several round trips, such as a read and a conditional write. If no
  *       concurrent operation uses its connection, it gets the other exchanges on that connection.
+ *   <li>An operation without a key can be a sequence of requests on pooled connections. Each
+ *       follows the previous response at once, or after a handshake, so they are linked from the
+ *       last to the first.
  * </ol>
  *
  * <p>If some of the candidates mention the operation's key, the others are ignored. In a database
@@ -37,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * enough that another request on its connection does.
  */
 final class OperationLinker {
+
+  /** The time within which a client sends its next request if it has a connection. */
+  private static final long AT_ONCE_NANOS = 100_000;
 
   /** A request of a client with its responses. The messages are given by their indexes. */
   private static final class Exchange {
@@ -73,6 +80,9 @@ final class OperationLinker {
   /** The invocations that have been given an exchange, in order, by its connection. */
   private final SetMultimap<Integer, Integer> invocationsByConnection =
       MultimapBuilder.treeKeys().treeSetValues().build();
+
+  /** The earliest exchange so far of each invocation that may be a sequence of requests. */
+  private final Map<Integer, Exchange> sequenceStarts = new TreeMap<>();
 
   private final Integer[] operationByMessage;
 
@@ -115,15 +125,32 @@ final class OperationLinker {
         withoutFirstRequest.add(i);
       }
     }
+    sequenceStarts.replaceAll(
+        (invocation, next) -> linkEarlierRequests(invocation, next, AT_ONCE_NANOS));
     for (int invocation : withoutFirstRequest) {
       candidates(invocation, history.node(invocation)).stream()
           .findFirst()
           .ifPresent(exchange -> assign(exchange, invocation));
     }
+    sequenceStarts.replaceAll(
+        (invocation, next) -> linkEarlierRequests(invocation, next, Long.MAX_VALUE));
     for (int connection : List.copyOf(invocationsByConnection.keySet())) {
       linkOtherRoundTrips(connection);
     }
     return operationByMessage;
+  }
+
+  /** Links the exchanges that led to {@code next}, and returns the earliest. */
+  private Exchange linkEarlierRequests(int invocation, Exchange next, long maxGapNanos) {
+    long sentNanos = next.request.sentNanos();
+    Optional<Exchange> previous =
+        candidates(invocation, next.request.to()).stream()
+            .filter(exchange -> exchange.lastResponseUntil(sentNanos) >= sentNanos - maxGapNanos)
+            .max(Comparator.comparingLong(exchange -> exchange.lastResponseUntil(sentNanos)));
+    previous.ifPresent(exchange -> assign(exchange, invocation));
+    return previous
+        .map(exchange -> linkEarlierRequests(invocation, exchange, maxGapNanos))
+        .orElse(next);
   }
 
   /**
@@ -166,7 +193,12 @@ final class OperationLinker {
                     || endNanos - exchange.lastResponseUntil(endNanos) < 1_000_000)
             .max(Comparator.comparingLong(exchange -> exchange.lastResponseUntil(endNanos)));
     last.ifPresent(exchange -> assign(exchange, invocation));
-    return last.isPresent() && Objects.equals(node, history.node(invocation));
+    last.filter(exchange -> exchange.isStateless && history.key(invocation) == null)
+        .ifPresent(exchange -> sequenceStarts.put(invocation, exchange));
+    // A rule's query goes straight to its role, whichever node its client has.
+    return last.isPresent()
+        && (Objects.equals(node, history.node(invocation))
+            || history.f(invocation).equals(RulesChecker.EXPECT));
   }
 
   /** Returns the unassigned exchanges with {@code node} that began during an operation. */

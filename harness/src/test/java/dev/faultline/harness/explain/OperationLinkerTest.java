@@ -108,4 +108,20 @@ class OperationLinkerTest {
     assertThat(requestsOf(0)).containsExactly("PUT /k0 1");
     assertThat(requestsOf(1)).containsExactly("PUT /k0 2");
   }
+
+  @Test
+  void sequencesOfRequestsAreFollowedAcrossPooledConnections() throws IOException {
+    operation(0, "none", 0, 6);
+    operation(1, "none", 1, 9);
+    events.replaceAll((time, event) -> event.replace("\"key\":\"none\",", ""));
+    roundTrip(http(1, 0), 0, "create a");
+    roundTrip(http(2, 0), 1, "create b");
+    roundTrip(http(1, 1), 2, "pay a");
+    roundTrip(http(2, 1), 4, "get a");
+    roundTrip(http(3, 0), 5, "pay b");
+    roundTrip(http(1, 2), 7, "get b");
+
+    assertThat(requestsOf(0)).containsExactly("create a", "pay a", "get a");
+    assertThat(requestsOf(1)).containsExactly("create b", "pay b", "get b");
+  }
 }
