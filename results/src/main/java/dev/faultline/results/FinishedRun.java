@@ -12,6 +12,7 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryReader;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
+import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.checkers.stats.RequestRate;
 import dev.faultline.results.text.ControlCharacters;
 import dev.faultline.results.text.FullDisk;
@@ -166,6 +167,8 @@ public record FinishedRun(
       advice.add(
           "The clients could not read the data back. Check the errors in the report, and the read"
               + " request in the system file.");
+    } else if (hasUndecidedRule()) {
+      advice.add("Check the 'rules' in the system file; see docs/how-to/http-applications.md.");
     } else if (isUnknownOnlyDueToCheckers()) {
       advice.add(
           "The history is complete, but checking it did not finish. Raise check-time in the run's"
@@ -196,5 +199,12 @@ public record FinishedRun(
     return fault.isStopped()
         && Members.member(history.value(fault.stopEvent()), FaultWindows.KEPT_ANSWERING)
             .equals(Json.of(true));
+  }
+
+  private boolean hasUndecidedRule() {
+    return isUnknownOnlyDueToCheckers()
+        && results.stream()
+            .filter(result -> result.checker().equals(RulesChecker.NAME))
+            .anyMatch(result -> result.verdict() instanceof Verdict.Unknown);
   }
 }
