@@ -9,8 +9,8 @@ public final class Explanations {
   private Explanations() {}
 
   /**
-   * Returns the result of {@code explanation} or, if it throws, that of {@code fallback} for a
-   * sentence that says so.
+   * Returns the result of {@code explanation} or, if it throws, that of {@code fallback} applied to
+   * a sentence that describes the failure.
    */
   public static <T> T explainOrFallback(Supplier<T> explanation, Function<String, T> fallback) {
     try {

@@ -38,7 +38,7 @@ public record FindingFactory(History history) {
    * key.
    *
    * @param key the lock or election concerned; empty if it has no name
-   * @param explanation supplies the sentence; if it throws, the finding says so instead
+   * @param explanation supplies the sentence; if it throws, the finding reports that error instead
    * @param events one event of each operation in the evidence, ending with the operation that has
    *     the impossible result; negative indexes are ignored
    */

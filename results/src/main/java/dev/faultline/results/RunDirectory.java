@@ -145,7 +145,7 @@ public record RunDirectory(Path path) {
     return path.resolve("origin.json");
   }
 
-  /** Returns the path of the record of what a simulated run used of its host. */
+  /** Returns the path of the file that records a simulated run's host inputs. */
   public Path hostJson() {
     return path.resolve("host.json");
   }

@@ -89,7 +89,7 @@ public record RunSummary(
   }
 
   /**
-   * What the clients and probes counted and timed.
+   * The counts and durations measured by a run's clients and probes.
    *
    * @param keys the number of keys that its operations accessed
    * @param leaderChanges the number of leader changes; null if no node could be queried

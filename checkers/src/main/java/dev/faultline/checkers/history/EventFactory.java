@@ -470,7 +470,7 @@ final class EventFactory {
             && text.equalsIgnoreCase(String.valueOf(expected)));
   }
 
-  /** Returns whether the flags of an {@code ok} completion say that its outcome is unknown. */
+  /** Returns whether the flags of an {@code ok} completion indicate that its outcome is unknown. */
   private boolean isFlaggedIndeterminate(String f, EventFields members) {
     if (!members.has(EventMember.SUCCESS) && !members.has(EventMember.UNKNOWN)) {
       return false;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * operations of a counterexample are not linearizable, so the named holder cannot have released the
  * lock yet.
  *
- * @param noun the noun for what is acquired and released, such as "the lock"
+ * @param noun the noun for the resource that is acquired and released, such as "the lock"
  * @param pronoun the pronoun for later mentions
  * @param illegalAcquirePhrase the phrase for why an acquisition is illegal
  * @param illegalReleasePhrase the phrase for why a release is illegal

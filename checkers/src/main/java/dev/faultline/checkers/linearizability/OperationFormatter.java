@@ -49,7 +49,7 @@ final class OperationFormatter {
   }
 
   /**
-   * Says that the result of {@code blocked} is impossible together with the other operations of
+   * Reports that the result of {@code blocked} is impossible together with the other operations of
    * {@code counterexample}, and describes those if they are few.
    */
   public String describeImpossible(TimedOperation blocked, List<TimedOperation> counterexample) {

@@ -181,7 +181,7 @@ final class RegisterAnomalies {
 
     Set<String> nodes = nodesOf(nonFailedOperations);
     Set<String> staleNodes = nodesOf(misses);
-    // If the history names no nodes, each client may have a replica of its own.
+    // If the history names no nodes, each client may have a separate replica.
     boolean allMissed =
         nodes.isEmpty() ? othersMissed : misses.size() > 1 && staleNodes.equals(nodes);
     long restarted = countNodesRestartedSince(write, nodes);

@@ -47,7 +47,7 @@ final class GroupCheck {
   private final int idleEvent;
   private final Map<String, List<Integer>> eventsByNode = new HashMap<>();
 
-  /** The replaced nodes that have not yet followed a leader, and may be a cluster of their own. */
+  /** The replaced nodes that have not yet followed a leader, and may form a separate cluster. */
   private final Set<String> joining = new HashSet<>();
 
   GroupCheck(History history, SampledGroup group) {

@@ -49,7 +49,7 @@ public record ReplicaLag(
         Members.text(stored, "inconclusive"));
   }
 
-  /** Judges this lag, which is the value of {@code event}. */
+  /** Checks this lag, which is the value of {@code event}. */
   CheckOutcome check(History history, int event) {
     if (stuckNanos == 0) {
       return new CheckOutcome(

@@ -22,7 +22,8 @@ final class InvariantViolation extends RuntimeException {
   /**
    * Creates a violation.
    *
-   * @param claim supplies a one-sentence description; if it throws, the finding says so instead
+   * @param claim supplies a one-sentence description; if it throws, the finding reports that error
+   *     instead
    * @param about the relevant revisions, and the values of keys at those revisions
    * @param evidenceEvents one event of each operation in the evidence; negative indexes are ignored
    */

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What a wrong result of a rule's query means. The query's invocation records it with the
- * condition.
+ * The stage of a rule's query, which determines how a wrong result is interpreted. The query's
+ * invocation records the stage with the condition.
  */
 public enum QueryStage {
   /** The rule must hold now. The invocation's value is the condition. */

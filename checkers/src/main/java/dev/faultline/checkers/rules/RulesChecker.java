@@ -281,7 +281,7 @@ public final class RulesChecker implements Checker {
           : List.of(wrongAnswerFinding(rule, condition, completion));
     }
 
-    /** Says how long the system had, if more time could have avoided {@code finding}. */
+    /** Adds the waiting time to {@code finding}, if a longer wait could have avoided it. */
     private Finding withWaitingTime(Finding finding, String rule, int completion) {
       if (continuousRules.contains(rule) || !QueryStage.mayBePendingWork(finding)) {
         return finding;

@@ -117,8 +117,7 @@ final class OrderCheck {
   }
 
   /**
-   * Decides a model that has no search of its own, by trying a stronger level and then a weaker
-   * one.
+   * Decides a model that has no dedicated search, by trying a stronger level and then a weaker one.
    */
   private void decideByAdjacentLevels(ConsistencyModel model) {
     if (holdsAtStrongerLevel(level -> ModelLattice.implies(level.model(), model))) {

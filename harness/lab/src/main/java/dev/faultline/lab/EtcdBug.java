@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
  * @param symptom its symptom
  * @param introducedIn for each release series that has the bug, the first release with it
  * @param fixedIn for each release series with a fix, the first release with it
- * @param kindPattern matches the kinds of findings that are its symptom; empty if no checker tells
- *     it apart from other bugs
+ * @param kindPattern matches the kinds of findings that are its symptom; empty if no checker
+ *     distinguishes it from other bugs
  */
 record EtcdBug(
     String name,

@@ -7,7 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What the runs of a system do not check and do not inject, given its file. */
+/** The checks and faults that a system's runs omit, given its system file. */
 public record Omissions(List<Omission> notChecked, List<Omission> notInjected) {
 
   /** Nothing is known to be left out. */

@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  * whenever the time limit ends the experiments.
  *
  * <p>All variations have the same seed, so those of Linux programs can run in parallel only in
- * scratch directories of their own. Each run has a fixed one, whatever the number of workers. The
+ * separate scratch directories. Each run has a fixed one, whatever the number of workers. The
  * controls verify that the programs do not depend on its path.
  */
 final class Experiments implements Experiment<Branches> {

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Tells libraries from the application's own code, in stacks and in logged stack traces. A library
- * that is not recognized counts as the application, so that no frame of the latter is hidden.
+ * Distinguishes libraries from the application's own code, in stacks and in logged stack traces. A
+ * library that is not recognized counts as the application, so that no frame of the latter is
+ * hidden.
  */
 final class LibraryCode {
   /** The packages of the JDK, and of common frameworks, servers and database clients. */

@@ -77,7 +77,9 @@ record SuspectedLoss(
     return acknowledgedWrite.isPresent() || (isOnFailedNode && violation.invocations().isEmpty());
   }
 
-  /** Returns the lost change whose stack says the most. A write says more than a preallocation. */
+  /**
+   * Returns the lost change with the most informative stack, preferring a write to a preallocation.
+   */
   Optional<DiskLog.Call> decisiveChange() {
     return acknowledgedWrite.or(() -> loss.writes().stream().findFirst()).or(loss::change);
   }

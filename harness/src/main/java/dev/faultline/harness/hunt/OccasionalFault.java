@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 /**
  * A kind of fault that a hunt adds to some runs of every system whose simulator supports it.
  *
- * @param stream the name of its own random stream, which leaves the other choices of a run
+ * @param stream the name of its dedicated random stream, which leaves the other choices of a run
  *     unchanged
  * @param oneIn one in this many runs gets the fault, if it suits them
  * @param suits whether a correct system would pass a run with the fault added

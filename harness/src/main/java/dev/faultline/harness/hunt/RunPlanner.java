@@ -30,7 +30,7 @@ final class RunPlanner {
    */
   record PlannedRun(long number, Seed seed, Optional<GivenOptions> guidedOptions) {}
 
-  /** What a hunt has learnt from its runs, and how it aims at call sites. */
+  /** The feedback from a hunt's earlier runs, and its strategy for targeting call sites. */
   record Guidance(Corpus corpus, SiteCoverage sites, SiteSearch siteSearch) {}
 
   private final Seed seed;

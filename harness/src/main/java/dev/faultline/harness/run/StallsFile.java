@@ -12,7 +12,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A run's {@code stalls.json}, which says when and where threads stalled at random. */
+/** A run's {@code stalls.json}, which records when and where threads stalled at random. */
 public final class StallsFile {
 
   private static final int VERSION = 1;

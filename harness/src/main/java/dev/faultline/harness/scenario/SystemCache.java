@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has been read and loaded for one value of {@code --system}. A command derives many scenarios
+ * A cache of the data loaded for one value of {@code --system}. A command derives many scenarios
  * from the user's options, and they share this cache, so that the system's file is parsed once.
  * Thread-safe.
  */

@@ -72,7 +72,8 @@ public record StoredFinding(RunReport report, Candidate candidate) {
   }
 
   /**
-   * Returns sentences that say where a replay differs from the run, and which inputs have changed.
+   * Returns sentences that describe where a replay differs from the run, and which inputs have
+   * changed.
    */
   public String explain(Divergence divergence) throws IOException {
     try (RunSetup setup = candidate.prepare(Path.of(""))) {

@@ -73,9 +73,9 @@ public final class Story {
   }
 
   /**
-   * Returns the story of a stored run, which also says where threads stalled. If the finding does
-   * not say which operation violated a rule, the story shows the invocations {@code suspects} or,
-   * if there are none, the most suspicious ones.
+   * Returns the story of a stored run, which also shows where threads stalled. If the finding does
+   * not identify which operation violated a rule, the story shows the invocations {@code suspects}
+   * or, if there are none, the most suspicious ones.
    */
   public static List<StoryStep> of(
       RunReport run, NodeEventCollector nodes, List<Integer> suspects) {

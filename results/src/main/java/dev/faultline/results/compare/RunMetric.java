@@ -16,7 +16,7 @@ public enum RunMetric {
 
   private final String subject;
 
-  /** The plural noun for what is counted; empty for a duration in nanoseconds. */
+  /** The plural noun for the counted items; empty for a duration in nanoseconds. */
   private final String unit;
 
   RunMetric(String subject, String unit) {

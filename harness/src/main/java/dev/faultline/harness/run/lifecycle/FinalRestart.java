@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delays the plan's final restart until every node has caught up, because it would cure a node that
  * hangs. If one does not catch up soon, the restart is skipped, and the usual checks after healing
- * judge that node.
+ * apply to that node.
  */
 record FinalRestart(FaultStep step, Scheduler scheduler, PlanRunner nemesis) {
 

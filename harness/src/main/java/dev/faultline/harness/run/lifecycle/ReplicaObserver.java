@@ -40,7 +40,7 @@ final class ReplicaObserver {
   /** How long the hashes of the idle cluster are sampled. */
   private static final Duration IDLE_SAMPLING = Duration.ofSeconds(2);
 
-  /** What has happened in the run so far. */
+  /** The current state of the run. */
   interface RunState {
     boolean hasExited(String node);
 

@@ -75,7 +75,7 @@ public record Divergence(int index, @Nullable Event stored, @Nullable Event repl
         replayed == null ? Long.MAX_VALUE : replayed.timeNanos());
   }
 
-  /** Returns a sentence that says where the histories part, and how. */
+  /** Returns a sentence that describes where and how the histories diverge. */
   String describe() {
     return "The replay differs from the stored run at %s s (event %d): %s."
         .formatted(NumberText.seconds(timeNanos()), index, describeDifference());

@@ -22,7 +22,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * What a simulated run used of its host, besides the programs on the nodes' command lines.
+ * The host inputs that a simulated run used, besides the programs on the nodes' command lines.
  *
  * @param platform the versions of Faultline, Java and the kernel, and the processor's model, as far
  *     as they can affect the run

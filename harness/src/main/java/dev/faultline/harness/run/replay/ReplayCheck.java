@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Tells whether a run repeats a stored one, and if it does not, which inputs have changed. */
+/** Reports whether a run reproduces a stored one, and if it does not, which inputs have changed. */
 public final class ReplayCheck {
   /** The number of recent runs that are searched for the one that is being replayed. */
   private static final int MAX_RUNS = 200;
@@ -144,7 +144,7 @@ public final class ReplayCheck {
     return notes;
   }
 
-  /** Returns sentences that say where a replay differs, and which inputs have changed. */
+  /** Returns sentences that describe where a replay differs, and which inputs have changed. */
   public String explain(Divergence divergence) throws IOException {
     return explain(divergence, Optional.empty());
   }

@@ -33,7 +33,8 @@ public final class StreamSocket extends NetworkSocket {
   private static final int MIN_WINDOW_BYTES = 1 << 13;
   private static final int MAX_WINDOW_BYTES = 1 << 18;
 
-  // Half of what getsockopt(2) reports. Linux grows these buffers unless a program sets them.
+  // Half the sizes that getsockopt(2) reports. Linux grows these buffers unless a program sets
+  // them.
   private static final int DEFAULT_SNDBUF_BYTES = 1 << 13;
   private static final int DEFAULT_RCVBUF_BYTES = 1 << 16;
 
@@ -555,7 +556,7 @@ public final class StreamSocket extends NetworkSocket {
     changed();
   }
 
-  /** Drops the connection without telling the peer. Later segments are answered with an RST. */
+  /** Drops the connection without notifying the peer. Later segments are answered with an RST. */
   void forgetConnection() {
     if (hasForgottenConnection) {
       return;

@@ -121,7 +121,7 @@ public final class ProgramCluster extends VirtualCluster {
    * Creates the nodes without starting them, and starts the client host. If that fails, the cluster
    * is closed.
    *
-   * @param note tells the user how the nodes are simulated
+   * @param note a message for the user that describes how the nodes are simulated
    * @throws EnvironmentException if the system's nodes cannot be simulated
    */
   public void prepare(List<String> names, MachineFactory factory, String note)

@@ -69,7 +69,8 @@ public final class ScratchFolder implements AutoCloseable {
   private static final String LOCK_FILE = "lock";
   private static final String RUN_FOLDER = "run";
 
-  // A sweep locks only the first byte of a lock file, so that others can tell it from a simulation.
+  // A sweep locks only the first byte of a lock file, so that others can distinguish it from a
+  // simulation.
   private static final long SWEEP_LOCK_BYTES = 1;
   private static final long SIMULATION_LOCK_BYTES = Long.MAX_VALUE;
 

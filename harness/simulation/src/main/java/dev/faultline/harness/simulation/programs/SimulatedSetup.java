@@ -22,7 +22,7 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Runs the commands of setup steps and membership changes inside the simulation, each as a Linux
- * program on a machine of its own. Only tasks on the run's event loop may use this class.
+ * program on a dedicated machine. Only tasks on the run's event loop may use this class.
  */
 final class SimulatedSetup {
 

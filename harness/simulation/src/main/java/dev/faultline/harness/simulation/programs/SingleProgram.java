@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * One Linux program in a simulation of its own, with a fixed seed and no faults.
+ * One Linux program in a dedicated simulation, with a fixed seed and no faults.
  *
  * @param inputs see {@link SimulationContext#inputDirectories}
  * @param data its working directory, to which it may write

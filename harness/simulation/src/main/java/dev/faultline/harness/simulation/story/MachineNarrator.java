@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The narrator of a system that has none of its own. It describes restarts, crashes and background
- * faults. To add the events that your nodes report, override {@link #describe}.
+ * The default narrator, for systems without a custom one. It describes restarts, crashes and
+ * background faults. To add the events that your nodes report, override {@link #describe}.
  */
 public class MachineNarrator implements Narrator {
 

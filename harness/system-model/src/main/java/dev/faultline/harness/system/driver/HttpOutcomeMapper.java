@@ -142,7 +142,7 @@ record HttpOutcomeMapper(
         null);
   }
 
-  /** Returns whether {@code response} says that a change was made, or promises it. */
+  /** Returns whether {@code response} indicates that a change was made or will be made. */
   boolean acknowledges(HttpReply response) {
     return (response.isSuccess() || acknowledged.contains(response)) && !failed.contains(response);
   }

@@ -13,7 +13,7 @@ import javax.net.ssl.SSLContext;
 /**
  * One role of a {@link RolesDefinition}.
  *
- * @param system the role's program as a system of its own
+ * @param system the role's program as a standalone system
  * @param definition the keys that define {@code system}; empty if it is written in Java
  * @param additions the arguments, environment and setup steps that the role adds to an included
  *     {@code system}; empty if the role is defined in place

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a role's replication guarantees, which determines the checks of its nodes' states.
+ * A role's replication guarantees, which determine the checks of its nodes' states.
  *
  * @param mode empty if the system does not declare it; consensus is then assumed
  * @param skipped the checks that the system opts out of

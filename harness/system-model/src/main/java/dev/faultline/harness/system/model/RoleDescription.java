@@ -5,7 +5,7 @@ import dev.faultline.harness.system.Timekeeping;
 import java.util.Optional;
 
 /**
- * What the nodes of one role run, and what they can do. Immutable.
+ * The program and the abilities of one role's nodes. Immutable.
  *
  * @param driver talks to the role's nodes; for a role that gets clients, it creates them
  */

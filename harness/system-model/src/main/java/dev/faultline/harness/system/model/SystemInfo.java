@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What users see of a system in listings and reports.
+ * The system metadata shown in listings and reports.
  *
  * @param description one line
  * @param version the declared version; empty if the nodes must be queried

@@ -111,7 +111,10 @@ public final class FileMetadata {
     statx.putInt(STX_GID, Credentials.hostGid(statx.getInt(STX_GID)));
   }
 
-  /** Makes a file belong to the simulated user and predate the node, whoever checked it out. */
+  /**
+   * Makes a file belong to the simulated user and predate the node, regardless of its owner on the
+   * host.
+   */
   public static void markAsProjectFile(ByteBuffer statx) {
     statx.putInt(STX_UID, UID).putInt(STX_GID, UID);
     putTimestamp(statx, STX_BTIME, 0);

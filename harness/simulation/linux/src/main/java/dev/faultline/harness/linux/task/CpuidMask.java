@@ -32,7 +32,10 @@ final class CpuidMask {
   private static final int ARCH_SET_CPUID = 0x1012;
   private static final byte[] INSTRUCTION = {0x0f, (byte) 0xa2};
 
-  /** What the host must have, as /proc/cpuinfo calls it. These flags imply the older extensions. */
+  /**
+   * The CPU flags that the host must have, as named in /proc/cpuinfo. They imply the older
+   * extensions.
+   */
   private static final List<String> REQUIRED_FLAGS =
       List.of(
           "cpuid_fault",

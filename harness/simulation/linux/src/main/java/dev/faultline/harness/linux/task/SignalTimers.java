@@ -177,7 +177,7 @@ public final class SignalTimers implements SyscallHandler {
     return 0;
   }
 
-  /** Sends a signal from a task of its own, because a thread is in the middle of its turn. */
+  /** Sends a signal from a separate task, because a thread is in the middle of its turn. */
   private void sendLater(LinuxProcess process, int signal) {
     scheduler.after(
         0,

@@ -14,7 +14,7 @@ import java.util.List;
  */
 public final class AccessScanner {
 
-  /** What an instruction does. */
+  /** The kind of operation that an instruction performs. */
   public enum Kind {
     /** A load or a store outside the stack, or a call through a pointer. */
     PLAIN,
