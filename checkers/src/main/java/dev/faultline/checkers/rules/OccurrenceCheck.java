@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -27,7 +28,8 @@ import java.util.stream.Collectors;
  * initial data.
  *
  * <p>A value that the system generates appears only in the completion of a successful operation, so
- * the other operations are not checked.
+ * the other operations are not checked. Neither are operations that share a value, as when a system
+ * reuses ids after losing data.
  */
 final class OccurrenceCheck {
 
@@ -43,10 +45,13 @@ final class OccurrenceCheck {
   /** The invocation of each value's operation, in the order of the history. */
   private final Map<String, Integer> invocations = new LinkedHashMap<>();
 
+  /** The values that several operations have, each with the invocation of the second one. */
+  private final Map<String, Integer> reusedValues = new LinkedHashMap<>();
+
   /**
    * Indexes the operations.
    *
-   * @throws IllegalArgumentException if an operation lacks the argument, or two share a value
+   * @throws IllegalArgumentException if an operation lacks the argument
    */
   OccurrenceCheck(History history, Occurrences condition) {
     this.history = history;
@@ -60,14 +65,30 @@ final class OccurrenceCheck {
         if (value instanceof Json.Null && outcome(event) != EventType.OK) {
           continue;
         }
-        if (value instanceof Json.Null
-            || invocations.put(Condition.formatResult(value), event) != null) {
-          throw new IllegalArgumentException(
-              "%s #%d has no unique '%s'"
-                  .formatted(condition.operation(), history.place(event), condition.argument()));
+        if (value instanceof Json.Null) {
+          throw new IllegalArgumentException(describeNotUnique(event));
+        }
+        String text = Condition.formatResult(value);
+        if (invocations.putIfAbsent(text, event) != null) {
+          reusedValues.putIfAbsent(text, event);
         }
       }
     }
+    invocations.keySet().removeAll(reusedValues.keySet());
+  }
+
+  private String describeNotUnique(int invocation) {
+    return "%s #%d has no unique '%s'"
+        .formatted(condition.operation(), history.place(invocation), condition.argument());
+  }
+
+  /** Describes the operations that are left out because they share a value, if there are any. */
+  Optional<String> uncheckedReason() {
+    return reusedValues.entrySet().stream()
+        .findFirst()
+        .map(first ->
+            "%s: an earlier one also has %s. Operations that share a value were not checked"
+                .formatted(describeNotUnique(first.getValue()), first.getKey()));
   }
 
   /** Returns the value that identifies an operation: an argument, or else a part of its result. */

@@ -5,6 +5,7 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -33,14 +34,20 @@ public final class RuleMonitor {
     Map<String, Integer> counts = new HashMap<>();
     Members.elements(list)
         .forEach(element -> counts.merge(Condition.formatResult(element), 1, Integer::sum));
-    return changes.stream()
-        .filter(change -> change.function.equals(condition.operation()))
-        .allMatch(change -> {
-          Json value = Members.member(change.value, condition.argument());
-          return value instanceof Json.Null
-              || condition.anomaly(
-                      change.outcome, counts.getOrDefault(Condition.formatResult(value), 0))
-                  == null;
-        });
+    Map<String, List<EventType>> outcomes = new LinkedHashMap<>();
+    for (EndedChange change : changes) {
+      Json value = Members.member(change.value, condition.argument());
+      if (change.function.equals(condition.operation()) && !(value instanceof Json.Null)) {
+        outcomes
+            .computeIfAbsent(Condition.formatResult(value), unused -> new ArrayList<>())
+            .add(change.outcome);
+      }
+    }
+    // The checker leaves out the values that several operations share.
+    return outcomes.entrySet().stream()
+        .filter(each -> each.getValue().size() == 1)
+        .allMatch(each ->
+            condition.anomaly(each.getValue().getFirst(), counts.getOrDefault(each.getKey(), 0))
+                == null);
   }
 }

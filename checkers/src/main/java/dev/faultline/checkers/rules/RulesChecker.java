@@ -180,7 +180,7 @@ public final class RulesChecker implements Checker {
             : evaluation.successfulQueries.isEmpty()
                 ? "the history checks no rule: it has no '" + EXPECT + "' operations"
                 : uncheckedRules.isEmpty()
-                    ? evaluation.pendingOrVacuousReason()
+                    ? evaluation.incompleteReason()
                     : "no query succeeded for rule " + String.join(", ", uncheckedRules);
     return new CheckOutcome(
             evaluation.violations.values().stream().flatMap(List::stream).toList(),
@@ -301,9 +301,12 @@ public final class RulesChecker implements Checker {
               + " s after the clients stopped";
     }
 
-    @Nullable String pendingOrVacuousReason() {
+    @Nullable String incompleteReason() {
       if (pendingResults.isEmpty()) {
-        return vacuousReason();
+        return listChecks.values().stream()
+            .flatMap(each -> each.uncheckedReason().stream())
+            .findFirst()
+            .orElse(vacuousReason());
       }
       int completion = pendingResults.values().iterator().next();
       return "work may still be pending: the rule %s did not hold %s (%s). Set its 'within' to the time after which this is a violation"

@@ -9,11 +9,13 @@ import dev.faultline.checkers.Script;
 import dev.faultline.checkers.Sentences;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.rules.RulesChecker.RuleAnomaly;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -100,6 +102,30 @@ class OccurrenceCheckTest {
 
     list(EXACTLY_ONCE, "[\"a\", \"c\"]");
     assertThat(check(script).summary()).startsWith("Lost operation: order with id=b was");
+  }
+
+  @Test
+  void aReusedIdDoesNotHideTheLossOfAnother() {
+    RuleMonitor monitor = new RuleMonitor();
+    for (int id : List.of(1, 2, 1, 1)) {
+      script.did(1, "order", "{}", "{\"id\":" + id + "}");
+      monitor.add("order", EventType.OK, new Json.Obj(Map.of("id", Json.of(id))));
+    }
+    list(EXACTLY_ONCE, "[1, 1, 2]");
+    assertThat(check(script).verdict()).isInstanceOf(Verdict.Unknown.class);
+    assertThat(monitor.holds(new Condition(EXACTLY_ONCE), Json.array(Json.of(2)))).isTrue();
+
+    list(EXACTLY_ONCE, "[1]");
+    assertThat(check(script).summary()).startsWith("Lost operation: order with id=2 was");
+  }
+
+  /** Earlier releases stored only the condition, also for 'eventually' without 'within'. */
+  @Test
+  void aFinalQueryWithoutAStageIsPastItsDeadline() {
+    script.did(1, "order", "{\"id\":1}").phase("final");
+    list(EXACTLY_ONCE, "[]");
+
+    assertThat(check(script).verdict()).isEqualTo(Verdict.invalid());
   }
 
   @Test
