@@ -21,6 +21,26 @@ final class RequestExcerpts {
   private static final Pattern REDIS_COMMAND = Pattern.compile("\\*\\d+\r\n\\$");
   private static final Pattern REDIS_FRAMING = Pattern.compile("(?md)^[*$]\\d+\r$|[^ -~]");
 
+  private static final String REDACTED = "{secret}";
+
+  // The clients' credentials are unknown here, so they are recognized by their context.
+  private static final String CREDENTIAL_NAME =
+      "(?i)(?:sess(?:ion)?(?:_?id)?|token|passw(?:or)?d|secret|api[_-]?key|authorization|cookie)s?";
+
+  /** A value in a key, path, query, header or JSON object. The first group precedes it. */
+  private static final Pattern NAMED_CREDENTIAL =
+      Pattern.compile(
+          "("
+              + CREDENTIAL_NAME
+              + "(?:\" ?: ?\"|[/=]|: ?(?:Bearer |Basic )?))(?!\\$\\d)((?<=\")[^\"]+|[^\\s&'\"]+)");
+
+  /** The string literals of a statement that has named a credential before them. */
+  private static final Pattern CREDENTIAL_LITERALS =
+      Pattern.compile("(" + CREDENTIAL_NAME + "[^']*+').+");
+
+  /** A long word with a digit, such as a token that is itself a Redis key. */
+  private static final Pattern RANDOM_WORD = Pattern.compile("(?=[\\w+/-]*\\d)[\\w+/-]{20,}");
+
   // The types of PostgreSQL's messages. Each is followed by a length that includes itself.
   private static final byte PARSE = 'P';
   private static final byte BIND = 'B';
@@ -69,12 +89,13 @@ final class RequestExcerpts {
   /** Quotes the data that was observed last. Returns an empty string if it is mostly binary. */
   String of(ByteBuffer data) {
     if (!statement.isEmpty()) {
-      return shorten(statement);
+      return redactAndShorten(statement);
     }
     String bytes = beginning(data);
     if (REDIS_COMMAND.matcher(bytes).lookingAt()) {
-      return shorten(
-          REDIS_FRAMING.matcher(bytes).replaceAll(" ").replaceFirst("(?i)(?<= AUTH) .*", ""));
+      String command =
+          REDIS_FRAMING.matcher(bytes).replaceAll(" ").replaceFirst("(?i)(?<= AUTH) .*", "");
+      return redactAndShorten(RANDOM_WORD.matcher(command).replaceAll(REDACTED));
     }
     String text =
         PRINTABLE_RUN
@@ -83,7 +104,7 @@ final class RequestExcerpts {
             .map(found ->
                 found.group().substring(endsLengthPrefix(data, found.start()) ? 1 : 0).strip())
             .collect(Collectors.joining(" "));
-    return text.length() * 5 < bytes.length() * 2 ? "" : shorten(text);
+    return text.length() * 5 < bytes.length() * 2 ? "" : redactAndShorten(text);
   }
 
   private static String beginning(ByteBuffer data) {
@@ -92,8 +113,10 @@ final class RequestExcerpts {
     return new String(bytes, StandardCharsets.ISO_8859_1);
   }
 
-  private static String shorten(String text) {
+  private static String redactAndShorten(String text) {
     String line = text.replaceAll("[^!-~]+", " ").strip();
+    line = CREDENTIAL_LITERALS.matcher(line).replaceAll("$1" + REDACTED + "'");
+    line = NAMED_CREDENTIAL.matcher(line).replaceAll("$1" + REDACTED);
     return line.length() > MAX_EXCERPT_LENGTH
         ? line.substring(0, MAX_EXCERPT_LENGTH) + "..."
         : line;

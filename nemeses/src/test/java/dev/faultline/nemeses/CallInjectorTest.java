@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CallInjectorTest {
 
@@ -141,5 +143,23 @@ class CallInjectorTest {
     CallInjector.Trap trap = arm(Effect.FAIL, 1);
     send(connect(LINK), "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$10\r\n0123456789\r\n");
     assertThat(trap.hit().orElseThrow().request()).isEqualTo("SET k 0123456789");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "*2~$3~GET~$14~session:abcdef~|GET session:{secret}",
+        "*2~$3~GET~$22~u:0123456789abcdef0123~|GET u:{secret}",
+        "GET /sessions/abcdef HTTP/1.1~|GET /sessions/{secret} HTTP/1.1",
+        "GET /a?access_token=abc&b=1|GET /a?access_token={secret}&b=1",
+        "delete from sessions where id = 'abcdef'|delete from sessions where id = '{secret}'",
+        "delete from sessions where token=$1|delete from sessions where token=$1"
+      })
+  void credentialsAreNotQuoted(String request, String excerpt) {
+    CallInjector.Trap trap = arm(Effect.FAIL, 1);
+    send(connect(LINK), request.replace("~", "\r\n"));
+    assertThat(trap.hit().orElseThrow().request()).isEqualTo(excerpt);
   }
 }

@@ -79,6 +79,7 @@ final class MessageLog {
       if (requests.segments.values().stream()
           .anyMatch(each -> displayName(each.flow.from()).equals(Message.CLIENT))) {
         secrets.addFrom(requests.bytes());
+        secrets.addFrom(connection.fromServer().bytes());
       }
     }
     connections.forEach(connection -> decodeAndAddConnection(connection, decoders));
