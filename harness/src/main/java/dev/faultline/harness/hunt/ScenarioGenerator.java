@@ -174,6 +174,15 @@ public final class ScenarioGenerator {
         withArguments(
             run.options().withoutAll(key -> given.text(key).isPresent()), run.addedArguments());
 
+    if (run.hasSequences() && given.text(SimulatorFaultOptions.WITHOUT).isPresent()) {
+      generatedOptions =
+          generatedOptions.withValue(
+              SimulatorFaultOptions.WITHOUT,
+              Stream.of(given, run.options())
+                  .flatMap(each -> each.value(SimulatorFaultOptions.WITHOUT).stream())
+                  .distinct()
+                  .toList());
+    }
     // The remaining options must be consistent with the given and the generated ones.
     Scenario scenario =
         Scenario.resolve(given.overlaidWith(generatedOptions).overlaidWith(SIMULATED));

@@ -108,15 +108,17 @@ record SearchSpace(
     GivenOptions given = systemDefaults.overlaidWith(requested);
     boolean isLinuxProgram =
         RunSetup.hasSimulator(scenario, each -> each.platform() == Platform.LINUX_SIMULATOR);
+    // Both themes and fault sequences cut the power.
+    boolean usesDiskFaults =
+        variants.usesThemes(isLinuxProgram)
+            || RunSetup.hasSimulator(scenario, Simulator::runsPrograms);
     return new SearchSpace(
         given,
         faults,
         faults.isEmpty()
             && requested.text(FaultSettings.FAULTS).isEmpty()
             && requested.text(FaultSettings.PLAN).isEmpty(),
-        variants.usesThemes(isLinuxProgram) && !faults.isEmpty()
-            ? diskFaults(requested, scenario, faults)
-            : List.of(),
+        usesDiskFaults && !faults.isEmpty() ? diskFaults(requested, scenario, faults) : List.of(),
         RunSetup.isSimulatedInProcess(scenario)
             ? RunSetup.querySimulator(scenario, Simulator::variants)
             : List.of(),
@@ -181,9 +183,10 @@ record SearchSpace(
 
   private static List<FaultSequence> sequences(GivenOptions requested) {
     Scenario scenario = Scenario.resolve(withSimulatedCluster(requested));
-    // Sequences have their own timing, and would ignore an interval that the user has asked for.
+    // Sequences have their own timing, and would ignore the one that the user has asked for.
     boolean isSupported =
         requested.text(FaultSettings.EVERY).isEmpty()
+            && requested.text(FaultSettings.FAULT_DURATION).isEmpty()
             && scenario.upgrade().target().isEmpty()
             && RunSetup.hasSimulator(scenario, Simulator::runsPrograms)
             && FaultSequence.unsupportedReason(RunSetup.supportedFaults(scenario)).isEmpty();

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.nemeses.plan.FaultSequence;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +17,7 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,15 +28,29 @@ class SequenceMixTest {
 
   @TempDir Path directory;
 
-  /** Returns the sequences of some runs, after checking that each of those runs is valid. */
-  private Set<FaultSequence> sequences(String httpKeys, String keys, String... excluded)
-      throws IOException {
+  private GivenOptions store(String httpKeys, String keys) throws IOException {
     Path file =
         Files.writeString(
             directory.resolve("store.yaml"),
             "name: store\npeers: java\nprogram: '{java}'\narguments: [Store]\napi: http\nhttp: {read: 'GET /{key}', write: 'PUT /{key} {value}'%s}\n%s"
                 .formatted(httpKeys, keys));
-    GivenOptions given = GivenOptions.NONE.with(ClusterSettings.SYSTEM, file.toString());
+    return GivenOptions.NONE.with(ClusterSettings.SYSTEM, file.toString());
+  }
+
+  /** Returns the disabled simulator faults of some runs that have sequences. */
+  private static List<List<SimulatorFault>> disabledFaults(GivenOptions given, String... excluded) {
+    ScenarioGenerator generator = ScenarioGenerator.of(given, List.of(excluded));
+    return IntStream.range(0, 12)
+        .mapToObj(seed -> given.overlaidWith(generator.generate(new Seed(seed))))
+        .filter(run -> !run.value(FaultSettings.SEQUENCES).isEmpty())
+        .map(run -> run.value(SimulatorFaultOptions.WITHOUT))
+        .toList();
+  }
+
+  /** Returns the sequences of some runs, after checking that each of those runs is valid. */
+  private Set<FaultSequence> sequences(String httpKeys, String keys, String... excluded)
+      throws IOException {
+    GivenOptions given = store(httpKeys, keys);
     ScenarioGenerator generator = ScenarioGenerator.of(given, List.of(excluded));
     Set<FaultSequence> all = EnumSet.noneOf(FaultSequence.class);
     for (int seed = 0; seed < 60; seed++) {
@@ -66,5 +84,27 @@ class SequenceMixTest {
     assertThat(sequences(LEADS, "run: {faults: partition}")).isEmpty();
     assertThat(sequences("", "")).isEmpty();
     assertThat(sequences(LEADS, "run: {duration: 1s}")).isEmpty();
+  }
+
+  @Test
+  void aJavaServerLosesPower() throws IOException {
+    assertThat(disabledFaults(store(LEADS, "")))
+        .isNotEmpty()
+        .noneMatch(faults -> faults.contains(SimulatorFault.POWER_LOSS));
+  }
+
+  @Test
+  void disablingAnotherFaultDoesNotUndoAnExclusion() throws IOException {
+    GivenOptions given = store(LEADS, "").with(SimulatorFaultOptions.WITHOUT, "race");
+
+    assertThat(disabledFaults(given, "disk"))
+        .isNotEmpty()
+        .allSatisfy(
+            faults -> assertThat(faults).map(SimulatorFault::label).contains("race", "power-loss"));
+  }
+
+  @Test
+  void aGivenFaultDurationRulesOutSequences() throws IOException {
+    assertThat(disabledFaults(store(LEADS, "").with(FaultSettings.FAULT_DURATION, "2s"))).isEmpty();
   }
 }
