@@ -32,6 +32,9 @@ public final class CatchUpWait {
   /** The number of rounds in which a stuck node must have answered, and others have advanced. */
   private static final int MIN_MISSED_ADVANCES = 5;
 
+  /** The number of rounds after the timeout in which a node may still turn out to be stuck. */
+  private static final int MAX_EXTRA_ROUNDS = 10;
+
   /** The progress of one node. */
   private static final class Progress {
     long position;
@@ -40,6 +43,11 @@ public final class CatchUpWait {
 
     /** The rounds since {@link #changedNanos} in which it answered and others advanced. */
     int missedAdvances;
+
+    /** All rounds since {@link #changedNanos}. */
+    int stillRounds;
+
+    int extraRounds;
   }
 
   private final Scheduler scheduler;
@@ -108,11 +116,13 @@ public final class CatchUpWait {
   /** Takes an answer into account, and returns whether the wait for {@code node} is over. */
   private boolean update(
       String node, Progress progress, @Nullable Long position, boolean haveOthersAdvanced) {
+    progress.stillRounds++;
     if (position != null && position != progress.position) {
       progress.position = position;
       progress.changedNanos = scheduler.nowNanos();
       progress.advances++;
       progress.missedAdvances = 0;
+      progress.stillRounds = 0;
     } else if (position != null && haveOthersAdvanced) {
       progress.missedAdvances++;
     }
@@ -120,10 +130,20 @@ public final class CatchUpWait {
       return true;
     }
     long stillNanos = scheduler.nowNanos() - progress.changedNanos;
-    if (stillNanos < timeout.toNanos() && progress.advances < ENOUGH_ADVANCES) {
+    if (progress.extraRounds == 0
+        && stillNanos < timeout.toNanos()
+        && progress.advances < ENOUGH_ADVANCES) {
       return false;
     }
     boolean isStuck = position != null && progress.missedAdvances >= MIN_MISSED_ADVANCES;
+    // The node may have missed only this poll, or too few rounds may have fit into the timeout.
+    boolean mayBeStuck =
+        stillNanos >= timeout.toNanos()
+            && (progress.missedAdvances > 0 || progress.stillRounds < MIN_MISSED_ADVANCES);
+    if (!isStuck && mayBeStuck && progress.extraRounds < MAX_EXTRA_ROUNDS) {
+      progress.extraRounds++;
+      return false;
+    }
     lags.add(new ReplicaLag(node, progress.position, highest, isStuck ? stillNanos : 0, ""));
     return true;
   }
