@@ -1,10 +1,13 @@
 package dev.faultline.harness.system.driver;
 
 import dev.faultline.harness.YamlNode;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,5 +72,50 @@ record HttpLogin(HttpSequence requests, HttpStatuses expired) {
 
   static boolean isSuccess(HttpReply response) {
     return response.statusCode() / 100 == 2 || FORM_REDIRECTS.contains(response);
+  }
+
+  /**
+   * Returns whether the response to {@code request} means that the client has to log in again. A
+   * redirect to the login page does, unless {@code expired} says which redirects with that status
+   * do.
+   */
+  boolean isRequiredBy(HttpReply response, URI request) {
+    if (expired.hasStatus(response.statusCode())) {
+      return expired.contains(response);
+    }
+    Optional<String> target =
+        response.redirectLocation().flatMap(location -> resolvePath(request, location));
+    // An API with a single path, such as /graphql, may send any request on to its leader.
+    boolean isForwarded =
+        HttpOutcomeMapper.isMethodPreservingRedirect(response.statusCode())
+            && target.equals(Optional.of(barePath(request.getRawPath())));
+    return !isForwarded && target.filter(this::isLoginPath).isPresent();
+  }
+
+  private boolean isLoginPath(String path) {
+    return requests
+        .requests()
+        .map(request -> Pattern.quote(barePath(request.path())))
+        .map(quoted ->
+            HttpTemplate.VARIABLE
+                .matcher(quoted)
+                .replaceAll(Matcher.quoteReplacement("\\E[^/]+\\Q")))
+        .anyMatch(path::matches);
+  }
+
+  private static Optional<String> resolvePath(URI request, String location) {
+    try {
+      // Servers often leave the query unescaped.
+      String withoutQuery = location.replaceFirst("[?#].*", "");
+      URI target = withoutQuery.isEmpty() ? request : request.resolve(withoutQuery);
+      return Optional.ofNullable(target.getRawPath()).map(HttpLogin::barePath);
+    } catch (IllegalArgumentException unused) {
+      return Optional.empty();
+    }
+  }
+
+  /** Removes the query, parameters such as {@code ;jsessionid=1}, and a trailing slash. */
+  private static String barePath(String path) {
+    return path.replaceFirst("/?(?:[?;].*)?$", "");
   }
 }

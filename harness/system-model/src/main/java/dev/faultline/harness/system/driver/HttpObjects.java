@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The requests with which an HTTP store changes lists and counters atomically.
@@ -25,6 +26,14 @@ record HttpObjects(Map<String, HttpSequence> requests) {
 
   /** The variable in which {@code increment} may capture the counter's new value. */
   static final String SUM_VARIABLE = "sum";
+
+  /** The variable with which {@code read-list} may give the list's place in its response. */
+  private static final String LIST_VARIABLE = "list";
+
+  /** A body that has only numbers, in a JSON array or as text. */
+  private static final Pattern BARE_LIST = Pattern.compile("\\s*+\\[?[\\d\\s,\"-]*+]?\\s*");
+
+  private static final Pattern POINTER_INTO_ARRAY = Pattern.compile("/\\d+(?:/.*)?");
 
   static final HttpObjects NONE = new HttpObjects(Map.of());
 
@@ -43,7 +52,8 @@ record HttpObjects(Map<String, HttpSequence> requests) {
             HttpSequence.parse(
                 steps,
                 variables,
-                Optional.empty(),
+                Optional.ofNullable(steps.getFirst().captures().get(LIST_VARIABLE))
+                    .map(YamlNode.Text::value),
                 List.copyOf(steps.getFirst().captures().keySet())));
       }
     }
@@ -72,9 +82,15 @@ record HttpObjects(Map<String, HttpSequence> requests) {
         .getFirst()
         .captures()
         .forEach((name, source) -> {
-          if (!key.equals(INCREMENT) || !name.equals(SUM_VARIABLE)) {
+          if (key.equals(READ_LIST) && name.equals(LIST_VARIABLE)) {
+            if (!source.value().startsWith("/")) {
+              throw source.error("'list' must be a JSON pointer, such as /items");
+            }
+          } else if (!key.equals(INCREMENT) || !name.equals(SUM_VARIABLE)) {
             throw source.error(
-                "nothing uses '" + name + "'; only 'increment' can capture a value, called 'sum'");
+                "nothing uses '"
+                    + name
+                    + "'; 'increment' can capture only 'sum', and 'read-list' only 'list'");
           }
         });
   }
@@ -102,5 +118,24 @@ record HttpObjects(Map<String, HttpSequence> requests) {
       return isList ? requests.getOrDefault(READ_LIST, read) : read;
     }
     return Objects.requireNonNull(requests.get(isList ? APPEND : INCREMENT), operation.f());
+  }
+
+  /**
+   * Returns the mapper for a response that should contain a list, given the mapper of {@code read}.
+   * The latter's pointer may not fit the responses of {@code read-list}, so finding nothing there
+   * does not show that the list is empty.
+   */
+  HttpOutcomeMapper listMapper(HttpOutcomeMapper read, HttpReply response) {
+    HttpSequence readList = requests.get(READ_LIST);
+    Optional<String> pointer =
+        readList == null ? Optional.empty() : readList.exchanges().getFirst().request().value();
+    if (pointer.isPresent()) {
+      return read.withValuePointer(pointer.get());
+    }
+    if (BARE_LIST.matcher(response.body()).matches()
+        && !POINTER_INTO_ARRAY.matcher(read.valuePointer()).matches()) {
+      return read.withValuePointer("");
+    }
+    return readList == null || response.body().strip().equals("{}") ? read : read.requiringValue();
   }
 }

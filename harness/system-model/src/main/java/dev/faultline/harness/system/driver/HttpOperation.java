@@ -210,23 +210,27 @@ final class HttpOperation {
   /** Returns where to repeat the request. Only the node itself can answer for its replica. */
   private Optional<URI> redirectTarget(HttpReply response) {
     if (replica != null
+        || isSessionExpired(response)
         || redirectCount == MAX_REDIRECTS
         || !HttpOutcomeMapper.isMethodPreservingRedirect(response.statusCode())) {
       return Optional.empty();
     }
     return response
-        .headers()
-        .firstValue("Location")
+        .redirectLocation()
         .map(uri::resolve)
         .filter(target -> !keepsState() || session.trusts(target));
+  }
+
+  private boolean isSessionExpired(HttpReply response) {
+    HttpLogin login = driver.login();
+    return login != null && loginProgress == null && login.isRequiredBy(response, uri);
   }
 
   private Optional<Outcome> onFinalResponse(HttpReply response) {
     if (loginProgress != null) {
       return onLoginResponse(loginProgress, response);
     }
-    HttpLogin login = driver.login();
-    if (login != null && login.expired().contains(response)) {
+    if (isSessionExpired(response)) {
       return onSessionExpired(response);
     }
     if (replica != null) {
@@ -263,13 +267,16 @@ final class HttpOperation {
   /**
    * Logs in and repeats the request, if that cannot apply it twice. The status alone does not show
    * this: a service may pass on the 401 of another one after it has done part of the work.
+   *
+   * <p>Only an operation's first request is repeated. A later one may depend on state of the lost
+   * session, such as a shopping cart.
    */
   private Optional<Outcome> onSessionExpired(HttpReply response) {
     session.expire();
     OperationError error = outcomeMapper.errorOf(response);
     boolean hadNoEffect =
         operation.isReadOnly() || readsVersion || (error.definite() && !mayHaveApplied);
-    if (hadNoEffect && !hasTriedLogin) {
+    if (hadNoEffect && !hasTriedLogin && !isPartlyApplied) {
       prepareRequest();
       return Optional.empty();
     }
@@ -427,7 +434,11 @@ final class HttpOperation {
 
   /** Maps a response. A non-numeric value is unreadable until some read has returned a number. */
   private Outcome builtInOperationOutcome(Operation sentOperation, HttpReply response) {
-    Outcome outcome = outcomeMapper.outcome(sentOperation, response);
+    HttpOutcomeMapper mapper =
+        sentOperation instanceof ListOperation.ReadAll
+            ? driver.objects().listMapper(outcomeMapper, response)
+            : outcomeMapper;
+    Outcome outcome = mapper.outcome(sentOperation, response);
     if (!sentOperation.isReadOnly() || !(outcome instanceof Outcome.Ok(Json seen, var unused))) {
       return outcome;
     }

@@ -89,6 +89,12 @@ record HttpOutcomeMapper(
         missing, absentIsMissing, compareFailed, failed, acknowledged, pointer, versionLocation);
   }
 
+  /** Returns a copy for which a read fails if its JSON lacks the value. */
+  HttpOutcomeMapper requiringValue() {
+    return new HttpOutcomeMapper(
+        missing, false, compareFailed, failed, acknowledged, valuePointer, versionLocation);
+  }
+
   static boolean isMethodPreservingRedirect(int status) {
     return status == 307 || status == 308;
   }
@@ -125,7 +131,7 @@ record HttpOutcomeMapper(
   /** Extracts a JSON array, or else numbers that are separated by commas or white space. */
   private Outcome readStoredList(HttpReply response) {
     Outcome array = readList(response);
-    if (array instanceof Outcome.Ok) {
+    if (array instanceof Outcome.Ok || EVERY_ELEMENT.matcher(valuePointer).find()) {
       return array;
     }
     if (valuePointer.isEmpty() && mayBeTruncated(response.headers())) {

@@ -10,13 +10,14 @@ import java.util.regex.Pattern;
 
 /**
  * A set of HTTP responses that a system file lists, such as {@code [404, 500 no such key]}. Each
- * entry is a status, optionally followed by a text that the body must contain.
+ * entry is a status, optionally followed by a text that the body, or the Location of a redirect,
+ * must contain.
  */
 record HttpStatuses(List<Entry> entries) {
 
   private static final Pattern ENTRY = Pattern.compile("([1-5]\\d\\d)(?:\\s+(.+))?");
 
-  /** A status, and a text in the body; empty for any body. */
+  /** A status, and a text in the response; empty for any response. */
   record Entry(int status, String text) {}
 
   static HttpStatuses of(int... statuses) {
@@ -48,6 +49,12 @@ record HttpStatuses(List<Entry> entries) {
             entry.status() == response.statusCode()
                 && (entry.text().isEmpty()
                     ? !response.isSuccess()
-                    : response.body().contains(entry.text())));
+                    : response.body().contains(entry.text())
+                        || response.redirectLocation().orElse("").contains(entry.text())));
+  }
+
+  /** Returns whether an entry has {@code status}, with or without a text. */
+  boolean hasStatus(int status) {
+    return entries.stream().anyMatch(entry -> entry.status() == status);
   }
 }

@@ -250,6 +250,33 @@ class HttpDriverTest {
         .hasMessageContaining("'increment' must contain {value}");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "{}|[1,2]|[1,2]",
+        "{}|1|[1]",
+        "{}|{}|[]",
+        "{}|{\"data\":{\"value\":[1]}}|[1]",
+        "{}|{\"items\":[1,2]}|",
+        "{list: /items}|{\"items\":[1,2]}|[1,2]",
+        "{list: /items}|{\"size\":0}|[]",
+        "{list: /items/*/n}|{\"items\":[{\"m\":1}]}|"
+      })
+  void aListInAnotherPlaceIsNotEmpty(String capture, String body, @Nullable String list)
+      throws Exception {
+    file =
+        FILE
+            + "  missing: absent\n  append: POST /kv/{key} {value}\n"
+            + "  read-list: {send: 'GET /kv/{key}', capture: %s}".formatted(capture);
+    answer = body;
+
+    Outcome outcome = perform(new ListOperation.ReadAll("x", false));
+
+    assertThat(outcome instanceof Outcome.Ok ok ? JsonWriter.toString(ok.value()) : null)
+        .isEqualTo(list);
+  }
+
   @Test
   void operationsAreMappedToRequests() throws Exception {
     answer = "{\"data\": {\"value\": 7}}";

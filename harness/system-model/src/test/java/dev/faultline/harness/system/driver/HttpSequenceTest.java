@@ -121,8 +121,7 @@ class HttpSequenceTest {
         .isInstanceOf(Outcome.Info.class)
         .asString()
         .contains("no value for {id}");
-    assertThat(perform(SHOP, BUY, ORDER, reply(401, ""), reply(503, "")))
-        .isInstanceOf(Outcome.Info.class);
+    assertThat(perform(SHOP, BUY, ORDER, reply(401, ""))).isInstanceOf(Outcome.Info.class);
   }
 
   @Test
@@ -131,13 +130,49 @@ class HttpSequenceTest {
     assertThat(perform(SHOP, BUY, TOKEN, expired)).isInstanceOf(Outcome.Fail.class);
     perform(SHOP, BUY, TOKEN, ORDER, DONE);
 
-    assertThat(perform(SHOP, BUY, ORDER, expired, reply(200, "{'token': 'next'}"), DONE))
+    assertThat(perform(SHOP, BUY, expired, reply(200, "{'token': 'next'}"), ORDER, DONE))
         .isInstanceOf(Outcome.Ok.class);
-    assertThat(sent.get(2)).doesNotContain("Bearer");
+    assertThat(sent.get(1)).doesNotContain("Bearer");
     assertThat(sent.getLast()).startsWith("/orders/7/pay [Bearer next");
 
     assertThat(perform(SHOP.replace("401, ", ""), BUY, expired)).isInstanceOf(Outcome.Info.class);
     assertThat(session.isLoggedIn()).isFalse();
+  }
+
+  @Test
+  void anOperationDoesNotContinueInANewSession() {
+    perform(SHOP, BUY, TOKEN, ORDER, DONE);
+
+    assertThat(perform(SHOP, BUY, ORDER, reply(401, ""))).isInstanceOf(Outcome.Info.class);
+    assertThat(session.isLoggedIn()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "302, /login, true",
+    "302, http://127.0.0.1:1/login;jsessionid=1, true",
+    "302, ../../login/?next=a b, true",
+    "307, /login, true",
+    "302, /orders?from=/login, false",
+    "302, /logins, false",
+    "302, /a b, false"
+  })
+  void aRedirectToTheLoginPageIsNoAcknowledgment(int status, String location, boolean isExpired) {
+    String file = SHOP.replace("failed: [401, 409]", "acknowledged: 302");
+
+    assertThat(perform(file, BUY, TOKEN, ORDER, reply(status, "", "Location", location)))
+        .isInstanceOf(isExpired ? Outcome.Info.class : Outcome.Ok.class);
+    assertThat(session.isLoggedIn()).isEqualTo(!isExpired);
+  }
+
+  @Test
+  void theTextOfAStatusMatchesTheLocation() {
+    String file = SHOP.replace("[401, 409]", "302 /sso\n  expired: 302 /sso\n  acknowledged: 302");
+
+    assertThat(perform(file, BUY, TOKEN, ORDER, reply(302, "", "Location", "/login")))
+        .isInstanceOf(Outcome.Ok.class);
+    assertThat(perform(file, BUY, reply(302, "", "Location", "/sso"), TOKEN, ORDER, DONE))
+        .isInstanceOf(Outcome.Ok.class);
   }
 
   @Test
