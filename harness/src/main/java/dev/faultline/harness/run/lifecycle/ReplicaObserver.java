@@ -46,7 +46,7 @@ final class ReplicaObserver {
 
     boolean isDamaged(String node);
 
-    /** See {@link Supervisor#supervises}. */
+    /** See {@code Supervisor.supervises}. */
     boolean isSupervised(String node);
 
     /** Returns why the system is not to blame for a timeout; empty if it is. */
