@@ -29,6 +29,7 @@ public final class Unwinder {
   private static final BinaryCache<Binary> BINARIES = new BinaryCache<>(Binary::new);
 
   private final Map<Path, Optional<Binary>> binaries = new HashMap<>();
+  private final Map<Path, BinaryCache<Optional<Binary>>> versions = new HashMap<>();
   private final Map<List<Location>, List<StackFrame>> stacks = new HashMap<>();
 
   /** Creates an unwinder with empty caches. It is not thread-safe. */
@@ -79,12 +80,24 @@ public final class Unwinder {
    * no ELF file.
    */
   public @Nullable ProgramCode code(Tracee tracee, MemoryRegion mapping, Path hostPath) {
-    Binary binary = cachedBinary(hostPath);
+    Binary binary = currentBinary(hostPath);
     // The first and the last page of a mapping can have parts of other segments.
     long middle = mapping.length() / 2;
     return binary == null
         ? null
         : binary.code(mapping.offset() + middle, mapping.start() + middle, new Memory(tracee));
+  }
+
+  /** Returns the file that is at {@code path} now. An upgrade may have replaced it. */
+  private @Nullable Binary currentBinary(Path path) {
+    try {
+      return versions
+          .computeIfAbsent(path, _ -> new BinaryCache<>(Unwinder::tryLoadBinary))
+          .get(path)
+          .orElse(null);
+    } catch (IOException _) {
+      return null;
+    }
   }
 
   private @Nullable Binary cachedBinary(Path path) {
