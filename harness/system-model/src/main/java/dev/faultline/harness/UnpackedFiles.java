@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -42,7 +44,7 @@ public record UnpackedFiles(Path cache) {
         .forEach((name, bytes) ->
             checksum.putString(name + '\0', UTF_8).putInt(bytes.length).putBytes(bytes));
     Path directory = cache.resolve(checksum.hash().toString().substring(0, CHECKSUM_DIGITS));
-    if (Files.isDirectory(directory)) {
+    if (Files.isDirectory(directory) && damagedFiles(directory, files).isEmpty()) {
       return directory;
     }
     Path staging = Files.createTempDirectory(Files.createDirectories(cache), ".unpacking-");
@@ -52,9 +54,19 @@ public record UnpackedFiles(Path cache) {
       for (Map.Entry<String, byte[]> file : files.entrySet()) {
         write(root, file.getKey(), file.getValue());
       }
-      Files.move(root, directory, StandardCopyOption.ATOMIC_MOVE);
+      if (Files.isDirectory(directory)) {
+        // Other processes may be using the intact files.
+        for (String name : damagedFiles(directory, files)) {
+          Path target = directory.resolve(name);
+          Files.createDirectories(target.resolveSibling(""));
+          Files.move(root.resolve(name), target, StandardCopyOption.ATOMIC_MOVE);
+        }
+      } else {
+        Files.move(root, directory, StandardCopyOption.ATOMIC_MOVE);
+      }
     } catch (FileSystemException e) {
-      if (!Files.isDirectory(directory)) { // Otherwise another process was faster.
+      // Another process may have been faster.
+      if (!Files.isDirectory(directory) || !damagedFiles(directory, files).isEmpty()) {
         throw e;
       }
     } finally {
@@ -74,5 +86,16 @@ public record UnpackedFiles(Path cache) {
     if (isScript && !file.toFile().setExecutable(true, /* ownerOnly= */ false)) {
       throw new IOException("cannot make " + file + " executable");
     }
+  }
+
+  /** Returns the names of the files that are missing or have the wrong size. */
+  private static List<String> damagedFiles(Path directory, Map<String, byte[]> files) {
+    return files.entrySet().stream()
+        .filter(each -> {
+          File file = directory.resolve(each.getKey()).toFile();
+          return !file.isFile() || file.length() != each.getValue().length;
+        })
+        .map(Map.Entry::getKey)
+        .toList();
   }
 }

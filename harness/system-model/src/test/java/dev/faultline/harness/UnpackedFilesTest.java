@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -30,5 +31,14 @@ class UnpackedFilesTest {
   void aPathOutsideTheDirectoryIsRejected() {
     assertThatThrownBy(() -> store("../../escaped", "")).hasMessageContaining("leads out");
     assertThat(cache).isEmptyDirectory();
+  }
+
+  @Test
+  void damagedFilesAreRestored() throws IOException {
+    Path file = store("a/b", "one").resolve("a/b");
+    Files.writeString(file, "");
+    assertThat(store("a/b", "one").resolve("a/b")).hasContent("one");
+    Files.delete(file);
+    assertThat(store("a/b", "one").resolve("a/b")).hasContent("one");
   }
 }
