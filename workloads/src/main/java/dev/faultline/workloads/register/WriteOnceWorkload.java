@@ -46,6 +46,7 @@ public final class WriteOnceWorkload {
 
   /**
    * Each node begins at another key, so that a time limit leaves as few keys as possible unread.
+   * Keys are read from newer to older, and the first node begins with the newest.
    */
   private static Generator finalReads(List<String> nodes, Collection<String> keys) {
     return Generators.any(
@@ -53,6 +54,7 @@ public final class WriteOnceWorkload {
             .mapToObj(node -> {
               List<Operation> reads =
                   new ArrayList<>(keys.stream().map(Operation.Read::new).toList());
+              Collections.reverse(reads);
               Collections.rotate(reads, reads.size() / nodes.size() * node);
               return FinalReads.onEachNode(1, reads)
                   .onThreads(thread -> thread % nodes.size() == node);
