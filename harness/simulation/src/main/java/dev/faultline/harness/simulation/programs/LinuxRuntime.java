@@ -89,8 +89,8 @@ final class LinuxRuntime implements Closeable {
   }
 
   /** Runs a command that lists or changes the members, and completes with its output. */
-  CompletionStage<String> runMemberCommand(List<String> arguments) {
-    LocalCommand command = new LocalCommand(arguments, Path.of("").toAbsolutePath());
+  CompletionStage<String> runMemberCommand(List<String> arguments, Path directory) {
+    LocalCommand command = new LocalCommand(arguments, directory);
     return runSetup(arguments, command.directory(), LocalCommand.TIMEOUT)
         .thenApply(result -> {
           try {

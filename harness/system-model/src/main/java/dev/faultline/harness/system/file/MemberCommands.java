@@ -49,6 +49,7 @@ record MemberCommands(
    * @param add adds a node, before it is started
    * @param promote promotes a running node to a voter
    * @param joinArguments additional arguments for a node that joins
+   * @param directory the system file's directory, in which simulated commands run
    */
   record Templates(
       List<Template> list,
@@ -56,14 +57,15 @@ record MemberCommands(
       List<Template> remove,
       List<Template> add,
       List<Template> promote,
-      List<Template> joinArguments)
+      List<Template> joinArguments,
+      Path directory)
       implements MembershipChanges {
 
     @Override
     public Membership connect(
         Map<String, InetSocketAddress> endpoints, Map<String, NodeAddresses> nodes) {
-      return withExecutor(
-              arguments -> BlockingProbe.ask(new LocalCommand(arguments, Path.of("."))::run))
+      return withExecutor((arguments, unused) ->
+              BlockingProbe.ask(new LocalCommand(arguments, Path.of("."))::run))
           .connect(endpoints, nodes);
     }
 
@@ -135,7 +137,7 @@ record MemberCommands(
     }
     NodeAddresses subject = Objects.requireNonNull(nodes.get(node), node);
     String viaAddress = NodeAddresses.text(Objects.requireNonNull(endpoints.get(viaNode), viaNode));
-    return executor.run(arguments(command, viaAddress, subject));
+    return executor.run(arguments(command, viaAddress, subject), templates.directory());
   }
 
   /**

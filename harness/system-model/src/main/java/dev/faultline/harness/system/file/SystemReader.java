@@ -260,7 +260,8 @@ final class SystemReader {
             remove,
             command(members, "add"),
             command(members, "promote"),
-            templates.parseAll(members.list("arguments"))));
+            templates.parseAll(members.list("arguments")),
+            directory));
   }
 
   /** Parses a membership command, whose executable is located in the same way as a node's. */

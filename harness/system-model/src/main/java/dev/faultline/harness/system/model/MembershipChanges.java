@@ -4,6 +4,7 @@ import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemDriver;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -21,7 +22,7 @@ public interface MembershipChanges extends Ability {
 
   /** Runs a command, and completes with its output. Fails unless it exits with 0. */
   interface CommandExecutor {
-    CompletionStage<String> run(List<String> arguments);
+    CompletionStage<String> run(List<String> arguments, Path systemFileDirectory);
   }
 
   /** Returns whether changes are made by commands, and not by a driver. */
