@@ -1,6 +1,7 @@
 package dev.faultline.harness.linux;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.faultline.harness.linux.task.LinuxNode;
 import dev.faultline.harness.simulation.sites.SourceLines;
@@ -141,5 +142,15 @@ class StacksIT {
 
     assertThat(observed).isEqualTo(plain);
     assertThat(stacks).isNotEmpty().noneMatch(List::isEmpty);
+  }
+
+  @Test
+  void findsTheSymbolsOfAProgramWithANonAsciiPath() throws Exception {
+    assumeTrue("UTF-8".equals(System.getProperty("sun.jnu.encoding")), "the locale is not UTF-8");
+    Path program = Files.move(Path.of(compileC("-O2")), folder.resolve("prøgram"));
+
+    run("clock_nanosleep", program.toString());
+
+    assertThat(functions(stacks.getFirst())).contains("leaf", "main");
   }
 }

@@ -1,6 +1,6 @@
 package dev.faultline.harness.linux.stack;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.simulation.sites.StackFrame;
@@ -100,7 +100,8 @@ public final class AddressSpace {
   private void reloadExecutableMappings(int tid) {
     List<String> lines;
     try {
-      lines = Files.readAllLines(Path.of("/proc", Integer.toString(tid), "maps"), ISO_8859_1);
+      byte[] maps = Files.readAllBytes(Path.of("/proc", Integer.toString(tid), "maps"));
+      lines = new String(maps, UTF_8).lines().toList();
     } catch (IOException _) {
       return; // The process has exited.
     }
