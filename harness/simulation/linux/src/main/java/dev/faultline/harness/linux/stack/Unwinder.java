@@ -72,7 +72,7 @@ public final class Unwinder {
 
   /** Returns the functions of a file that a thread has mapped, by their first addresses. */
   public SortedMap<Long, StackFrame> functions(Tracee tracee, Path file, AddressSpace space) {
-    return space.functions(file, tracee.tid(), new Memory(tracee), this::cachedBinary);
+    return space.functions(file, tracee.tid(), new Memory(tracee), this::currentBinary);
   }
 
   /**
