@@ -334,7 +334,7 @@ final class HuntCommand extends FaultlineCommand {
       boolean skipsReruns = interruption.isDone() || (unmodified && hunt.isOutOfTime());
       summary =
           new HuntReport(this, huntFile, given, out, resumeArguments, skipsReruns, json)
-              .show(new RegressionFile(regressions));
+              .show(new RegressionFile(regressions), /* lacksShards= */ false);
       return summary.exitCode().status();
     }
   }
@@ -524,11 +524,11 @@ final class HuntCommand extends FaultlineCommand {
       for (Path directory : directories) {
         coverage.add(new MethodCoverageFile(directory));
       }
+      List<Shard> missing = Shard.missing(shards.values().stream().map(HuntFile::shard).toList());
       ExitCode code =
           new HuntReport(this, merged, given, out, List.of(), false, json)
-              .show(new RegressionFile(regressions))
+              .show(new RegressionFile(regressions), !missing.isEmpty())
               .exitCode();
-      List<Shard> missing = Shard.missing(shards.values().stream().map(HuntFile::shard).toList());
       ShardOptions.reportMixedBuilds(
           shards.values().stream().flatMap(part -> part.record().recordedFingerprint().stream()),
           new RunOutput(err()));

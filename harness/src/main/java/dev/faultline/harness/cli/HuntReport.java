@@ -62,8 +62,9 @@ record HuntReport(
    * Prints the report. A run that was not stored is repeated, which stores it.
    *
    * @param regressions where to add the runs with violations, unless the bug was injected
+   * @param lacksShards whether this is an incomplete merge, which cannot pass
    */
-  HuntSummary show(RegressionFile regressions) throws IOException {
+  HuntSummary show(RegressionFile regressions, boolean lacksShards) throws IOException {
     boolean isInjected =
         commonOptions == null
             ? hunt.options().containsKey(ClusterSettings.DEVIATION)
@@ -88,6 +89,9 @@ record HuntReport(
         commonOptions == null
             ? hunt.record().evidenceGap()
             : hunt.record().evidenceGap(commonOptions);
+    if (lacksShards) {
+      gap = Optional.of("not all shards were merged");
+    }
     Omissions omissions =
         commonOptions == null
             ? Omissions.NONE

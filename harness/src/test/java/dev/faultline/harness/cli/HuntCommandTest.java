@@ -245,4 +245,23 @@ class HuntCommandTest {
   private static String lineWith(String text, String part) {
     return text.lines().filter(line -> line.contains(part)).findFirst().orElseThrow();
   }
+
+  @Test
+  void anIncompleteMergeIsNotCalledValid() {
+    String part = directory.resolve("first").toString();
+    run(
+        "hunt",
+        "--seed=1",
+        "--runs=2",
+        "--shard=1/2",
+        "--faults=none",
+        "--duration=2s",
+        "--out",
+        part);
+
+    Ran merged = run("hunt", "merge", part, "--out", directory.resolve("merged").toString());
+
+    assertThat(merged.out()).contains("UNKNOWN  not all shards were merged");
+    assertThat(merged.status()).isEqualTo(2);
+  }
 }
