@@ -29,9 +29,16 @@ public final class FileTree {
     String xdgCacheHome = System.getenv("XDG_CACHE_HOME");
     Path caches =
         xdgCacheHome == null || xdgCacheHome.isEmpty()
-            ? Path.of(System.getProperty("user.home"), ".cache")
+            ? homeDirectory().resolve(".cache")
             : Path.of(xdgCacheHome);
     return caches.resolve("faultline");
+  }
+
+  /** Returns the user's home directory, or {@code HOME} for an account that has none. */
+  public static Path homeDirectory() {
+    Path home = Path.of(System.getProperty("user.home"));
+    String variable = System.getenv().getOrDefault("HOME", "");
+    return Files.isDirectory(home) || variable.isEmpty() ? home : Path.of(variable);
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.faultline.harness.ledger;
 
+import dev.faultline.harness.FileTree;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -58,7 +59,7 @@ public final class RunLedger implements AutoCloseable {
     Path base =
         xdg != null && !xdg.isBlank()
             ? Path.of(xdg)
-            : Path.of(System.getProperty("user.home"), ".local", "state");
+            : FileTree.homeDirectory().resolve(".local/state");
     return base.resolve("faultline").resolve("ledgers");
   }
 
