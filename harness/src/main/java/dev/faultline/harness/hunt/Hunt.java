@@ -260,8 +260,16 @@ public final class Hunt {
   }
 
   private static String fingerprint(Scenario first) throws IOException {
+    String yaml = first.toYaml();
+    // The project may be resumed in another checkout. Its files count by their content.
+    String portable =
+        first
+            .system()
+            .file()
+            .map(file -> yaml.replace(file.resolveSibling("") + "/", ""))
+            .orElse(yaml);
     return Hashing.sha256()
-        .hashUnencodedChars(first.toYaml() + BuildFingerprint.of(List.of(first)))
+        .hashUnencodedChars(portable + BuildFingerprint.of(List.of(first)))
         .toString();
   }
 

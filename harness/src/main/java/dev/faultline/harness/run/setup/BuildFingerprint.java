@@ -20,9 +20,9 @@ import java.util.TreeSet;
 
 /**
  * Identifies the code that a series of runs executes, so that the series is resumed only with the
- * same code. It covers the {@link ProgramChecksums}, container images, test commands, the plan
- * file, and Faultline's own jars, which contain the bundled server. Programs on other hosts are not
- * covered.
+ * same code. It covers the {@link ProgramChecksums}, {@link ScriptModules}, container images, test
+ * commands, the plan file, and Faultline's own jars, which contain the bundled server. Programs on
+ * other hosts are not covered.
  */
 public final class BuildFingerprint {
 
@@ -54,7 +54,10 @@ public final class BuildFingerprint {
               setup.request().images().stream().filter(image -> image.recipe().isEmpty()).toList();
           ProgramChecksums.of(setup.request(), images)
               .byFile()
-              .forEach((file, sum) -> checksums.add(sum + " " + Path.of(file).getFileName()));
+              .forEach((file, sum) -> {
+                checksums.add(sum + " " + Path.of(file).getFileName());
+                files.addAll(ScriptModules.of(Path.of(file)));
+              });
         }
       }
     }
