@@ -8,6 +8,7 @@ import dev.faultline.checkers.history.HistoryExport;
 import dev.faultline.checkers.linearizability.LargeHistory;
 import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.checkers.linearizability.Models;
+import dev.faultline.checkers.linearizability.WriteOnceChecker;
 import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.checkers.transactions.TransactionChecker;
 import dev.faultline.checkers.transactions.TransactionOptions;
@@ -55,6 +56,21 @@ class ObservationsTest {
     Script script = new Script().key(null).did(0, update, value).did(1, read, argument, result);
     script.phase("final").invoke(1, read, argument).fail(1, "refused");
     assertThat(check(script)).startsWith("UNKNOWN no final read succeeded").contains("refused");
+  }
+
+  @Test
+  void everyKeyThatIsWrittenOnceNeedsAFinalRead() {
+    Script script = new Script().key("a").did(0, "write", "1").did(1, "read", "null", "1");
+    script.key("b").did(0, "write", "2").phase("final").did(1, "read", "null", "2");
+    Checker checker = new WriteOnceChecker();
+    assertThat(checker.check(script.history(), Budget.standard()).verdict().word())
+        .isEqualTo("UNKNOWN");
+    script.key("a").did(1, "read", "null", "1");
+    assertThat(checker.check(script.history(), Budget.standard()).verdict())
+        .isEqualTo(Verdict.valid());
+    script.did(2, "read", "null", "null");
+    assertThat(checker.check(script.history(), Budget.standard()).verdict())
+        .isEqualTo(Verdict.invalid());
   }
 
   @Test

@@ -22,8 +22,9 @@ public final class FaultCoverage {
    * had no faults at all.
    */
   static Optional<String> describeGaps(List<String> nodes, History history) {
+    FaultWindows windows = FaultWindows.of(history);
     List<FaultWindow> effective =
-        FaultWindows.of(history).windows().stream()
+        windows.windows().stream()
             .filter(fault -> fault.effect() == FaultWindow.Effect.EFFECTIVE)
             .toList();
     if (effective.isEmpty()) {
@@ -33,6 +34,7 @@ public final class FaultCoverage {
     effective.forEach(
         fault -> missed.removeAll(fault.targets().isEmpty() ? nodes : fault.targets()));
     effective.forEach(fault -> missed.removeAll(fault.attributes().peers()));
+    PowerFailure.allIn(windows).forEach(failure -> missed.removeAll(failure.nodes()));
     List<String> parts = new ArrayList<>();
     if (!missed.isEmpty()) {
       parts.add(String.join(", ", missed));

@@ -183,7 +183,8 @@ final class FinalScreen {
     List<String> others = new ArrayList<>();
     violations.stream().skip(1).forEach(finding -> others.add(finding.claim()));
     invalid.stream().skip(1).forEach(result -> others.add(result.summary()));
-    addTruncatedList("also", others);
+    violations.stream().findFirst().ifPresent(first -> others.removeIf(first.claim()::equals));
+    addTruncatedList("also", others.stream().distinct().toList());
   }
 
   private void addEvidence(Finding finding) {

@@ -180,6 +180,7 @@ public record FindingKind(
   public boolean mayMatchUnrelatedBugs() {
     return violation.equals("no-order")
         || violation.equals(NOT_RECOVERED)
+        || violation.equals(RecoveryChecker.Failure.STALLED_MAJORITY.word())
         || exitCause().filter(cause -> !cause.isSpecific()).isPresent();
   }
 

@@ -14,6 +14,7 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.checkers.stats.RequestRate;
+import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.results.text.ControlCharacters;
 import dev.faultline.results.text.FullDisk;
 import dev.faultline.results.text.MarkdownDocument;
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** A completed run, with all the data that screens and reports need. */
 public record FinishedRun(
@@ -147,6 +149,18 @@ public record FinishedRun(
     summary.availability().stream()
         .filter(fault -> fault.effective() > 0)
         .forEach(fault -> ineffectiveFaults.remove(fault.fault()));
+    if (reason.contains(StatsChecker.TOO_SHORT)) {
+      advice.add("Use a longer --duration, or request fewer faults.");
+    }
+    for (String site : unreachedFailpointSites()) {
+      ineffectiveFaults.remove("failpoint");
+      advice.add(
+          "No node triggered the failpoint at "
+              + site
+              + (site.matches("(lock|access):.*")
+                  ? ". Check that the function runs, and try * as the site's number; see docs/how-to/thread-races.md."
+                  : ". Compare the site and its call number with the run's sites.txt."));
+    }
     if (FaultWindows.of(history).windows().stream().anyMatch(this::targetKeptAnswering)) {
       advice.add(
           "Faultline can kill and pause only processes that the node's program starts. Start the"
@@ -182,6 +196,20 @@ public record FinishedRun(
               : "Run it again.");
     }
     return advice;
+  }
+
+  /** A failpoint that never fired has a stop event, but no fault window. */
+  private List<String> unreachedFailpointSites() {
+    return IntStream.range(0, history.size())
+        .filter(event -> history.process(event) < 0)
+        .mapToObj(history::value)
+        .filter(value ->
+            Members.text(value, "effect").equals("ineffective")
+                && Members.texts(value, "targets").isEmpty())
+        .map(value -> Members.text(value, "site"))
+        .filter(site -> !site.isEmpty())
+        .distinct()
+        .toList();
   }
 
   private boolean isUnknownOnlyDueToCheckers() {

@@ -41,6 +41,11 @@ public record OperationText(History history, int maxValueLength) {
     return node == null ? history.node(invocation) : node;
   }
 
+  /** Returns whether the history shows that an operation went to another node than its client's. */
+  public static boolean isRerouted(History history, int invocation) {
+    return !Objects.equals(history.node(invocation), finalNode(history, invocation));
+  }
+
   /** Like {@link #finalNode}, but names both nodes of a redirect: {@code n1 (via n2)}. */
   public static String route(History history, int invocation) {
     String first = history.node(invocation);

@@ -31,4 +31,17 @@ class FaultCoverageTest {
     assertThat(FaultCoverage.describeGaps(List.of("n1"), Runs.history(scratch, SERVICES)))
         .isEmpty();
   }
+
+  @Test
+  void aBackgroundPowerLossHitsItsNode() {
+    String powerLoss =
+        """
+        {"time":0,"process":"nemesis","type":"info","f":"phase","value":{"phase":"power-failed","nodes":["n1"]}}
+        """;
+
+    assertThat(
+            FaultCoverage.describeGaps(
+                List.of("n1", "n3"), Runs.history(scratch, powerLoss + Runs.STALE_READ)))
+        .contains("n3");
+  }
 }

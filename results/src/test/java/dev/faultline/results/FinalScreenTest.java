@@ -73,6 +73,19 @@ class FinalScreenTest {
   }
 
   @Test
+  void anUnreachedFailpointIsNamedInTheAdvice() {
+    history =
+        Runs.history(
+            scratch,
+            """
+            {"time":1,"process":"nemesis","type":"info","f":"stop","value":{"id":"p1","fault":"failpoint","targets":[],"effect":"ineffective","variant":"stall","site":"lock:9:serve"}}
+            """);
+
+    assertThat(render(Runs.summary("UNKNOWN", "no node made the call", 2)))
+        .containsIgnoringWhitespaces("failpoint at lock:9:serve. Check that the function runs");
+  }
+
+  @Test
   void aCheckThatFellShortCanBeGivenMoreTime() {
     RunSummary run = Runs.summary("UNKNOWN", "out of time", 2);
 

@@ -40,6 +40,9 @@ public record FaultWindows(List<FaultWindow> windows, List<Phase> phases) {
    */
   public static final String KEPT_ANSWERING = "keptAnswering";
 
+  /** The member of a start event that is true if the custom fault is a maintenance operation. */
+  public static final String MAINTENANCE = "maintenance";
+
   private static final String START = "start";
   private static final String STOP = "stop";
   private static final String PHASE = "phase";

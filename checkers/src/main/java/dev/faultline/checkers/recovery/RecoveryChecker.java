@@ -17,10 +17,12 @@ import dev.faultline.checkers.faults.Availability;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
+import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.logs.ExitCause;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -33,13 +35,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that the phase {@code heal} is followed by {@code recovered}. A failure to recover is a
- * violation only if the cluster served at least one operation.
+ * violation only if the cluster served at least one operation. Also reports a {@link
+ * StalledMajority}.
  */
 public final class RecoveryChecker implements Checker {
 
-  /** The only kind of finding of this checker. */
+  /** The kinds of finding of this checker. */
   public enum Failure implements Finding.Kind {
-    NOT_RECOVERED("No recovery");
+    NOT_RECOVERED("No recovery"),
+    STALLED_MAJORITY("Stalled majority");
 
     private final String title;
 
@@ -93,12 +97,28 @@ public final class RecoveryChecker implements Checker {
         heal.isPresent() && recovered.isPresent()
             ? recoveredOutcome(heal.get(), recovered.get(), availability)
             : outcomeWithoutRecovery(recording, faults);
-    return outcome
+    return withStalls(outcome, recording.history())
         .with("medianNanosToFirstOk", new Json.Obj(medians))
         .with(
             "windows",
             new Json.Array(availability.stream().map(RecoveryChecker::windowJson).toList()))
         .toResult(name(), startNanos);
+  }
+
+  /**
+   * A failure to recover stays first, so that it has the same identifier with and without a stall.
+   */
+  private static CheckOutcome withStalls(CheckOutcome outcome, History history) {
+    List<Finding> findings = new ArrayList<>(outcome.findings());
+    for (int event = 0; event < history.size(); event++) {
+      if (history.process(event) == Event.NEMESIS
+          && history.f(event).equals(StalledMajority.FUNCTION)) {
+        findings.add(
+            StalledMajority.of(history.value(event)).toFinding(event, history.timeNanos(event)));
+      }
+    }
+    return new CheckOutcome(
+        findings, outcome.validSummary(), outcome.unknownReason(), outcome.details());
   }
 
   private static CheckOutcome recoveredOutcome(

@@ -36,6 +36,10 @@ final class GroupCheck {
   private final FaultWindows faults;
   private final SampledGroup group;
   private final TermChecks terms;
+
+  /** The same checks without allowances for faults, which show what those have excused. */
+  private final TermChecks strictTerms;
+
   private final HashComparison hashes;
 
   /** From this event on, a node may have lost votes and committed entries, which affects all. */
@@ -55,6 +59,7 @@ final class GroupCheck {
     this.faults = FaultWindows.of(history);
     this.group = group;
     this.terms = new TermChecks(history, group.nodes().size() > 1);
+    this.strictTerms = new TermChecks(history, false);
     this.hashes = new HashComparison(history);
     this.corruptionEvent = firstEventOf("corrupt");
     this.upgradeEvent = firstEventOf("upgrade");
@@ -102,6 +107,29 @@ final class GroupCheck {
                 .formatted(prefix, missingFields.getFirst()));
   }
 
+  /**
+   * Returns a warning about the first excused violation of each term check, after {@link #check}.
+   */
+  List<Finding> warnings() {
+    List<Finding> excused = new ArrayList<>();
+    if (group.checks().contains(StateCheck.TERM_ORDER) && terms.decreasedTerm().isEmpty()) {
+      strictTerms.decreasedTerm().ifPresent(excused::add);
+    }
+    if (group.checks().contains(StateCheck.ONE_LEADER) && terms.twoLeaders().isEmpty()) {
+      strictTerms.twoLeaders().ifPresent(excused::add);
+    }
+    return excused.stream()
+        .map(each ->
+            new Finding(
+                Finding.Severity.WARNING,
+                each.claim()
+                    + "; not a violation, because a fault or maintenance may have restarted or reset a node",
+                null,
+                each.events(),
+                List.of()))
+        .toList();
+  }
+
   private Optional<Finding> violationOf(StateCheck check) {
     return switch (check) {
       case ONE_LEADER -> terms.twoLeaders();
@@ -141,6 +169,7 @@ final class GroupCheck {
       return;
     }
     terms.add(now);
+    strictTerms.add(now);
     if (now.event() < upgradeEvent && !group.isAsynchronous()) {
       hashes.add(now);
     }
@@ -151,7 +180,12 @@ final class GroupCheck {
 
   private void allowFor(FaultWindow fault, String node) {
     boolean isTarget = fault.targets().contains(node);
-    if (fault.attributes().custom()) { // It may do anything, such as restore a backup.
+    if (Members.member(history.value(fault.startEvent()), FaultWindows.MAINTENANCE)
+        .equals(Json.of(true))) {
+      // It must preserve durable terms and votes, but may restart a node or compact hashed data.
+      terms.restart(node);
+      hashes.reset();
+    } else if (fault.attributes().custom()) { // It may do anything, such as restore a backup.
       terms.reset();
       hashes.reset();
     } else if (fault.fault().equals(MEMBER_FAULT) && isTarget) {

@@ -15,7 +15,9 @@ public enum ReplicaAnomaly implements Finding.Kind {
   /** A node reported a lower term than before. */
   DECREASED_TERM("Term went backwards"),
   /** A node applied nothing after the faults were healed, while others did. */
-  STUCK_REPLICA("Stuck replica");
+  STUCK_REPLICA("Stuck replica"),
+  /** A node that has caught up does not know all members. */
+  STALE_MEMBERS("Stale member list");
 
   private final String title;
 

@@ -22,11 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Checks the {@link ReplicaReport} of each role of a run and, for a store with revisions, the
  * {@link RevisionOrder} of all operations. Also checks the states of each {@link SampledGroup}, and
- * each {@link ReplicaLag}. See the package documentation.
+ * each {@link ReplicaLag} and {@link StaleMemberList}. See the package documentation.
  */
 public final class ReplicaChecker implements Checker {
 
@@ -50,8 +51,9 @@ public final class ReplicaChecker implements Checker {
    */
   public static boolean isOnlyOutOfOrder(CheckResult result) {
     return result.checker().equals(NAME)
-        && !result.findings().isEmpty()
-        && result.findings().stream().allMatch(each -> each.is(ReplicaAnomaly.DECREASED_REVISION));
+        && !result.violations().isEmpty()
+        && result.violations().stream()
+            .allMatch(each -> each.is(ReplicaAnomaly.DECREASED_REVISION));
   }
 
   @Override
@@ -60,16 +62,21 @@ public final class ReplicaChecker implements Checker {
     History history = recording.history();
     Map<String, Integer> eventByRole = new LinkedHashMap<>();
     List<CheckOutcome> stateOutcomes = new ArrayList<>();
+    List<Finding> warnings = new ArrayList<>();
     for (int event = 0; event < history.size(); event++) {
       if (history.process(event) == Event.NEMESIS) {
         switch (history.f(event)) {
           case ReplicaReport.FUNCTION ->
               eventByRole.put(ReplicaReport.roleOf(history.value(event)), event);
-          case SampledGroup.FUNCTION ->
-              stateOutcomes.add(
-                  new GroupCheck(history, SampledGroup.of(history.value(event))).check());
+          case SampledGroup.FUNCTION -> {
+            GroupCheck group = new GroupCheck(history, SampledGroup.of(history.value(event)));
+            stateOutcomes.add(group.check());
+            warnings.addAll(group.warnings());
+          }
           case ReplicaLag.FUNCTION ->
               stateOutcomes.add(ReplicaLag.of(history.value(event)).check(history, event));
+          case StaleMemberList.FUNCTION ->
+              stateOutcomes.add(StaleMemberList.of(history.value(event)).check(history, event));
           default -> {}
         }
       }
@@ -95,9 +102,18 @@ public final class ReplicaChecker implements Checker {
             .filter(Objects::nonNull)
             .findFirst()
             .orElse(null);
-    return new CheckOutcome(findings, String.join("; ", summaries), unknownReason)
-        .with("compared", compared)
-        .toResult(NAME, startNanos);
+    CheckResult result =
+        new CheckOutcome(findings, String.join("; ", summaries), unknownReason)
+            .with("compared", compared)
+            .toResult(NAME, startNanos);
+    return new CheckResult(
+        NAME,
+        result.verdict(),
+        result.summary(),
+        Stream.concat(findings.stream(), warnings.stream()).toList(),
+        result.details(),
+        result.elapsedNanos(),
+        result.peakBytes());
   }
 
   private static Optional<Finding> finding(History history, int event, ReplicaReport report) {

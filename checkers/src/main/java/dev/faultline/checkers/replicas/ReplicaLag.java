@@ -68,7 +68,9 @@ public record ReplicaLag(
     Finding finding =
         new FindingFactory(history)
             .violation(ReplicaAnomaly.STUCK_REPLICA, "", () -> claim, event)
-            .with(About.NOTHING.withNodes(node).withEntries(position));
+            .with(About.NOTHING.withNodes(node).withEntries(position))
+            .withLines(
+                List.of("If followers may defer applying entries, set 'skip-checks: [catch-up]'."));
     return new CheckOutcome(List.of(finding), "", null);
   }
 }

@@ -61,7 +61,7 @@ final class TermChecks {
     requireNotBelow(highestByNode.get(now.node()), now, "was in", "");
     // A restarted follower may still be replaying its log, but it must finish before it campaigns.
     if (hasPeers && (sample.isLeader() || sample.isCandidate())) {
-      requireNotBelow(highestLedByNode.get(now.node()), now, "led", ", after a restart");
+      requireNotBelow(highestLedByNode.get(now.node()), now, "led", ", as leader or candidate");
     }
     if (!sample.isCandidate()) { // During a pre-vote, a node may report the term that it proposes.
       highestByNode.put(now.node(), now);

@@ -28,8 +28,9 @@ import java.util.stream.Collectors;
  * initial data.
  *
  * <p>A value that the system generates appears only in the completion of a successful operation, so
- * the other operations are not checked. Neither are operations that share a value, as when a system
- * reuses ids after losing data.
+ * the other operations are not checked. Operations may share a value, as when a system reuses ids
+ * after losing data. An occurrence of it could belong to any of them, so only its absence after an
+ * acknowledgment is a violation.
  */
 final class OccurrenceCheck {
 
@@ -42,7 +43,10 @@ final class OccurrenceCheck {
   private final FindingFactory findingFactory;
   private final Occurrences condition;
 
-  /** The invocation of each value's operation, in the order of the history. */
+  /**
+   * The invocation of each value's operation, in the order of first use. Of several operations, it
+   * is the one that was acknowledged first.
+   */
   private final Map<String, Integer> invocations = new LinkedHashMap<>();
 
   /** The values that several operations have, each with the invocation of the second one. */
@@ -69,12 +73,21 @@ final class OccurrenceCheck {
           throw new IllegalArgumentException(describeNotUnique(event));
         }
         String text = Condition.formatResult(value);
-        if (invocations.putIfAbsent(text, event) != null) {
+        Integer earlier = invocations.putIfAbsent(text, event);
+        if (earlier != null) {
           reusedValues.putIfAbsent(text, event);
+          if (acknowledgmentOrMax(event) < acknowledgmentOrMax(earlier)) {
+            invocations.put(text, event);
+          }
         }
       }
     }
-    invocations.keySet().removeAll(reusedValues.keySet());
+  }
+
+  private int acknowledgmentOrMax(int invocation) {
+    return outcome(invocation) == EventType.OK
+        ? history.counterpart(invocation)
+        : Integer.MAX_VALUE;
   }
 
   private String describeNotUnique(int invocation) {
@@ -82,12 +95,15 @@ final class OccurrenceCheck {
         .formatted(condition.operation(), history.place(invocation), condition.argument());
   }
 
-  /** Describes the operations that are left out because they share a value, if there are any. */
+  /**
+   * Describes the operations that are not fully checked because they share a value, if there are
+   * any.
+   */
   Optional<String> uncheckedReason() {
     return reusedValues.entrySet().stream()
         .findFirst()
         .map(first ->
-            "%s: an earlier one also has %s. Operations that share a value were not checked"
+            "%s: an earlier one also has %s. Operations that share a value were not fully checked"
                 .formatted(describeNotUnique(first.getValue()), first.getKey()));
   }
 
@@ -132,10 +148,11 @@ final class OccurrenceCheck {
     List<Offender> offenders = new ArrayList<>();
     for (Map.Entry<String, Integer> operation : invocations.entrySet()) {
       int invocation = operation.getValue();
-      if (invocation > queryCompletion) {
-        break;
-      }
       int count = counts.getOrDefault(operation.getKey(), 0);
+      if (invocation > queryCompletion
+          || (count > 0 && reusedValues.containsKey(operation.getKey()))) {
+        continue;
+      }
       EventType outcome = outcome(invocation);
       boolean isAcknowledgedLater =
           outcome == EventType.OK && history.counterpart(invocation) > queryInvocation;

@@ -43,11 +43,12 @@ public final class RuleMonitor {
             .add(change.outcome);
       }
     }
-    // The checker leaves out the values that several operations share.
+    // Like the checker, this checks a value that several operations share only if it is absent.
     return outcomes.entrySet().stream()
-        .filter(each -> each.getValue().size() == 1)
+        .filter(each -> each.getValue().size() == 1 || !counts.containsKey(each.getKey()))
         .allMatch(each ->
-            condition.anomaly(each.getValue().getFirst(), counts.getOrDefault(each.getKey(), 0))
-                == null);
+            each.getValue().stream()
+                .allMatch(outcome ->
+                    condition.anomaly(outcome, counts.getOrDefault(each.getKey(), 0)) == null));
   }
 }

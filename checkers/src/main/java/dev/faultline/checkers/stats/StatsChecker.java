@@ -48,6 +48,9 @@ public final class StatsChecker implements Checker {
 
   public static final String NAME = "stats";
 
+  /** Precedes the requested faults that are missing from the plan, in the reason for UNKNOWN. */
+  public static final String TOO_SHORT = "--duration is too short for these faults: ";
+
   private static final int MAX_MESSAGE_LENGTH = 160;
 
   private final List<String> requestedFaults;
@@ -148,7 +151,7 @@ public final class StatsChecker implements Checker {
       List<String> omitted = new ArrayList<>(requestedFaults);
       omitted.removeAll(faults.plannedFaults());
       if (!omitted.isEmpty() && faults.phase(Phase.MAIN).isPresent()) {
-        reasons.add("--duration is too short for these faults: " + String.join(", ", omitted));
+        reasons.add(TOO_SHORT + String.join(", ", omitted));
       }
       return List.copyOf(reasons);
     }

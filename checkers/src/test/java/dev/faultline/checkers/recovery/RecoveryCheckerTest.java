@@ -48,6 +48,14 @@ class RecoveryCheckerTest {
   }
 
   @Test
+  void aStallIsAViolationAlthoughHealingEndedIt() {
+    String stall = "{\"nodes\":[\"n1\",\"n2\"],\"unreachable\":[\"n3\"],\"sinceNanos\":100000000}";
+    Script script = new Script().at(30_100).nemesis(StalledMajority.FUNCTION, stall);
+    CheckResult result = check(script.phase("heal").phase("recovered"));
+    Sentences.check(RecoveryChecker.Failure.STALLED_MAJORITY, result);
+  }
+
+  @Test
   void goingOnWithoutRecoveryIsAViolation() {
     CheckResult result =
         check(new Script().did(0, "write", "1").at(100).phase("heal").at(30_100).phase("end"));

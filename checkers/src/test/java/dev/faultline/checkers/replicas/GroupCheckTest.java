@@ -37,8 +37,11 @@ class GroupCheckTest {
       if (step.matches("[+-].*")) {
         script.nemesis(
             step.startsWith("+") ? "start" : "stop",
-            "{\"id\":\"f\",\"fault\":\"%s\",\"variant\":\"one\",\"targets\":[\"n1\"],\"custom\":%s}"
-                .formatted(step.substring(1), step.endsWith("restore")));
+            "{\"id\":\"f\",\"fault\":\"%s\",\"variant\":\"one\",\"targets\":[\"n1\"],\"custom\":%s,\"maintenance\":%s}"
+                .formatted(
+                    step.substring(1),
+                    step.matches(".(restore|compact)"),
+                    step.endsWith("compact")));
       } else if (step.contains(" ")) {
         script.nemesis(StateSample.FUNCTION, JsonWriter.toString(sample(step).json()));
       } else {
@@ -78,6 +81,8 @@ class GroupCheckTest {
   @ParameterizedTest
   @CsvSource({
     "TWO_LEADERS, n1 leader 2; +kill; n2 leader 2",
+    "TWO_LEADERS, n1 leader 2; +compact; n2 leader 2",
+    "DECREASED_TERM, n1 leader 2; +compact; -compact; n1 leader 1",
     "DECREASED_TERM, n1 follower 3; +partition; n1 follower 2",
     "DECREASED_TERM, n2 follower 3; +kill; n2 follower 2",
     "DECREASED_TERM, n1 leader 3; n1 candidate 1 !",
@@ -157,5 +162,16 @@ class GroupCheckTest {
           .as("%s", steps)
           .isEqualTo(isLegal);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"compact", "restore", "kill"})
+  void anExcusedRegressionIsAWarning(String fault) {
+    CheckResult result = check("n1 follower 3; +" + fault + "; n1 follower 2", false);
+
+    assertThat(result.verdict().word()).isEqualTo("VALID");
+    assertThat(result.findings())
+        .singleElement()
+        .matches(finding -> finding.claim().contains("reported term 2"));
   }
 }

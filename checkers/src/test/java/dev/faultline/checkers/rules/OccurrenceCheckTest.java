@@ -105,6 +105,29 @@ class OccurrenceCheckTest {
   }
 
   @Test
+  void anIdThatIsMissingBeforeItsReuseIsLost() {
+    script.did(1, "order", "{}", "{\"id\":1}");
+    list(EXACTLY_ONCE, "[]");
+    script.did(1, "order", "{}", "{\"id\":1}");
+    list(EXACTLY_ONCE, "[1]");
+
+    assertThat(check(script).summary()).startsWith("Lost operation: order with id=1 was");
+    assertThat(check(script).findings().getFirst().events()).containsExactly(0, 1, 2, 3);
+  }
+
+  @Test
+  void aSharedIdIsRequiredOnlyAfterAnAcknowledgment() {
+    script.invoke(1, "order", "{\"id\":1}").fail(1, "http-409");
+    list(EXACTLY_ONCE, "[]");
+    script.did(1, "order", "{\"id\":1}");
+    list(EXACTLY_ONCE, "[1]");
+    assertThat(check(script).verdict()).isInstanceOf(Verdict.Unknown.class);
+
+    list(EXACTLY_ONCE, "[]");
+    assertThat(check(script).verdict()).isEqualTo(Verdict.invalid());
+  }
+
+  @Test
   void aReusedIdDoesNotHideTheLossOfAnother() {
     RuleMonitor monitor = new RuleMonitor();
     for (int id : List.of(1, 2, 1, 1)) {
@@ -113,7 +136,11 @@ class OccurrenceCheckTest {
     }
     list(EXACTLY_ONCE, "[1, 1, 2]");
     assertThat(check(script).verdict()).isInstanceOf(Verdict.Unknown.class);
-    assertThat(monitor.holds(new Condition(EXACTLY_ONCE), Json.array(Json.of(2)))).isTrue();
+    assertThat(monitor.holds(new Condition(EXACTLY_ONCE), Json.array(Json.of(2)))).isFalse();
+    assertThat(
+            monitor.holds(
+                new Condition(EXACTLY_ONCE), Json.array(Json.of(1), Json.of(1), Json.of(2))))
+        .isTrue();
 
     list(EXACTLY_ONCE, "[1]");
     assertThat(check(script).summary()).startsWith("Lost operation: order with id=2 was");

@@ -1,7 +1,9 @@
 package dev.faultline.workloads.register;
 
+import dev.faultline.checkers.Checker;
+import dev.faultline.checkers.linearizability.WriteOnceChecker;
 import dev.faultline.workloads.FinalReads;
-import dev.faultline.workloads.StandardWorkload;
+import dev.faultline.workloads.Workload;
 import dev.faultline.workloads.WorkloadFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.generator.Context;
@@ -13,6 +15,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
@@ -20,7 +23,7 @@ import java.util.stream.IntStream;
  * Writes each key once, and reads all keys at the end. No later write can hide that one was lost.
  * In between, clients read recent keys, which shows stale reads, and old ones.
  */
-public final class WriteOnceWorkload {
+public final class WriteOnceWorkload implements Workload {
   private static final String NAME = "write-once";
 
   /** The factory of the {@code write-once} workload. */
@@ -29,26 +32,44 @@ public final class WriteOnceWorkload {
           NAME,
           "Write each key once, and read all keys at the end. Checks that no acknowledged write is lost.",
           List.of(),
-          unused ->
-              new StandardWorkload(
-                  NAME,
-                  new LinkedHashSet<>(List.of(Operation.Read.class, Operation.Write.class)),
-                  List.of("read", "write"),
-                  "cas-register",
-                  false,
-                  (nodes, concurrency) -> new Operations(0),
-                  WriteOnceWorkload::finalReads));
+          unused -> new WriteOnceWorkload());
 
   private static final int RECENT_KEYS = 8;
   private static final int OLD_KEY_READ_ONE_IN = 4;
 
   private WriteOnceWorkload() {}
 
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  @Override
+  public Set<Class<? extends Operation>> needs() {
+    return new LinkedHashSet<>(List.of(Operation.Read.class, Operation.Write.class));
+  }
+
+  @Override
+  public String model() {
+    return WriteOnceChecker.MODEL;
+  }
+
+  @Override
+  public Checker checker() {
+    return new WriteOnceChecker();
+  }
+
+  @Override
+  public Generator mainPhase(List<String> nodes, int concurrency) {
+    return new Operations(0);
+  }
+
   /**
    * Each node begins at another key, so that a time limit leaves as few keys as possible unread.
    * Keys are read from newer to older, and the first node begins with the newest.
    */
-  private static Generator finalReads(List<String> nodes, Collection<String> keys) {
+  @Override
+  public Generator finalPhase(List<String> nodes, Collection<String> keys) {
     return Generators.any(
         IntStream.range(0, nodes.size())
             .mapToObj(node -> {
