@@ -7,6 +7,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -148,6 +149,26 @@ public interface Cluster {
    */
   default CompletionStage<Void> join(String node) {
     return failedAsUnsupported("add the member " + node);
+  }
+
+  /**
+   * Calls {@code listener} on the event loop just before each attempt to change a node's
+   * membership. Does nothing unless the cluster declares {@link Capability#HOLD}. Must precede the
+   * first {@link #leave}.
+   */
+  default void observeMemberRequests(BiConsumer<String, MemberRequest> listener) {}
+
+  /**
+   * Returns whether {@link #listMembers} works, and members have been replaced and have all
+   * rejoined.
+   */
+  default boolean canCompareMembers() {
+    return false;
+  }
+
+  /** Asks {@code node} for the members of its cluster. */
+  default CompletionStage<Set<String>> listMembers(String node) {
+    return failedAsUnsupported("list the members of " + node);
   }
 
   /**

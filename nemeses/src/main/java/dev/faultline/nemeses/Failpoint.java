@@ -37,7 +37,9 @@ public record Failpoint(
     /** A sync has begun, or a write may be incomplete. Other calls are atomic, and have ended. */
     DURING,
     /** The call has succeeded, but the program has not seen its result. */
-    AFTER;
+    AFTER,
+    /** Only a part of a write takes effect. The failpoint skips writes that cannot be torn. */
+    INSIDE;
 
     /** Returns its name, as users write it. */
     public String label() {
@@ -54,7 +56,7 @@ public record Failpoint(
       if (!labels.contains(label)) {
         throw new PlanException(
             "unknown timing '" + label + "'" + NearestName.hint(label, labels),
-            "A failpoint acts before, during or after a call.");
+            "A failpoint acts before, during or after a call, or inside a write.");
       }
       return values()[labels.indexOf(label)];
     }
@@ -71,6 +73,11 @@ public record Failpoint(
     }
     if (site.call().isInstruction()) {
       checkInstructionSite(action, timing, site);
+    }
+    if (timing == Timing.INSIDE && !isPossible(action, timing, site.call())) {
+      throw new PlanException(
+          "'%s inside' is not possible at %s".formatted(action.label(), site),
+          "Use 'crash inside write' or 'power-loss inside write'.");
     }
     if (!isPossible(action, timing, site.call())) {
       throw new PlanException(
@@ -102,6 +109,9 @@ public record Failpoint(
 
   /** Returns whether {@code action} can happen with this timing at such a call. */
   public static boolean isPossible(Action action, Timing timing, SiteCall call) {
+    if (timing == Timing.INSIDE) {
+      return call == SiteCall.WRITE && (action == Action.CRASH || action == Action.POWER_LOSS);
+    }
     if (call.isInstruction()) {
       return action != Action.ERROR && timing == Timing.BEFORE;
     }

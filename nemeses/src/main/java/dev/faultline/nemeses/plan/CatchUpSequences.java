@@ -1,10 +1,8 @@
 package dev.faultline.nemeses.plan;
 
-import static dev.faultline.nemeses.fault.NodeSelector.ByState.EVENT;
 import static dev.faultline.nemeses.fault.NodeSelector.ByState.FOLLOWER;
 import static dev.faultline.nemeses.fault.NodeSelector.ByState.LEADER;
 import static dev.faultline.nemeses.fault.NodeSelector.ByState.OTHER;
-import static dev.faultline.nemeses.plan.ProtocolEvent.ELECTED;
 import static dev.faultline.nemeses.plan.SequenceSteps.BRIEFLY;
 import static dev.faultline.nemeses.plan.SequenceSteps.several;
 
@@ -12,15 +10,23 @@ import dev.faultline.nemeses.Failpoint.Action;
 import dev.faultline.nemeses.Failpoint.Timing;
 import dev.faultline.nemeses.SiteCall;
 import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.NodeSelector;
 import dev.faultline.nemeses.fault.NodeSelector.TargetOf;
+import dev.faultline.nemeses.fault.PartitionShape;
 import java.util.random.RandomGenerator;
 
 /**
- * Generates the sequences that disturb a node while it catches up or joins. Each method adds one,
- * and returns about how many election timeouts it takes.
+ * Generates the sequences that disturb a node while it catches up. Each method adds one, and
+ * returns about how many election timeouts it takes.
  */
 record CatchUpSequences(
     SequenceSteps steps, SequencePlan.Settings settings, RandomGenerator random) {
+
+  // Globs for the usual names of functions. They omit the first letter, whose case varies.
+  private static final String APPLYING = "*pply*";
+  private static final String COMMITTING = "*ommit*";
+  private static final String SNAPSHOTTING = "*napshot*";
+  private static final String ANY_FUNCTION = "*";
 
   /** A former leader must also truncate its log, so it is the usual target. */
   double recovery(Trigger start) {
@@ -46,6 +52,9 @@ record CatchUpSequences(
   }
 
   double snapshot(Trigger start) {
+    if (random.nextInt(4) == 0) {
+      return overtakeSlowThread(start);
+    }
     double lag = settings.lagInTimeouts();
     if (random.nextInt(5) == 0) {
       // The leader's snapshot overtakes one that the node is still writing.
@@ -68,6 +77,9 @@ record CatchUpSequences(
           lag(steps.afterStart(old, 1), steps.oneOf(steps.crash(old), steps.isolate(old)), lag + 2);
       steps.endAtStartOf(old, node);
     }
+    if (random.nextInt(4) == 0) {
+      return lag + 1 + takeOver(steps.afterEnd(node, 1.5), node);
+    }
     return lag
         + interruptCatchUp(
             node,
@@ -80,7 +92,7 @@ record CatchUpSequences(
   }
 
   /** Adds a fault that lasts until its node needs a snapshot, if it is known when that is. */
-  private TargetOf lag(Trigger trigger, Fault fault, double maxTimeouts) {
+  TargetOf lag(Trigger trigger, Fault fault, double maxTimeouts) {
     TargetOf node = steps.add(trigger, fault, maxTimeouts);
     settings.snapshotLag().ifPresent(writes -> steps.endAt(node, writes));
     return node;
@@ -135,47 +147,47 @@ record CatchUpSequences(
     return 2;
   }
 
-  double membership(Trigger start) {
-    switch (random.nextInt(settings.minority() > 1 ? 6 : 4)) {
-      case 0 -> {
-        // The leader appends a change that it cannot commit, and must roll it back.
-        TargetOf old = steps.add(start, steps.isolate(LEADER), 3);
-        steps.add(steps.afterStart(old, 0), steps.remove(OTHER), 6);
-      }
-      case 1 -> {
-        // A new leader gets a change before it has committed an entry of its term.
-        TargetOf old = steps.add(start, steps.crash(LEADER), BRIEFLY);
-        TargetOf next =
-            steps.add(steps.on(ELECTED, old), steps.isolate(EVENT), steps.oneOf(0.7, 2.5));
-        steps.add(steps.afterStart(next, 0), steps.remove(OTHER), 5);
-      }
-      case 2 -> {
-        // The removed node still runs, and must not count towards a majority.
-        TargetOf removed = steps.add(start, steps.remove(steps.oneOf(LEADER, FOLLOWER)), 6);
-        steps.add(
-            steps.afterStart(removed, steps.moment()),
-            steps.oneOf(
-                steps.depose(LEADER),
-                steps.isolate(FOLLOWER),
-                steps.crash(several(settings.nodes() - 1, OTHER))),
-            steps.oneOf(BRIEFLY, 3.0));
-      }
-      case 3 -> {
-        // The leader fails while the new member, whose disk is empty, catches up.
-        TargetOf removed = steps.add(start, steps.remove(steps.oneOf(LEADER, FOLLOWER)), 3);
-        steps.add(
-            steps.oneOf(steps.afterStart(removed, 3 - steps.moment()), steps.afterEnd(removed, 0)),
-            steps.oneOf(steps.depose(LEADER), steps.crash(removed)),
-            3);
-      }
-      default -> {
-        // A node misses the change, learns of it from the log or a snapshot, and then must use it.
-        TargetOf stale = steps.add(start, steps.crash(FOLLOWER), 2);
-        TargetOf removed = steps.add(steps.afterStart(stale, 0), steps.remove(FOLLOWER), 7);
-        TargetOf lagging = lag(steps.afterStart(removed, 0), steps.isolate(stale), 3);
-        steps.add(steps.afterEnd(lagging, 2), steps.depose(LEADER), 3);
-      }
+  /** The snapshot arrives while a thread is still working on the state that it replaces. */
+  private double overtakeSlowThread(Trigger start) {
+    double lag = settings.lagInTimeouts();
+    TargetOf node = steps.add(start, steps.isolate(FOLLOWER), BRIEFLY);
+    String functions =
+        steps.oneOf(APPLYING, APPLYING, APPLYING, COMMITTING, SNAPSHOTTING, ANY_FUNCTION);
+    stallThread(steps.afterEnd(node, 0), node, functions, lag + 3);
+    // Work queues up for the thread first. The partition leaves the leader time to compact its log.
+    TargetOf cutOff = steps.add(steps.afterEnd(node, 0.5), steps.isolate(node), lag / 2 + 1);
+    lag(steps.afterStart(cutOff, 0), steps.isolate(node), lag);
+    // Commits must now wait for the node, or else a second snapshot would repair it.
+    Fault others =
+        steps.hold(PartitionShape.MAJORITY_MINORITY, several(settings.minority(), FOLLOWER));
+    steps.add(steps.afterStart(cutOff, lag / 2 + 0.4), others, lag / 2 + 2.5);
+    return lag + 5;
+  }
+
+  private void stallThread(Trigger trigger, TargetOf node, String functions, double timeouts) {
+    int number = 1 + random.nextInt(functions.equals(ANY_FUNCTION) ? 100 : 6);
+    steps.add(trigger, steps.stallAtLock(functions, number, node), timeouts);
+  }
+
+  /**
+   * Makes the cluster depend on the state that {@code node} has received. The leader first commits
+   * with a bare majority that includes the node, and is then isolated. Of three nodes, only this
+   * one can succeed it.
+   */
+  double takeOver(Trigger start, TargetOf node) {
+    Trigger ready = start;
+    boolean restarts = random.nextInt(3) == 0; // This tests the disk, but repairs the memory.
+    if (restarts) {
+      ready = steps.afterEnd(steps.add(start, steps.crash(node), BRIEFLY), 1);
     }
-    return 8;
+    NodeSelector[] order = several(settings.nodes(), OTHER);
+    order[0] = node;
+    order[1] = LEADER;
+    TargetOf bridge = steps.add(ready, steps.hold(PartitionShape.BRIDGE, order), 2);
+    if (random.nextInt(4) == 0) { // It is elected before it has applied the committed entries.
+      stallThread(steps.afterStart(bridge, 0), node, APPLYING, 4);
+    }
+    steps.endAtStartOf(bridge, steps.add(steps.afterStart(bridge, 0.4), steps.isolate(LEADER), 4));
+    return restarts ? 5.5 : 4.5;
   }
 }

@@ -13,6 +13,7 @@ import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.NodeSelector;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -95,7 +96,9 @@ public record FaultPlan(List<FaultStep> steps) {
     if (waitsForLeader(step)) {
       needed.add(Capability.LEADER);
     }
-    if (step.observesProtocol() || step.fault().action().linkState().holds()) {
+    if (step.observesProtocol()
+        || step.waitsForMemberRequest()
+        || step.fault().action().linkState().holds()) {
       needed.add(Capability.HOLD);
     }
     return needed;
@@ -170,6 +173,7 @@ public record FaultPlan(List<FaultStep> steps) {
     for (FaultStep step : steps) {
       try {
         checkStep(step, allStepIds, nodes, supported);
+        checkMemberRequest(step);
       } catch (PlanException e) {
         throw new PlanException("step " + step.id() + ": " + e.getMessage(), e.remedy());
       }
@@ -242,6 +246,17 @@ public record FaultPlan(List<FaultStep> steps) {
     checkSelectors(step);
   }
 
+  private void checkMemberRequest(FaultStep step) {
+    if (step.trigger() instanceof Trigger.After(Trigger.MemberRequested event, Duration unused)
+        && steps.stream()
+            .noneMatch(other ->
+                other.id().equals(event.step()) && other.fault().kind() == StandardFault.MEMBER)) {
+      throw new PlanException(
+          "step '" + event.step() + "' does not replace a member",
+          "Name a step with the fault member.");
+    }
+  }
+
   private static void checkSelectors(FaultStep step) {
     List<NodeSelector> selectors = step.fault().selectors();
     if (!selectors.isEmpty() && step.fault().action() instanceof FaultAction.ChangeAndRestart) {
@@ -272,5 +287,14 @@ public record FaultPlan(List<FaultStep> steps) {
               .formatted(referenceKind, name, NearestName.hint(name, List.copyOf(knownNames))),
           "Choose one of " + String.join(", ", knownNames) + ".");
     }
+  }
+
+  /** Returns the ids of the steps that are due only after a run of {@code duration} has ended. */
+  public List<String> stepsDueAfter(Duration duration) {
+    return steps.stream()
+        .filter(
+            step -> step.trigger() instanceof Trigger.At(Duration at) && at.compareTo(duration) > 0)
+        .map(FaultStep::id)
+        .toList();
   }
 }

@@ -19,6 +19,14 @@ public enum FaultSequence {
   LATE_REPLY,
   /** The only node that two successive majorities share crashes during a write. */
   MINIMAL_QUORUM,
+  /** A node repairs its log, appends to it and crashes, and then has the only reachable copy. */
+  CRASH_AFTER_REPAIR,
+  /** All nodes lose power at once, and again soon after they have recovered. */
+  FULL_OUTAGE,
+  /** Two followers fail in turn, so that each commit needs the one that has just returned. */
+  QUORUM_SWAP,
+  /** A node becomes unreachable during a maintenance operation, such as a leadership transfer. */
+  FAILED_MAINTENANCE,
   /** A second fault hits while a node restarts and catches up. */
   RECOVERY,
   /** A second fault hits while a node takes, receives or installs a snapshot. */

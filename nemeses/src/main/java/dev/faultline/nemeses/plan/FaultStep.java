@@ -48,6 +48,7 @@ public record FaultStep(
     return switch (after.event()) {
       case Trigger.FaultStarted(String step) -> Optional.of(step);
       case Trigger.FaultStopped(String step) -> Optional.of(step);
+      case Trigger.MemberRequested requested -> Optional.of(requested.step());
       case Trigger.Observed observed -> Optional.ofNullable(observed.step());
       case Trigger.LeaderChanged unused -> Optional.empty();
       case Trigger.NodeRestarted unused -> Optional.empty();
@@ -69,5 +70,11 @@ public record FaultStep(
   boolean observesProtocol() {
     return protocolTrigger().isPresent()
         || until.filter(EndCondition.Observed.class::isInstance).isPresent();
+  }
+
+  /** Returns whether a request to change the membership starts this step. */
+  public boolean waitsForMemberRequest() {
+    return trigger instanceof Trigger.After after
+        && after.event() instanceof Trigger.MemberRequested;
   }
 }

@@ -1,6 +1,7 @@
 package dev.faultline.nemeses.plan;
 
 import dev.faultline.nemeses.PlanException;
+import dev.faultline.nemeses.fault.CustomFault;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -51,10 +52,15 @@ public final class SequencePlan {
    * Generates {@code sequences} in order, and repeats the last. There must be at least one. The
    * same random numbers give the same steps.
    *
+   * @param maintenance the operations for {@link FaultSequence#FAILED_MAINTENANCE}, which do not
+   *     affect the timing
    * @throws PlanException if the cluster is too small, or a setting that a sequence needs is absent
    */
   public static Generated generate(
-      List<FaultSequence> sequences, Settings settings, RandomGenerator random) {
+      List<FaultSequence> sequences,
+      List<CustomFault> maintenance,
+      Settings settings,
+      RandomGenerator random) {
     if (settings.nodes() < FaultSequence.MIN_NODES) {
       throw new PlanException(
           "fault sequences need at least " + FaultSequence.MIN_NODES + " nodes", "Use more nodes.");
@@ -67,6 +73,8 @@ public final class SequencePlan {
     SequenceSteps steps = new SequenceSteps(settings, random);
     ElectionSequences elections = new ElectionSequences(steps, settings, random);
     CatchUpSequences catchUp = new CatchUpSequences(steps, settings, random);
+    CrashSequences crashes = new CrashSequences(steps, settings, random);
+    LivenessSequences liveness = new LivenessSequences(steps, settings, random);
     Duration latestStart = settings.mainPhaseDuration().minus(steps.time(MIN_REMAINING_TIMEOUTS));
     Duration time =
         Collections.min(
@@ -84,9 +92,14 @@ public final class SequencePlan {
             case SPLIT_VOTE -> elections.splitVote(start);
             case LATE_REPLY -> elections.lateReply(start);
             case MINIMAL_QUORUM -> elections.minimalQuorum(start);
+            case CRASH_AFTER_REPAIR -> crashes.crashAfterRepair(start);
+            case FULL_OUTAGE -> crashes.fullOutage(start);
+            case QUORUM_SWAP -> liveness.quorumSwap(start);
+            case FAILED_MAINTENANCE -> liveness.failedMaintenance(start, maintenance);
             case RECOVERY -> catchUp.recovery(start);
             case SNAPSHOT -> catchUp.snapshot(start);
-            case MEMBERSHIP -> catchUp.membership(start);
+            case MEMBERSHIP ->
+                new MembershipSequences(steps, settings, catchUp, random).replaceMember(start);
           };
       time = time.plus(steps.time(length + QUIET_TIMEOUTS));
     } while (time.compareTo(latestStart) <= 0);

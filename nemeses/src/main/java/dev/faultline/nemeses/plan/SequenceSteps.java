@@ -8,6 +8,7 @@ import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.Failpoint.Action;
 import dev.faultline.nemeses.Failpoint.Timing;
 import dev.faultline.nemeses.LinkState;
+import dev.faultline.nemeses.MemberRequest;
 import dev.faultline.nemeses.SiteCall;
 import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.fault.Fault;
@@ -99,6 +100,10 @@ final class SequenceSteps {
     return new Trigger.After(new Trigger.FaultStopped(step.step()), time(timeouts));
   }
 
+  Trigger atRequest(MemberRequest request, TargetOf replaced) {
+    return new Trigger.After(new Trigger.MemberRequested(request, replaced.step()), Duration.ZERO);
+  }
+
   /** Returns a trigger for the first {@code event} since {@code step} started. */
   Trigger on(ProtocolEvent event, TargetOf step) {
     return on(event, step, 0);
@@ -129,9 +134,17 @@ final class SequenceSteps {
 
   /** Returns a kill or a power loss. */
   Fault crash(NodeSelector... nodes) {
-    if (settings.mayLosePower() && random.nextBoolean()) {
-      return new Fault(StandardFault.DISK, Variant.DiskShape.LOST_WRITES, texts(nodes));
-    }
+    return settings.mayLosePower() && random.nextBoolean() ? powerLoss(nodes) : kill(nodes);
+  }
+
+  /** Returns a power loss, or a kill if that is not allowed. */
+  Fault powerLoss(NodeSelector... nodes) {
+    return settings.mayLosePower()
+        ? new Fault(StandardFault.DISK, Variant.DiskShape.LOST_WRITES, texts(nodes))
+        : kill(nodes);
+  }
+
+  private Fault kill(NodeSelector... nodes) {
     Target several = nodes.length > settings.nodes() / 2 ? Target.MAJORITY : Target.MINORITY;
     return new Fault(StandardFault.KILL, nodes.length == 1 ? Target.ONE : several, texts(nodes));
   }
@@ -164,6 +177,17 @@ final class SequenceSteps {
             : SitePattern.any(call);
     return Fault.of(
         new Failpoint(allowed, timing, site, number, /* isOptional= */ true), texts(node));
+  }
+
+  /**
+   * Returns an optional stall before a lock in any function whose name matches {@code glob}. Only
+   * Linux programs have such sites, so no other step may depend on it.
+   */
+  Fault stallAtLock(String glob, int number, NodeSelector node) {
+    SitePattern site = new SitePattern(SiteCall.LOCK, "*", List.of(glob), "");
+    return Fault.of(
+        new Failpoint(Action.STALL, Timing.BEFORE, site, number, /* isOptional= */ true),
+        texts(node));
   }
 
   static NodeSelector[] several(int count, NodeSelector selector) {

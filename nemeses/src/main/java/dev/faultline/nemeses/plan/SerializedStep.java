@@ -3,6 +3,7 @@ package dev.faultline.nemeses.plan;
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.faultline.nemeses.MemberRequest;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.fault.CustomFault;
@@ -52,9 +53,11 @@ record SerializedStep(
           FaultParameter.OPTIONAL);
 
   private static final List<String> TRIGGER_EVENT_NAMES =
-      Stream.concat(
+      Stream.of(
               Stream.of("leader-changed", "fault-started", "fault-stopped", "node-restarted"),
-              Stream.of(ProtocolEvent.values()).map(ProtocolEvent::label))
+              Stream.of(ProtocolEvent.values()).map(ProtocolEvent::label),
+              Stream.of(MemberRequest.values()).map(MemberRequest::label))
+          .flatMap(names -> names)
           .toList();
 
   /** The JSON representation of an event trigger. */
@@ -113,6 +116,8 @@ record SerializedStep(
       case Trigger.Observed(var observed, var step, var within) ->
           new SerializedTrigger(
               observed.label(), step, null, delayText, HumanDuration.format(within));
+      case Trigger.MemberRequested(var request, var step) ->
+          new SerializedTrigger(request.label(), step, null, delayText, null);
       case Trigger.NodeRestarted(var node) ->
           new SerializedTrigger("node-restarted", null, node, delayText, null);
     };
@@ -229,12 +234,23 @@ record SerializedStep(
           case "fault-stopped" ->
               new Trigger.FaultStopped(requireNonBlank(eventTrigger.step(), "step", "after"));
           case "node-restarted" -> new Trigger.NodeRestarted(eventTrigger.node());
-          default -> parseProtocolEvent(name, eventTrigger);
+          default ->
+              MemberRequest.fromLabel(name)
+                  .map(request -> parseMemberRequest(request, eventTrigger))
+                  .orElseGet(() -> parseProtocolEvent(name, eventTrigger));
         };
     if (eventTrigger.within() != null && !(event instanceof Trigger.Observed)) {
       throw new PlanException("'within' does not apply to " + name, "Remove it.");
     }
     return new Trigger.After(event, parseOrZero(eventTrigger.delay()));
+  }
+
+  private static Trigger.Event parseMemberRequest(
+      MemberRequest request, SerializedTrigger trigger) {
+    if (trigger.node() != null) {
+      throw new PlanException("'node' does not apply to " + request.label(), "Remove it.");
+    }
+    return new Trigger.MemberRequested(request, requireNonBlank(trigger.step(), "step", "after"));
   }
 
   private static Trigger.Observed parseProtocolEvent(String name, SerializedTrigger trigger) {

@@ -1,5 +1,6 @@
 package dev.faultline.nemeses.plan;
 
+import dev.faultline.nemeses.MemberRequest;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,9 @@ public sealed interface Trigger {
 
   /** A step's fault was healed or skipped. */
   record FaultStopped(String step) implements Event {}
+
+  /** A request is about to be sent for the node that {@code step} replaces. */
+  record MemberRequested(MemberRequest request, String step) implements Event {}
 
   /** A killed node was restarted; any node if {@code node} is null. */
   record NodeRestarted(@Nullable String node) implements Event {}

@@ -34,6 +34,7 @@ class FailpointTextTest {
   @ValueSource(
       strings = {
         "crash after fsync",
+        "power-loss inside write:log",
         "power-loss during write:*.wal call 7",
         "stall before rename:db:Server.Defragment/backend.defrag@3fa2c1 on n2 from 1s for 5s",
         "error before create:pg_wal/N:XLogFileInit optional",
@@ -57,6 +58,8 @@ class FailpointTextTest {
     "crash after fsync call 0, call must be at least 1",
     "crash after fsync call two, not the number of a call",
     "crash after fsync on, needs a value",
+    "crash inside fsync, is not possible at fsync",
+    "stall inside write, is not possible at write",
     "crash after fsync twice, unknown word 'twice'",
     "error after write, cannot fail after the call"
   })

@@ -22,13 +22,13 @@ class SequencePlanTest {
         new SequencePlan.Settings(
             nodes,
             Duration.ofMillis(500),
-            Duration.ofSeconds(45),
+            Duration.ofSeconds(100),
             mayLosePower,
             Optional.of(new EndCondition.Writes(50)),
             Duration.ofSeconds(2));
     SequencePlan.Generated generated =
         SequencePlan.generate(
-            List.of(FaultSequence.values()), settings, new SplittableRandom(seed));
+            List.of(FaultSequence.values()), List.of(), settings, new SplittableRandom(seed));
     assertThat(generated.omitted()).isEmpty();
     return new FaultPlan(generated.steps());
   }
