@@ -6,7 +6,6 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -17,13 +16,14 @@ import java.util.TreeMap;
 /**
  * Stores files from inside a jar on disk, where programs can open them. A directory is named after
  * the checksum of its files and never changes, so concurrent processes and different builds can
- * share it.
+ * share it. Those of builds that no longer run are deleted when the cache is full.
  *
  * @param cache the parent of these directories
  */
 public record UnpackedFiles(Path cache) {
 
   private static final int CHECKSUM_DIGITS = 32;
+  private static final long MAX_CACHE_BYTES = 512L << 20;
 
   /** Returns the store in the user's {@linkplain FileTree#cacheDirectory cache}. */
   public static UnpackedFiles ofUser() {
@@ -43,18 +43,24 @@ public record UnpackedFiles(Path cache) {
     new TreeMap<>(files)
         .forEach((name, bytes) ->
             checksum.putString(name + '\0', UTF_8).putInt(bytes.length).putBytes(bytes));
-    Path directory = cache.resolve(checksum.hash().toString().substring(0, CHECKSUM_DIGITS));
-    if (Files.isDirectory(directory) && damagedFiles(directory, files).isEmpty()) {
+    String key = checksum.hash().toString().substring(0, CHECKSUM_DIGITS);
+    Path directory = cache.resolve(key);
+    BoundedCache entries = new BoundedCache(cache, MAX_CACHE_BYTES);
+    // A read-only cache, as in a container image, cannot be locked.
+    boolean isPresent =
+        Files.isWritable(directory)
+            ? entries.acquire(key, unused -> true).isPresent()
+            : Files.isDirectory(directory);
+    if (isPresent && damagedFiles(directory, files).isEmpty()) {
       return directory;
     }
-    Path staging = Files.createTempDirectory(Files.createDirectories(cache), ".unpacking-");
-    try {
+    try (BoundedCache.Update update = entries.beginUpdate(() -> {})) {
       // Unlike the temporary directory, this one is readable by a server that drops its privileges.
-      Path root = Files.createDirectory(staging.resolve("files"));
+      Path root = Files.createDirectory(update.createTemporaryDirectory().resolve("files"));
       for (Map.Entry<String, byte[]> file : files.entrySet()) {
         write(root, file.getKey(), file.getValue());
       }
-      if (Files.isDirectory(directory)) {
+      if (entries.acquire(key, unused -> true).isPresent()) {
         // Other processes may be using the intact files.
         for (String name : damagedFiles(directory, files)) {
           Path target = directory.resolve(name);
@@ -62,15 +68,13 @@ public record UnpackedFiles(Path cache) {
           Files.move(root.resolve(name), target, StandardCopyOption.ATOMIC_MOVE);
         }
       } else {
-        Files.move(root, directory, StandardCopyOption.ATOMIC_MOVE);
+        update.add(key, root);
       }
-    } catch (FileSystemException e) {
-      // Another process may have been faster.
+    } catch (IOException e) {
+      // An earlier release takes no locks, and may have been faster.
       if (!Files.isDirectory(directory) || !damagedFiles(directory, files).isEmpty()) {
         throw e;
       }
-    } finally {
-      FileTree.delete(staging);
     }
     return directory;
   }

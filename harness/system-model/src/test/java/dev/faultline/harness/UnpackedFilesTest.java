@@ -30,7 +30,7 @@ class UnpackedFilesTest {
   @Test
   void aPathOutsideTheDirectoryIsRejected() {
     assertThatThrownBy(() -> store("../../escaped", "")).hasMessageContaining("leads out");
-    assertThat(cache).isEmptyDirectory();
+    assertThat(cache.toFile().list()).containsExactly(".lock");
   }
 
   @Test

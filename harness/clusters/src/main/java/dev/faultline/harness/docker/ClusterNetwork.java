@@ -4,21 +4,14 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.Network;
 import com.google.common.net.InetAddresses;
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.compose.Service;
-import dev.faultline.harness.compose.ServiceNetwork.StaticAddress;
 import dev.faultline.harness.compose.Subnet;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collection;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.PrimitiveIterator;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 
 /**
  * A cluster's Docker network: a bridge with its own subnet, so that every node has a static
@@ -30,9 +23,6 @@ record ClusterNetwork(String id, Subnet subnet) {
   private static final Path CONTAINER_MARKER_FILE = Path.of("/.dockerenv");
 
   private static final int MAX_ATTEMPTS = 30;
-
-  /** The offset within the subnet of the first address to assign. */
-  private static final int FIRST_NODE_OFFSET = 11;
 
   /** Another live run has the same id, as Faultline processes in two containers can. */
   static final class NameTakenException extends EnvironmentException {
@@ -135,33 +125,5 @@ record ClusterNetwork(String id, Subnet subnet) {
    */
   boolean isUnreachable() {
     return Files.exists(CONTAINER_MARKER_FILE) && !isOnThisMachine();
-  }
-
-  /** Returns the address of each service: its static one, or else the next free one. */
-  Map<String, String> assignAddresses(Collection<Service> services) throws EnvironmentException {
-    List<Integer> reserved =
-        services.stream()
-            .flatMap(service -> service.network().address().stream())
-            .map(StaticAddress::address)
-            .toList();
-    int size = ~subnet.mask() + 1;
-    PrimitiveIterator.OfInt free =
-        IntStream.range(0, size)
-            .map(i -> subnet.base() + (FIRST_NODE_OFFSET + i) % size)
-            .filter(address -> subnet.isAssignable(address) && !reserved.contains(address))
-            .iterator();
-    Map<String, String> addresses = new LinkedHashMap<>();
-    for (Service service : services) {
-      Optional<StaticAddress> fixed = service.network().address();
-      if (fixed.isEmpty() && !free.hasNext()) {
-        throw new EnvironmentException(
-            "the subnet " + subnet + " is too small for " + services.size() + " containers",
-            "Use fewer services or replicas, or a larger subnet for the static addresses.");
-      }
-      addresses.put(
-          service.name(),
-          Subnet.formatAddress(fixed.isPresent() ? fixed.get().address() : free.nextInt()));
-    }
-    return addresses;
   }
 }

@@ -113,7 +113,7 @@ final class ContainerFactory {
     if (!launch.words().isEmpty()) {
       create.withCmd(launch.words());
     }
-    service.settings().accept(create);
+    new EngineSettings(service.settings()).applyTo(create);
     String created = create.exec().getId();
     if (certificateDirectory != null) {
       client

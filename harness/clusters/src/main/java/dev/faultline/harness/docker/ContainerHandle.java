@@ -8,10 +8,11 @@ import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.exception.NotModifiedException;
-import dev.faultline.harness.cluster.ClusterNode;
+import dev.faultline.harness.compose.ContainerState;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -27,8 +28,6 @@ record ContainerHandle(DockerClient client, String id, String node) {
   private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
   private static final long KILL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(8);
 
-  private static final String HEALTHY = "healthy";
-
   boolean isRunning() {
     return Boolean.TRUE.equals(state().getRunning());
   }
@@ -37,43 +36,22 @@ record ContainerHandle(DockerClient client, String id, String node) {
     return client.inspectContainerCmd(id).exec().getState();
   }
 
-  boolean hasReached(ClusterNode.Milestone milestone) throws IOException {
+  /** Returns the part of the state that decides whether the container is ready. */
+  ContainerState readiness() {
     InspectContainerResponse.ContainerState state = state();
-    boolean running = Boolean.TRUE.equals(state.getRunning());
-    return switch (milestone) {
-      case STARTED -> true;
-      case HEALTHY -> {
-        if (state.getHealth() == null) {
-          throw new IOException(
-              node
-                  + " has no health check, but another service depends on it with service_healthy; add a 'healthcheck'");
-        }
-        yield HEALTHY.equals(state.getHealth().getStatus());
-      }
-      case COMPLETED -> {
-        if (!running && !Long.valueOf(0).equals(state.getExitCodeLong())) {
-          throw new IOException(node + " exited with code " + state.getExitCodeLong());
-        }
-        yield !running;
-      }
-    };
+    return new ContainerState(
+        node,
+        Boolean.TRUE.equals(state.getRunning()),
+        Objects.requireNonNullElse(state.getExitCodeLong(), -1L),
+        Optional.ofNullable(state.getHealth())
+            .filter(health -> health.getStatus() != null && !health.getStatus().equals("none"))
+            .map(ContainerHandle::toHealth));
   }
 
-  /** Returns whether the container has a health check, and throws unless that check passes. */
-  boolean reportsHealth() throws IOException {
-    HealthState health = state().getHealth();
-    if (health == null || health.getStatus() == null || health.getStatus().equals("none")) {
-      return false;
-    }
-    if (!health.getStatus().equals(HEALTHY)) {
-      List<HealthStateLog> checks = Objects.requireNonNullElse(health.getLog(), List.of());
-      throw new IOException(
-          "its health check status is '%s'%s"
-              .formatted(
-                  health.getStatus(),
-                  checks.isEmpty() ? "" : ": " + checks.getLast().getOutput().strip()));
-    }
-    return true;
+  private static ContainerState.Health toHealth(HealthState health) {
+    List<HealthStateLog> checks = Objects.requireNonNullElse(health.getLog(), List.of());
+    return new ContainerState.Health(
+        health.getStatus(), checks.isEmpty() ? "" : checks.getLast().getOutput());
   }
 
   void start() {

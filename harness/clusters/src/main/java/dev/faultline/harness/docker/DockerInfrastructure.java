@@ -8,9 +8,9 @@ import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.cluster.ClusterLinks;
 import dev.faultline.harness.commands.CommandRunner;
+import dev.faultline.harness.compose.CleanExits;
 import dev.faultline.harness.compose.ComposeProject;
 import dev.faultline.harness.compose.Service;
-import dev.faultline.harness.compose.ServiceNetwork.StaticAddress;
 import dev.faultline.harness.compose.Subnet;
 import dev.faultline.harness.disk.ClusterDisks;
 import dev.faultline.harness.ledger.RunLedger;
@@ -151,11 +151,7 @@ final class DockerInfrastructure implements Closeable {
   }
 
   private void startPods(ClusterLayout layout, RandomGenerator random) throws EnvironmentException {
-    Optional<Subnet> required =
-        services.values().stream()
-            .flatMap(service -> service.network().address().stream())
-            .map(StaticAddress::subnet)
-            .findFirst();
+    Optional<Subnet> required = Subnet.requiredBy(services.values());
     ClusterNetwork network =
         ClusterNetwork.create(engine.client(), ledger.id(), runResourceLabels(), required, random);
     if (network.isUnreachable()) {
@@ -170,7 +166,7 @@ final class DockerInfrastructure implements Closeable {
           "Remove 'disk' from --faults, or use --cluster process.");
     }
 
-    Map<String, String> addresses = network.assignAddresses(services.values());
+    Map<String, String> addresses = network.subnet().assignAddresses(services.values());
     Map<String, CompletableFuture<Pod>> starting = new LinkedHashMap<>();
     services.forEach((node, service) ->
         starting.put(

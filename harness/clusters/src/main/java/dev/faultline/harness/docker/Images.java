@@ -2,6 +2,7 @@ package dev.faultline.harness.docker;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.compose.Service;
+import dev.faultline.harness.image.ArchiveReference;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -62,6 +63,10 @@ record Images(Sources sources, Consumer<String> progress) {
       rebuildIfStale(reference, recipe.get());
     } else if (!local && canBuild) {
       sources.build(recipe.get(), reference);
+    } else if (!local && ArchiveReference.parse(reference).isPresent()) {
+      throw new EnvironmentException(
+          "only --cluster simulated can run the image archive " + reference,
+          "Load it with 'docker load', and use the image's name.");
     } else if (!local) {
       sources.pull(reference);
     }

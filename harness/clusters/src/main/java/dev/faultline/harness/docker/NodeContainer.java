@@ -7,6 +7,8 @@ import com.google.common.collect.Maps;
 import dev.faultline.harness.cluster.AllowedExit;
 import dev.faultline.harness.cluster.ClusterNode;
 import dev.faultline.harness.commands.CommandRunner;
+import dev.faultline.harness.compose.CleanExits;
+import dev.faultline.harness.compose.CrashLoopDetector;
 import dev.faultline.harness.compose.Service;
 import dev.faultline.harness.disk.NodeDisk;
 import dev.faultline.harness.system.Launch;
@@ -50,6 +52,7 @@ final class NodeContainer implements ClusterNode {
   private final ProgramOutput output;
   private final NodeDisk disk;
   private final AtomicInteger policyRestartCount = new AtomicInteger();
+  private final CrashLoopDetector crashLoop = new CrashLoopDetector(System::nanoTime);
   private final CommandRunner commandRunner;
 
   private @Nullable Version upgradedVersion;
@@ -116,7 +119,7 @@ final class NodeContainer implements ClusterNode {
 
   @Override
   public boolean hasReached(Milestone milestone) throws IOException {
-    return container.hasReached(milestone);
+    return container.readiness().hasReached(milestone);
   }
 
   @Override
@@ -132,7 +135,8 @@ final class NodeContainer implements ClusterNode {
 
   @Override
   public boolean reportsHealth() throws IOException {
-    return isFinishedJob() || container.reportsHealth();
+    crashLoop.check();
+    return isFinishedJob() || container.readiness().reportsHealth();
   }
 
   /**
@@ -140,6 +144,7 @@ final class NodeContainer implements ClusterNode {
    * applies, in which case a restart is scheduled, or if {@link CleanExits} accepts it.
    */
   private boolean acceptExitOrScheduleRestart(int exitCode, @Nullable ContainerIncarnation exited) {
+    crashLoop.exited(exitCode);
     if (service().restart().restarts(exitCode, policyRestartCount.get())) {
       policyRestartCount.incrementAndGet();
       infrastructure.schedule(service().restart().delay(), () -> restart(exited));
@@ -187,6 +192,7 @@ final class NodeContainer implements ClusterNode {
       next.close();
       throw new IOException("cannot start " + node + ": " + e.getMessage(), e);
     }
+    crashLoop.started();
     incarnation = next;
     next.watchForExit();
   }

@@ -43,6 +43,7 @@ class ClusterNetworkTest {
     Collection<Service> services = ComposeFile.read(file, List.of()).services().values();
     Service db = List.copyOf(services).getLast();
     return new ClusterNetwork("id", db.network().address().orElseThrow().subnet())
+        .subnet()
         .assignAddresses(services);
   }
 }

@@ -39,6 +39,13 @@ public interface ClusterEvents {
   default void featureIgnored(String feature) {}
 
   /**
+   * Called when a simulated power loss undoes a rename although the file had been synced since.
+   *
+   * @param name the name that the file has lost, on its node's disk
+   */
+  default void renameLost(Path name) {}
+
+  /**
    * Reports that the cluster's infrastructure, such as the container engine, has failed. Later
    * observations say nothing about the system under test.
    *

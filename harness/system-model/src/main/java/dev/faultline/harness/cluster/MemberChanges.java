@@ -1,18 +1,23 @@
 package dev.faultline.harness.cluster;
 
+import dev.faultline.harness.loop.StageFailure;
 import dev.faultline.harness.system.Membership;
+import dev.faultline.nemeses.MemberRequest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Removes nodes from a cluster's membership and adds them back as new members, one change at a
@@ -67,9 +72,15 @@ public final class MemberChanges implements AutoCloseable {
   private final Map<String, Stage> stages = new LinkedHashMap<>();
   private final Map<String, CompletableFuture<Void>> rejoinsByNode = new LinkedHashMap<>();
   private final Set<String> removalRequested = new HashSet<>();
+
+  /** The latest failed request of each node in its current stage. */
+  private final Map<String, String> failuresByNode = new LinkedHashMap<>();
+
   private CompletableFuture<?> lastChange = CompletableFuture.completedFuture(null);
   private boolean closed;
   private boolean mayAskAffectedNode;
+  private boolean retriesImpossibleRemovals;
+  private volatile @Nullable BiConsumer<String, MemberRequest> listener;
 
   /**
    * Creates an instance for a cluster in which all nodes are members.
@@ -94,6 +105,38 @@ public final class MemberChanges implements AutoCloseable {
     return this;
   }
 
+  /**
+   * Sets whether a removal that would leave too few members is retried before it fails. The retries
+   * cannot succeed, because the rejoins that they wait for are queued behind them. They are part of
+   * the simulated schedules that stored runs of earlier releases replay.
+   */
+  public synchronized MemberChanges retryingImpossibleRemovals(boolean isEnabled) {
+    retriesImpossibleRemovals = isEnabled;
+    return this;
+  }
+
+  /**
+   * Sets the listener that is called before each attempt at a change. If there is one, a node gets
+   * time to start before its promotion, so that a fault at the first attempt meets the actual
+   * change.
+   */
+  public MemberChanges notifying(@Nullable BiConsumer<String, MemberRequest> newListener) {
+    listener = newListener;
+    return this;
+  }
+
+  private void announce(String node, MemberRequest request) {
+    Optional.ofNullable(listener).ifPresent(each -> each.accept(node, request));
+  }
+
+  private synchronized boolean mayRetryRemoval(String node) {
+    return retriesImpossibleRemovals || !wouldLeaveTooFew(node);
+  }
+
+  private boolean wouldLeaveTooFew(String node) {
+    return otherFullMembers(node).size() < Math.min(2, nodes().size() - 1);
+  }
+
   private synchronized boolean mayAskAffectedNode() {
     return mayAskAffectedNode;
   }
@@ -115,7 +158,7 @@ public final class MemberChanges implements AutoCloseable {
     }
     return attemptRemoval(node)
         .exceptionallyCompose(failure ->
-            attemptsLeft > 1
+            attemptsLeft > 1 && mayRetryRemoval(node)
                 ? retryLater(() -> removeWithRetries(node, attemptsLeft - 1), failure)
                 : CompletableFuture.failedFuture(failure));
   }
@@ -125,7 +168,7 @@ public final class MemberChanges implements AutoCloseable {
         .thenCompose(unused -> hosts.setExitAllowed(node, true))
         .thenCompose(unused ->
             tryMarkLeaving(node)
-                ? requestRemoval(node)
+                ? recordingFailure(node, "remove", requestRemoval(node))
                 : hosts
                     .setExitAllowed(node, false)
                     .thenCompose(unused2 -> failedStage("it is wanted again")))
@@ -133,6 +176,7 @@ public final class MemberChanges implements AutoCloseable {
   }
 
   private CompletionStage<Void> requestRemoval(String node) {
+    announce(node, MemberRequest.REMOVE);
     CompletionStage<Void> viaOthers = viaOtherMembers(node, via -> membership.remove(via, node));
     return mayAskAffectedNode()
         ? viaOthers.exceptionallyCompose(unused -> membership.remove(node, node))
@@ -149,7 +193,7 @@ public final class MemberChanges implements AutoCloseable {
    */
   private CompletionStage<Void> requireQuorumWithout(String node) {
     List<String> others = otherFullMembers(node);
-    if (others.size() < Math.min(2, nodes().size() - 1)) {
+    if (wouldLeaveTooFew(node)) {
       return failedStage("a single member would be left");
     }
     List<CompletableFuture<Boolean>> responses = new ArrayList<>();
@@ -194,7 +238,7 @@ public final class MemberChanges implements AutoCloseable {
               .thenRun(() -> setStage(node, Stage.ERASED))
               .thenCompose(unused -> rejoin(node));
       case ERASED ->
-          retryUntilSuccess(() -> viaOtherMembers(node, via -> membership.add(via, node)))
+          retryUntilSuccess(() -> recordingFailure(node, "add", requestAddition(node)))
               .thenRun(() -> setStage(node, Stage.ADDED))
               .thenCompose(unused -> rejoin(node));
       case ADDED ->
@@ -204,20 +248,36 @@ public final class MemberChanges implements AutoCloseable {
     };
   }
 
+  private CompletionStage<Void> requestAddition(String node) {
+    announce(node, MemberRequest.ADD);
+    return viaOtherMembers(node, via -> membership.add(via, node));
+  }
+
+  private synchronized CompletionStage<Void> awaitStartup(String node) {
+    boolean isRetry = failuresByNode.containsKey(node);
+    return listener == null || isRetry
+        ? completedStage()
+        : CompletableFuture.runAsync(() -> {}, retryExecutor);
+  }
+
   /**
    * Starts the node and retries until it is promoted. A node that finds no member to join exits, so
    * each attempt starts it again.
    */
   private CompletionStage<Void> startAndPromote(String node) {
-    return retryUntilSuccess(() -> viaOtherMembers(node, via -> queryMembersIncluding(node, via)))
+    return retryUntilSuccess(() ->
+            recordingFailure(
+                node, "list", viaOtherMembers(node, via -> queryMembersIncluding(node, via))))
         .thenCompose(members -> hosts.startJoining(node, members))
+        .thenCompose(unused -> awaitStartup(node))
         .thenCompose(unused ->
-            requestPromotion(node)
+            recordingFailure(node, "promote", requestPromotion(node))
                 .exceptionallyCompose(failure -> retryLater(() -> startAndPromote(node), failure)));
   }
 
   /** A node whose promotion was never confirmed may have been elected since. */
   private CompletionStage<Void> requestPromotion(String node) {
+    announce(node, MemberRequest.PROMOTE);
     CompletionStage<Void> viaOthers = viaOtherMembers(node, via -> membership.promote(via, node));
     if (!mayAskAffectedNode()) {
       return viaOthers;
@@ -275,6 +335,26 @@ public final class MemberChanges implements AutoCloseable {
     return stage(node) == Stage.MEMBER;
   }
 
+  /** Returns an exception that says why {@code node} is not a {@linkplain #isFullMember member}. */
+  public synchronized NotMemberException notMember(String node) {
+    return new NotMemberException(
+        "%s has not rejoined the cluster (%s)"
+            .formatted(
+                node,
+                failuresByNode.getOrDefault(node, "a membership change is still in progress")));
+  }
+
+  private <T> CompletionStage<T> recordingFailure(
+      String node, String request, CompletionStage<T> response) {
+    return response.whenComplete((unused, failure) -> {
+      if (failure != null) {
+        synchronized (this) {
+          failuresByNode.put(node, "'" + request + "' failed: " + StageFailure.message(failure));
+        }
+      }
+    });
+  }
+
   /** Returns whether all nodes are full members and no removal is pending. */
   public synchronized boolean isIdle() {
     return removalRequested.isEmpty() && stages.keySet().stream().allMatch(this::isFullMember);
@@ -293,12 +373,19 @@ public final class MemberChanges implements AutoCloseable {
                 : CompletableFuture.failedFuture(failure));
   }
 
+  /** See {@link dev.faultline.nemeses.Cluster#listMembers}. */
+  public CompletionStage<Set<String>> list(String viaNode) {
+    return membership.members(viaNode).thenApply(Map::keySet);
+  }
+
   private synchronized Stage stage(String node) {
     return stages.getOrDefault(node, Stage.MEMBER);
   }
 
   private synchronized void setStage(String node, Stage stage) {
-    stages.put(node, stage);
+    if (stages.put(node, stage) != stage) {
+      failuresByNode.remove(node);
+    }
   }
 
   /**

@@ -1,24 +1,32 @@
 package dev.faultline.harness.cluster;
 
 import dev.faultline.harness.cluster.ClusterNode.Milestone;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Starts nodes in dependency order, each as soon as the nodes that it {@linkplain
  * ClusterNode#startDependencies depends on} have reached the required milestones. Nodes without
  * dependencies start concurrently.
+ *
+ * @param afterPollInterval runs a task after {@link #POLL_INTERVAL}, in real or virtual time
  */
-record StartOrder(Nodes nodes) {
+public record StartOrder(Nodes nodes, Executor afterPollInterval) {
+  public static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-  private static final long POLL_INTERVAL_MILLIS = 100;
+  /** Creates an instance that polls in real time. */
+  StartOrder(Nodes nodes) {
+    this(nodes, CompletableFuture.delayedExecutor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
+  }
 
   /** Starts nodes and queries their progress. */
-  interface Nodes {
+  public interface Nodes {
 
     CompletionStage<Void> start(String node);
 
@@ -30,15 +38,15 @@ record StartOrder(Nodes nodes) {
    * Starts the nodes, whose dependencies must be acyclic. Completes when every node is running, and
    * fails as soon as one cannot be started.
    */
-  CompletionStage<Void> startAll(Map<String, ? extends ClusterNode> nodesByName) {
+  public CompletionStage<Void> startAll(Map<String, Map<String, Milestone>> dependenciesByNode) {
     Map<String, CompletableFuture<String>> starts = new LinkedHashMap<>();
-    nodesByName.keySet().forEach(name -> starts.put(name, new CompletableFuture<>()));
+    dependenciesByNode.keySet().forEach(name -> starts.put(name, new CompletableFuture<>()));
     CompletableFuture<String> allStarted = new CompletableFuture<>();
-    nodesByName.forEach((name, node) -> {
+    dependenciesByNode.forEach((name, dependencies) -> {
       CompletableFuture<String> start = Objects.requireNonNull(starts.get(name));
       var unused =
           CompletableFuture.allOf(
-                  node.startDependencies().entrySet().stream()
+                  dependencies.entrySet().stream()
                       .map(other ->
                           Objects.requireNonNull(starts.get(other.getKey()), other.getKey())
                               .thenCompose(started -> awaitMilestone(started, other.getValue())))
@@ -64,9 +72,7 @@ record StartOrder(Nodes nodes) {
             reached
                 ? CompletableFuture.completedFuture(node)
                 : CompletableFuture.supplyAsync(
-                        () -> awaitMilestone(node, milestone),
-                        CompletableFuture.delayedExecutor(
-                            POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS))
+                        () -> awaitMilestone(node, milestone), afterPollInterval)
                     .thenCompose(retry -> retry));
   }
 }

@@ -200,7 +200,8 @@ public final class ThreadedCluster implements ManagedCluster {
 
   @Override
   public CompletionStage<Void> startAll() {
-    return new StartOrder(new NodeStarter()).startAll(nodes);
+    return new StartOrder(new NodeStarter())
+        .startAll(Maps.transformValues(nodes, ClusterNode::startDependencies));
   }
 
   private final class NodeStarter implements StartOrder.Nodes {
@@ -358,7 +359,7 @@ public final class ThreadedCluster implements ManagedCluster {
   public CompletionStage<NodeStatus> status(String node) {
     return memberChanges == null || memberChanges.isFullMember(node)
         ? probes.status(node)
-        : CompletableFuture.failedFuture(new IOException(node + " is no member"));
+        : CompletableFuture.failedFuture(memberChanges.notMember(node));
   }
 
   /**

@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -97,8 +98,12 @@ public final class CrashModel implements Closeable {
    */
   private sealed interface Part {}
 
-  /** The changes to directory entries up to {@code mark}. */
-  private record Entries(long mark) implements Part {}
+  /**
+   * The changes to directory entries up to {@code mark}.
+   *
+   * @param markWithRename the mark if the sync also covered the file's own rename
+   */
+  private record Entries(long mark, long markWithRename) implements Part {}
 
   private record WholeFile(long inode, UnsyncedFile file, long mark) implements Part {}
 
@@ -109,6 +114,8 @@ public final class CrashModel implements Closeable {
   private final DataFile.Opener opener;
   private final UnsyncedEntries entries;
   private WritebackOrder order;
+  private boolean fileSyncCoversRename = true;
+  private Consumer<Path> onRenameLost = name -> {};
   private Listener listener = (call, file, offset, length) -> {};
 
   /** The files that are dirty or mapped, by inode number, oldest first. */
@@ -140,14 +147,44 @@ public final class CrashModel implements Closeable {
     this.order = order;
   }
 
+  /**
+   * From now on, syncing a file no longer makes its rename durable, which fsync(2) does not
+   * promise.
+   *
+   * @param onRenameLost receives the file's new name if a power loss undoes a rename for that
+   *     reason
+   */
+  public void requireDirectorySyncForRenames(Consumer<Path> onRenameLost) {
+    this.fileSyncCoversRename = false;
+    this.onRenameLost = onRenameLost;
+  }
+
   /** Returns the real path of the data directory. */
   public Path directory() {
     return directory;
   }
 
-  /** Returns whether a real path is the data directory or lies below it. */
+  /**
+   * Makes another directory count as a part of the data directory. The two share one journal, and
+   * their inode numbers must be distinct.
+   *
+   * @param root a path that no program can redirect; it may lead through a link in {@code /proc}
+   * @param backups where removed files are kept: on the same mount, and hidden from programs. The
+   *     caller deletes it.
+   */
+  public void addMount(Path root, Path backups) {
+    entries.addMount(root, backups);
+  }
+
+  /** Undoes all calls of {@link #addMount}. Like umount(2), this makes all changes durable. */
+  public void removeMounts() throws IOException {
+    forgetAll();
+    entries.removeMounts();
+  }
+
+  /** Returns whether a real path is the data directory or a further mount, or lies below one. */
   public boolean contains(Path path) {
-    return path.startsWith(directory);
+    return path.startsWith(directory) || entries.mountOf(path) != null;
   }
 
   /** Returns the inode number of the file that {@code path} leads to. */
@@ -197,6 +234,24 @@ public final class CrashModel implements Closeable {
    */
   public void interruptWrite(Path file, RandomGenerator random) throws IOException {
     undoLogOf(file).interruptWrite(random);
+  }
+
+  /**
+   * Returns whether the latest write to a file is unsynced, and crosses a boundary at which a power
+   * loss, or else SIGKILL, can tear it.
+   */
+  public boolean canTearWrite(Path file, boolean losesPower) throws IOException {
+    UnsyncedFile log = files.get(inode(file));
+    return log != null && log.canTearWrite(losesPower);
+  }
+
+  /**
+   * Keeps only a part of the latest write to a file, for which {@link #canTearWrite} must be true.
+   *
+   * @param losesPower whether to leave that to {@link #losePower}, which must follow
+   */
+  public void tearWrite(Path file, boolean losesPower, RandomGenerator random) throws IOException {
+    undoLogOf(file).tearWrite(losesPower, random);
   }
 
   private UnsyncedFile undoLogOf(Path path) throws IOException {
@@ -334,13 +389,21 @@ public final class CrashModel implements Closeable {
   /** Like {@code beginSync}, but covers only changes to directory entries, and no file data. */
   private Sync beginEntrySync(Path name, long inode) throws IOException {
     resolvePendingChange();
-    return contains(name) ? new Sync(List.of(new Entries(entries.mark(name, inode)))) : Sync.NONE;
+    if (!contains(name)) {
+      return Sync.NONE;
+    }
+    long markWithRename = entries.mark(name, inode, /* coversRename= */ true);
+    long mark =
+        fileSyncCoversRename
+            ? markWithRename
+            : entries.mark(name, inode, /* coversRename= */ false);
+    return new Sync(List.of(new Entries(mark, markWithRename)));
   }
 
   /** Begins a sync of all files and directories, as sync(2) does. */
   public Sync beginSyncAll() throws IOException {
     resolvePendingChange();
-    List<Part> parts = new ArrayList<>(List.of(new Entries(entries.mark())));
+    List<Part> parts = new ArrayList<>(List.of(new Entries(entries.mark(), entries.mark())));
     files.forEach((inode, file) -> parts.add(new WholeFile(inode, file, file.mark())));
     return new Sync(parts);
   }
@@ -376,7 +439,12 @@ public final class CrashModel implements Closeable {
     resolvePendingChange();
     for (Part part : sync.parts) {
       switch (part) {
-        case Entries(long mark) -> entries.commit(succeeds ? mark : 0);
+        case Entries(long mark, long markWithRename) -> {
+          if (succeeds) {
+            entries.commit(mark);
+            entries.noteSyncedRename(markWithRename);
+          }
+        }
         case WholeFile(long inode, UnsyncedFile file, long mark) -> {
           boolean isDirty = file.equals(files.get(inode)); // Another sync may have closed it.
           if (isDirty && succeeds) {
@@ -422,7 +490,7 @@ public final class CrashModel implements Closeable {
     } finally {
       closeFiles();
     }
-    entries.losePower(random, losesAll);
+    entries.losePower(random, losesAll).ifPresent(onRenameLost);
   }
 
   private void closeFiles() throws IOException {

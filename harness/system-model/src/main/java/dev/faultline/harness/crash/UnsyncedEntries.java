@@ -8,8 +8,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +70,9 @@ final class UnsyncedEntries {
   /** Holds the backups. It is on the same file system, outside the data directory. */
   private final Path backupDirectory;
 
+  /** The directory of backups for each further mount. A hard link cannot cross mounts. */
+  private final Map<Path, Path> backupDirectoriesByMount = new LinkedHashMap<>();
+
   private final List<Change> log = new ArrayList<>();
   private @Nullable Attempt pendingAttempt;
 
@@ -76,9 +81,32 @@ final class UnsyncedEntries {
 
   private long lastBackupNumber;
 
+  /** The position that would be durable if syncing a file always committed its rename. */
+  private long markWithRenames;
+
   UnsyncedEntries(Path backupDirectory) throws IOException {
     this.backupDirectory = backupDirectory;
     FileTree.delete(backupDirectory); // A replaced node may have left one behind.
+  }
+
+  void addMount(Path root, Path backups) {
+    backupDirectoriesByMount.put(root, backups);
+  }
+
+  /** Returns the root of the further mount that contains {@code path}, or null if none does. */
+  @Nullable Path mountOf(Path path) {
+    for (Path root : backupDirectoriesByMount.keySet()) {
+      if (path.startsWith(root)) {
+        return root;
+      }
+    }
+    return null;
+  }
+
+  /** Makes all changes durable, and forgets the further mounts. */
+  void removeMounts() throws IOException {
+    commit(mark());
+    backupDirectoriesByMount.clear();
   }
 
   // Changes. The previous attempt must have been resolved.
@@ -115,11 +143,15 @@ final class UnsyncedEntries {
         ? new Removal(
             List.of(path), null, Files.readAttributes(path, OWNER_ATTRIBUTES), isReplacedByRename)
         : new Removal(
-            List.of(path), Files.createLink(nextBackupPath(), path), Map.of(), isReplacedByRename);
+            List.of(path),
+            Files.createLink(nextBackupPath(path), path),
+            Map.of(),
+            isReplacedByRename);
   }
 
-  private Path nextBackupPath() throws IOException {
-    return Files.createDirectories(backupDirectory).resolve(Long.toString(++lastBackupNumber));
+  private Path nextBackupPath(Path original) throws IOException {
+    Path backups = backupDirectoriesByMount.getOrDefault(mountOf(original), backupDirectory);
+    return Files.createDirectories(backups).resolve(Long.toString(++lastBackupNumber));
   }
 
   /** Logs the announced operation if it has taken place, and otherwise forgets it. */
@@ -157,12 +189,15 @@ final class UnsyncedEntries {
    *
    * @param path its current name
    * @param inode identifies a file that has been linked under another name
+   * @param coversRename whether a rename of the file itself counts, and not only its creation
    */
-  long mark(Path path, long inode) {
+  long mark(Path path, long inode, boolean coversRename) {
     Path name = path;
     for (int i = log.size() - 1; i >= 0; i--) {
       Change change = log.get(i);
-      if (changesEntryOrChild(name, change)
+      boolean coversEntry = coversRename || !(change instanceof Rename);
+      if ((coversEntry && change.names().contains(name))
+          || changesChild(name, change)
           || (change instanceof Creation creation && creation.inode == inode)) {
         return committedCount + i + 1;
       }
@@ -173,9 +208,8 @@ final class UnsyncedEntries {
     return committedCount;
   }
 
-  private static boolean changesEntryOrChild(Path path, Change change) {
-    return change.names().stream()
-        .anyMatch(name -> name.equals(path) || path.equals(name.getParent()));
+  private static boolean changesChild(Path directory, Change change) {
+    return change.names().stream().anyMatch(name -> directory.equals(name.getParent()));
   }
 
   /** Returns what {@code path} was called before one of the directories above it was renamed. */
@@ -201,6 +235,11 @@ final class UnsyncedEntries {
     oldest.clear();
   }
 
+  /** Notes that a sync would have committed up to {@code mark} if it had covered a rename. */
+  void noteSyncedRename(long mark) {
+    markWithRenames = Math.max(markWithRenames, mark);
+  }
+
   private static void deleteBackups(List<Change> changes) throws IOException {
     for (Change change : changes) {
       if (change instanceof Removal removal && removal.backup != null) {
@@ -211,17 +250,27 @@ final class UnsyncedEntries {
 
   // Power loss.
 
-  /** Undoes a random number of the newest changes, or all of them if {@code losesAll} is set. */
-  void losePower(RandomGenerator random, boolean losesAll) throws IOException {
+  /**
+   * Undoes a random number of the newest changes, or all of them if {@code losesAll} is set.
+   *
+   * @return the new name in a {@linkplain #noteSyncedRename synced rename} that was undone
+   */
+  Optional<Path> losePower(RandomGenerator random, boolean losesAll) throws IOException {
+    Optional<Path> lostName = Optional.empty();
     if (!log.isEmpty()) {
       int survivingCount = losesAll || random.nextBoolean() ? 0 : random.nextInt(log.size() + 1);
       for (Change change : log.subList(atomicPrefix(survivingCount), log.size()).reversed()) {
-        if (change.names().stream().allMatch(UnsyncedEntries::hasRealParent)) {
+        if (change.names().stream().allMatch(this::hasRealParent)) {
           undo(change);
         }
       }
+      if (markWithRenames > committedCount + atomicPrefix(survivingCount)) {
+        lostName =
+            Optional.of(log.get((int) (markWithRenames - committedCount) - 1).names().getLast());
+      }
       commit(mark());
     }
+    return lostName;
   }
 
   /** Shortens a prefix of the log so that it does not end inside a rename; see rename(2). */
@@ -238,13 +287,16 @@ final class UnsyncedEntries {
    * reported, such as one by a custom fault, can put a symbolic link in its way. Undoing through
    * that link would delete or overwrite a file outside the data directory.
    */
-  private static boolean hasRealParent(Path path) {
-    Path parent = path.resolveSibling("");
-    try {
-      return parent.toRealPath().equals(parent) && Files.isDirectory(parent);
-    } catch (IOException unused) {
-      return false;
+  private boolean hasRealParent(Path path) {
+    Path mount = mountOf(path);
+    for (Path each = path.getParent();
+        each != null && !each.equals(mount);
+        each = each.getParent()) {
+      if (!Files.isDirectory(each, NOFOLLOW_LINKS)) {
+        return false;
+      }
     }
+    return true;
   }
 
   /** Undoes the newest change, unless a change that was not reported has made that impossible. */
@@ -260,7 +312,7 @@ final class UnsyncedEntries {
       }
       case Rename rename -> {
         if (rename.isExchange && exists(first) && exists(last)) {
-          Path temporary = Files.move(first, nextBackupPath(), ATOMIC_MOVE);
+          Path temporary = Files.move(first, nextBackupPath(first), ATOMIC_MOVE);
           Files.move(last, first, ATOMIC_MOVE);
           Files.move(temporary, last, ATOMIC_MOVE);
         } else if (!rename.isExchange && exists(last)) {

@@ -60,6 +60,9 @@ final class UnsyncedFile {
 
   private @Nullable MappedPages mappedPages;
 
+  /** Whether the coming power loss tears the latest write, and keeps all earlier ones. */
+  private boolean tearsAtPowerLoss;
+
   UnsyncedFile(DataFile file) {
     this.file = file;
   }
@@ -142,6 +145,23 @@ final class UnsyncedFile {
   void interruptWrite(RandomGenerator random) throws IOException {
     if (!log.isEmpty()) {
       log.getLast().tear(file, random, BLOCK_BYTES);
+    }
+  }
+
+  /** See {@link CrashModel#canTearWrite}. */
+  boolean canTearWrite(boolean losesPower) throws IOException {
+    return !log.isEmpty()
+        && log.getLast()
+                .innerBoundaries(file, losesPower ? log.getLast().atomicBytes() : BLOCK_BYTES)
+            > 0;
+  }
+
+  /** See {@link CrashModel#tearWrite}. */
+  void tearWrite(boolean losesPower, RandomGenerator random) throws IOException {
+    if (losesPower) {
+      tearsAtPowerLoss = true;
+    } else {
+      log.getLast().tearInside(file, random, BLOCK_BYTES);
     }
   }
 
@@ -284,6 +304,20 @@ final class UnsyncedFile {
    */
   void losePower(RandomGenerator random, boolean losesAll, WritebackOrder order)
       throws IOException {
+    if (tearsAtPowerLoss && canTearWrite(/* losesPower= */ true)) {
+      log.getLast().tearInside(file, random, log.getLast().atomicBytes());
+      restoreSyncedBlocks(log.getLast().sequence());
+    } else {
+      undoNewestChanges(random, losesAll, order);
+    }
+    if (mappedPages != null) {
+      mappedPages.losePower(random, losesAll);
+    }
+    writeBlocksAndResize(failedBlocks, failedSize == null ? size() : failedSize);
+  }
+
+  private void undoNewestChanges(RandomGenerator random, boolean losesAll, WritebackOrder order)
+      throws IOException {
     int survivingCount =
         log.isEmpty() || losesAll || random.nextBoolean() ? 0 : random.nextInt(log.size() + 1);
     List<UnsyncedWrite> lost = log.subList(survivingCount, log.size());
@@ -299,10 +333,6 @@ final class UnsyncedFile {
       restoreSyncedBlocks(lost.getFirst().sequence());
       writeBlocksAndResize(outOfOrderBlocks, size());
     }
-    if (mappedPages != null) {
-      mappedPages.losePower(random, losesAll);
-    }
-    writeBlocksAndResize(failedBlocks, failedSize == null ? size() : failedSize);
   }
 
   /**

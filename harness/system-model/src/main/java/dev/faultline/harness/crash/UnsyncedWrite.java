@@ -104,15 +104,32 @@ record UnsyncedWrite(
    * undoes the rest. All later changes to {@code file} must have been undone already.
    */
   void tear(DataFile file, RandomGenerator random, int unitBytes) throws IOException {
-    long end = reachesEnd() ? file.length() : to;
-    long firstUnit = from / unitBytes;
-    long written = random.nextLong(Math.max(1, end / unitBytes - firstUnit + 1));
+    long written = random.nextLong(Math.max(1, end(file) / unitBytes - from / unitBytes + 1));
     if (written == 0 || isResize) {
       undo(file);
     } else {
-      long boundary = (firstUnit + written) * unitBytes;
-      restore(file, boundary, Math.max(fileSizeBefore, boundary));
+      keepUnits(file, written, unitBytes);
     }
+  }
+
+  /** Returns the number of unit boundaries that have a part of this write on each side. */
+  long innerBoundaries(DataFile file, int unitBytes) throws IOException {
+    return isResize ? 0 : Math.max(0, (end(file) - 1) / unitBytes - from / unitBytes);
+  }
+
+  /** Like {@link #tear}, but at one of the {@link #innerBoundaries}, of which there must be one. */
+  void tearInside(DataFile file, RandomGenerator random, int unitBytes) throws IOException {
+    keepUnits(file, 1 + random.nextLong(innerBoundaries(file, unitBytes)), unitBytes);
+  }
+
+  /** Returns where the write has ended, which is before {@link #to} if an append was short. */
+  private long end(DataFile file) throws IOException {
+    return reachesEnd() ? file.length() : to;
+  }
+
+  private void keepUnits(DataFile file, long count, int unitBytes) throws IOException {
+    long boundary = (from / unitBytes + count) * unitBytes;
+    restore(file, boundary, Math.max(fileSizeBefore, boundary));
   }
 
   /** Restores the previous contents from {@code start} onwards, and sets the file's size. */

@@ -9,7 +9,9 @@ public enum ProgramKind {
    */
   JAVA,
   /** Any Linux program, including a JVM. Its system calls are intercepted. */
-  LINUX;
+  LINUX,
+  /** The program in the role's container image, which runs as a Linux program. */
+  IMAGE;
 
   /** Returns the lowercase name that users write for this value. */
   public String word() {

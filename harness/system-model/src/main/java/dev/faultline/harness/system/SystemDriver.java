@@ -138,7 +138,7 @@ public interface SystemDriver {
    */
   default SystemUnderTest.StatusProbe statusProbe(Map<String, InetSocketAddress> endpoints) {
     if (nodeStateFields().isEmpty()) {
-      throw new UnsupportedOperationException("this system's nodes do not tell how they stand");
+      throw new UnsupportedOperationException("this driver does not report node status");
     }
     return Leaders.ofStates(this, endpoints, this::readNodeState);
   }

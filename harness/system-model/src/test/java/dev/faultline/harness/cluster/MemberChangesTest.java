@@ -124,6 +124,19 @@ class MemberChangesTest {
   }
 
   @Test
+  void eachRequestIsAnnouncedBeforeItIsSent() {
+    assertThat(changes.notifying((node, request) -> done.add(request.label())).leave("n3"))
+        .isCompleted();
+    CompletionStage<Void> joined = changes.join("n3");
+    assertThat(done).endsWith("start n3 with [n1, n2, n3]");
+    pass(1);
+    assertThat(joined).isCompleted();
+    assertThat(done)
+        .containsSubsequence(
+            "member-remove", "remove n3", "member-add", "add n3", "member-promote", "promote n3");
+  }
+
+  @Test
   void noNodeStaysAlone() {
     assertThat(changes.leave("n3")).isCompleted();
     CompletionStage<Void> left = changes.leave("n2");
@@ -131,6 +144,24 @@ class MemberChangesTest {
     assertThat(left).isCompletedExceptionally();
     assertThat(agreed).containsOnlyKeys("n1", "n2");
     assertThat(of("n1", "n2").leave("n2")).isCompleted();
+  }
+
+  @Test
+  void anImpossibleRemovalDoesNotDelayARejoin() {
+    assertThat(changes.leave("n3")).isCompleted();
+    assertThat(changes.leave("n2")).isCompletedExceptionally();
+    assertThat(changes.join("n3")).isCompleted();
+  }
+
+  @Test
+  void namesTheRequestThatKeepsANodeOut() {
+    refused.addAll(List.of("add n3", "promote n3"));
+    assertThat(changes.leave("n3")).isCompleted();
+    assertThat(changes.join("n3")).isNotCompleted();
+    assertThat(changes.notMember("n3")).hasMessageContaining("'add' failed: refused");
+    refused.remove("add n3");
+    pass(1);
+    assertThat(changes.notMember("n3")).hasMessageContaining("'promote' failed: refused");
   }
 
   @Test

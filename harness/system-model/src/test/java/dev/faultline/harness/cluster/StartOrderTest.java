@@ -3,7 +3,6 @@ package dev.faultline.harness.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.cluster.ClusterNode.Milestone;
-import dev.faultline.nemeses.NodeCondition;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -19,7 +18,7 @@ class StartOrderTest {
 
   private static final Duration SOON = Duration.ofSeconds(20);
 
-  private final Map<String, ClusterNode> nodes = new LinkedHashMap<>();
+  private final Map<String, Map<String, Milestone>> nodes = new LinkedHashMap<>();
   private final List<String> started = new CopyOnWriteArrayList<>();
   private final Map<String, Milestone> reached = new ConcurrentHashMap<>();
 
@@ -44,10 +43,10 @@ class StartOrderTest {
 
   @Test
   void servicesStartAfterTheirDependencies() {
-    add("client", Map.of("store", Milestone.STARTED));
-    add("store", Map.of("init", Milestone.COMPLETED, "lock", Milestone.HEALTHY));
-    add("init", Map.of());
-    add("lock", Map.of());
+    nodes.put("client", Map.of("store", Milestone.STARTED));
+    nodes.put("store", Map.of("init", Milestone.COMPLETED, "lock", Milestone.HEALTHY));
+    nodes.put("init", Map.of());
+    nodes.put("lock", Map.of());
     CompletableFuture<Void> all = order.startAll(nodes).toCompletableFuture();
     assertThat(started).containsExactly("init", "lock");
     reached.put("lock", Milestone.HEALTHY);
@@ -59,42 +58,12 @@ class StartOrderTest {
 
   @Test
   void oneThatCannotBeStartedIsTheReasonWhyOthersAreNot() {
-    add("client", Map.of("broken", Milestone.STARTED));
-    add("broken", Map.of());
+    nodes.put("client", Map.of("broken", Milestone.STARTED));
+    nodes.put("broken", Map.of());
     assertThat(order.startAll(nodes).toCompletableFuture())
         .failsWithin(SOON)
         .withThrowableThat()
         .withMessageContaining("there is no such image");
     assertThat(started).isEmpty();
-  }
-
-  private void add(String name, Map<String, Milestone> after) {
-    nodes.put(name, new Waiting(after));
-  }
-
-  private record Waiting(Map<String, Milestone> startDependencies) implements ClusterNode {
-
-    @Override
-    public void start() {}
-
-    @Override
-    public void kill() {}
-
-    @Override
-    public void pause() {}
-
-    @Override
-    public void resume() {}
-
-    @Override
-    public NodeCondition condition() {
-      return NodeCondition.RUNNING;
-    }
-
-    @Override
-    public void setAllowedExit(AllowedExit exits) {}
-
-    @Override
-    public void shutDown() {}
   }
 }

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Examples of what a power loss drops. {@link CrashModelOracleTest} checks what it must keep. */
 class CrashModelTest {
@@ -377,5 +379,65 @@ class CrashModelTest {
 
     assertThat(opened).hasSize(1);
     assertThat(opened.getFirst().getFD().valid()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, 4000, 96, true, false",
+    "0, 4000, 97, true, true",
+    "0, 4096, 4096, true, false",
+    "0, 500, 100, true, false",
+    "8192, 500, 100, true, true",
+    "8192, 500, 100, false, false",
+    "8192, 4000, 100, false, true"
+  })
+  void aWriteCanBeTornOnlyAcrossABoundaryAndBeforeItsSync(
+      int size, int position, int length, boolean losesPower, boolean expected) throws IOException {
+    write("log", 0, "a".repeat(size));
+    write("log", position, "b".repeat(length));
+    assertThat(model.canTearWrite(root.resolve("log"), losesPower)).isEqualTo(expected);
+    sync("log");
+    assertThat(model.canTearWrite(root.resolve("log"), losesPower)).isFalse();
+  }
+
+  @Test
+  void aTornWriteIsNeitherAbsentNorComplete() throws IOException {
+    write("log", 0, "");
+    assertThat(
+            outcomes(random -> {
+              resize("log", 0);
+              sync("log");
+              write("log", 0, "a".repeat(100));
+              write("log", 100, "b".repeat(3 * 4096 - 100));
+              model.tearWrite(root.resolve("log"), /* losesPower= */ true, random);
+              model.losePower(random, false);
+              return read("log").length();
+            }))
+        .containsExactly("4096", "8192");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, log, new, false",
+    "true, log, old, true",
+    "true, '', new, false",
+    "true, other, old, false"
+  })
+  void aRenameCanRequireASyncOfItsDirectory(
+      boolean isRequired, String synced, String contents, boolean isReported) throws IOException {
+    List<Path> reported = new ArrayList<>();
+    if (isRequired) {
+      model.requireDirectorySyncForRenames(reported::add);
+    }
+    write("other", 0, "");
+    write("log", 0, "old");
+    sync("log");
+    write("log.tmp", 0, "new");
+    sync("log.tmp");
+    rename("log.tmp", "log");
+    sync(synced);
+    loseAll();
+    assertThat(read("log")).isEqualTo(contents);
+    assertThat(reported).isEqualTo(isReported ? List.of(root.resolve("log")) : List.of());
   }
 }

@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +39,14 @@ public final class ProgramDriver implements SystemDriver, EventLoopDriver {
 
   public ClientProgram program() {
     return program;
+  }
+
+  /**
+   * Replaces the run's processes with {@code count} new ones, and completes when they have started
+   * or failed to.
+   */
+  public CompletionStage<Void> restartProcesses(int count) {
+    return Objects.requireNonNull(pool).restart(count);
   }
 
   /** Returns clients that add {@code keyPrefix} to every key. Use them only on the event loop. */

@@ -28,7 +28,8 @@ import java.util.stream.IntStream;
  *
  * <p>A run replaces a client after each indeterminate operation, and opens one for each probe. The
  * new client takes over an idle process of the same node. That saves its start, and keeps the state
- * of the library, whose behavior after an error is part of the test.
+ * of the library, whose behavior after an error is part of the test. Only the final reads get
+ * {@linkplain #restart new processes}.
  */
 public final class ProgramPool {
 
@@ -107,6 +108,23 @@ public final class ProgramPool {
                   .toSeconds();
           restartTimeout = Comparators.max(MIN_RESTART_TIMEOUT, Duration.ofSeconds(seconds));
         });
+  }
+
+  /**
+   * Replaces all processes with {@code count} new ones, and completes when each is ready or has
+   * ended. A library may stay connected to a deposed primary, and read data there that the cluster
+   * has lost.
+   */
+  CompletionStage<Void> restart(int count) {
+    List.copyOf(all).forEach(ProgramConnection::close);
+    failedStarts.clear();
+    List<String> nodes = List.copyOf(launches.keySet());
+    return CompletableFuture.allOf(
+        IntStream.range(0, count)
+            .mapToObj(i ->
+                startIdle(nodes.get(i % nodes.size()), restartTimeout)
+                    .exceptionally(unused -> false))
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   private CompletableFuture<Boolean> startIdle(String node, Duration timeout) {

@@ -45,6 +45,11 @@ final class CookieJar {
         headers.merge(header, name + "=" + value, (first, next) -> first + "; " + next));
   }
 
+  void replaceWith(Map<String, String> cookies) {
+    values.clear();
+    values.putAll(cookies);
+  }
+
   void clear() {
     values.clear();
   }

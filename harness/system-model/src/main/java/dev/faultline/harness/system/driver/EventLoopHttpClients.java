@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -32,6 +33,7 @@ final class EventLoopHttpClients implements ClientFactory {
   private final Map<String, InetSocketAddress> endpoints;
   private final Duration timeout;
   private final EventLoopHttp http;
+  private final Map<String, NodeLogins> loginsByOrigin = new LinkedHashMap<>();
 
   /** Whether any read has returned a number, which shows that values are located correctly. */
   private final AtomicBoolean hasReadNumber = new AtomicBoolean();
@@ -72,7 +74,11 @@ final class EventLoopHttpClients implements ClientFactory {
     private @Nullable Attempt latestAttempt;
 
     NodeClient(String origin) {
-      this.session = new HttpSession(origin, endpoints);
+      this.session =
+          new HttpSession(
+              origin,
+              endpoints,
+              loginsByOrigin.computeIfAbsent(origin, unused -> new NodeLogins()));
     }
 
     @Override
@@ -96,6 +102,7 @@ final class EventLoopHttpClients implements ClientFactory {
 
     @Override
     public CompletionStage<Void> close() {
+      session.close();
       return CompletableFuture.completedStage(null);
     }
   }
@@ -123,6 +130,11 @@ final class EventLoopHttpClients implements ClientFactory {
     }
 
     private void send() {
+      Optional<Outcome> unsent = call.beforeRequest();
+      if (unsent.isPresent()) {
+        outcome.complete(unsent.get());
+        return;
+      }
       pendingResponse = http.send(call.method(), call.uri(), call.headers(), call.body(), timeout);
       var unused =
           pendingResponse.whenComplete((response, failure) -> {

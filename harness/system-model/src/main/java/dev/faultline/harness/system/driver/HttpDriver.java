@@ -42,6 +42,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -466,6 +467,7 @@ public record HttpDriver(
   /** Sends the requests of operations over the pooled connections of the JDK's HTTP client. */
   private final class RequestSender implements BlockingClients.Adapter<HttpSession> {
     private final Map<String, InetSocketAddress> endpoints;
+    private final Map<String, NodeLogins> loginsByOrigin = new ConcurrentSkipListMap<>();
     private final HttpClient.Builder builder;
     private final Duration timeout;
 
@@ -499,7 +501,10 @@ public record HttpDriver(
 
     @Override
     public HttpSession connect(InetSocketAddress node) {
-      return new HttpSession(origin(node), endpoints);
+      return new HttpSession(
+          origin(node),
+          endpoints,
+          loginsByOrigin.computeIfAbsent(origin(node), unused -> new NodeLogins()));
     }
 
     /** Returns the scheme, host and port of the node's URLs. */
@@ -526,6 +531,10 @@ public record HttpDriver(
         throws IOException, InterruptedException {
       long deadlineNanos = System.nanoTime() + timeout.toNanos();
       while (true) {
+        Optional<Outcome> unsent = call.beforeRequest();
+        if (unsent.isPresent()) {
+          return unsent.get();
+        }
         if (!call.isPreliminary()) {
           gate.pass();
         }
@@ -595,7 +604,9 @@ public record HttpDriver(
     }
 
     @Override
-    public void disconnect(HttpSession session) {}
+    public void disconnect(HttpSession session) {
+      session.close();
+    }
 
     @Override
     public synchronized void close() {

@@ -33,6 +33,7 @@ record HttpObjects(Map<String, HttpSequence> requests) {
   /** A body that has only numbers, in a JSON array or as text. */
   private static final Pattern BARE_LIST = Pattern.compile("\\s*+\\[?[\\d\\s,\"-]*+]?\\s*");
 
+  private static final Pattern ARRAY_WITH_NUMBER = Pattern.compile("\\[[^\\[\\]\\d]*+\\d");
   private static final Pattern POINTER_INTO_ARRAY = Pattern.compile("/\\d+(?:/.*)?");
 
   static final HttpObjects NONE = new HttpObjects(Map.of());
@@ -122,10 +123,12 @@ record HttpObjects(Map<String, HttpSequence> requests) {
 
   /**
    * Returns the mapper for a response that should contain a list, given the mapper of {@code read}.
-   * The latter's pointer may not fit the responses of {@code read-list}, so finding nothing there
-   * does not show that the list is empty.
+   * The latter's pointer may not fit a response with a list, so finding nothing there does not
+   * always show that the list is empty.
+   *
+   * @param hasReadNumber whether an earlier read has shown that the pointer is right
    */
-  HttpOutcomeMapper listMapper(HttpOutcomeMapper read, HttpReply response) {
+  HttpOutcomeMapper listMapper(HttpOutcomeMapper read, HttpReply response, boolean hasReadNumber) {
     HttpSequence readList = requests.get(READ_LIST);
     Optional<String> pointer =
         readList == null ? Optional.empty() : readList.exchanges().getFirst().request().value();
@@ -136,6 +139,8 @@ record HttpObjects(Map<String, HttpSequence> requests) {
         && !POINTER_INTO_ARRAY.matcher(read.valuePointer()).matches()) {
       return read.withValuePointer("");
     }
-    return readList == null || response.body().strip().equals("{}") ? read : read.requiringValue();
+    boolean trustsPointer =
+        readList == null && hasReadNumber && !ARRAY_WITH_NUMBER.matcher(response.body()).find();
+    return trustsPointer || response.body().strip().equals("{}") ? read : read.requiringValue();
   }
 }

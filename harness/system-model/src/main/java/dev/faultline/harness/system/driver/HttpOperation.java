@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class HttpOperation {
 
   private static final int MAX_REDIRECTS = 5;
+  private static final List<String> UNANSWERED_CODES = List.of("timeout", "no-answer");
 
   private final HttpDriver driver;
   private final HttpOutcomeMapper outcomeMapper;
@@ -96,6 +97,7 @@ final class HttpOperation {
             ? driver.sequence(readsVersion ? new Operation.Read("") : operation).start()
             : HttpSequence.of(replica.request()).start();
     this.uri = URI.create(session.origin());
+    session.inheritCredentials();
     prepareRequest();
   }
 
@@ -184,6 +186,18 @@ final class HttpOperation {
     return redirectCount > 0;
   }
 
+  /** Must precede each request. Returns the operation's outcome if the request must not be sent. */
+  Optional<Outcome> beforeRequest() {
+    if (loginProgress != null && !session.admitLogin()) {
+      return Optional.of(
+          failure(
+              new OperationError(
+                  "not-sent", "not sent, because earlier logins are unanswered", true)));
+    }
+    session.beforeRequest(progress.hasSeveralRequests() && !operation.isReadOnly());
+    return Optional.empty();
+  }
+
   /** Returns the outcome, or empty if another request must be sent to the new {@link #uri}. */
   Optional<Outcome> onResponse(HttpReply response) {
     if (keepsState()) {
@@ -198,13 +212,20 @@ final class HttpOperation {
       prepareHeaders();
       return Optional.empty();
     }
-    return onFinalResponse(response)
-        .map(outcome ->
-            switch (outcome) {
-              case Outcome.Ok ok -> ok;
-              case Outcome.Fail(OperationError error) -> failure(error);
-              case Outcome.Info(OperationError error) -> failure(error);
-            });
+    return onFinalResponse(response).map(this::finish);
+  }
+
+  private Outcome finish(Outcome outcome) {
+    if (outcome instanceof Outcome.Ok) {
+      session.onSuccess();
+    } else {
+      session.onErrorResponse();
+    }
+    return switch (outcome) {
+      case Outcome.Ok ok -> ok;
+      case Outcome.Fail(OperationError error) -> failure(error);
+      case Outcome.Info(OperationError error) -> failure(error);
+    };
   }
 
   /** Returns where to repeat the request. Only the node itself can answer for its replica. */
@@ -258,6 +279,7 @@ final class HttpOperation {
     }
     if (isLast) {
       session.completeLogin(login.resultValues());
+      session.endLogin(NodeLogins.Result.SUCCEEDED);
       loginProgress = null;
     }
     prepareRequest();
@@ -317,8 +339,13 @@ final class HttpOperation {
 
   /** Returns the outcome of the whole operation if its current request ends with {@code error}. */
   Outcome failure(OperationError error) {
-    String message = session.redact(error.message(), captured());
+    String message =
+        session.redact(HttpRedaction.redactHeaders(error.message(), driver.headers()), captured());
     if (loginProgress != null) {
+      session.endLogin(
+          UNANSWERED_CODES.contains(error.code())
+              ? NodeLogins.Result.UNANSWERED
+              : NodeLogins.Result.REJECTED);
       message = "login, " + loginProgress.describe() + ": " + message;
     } else if (progress.hasSeveralRequests()) {
       message = progress.describe() + ": " + message;
@@ -436,7 +463,7 @@ final class HttpOperation {
   private Outcome builtInOperationOutcome(Operation sentOperation, HttpReply response) {
     HttpOutcomeMapper mapper =
         sentOperation instanceof ListOperation.ReadAll
-            ? driver.objects().listMapper(outcomeMapper, response)
+            ? driver.objects().listMapper(outcomeMapper, response, hasReadNumber.get())
             : outcomeMapper;
     Outcome outcome = mapper.outcome(sentOperation, response);
     if (!sentOperation.isReadOnly() || !(outcome instanceof Outcome.Ok(Json seen, var unused))) {

@@ -1,7 +1,6 @@
 package dev.faultline.harness.system.file;
 
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeAddresses;
@@ -77,6 +76,18 @@ record RoleLauncher(RoleDefinition role, boolean hasClients, Predicate<String> i
   }
 
   @Override
+  public boolean hasProgram() {
+    return programLauncher().hasProgram();
+  }
+
+  @Override
+  public boolean simulatesImage(SystemOptions options) {
+    return programLauncher()
+        .simulatesImage(
+            hasClients ? options : replace(options, Optional.empty(), options.arguments()));
+  }
+
+  @Override
   public Optional<String> refusal(SystemOptions options) {
     return programLauncher().refusal(optionsForRole(options));
   }
@@ -99,13 +110,20 @@ record RoleLauncher(RoleDefinition role, boolean hasClients, Predicate<String> i
   }
 
   private SystemOptions optionsForRole(SystemOptions options, List<String> replacementArguments) {
-    Optional<String> imageOfRole = role.entry().keys().text("image").map(YamlNode.Text::value);
+    return replace(
+        options,
+        options.image().filter(unused -> hasClients).or(role.entry()::image),
+        replacementArguments);
+  }
+
+  private SystemOptions replace(
+      SystemOptions options, Optional<String> image, List<String> replacementArguments) {
     return new SystemOptions(
         options.deviation().filter(unused -> hasClients),
         options.heartbeat(),
         options.electionTimeout(),
         options.program().filter(unused -> hasClients),
-        options.image().filter(unused -> hasClients).or(() -> imageOfRole),
+        image,
         replacementArguments,
         options.simulatedAs(),
         options.elsewhere());

@@ -3,6 +3,7 @@ package dev.faultline.harness.system.file;
 import dev.faultline.harness.TextFile;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
+import dev.faultline.harness.image.ArchiveReference;
 import dev.faultline.harness.system.driver.SystemFileRules;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.fault.FaultSpec;
@@ -40,6 +41,7 @@ public final class RoleLayout {
    * @param location the position of its name
    * @param file the system file that it includes, if any
    * @param included the keys of that file; empty if there is none
+   * @param image the role's own image; the path of an archive is absolute
    */
   record Entry(
       String name,
@@ -47,7 +49,8 @@ public final class RoleLayout {
       YamlNode.Mapping keys,
       List<String> nodes,
       Optional<Path> file,
-      YamlNode.Mapping included) {
+      YamlNode.Mapping included,
+      Optional<String> image) {
 
     List<String> startDependencies() {
       return keys.list(AFTER).stream().map(YamlNode.Text::value).toList();
@@ -138,7 +141,13 @@ public final class RoleLayout {
             .map(RoleLayout::parseNodeCount)
             .orElse(system.isPresent() ? DEFAULT_REPLICAS : 1);
     List<String> nodes = IntStream.rangeClosed(1, count).mapToObj(index -> name + index).toList();
-    return new Entry(name, role.location(), keys, nodes, other, included);
+    Optional<String> image =
+        keys.text("image")
+            .map(text ->
+                ArchiveReference.relocate(
+                    text.value(),
+                    archive -> file.toAbsolutePath().resolveSibling(archive).normalize()));
+    return new Entry(name, role.location(), keys, nodes, other, included, image);
   }
 
   private static Optional<Path> findIncludedSystemFile(

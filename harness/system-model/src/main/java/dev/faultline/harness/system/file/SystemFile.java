@@ -103,6 +103,23 @@ public final class SystemFile {
     return roles;
   }
 
+  /**
+   * Returns the names of the options of the file, of its roles, and of the files that they include.
+   */
+  public List<String> optionNames() {
+    if (!(content instanceof YamlNode.Mapping system)) {
+      return List.of();
+    }
+    Stream<YamlNode.Mapping> ofRoles =
+        roles.stream()
+            .flatMap(layout -> layout.roles().stream())
+            .flatMap(role -> Stream.of(role.keys(), role.included()));
+    return Stream.concat(Stream.of(system), ofRoles)
+        .flatMap(keys -> keys.childMapping("options", List.of()).entries().keySet().stream())
+        .distinct()
+        .toList();
+  }
+
   /** Returns whether the user-supplied {@code system} is a file path rather than a system name. */
   public static boolean isFilePath(String system) {
     return system.matches("(?is).*\\.ya?ml");

@@ -5,6 +5,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import dev.faultline.checkers.replicas.StateCheck;
 import dev.faultline.harness.YamlNode;
+import dev.faultline.harness.image.ArchiveReference;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.HealthCheck;
@@ -228,9 +229,12 @@ final class SystemReader {
 
   private Optional<ProgramKind> readProgramKind() {
     Optional<YamlNode.Text> configured = keys.text(SystemFile.SIMULATED_AS);
-    return configured.isEmpty()
-        ? Optional.empty()
-        : Optional.of(configured.get().choice(List.of(ProgramKind.values()), ProgramKind::word));
+    Optional<ProgramKind> kind =
+        configured.map(text -> text.choice(List.of(ProgramKind.values()), ProgramKind::word));
+    if (image.isEmpty() && kind.equals(Optional.of(ProgramKind.IMAGE))) {
+      throw configured.orElseThrow().error("'simulated-as: image' requires an 'image'");
+    }
+    return kind;
   }
 
   private Optional<MemberCommands.Templates> readMembershipCommands(SystemDriver driver) {
@@ -319,7 +323,8 @@ final class SystemReader {
     return keys.text("image")
         .map(image ->
             new ContainerImage(
-                image.value(),
+                ArchiveReference.relocate(
+                    image.value(), archive -> directory.resolve(archive).normalize()),
                 Optional.empty(),
                 entryPoint,
                 ports.client(),

@@ -91,7 +91,7 @@ record TemplateLauncher(
     if (program.isEmpty() && options.program().isEmpty()) {
       throw new EnvironmentException(
           info.name() + " has no 'program', so it cannot run as local processes",
-          "Add 'program' to the system file, pass --program, or use --cluster docker.");
+          "Add 'program' to the system file, pass --program, or use --cluster docker or simulated.");
     }
     List<ShellWord> commandPrefix = new ArrayList<>();
     program.forEach(word -> commandPrefix.add(word.toShellWord(node, options)));
@@ -109,6 +109,11 @@ record TemplateLauncher(
     command.set(0, found);
     return new Launch(
         replacesJar ? JarReplacement.apply(command, options) : command, environment(node, options));
+  }
+
+  @Override
+  public boolean hasProgram() {
+    return !program.isEmpty();
   }
 
   /** Returns no command with {@code --program}, which may not understand the command's files. */

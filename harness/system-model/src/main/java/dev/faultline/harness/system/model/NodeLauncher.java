@@ -44,6 +44,28 @@ public interface NodeLauncher {
     return Optional.empty();
   }
 
+  /** Returns whether the role defines a program, besides any image. */
+  default boolean hasProgram() {
+    return true;
+  }
+
+  /**
+   * Returns whether simulated nodes run in the role's image, provided that it has one. A role that
+   * has a program too uses its image only on request.
+   */
+  default boolean simulatesImage(SystemOptions options) {
+    boolean isRequested =
+        options.simulatedAs().or(this::simulatedAs).equals(Optional.of(ProgramKind.IMAGE));
+    return options.program().isPresent()
+        ? isRequested && options.image().isPresent()
+        : isRequested || options.image().isPresent() || !hasProgram();
+  }
+
+  /** Returns false if the image of {@code node} is built locally, and must never be pulled. */
+  default boolean mayPullImage(String node) {
+    return true;
+  }
+
   /** Returns why nodes could not start with {@code options}; empty if no problem is known. */
   default Optional<String> refusal(SystemOptions options) {
     return Optional.empty();

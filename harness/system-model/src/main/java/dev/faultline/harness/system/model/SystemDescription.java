@@ -3,6 +3,7 @@ package dev.faultline.harness.system.model;
 import com.google.common.collect.ImmutableMap;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Plugins;
+import dev.faultline.harness.image.ImageReference;
 import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.FaultProvider;
@@ -156,6 +157,19 @@ public record SystemDescription(
   /** Returns the container image of {@code node}; empty if its role has none. */
   public Optional<ContainerImage> imageOf(String node, SystemOptions options) {
     return roleOf(node).launcher().image(node, options);
+  }
+
+  /**
+   * Returns the image in which {@code node} is simulated; empty if it runs a program of the host.
+   */
+  public Optional<ImageReference> simulatedImageOf(String node, SystemOptions options) {
+    NodeLauncher launcher = roleOf(node).launcher();
+    return launcher.simulatesImage(options) && !has(InProcessNodes.class)
+        ? launcher
+            .image(node, options)
+            .map(image ->
+                new ImageReference(image.reference(), image.recipe(), launcher.mayPullImage(node)))
+        : Optional.empty();
   }
 
   /** Returns the container image of the client role; empty if it has none. */

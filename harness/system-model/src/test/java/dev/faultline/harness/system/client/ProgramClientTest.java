@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,6 +96,23 @@ class ProgramClientTest {
     assertThat(Defects.isDefectCode(((Outcome.Fail) unsent.resultNow()).error().code())).isTrue();
     assertThat(processes.get(1).requests).isEqualTo(1);
     assertThat(processes.get(1).isKilled).isFalse();
+  }
+
+  @Test
+  void restartReplacesProcessesAndToleratesAFailedStart() {
+    var unused = write();
+    processes.getFirst().reply("'type':'write_ok'");
+
+    CompletionStage<Void> restarted = pool.restart(2);
+    processes.get(1).listener.onExit(1);
+    assertThat(restarted).isNotDone();
+    processes.get(2).reply("'type':'init_ok'");
+    CompletableFuture<Outcome> next = write();
+    processes.get(2).reply("'type':'write_ok'");
+
+    assertThat(restarted).isCompleted();
+    assertThat(processes.getFirst().isKilled).isTrue();
+    assertThat(next.resultNow()).isInstanceOf(Outcome.Ok.class);
   }
 
   @Test

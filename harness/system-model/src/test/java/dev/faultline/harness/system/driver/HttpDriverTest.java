@@ -278,6 +278,23 @@ class HttpDriverTest {
   }
 
   @Test
+  void withoutReadListAnAbsentListIsEmptyOnlyIfThePointerFits() throws Exception {
+    file = FILE + "  missing: absent\n  append: POST /kv/{key} {value}\n";
+    Operation read = new ListOperation.ReadAll("x", false);
+    try (ClientFactory clients = clients()) {
+      Client client = clients.open("n1").toCompletableFuture().get();
+      answer = "{\"items\": \"1,2\"}";
+      assertThat(invoke(client, read)).isInstanceOf(Outcome.Fail.class);
+      answer = "{\"data\": {\"value\": [1]}}";
+      assertThat(invoke(client, read)).isInstanceOf(Outcome.Ok.class);
+      answer = "{\"items\": [1, 2]}";
+      assertThat(invoke(client, read)).isInstanceOf(Outcome.Fail.class);
+      answer = "{\"revision\": 7}";
+      assertThat(invoke(client, read)).isEqualTo(new Outcome.Ok(Json.array(), null));
+    }
+  }
+
+  @Test
   void operationsAreMappedToRequests() throws Exception {
     answer = "{\"data\": {\"value\": 7}}";
     assertThat(perform(new Operation.Read("x"))).isEqualTo(new Outcome.Ok(Json.of(7), null));

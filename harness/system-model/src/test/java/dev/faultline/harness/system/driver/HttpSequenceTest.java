@@ -40,9 +40,11 @@ class HttpSequenceTest {
   private static final Operation BUY = new NamedOperation.Change("buy", Map.of());
   private static final HttpReply TOKEN = reply(200, "{'token': 'first-token'}");
   private static final HttpReply ORDER = reply(201, "{'id': 7}");
+  private static final OperationError TIMEOUT = new OperationError("timeout", "", false);
   private static final HttpReply DONE = reply(200, "{'id': 99}");
 
-  private final HttpSession session = new HttpSession("http://127.0.0.1:1", Map.of());
+  private final NodeLogins logins = new NodeLogins();
+  private HttpSession session = newSession();
   private final List<String> sent = new ArrayList<>();
 
   private static HttpDriver driver(String file) {
@@ -67,6 +69,7 @@ class HttpSequenceTest {
     Optional<Outcome> outcome = Optional.empty();
     for (HttpReply response : responses) {
       assertThat(outcome).isEmpty();
+      assertThat(call.beforeRequest()).isEmpty();
       sent.add(
           (call.uri().getRawPath() + " " + call.headers().values() + " " + call.body())
               .strip()
@@ -74,6 +77,66 @@ class HttpSequenceTest {
       outcome = call.onResponse(response);
     }
     return outcome.orElseThrow();
+  }
+
+  private HttpSession newSession() {
+    return new HttpSession("http://127.0.0.1:1", Map.of(), logins);
+  }
+
+  private static HttpOperation buy(HttpSession session) {
+    return new HttpOperation(driver(SHOP), session, BUY, new AtomicBoolean());
+  }
+
+  private void timeOutAndReplaceClient() {
+    HttpOperation call = buy(session);
+    assertThat(call.beforeRequest()).isEmpty();
+    assertThat(call.failure(TIMEOUT)).isInstanceOf(Outcome.Info.class);
+    session.close();
+    session.close(); // Blocking clients disconnect twice after a timeout.
+    session = newSession();
+  }
+
+  @Test
+  void afterATimeoutOneClientInheritsTheSession() {
+    perform(SHOP, BUY, TOKEN, ORDER, DONE);
+    timeOutAndReplaceClient();
+
+    assertThat(perform(SHOP, BUY, ORDER, DONE)).isInstanceOf(Outcome.Ok.class);
+    assertThat(sent.getFirst()).isEqualTo("/orders [Bearer first-token]");
+    assertThat(buy(newSession()).uri()).hasPath("/login");
+  }
+
+  @Test
+  void anInheritedSessionEndsAtAnyErrorResponse() {
+    perform(SHOP, BUY, TOKEN, ORDER, DONE);
+    timeOutAndReplaceClient();
+    perform(SHOP, BUY, reply(403, ""));
+
+    assertThat(buy(session).uri()).hasPath("/login");
+  }
+
+  @Test
+  void aCookieSessionWithAHalfFinishedChangeIsNotInherited() {
+    perform(SHOP, BUY, reply(200, "{'token': 't'}", "Set-Cookie", "s=1"), ORDER, DONE);
+    timeOutAndReplaceClient();
+
+    assertThat(buy(session).uri()).hasPath("/login");
+  }
+
+  @Test
+  void anUnansweredLoginLimitsConcurrentLogins() {
+    HttpOperation first = buy(newSession());
+    HttpOperation second = buy(newSession());
+    assertThat(first.beforeRequest()).isEmpty();
+    assertThat(second.beforeRequest()).isEmpty();
+
+    first.failure(TIMEOUT);
+    assertThat(buy(newSession()).beforeRequest()).containsInstanceOf(Outcome.Fail.class);
+
+    assertThat(second.onResponse(TOKEN)).isEmpty();
+    assertThat(buy(newSession()).beforeRequest()).isEmpty();
+    assertThat(buy(newSession()).beforeRequest()).isEmpty();
+    assertThat(buy(newSession()).beforeRequest()).isPresent();
   }
 
   @Test
@@ -88,6 +151,21 @@ class HttpSequenceTest {
 
     assertThat(perform(SHOP.replace("each buy.id exactly once", "0"), BUY, ORDER, DONE))
         .isEqualTo(new Outcome.Ok(BUY.value(), null));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "X-Api-Key: abc/def==, abc\\/def==, {X-Api-Key}",
+    "Authorization: Bearer abcdef, abcdef, {Authorization}",
+    "Cookie: a=1; s=abcdef, abcdef, {Cookie}",
+    "Accept: text/plain, text/plain, text/plain"
+  })
+  void anEchoedCredentialHeaderIsRedacted(String header, String echoed, String shown) {
+    String file = SHOP.replace("Authorization: \"Bearer {token}\"", header);
+
+    assertThat(perform(file, BUY, TOKEN, reply(500, echoed)))
+        .asString()
+        .contains("HTTP 500 " + shown);
   }
 
   @Test

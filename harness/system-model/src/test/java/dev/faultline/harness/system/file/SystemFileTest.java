@@ -396,7 +396,7 @@ class SystemFileTest {
         "LEAST:environment:\\n  A: '{nodez}'|:5:6: in '{nodez}': unknown variable",
         "LEAST:clock: lib|:4:8: 'lib' is not one of unknown, kernel, libc, monotonic, served; did you"
             + " mean 'libc'?",
-        "LEAST:simulated-as: linx|:4:15: 'linx' is not one of java, linux; did you mean 'linux'?",
+        "LEAST:simulated-as: linx|:4:15: 'linx' is not one of java, linux, image; did you mean 'linux'?",
         "LEAST:ports: {election: 1}|:1:1: with 'peers: addresses' or 'peers: socks', network faults",
         "LEAST:arguments: ['{version}']|requires 'version' in this file",
         "LEAST:arguments: ['{driver}']|requires a Java source file as 'client' in this file",

@@ -1,0 +1,12 @@
+package dev.faultline.harness.cluster;
+
+import java.io.IOException;
+
+/** Signals that a node was not queried, because its replacement as a member is incomplete. */
+public final class NotMemberException extends IOException {
+  private static final long serialVersionUID = 1L;
+
+  NotMemberException(String message) {
+    super(message);
+  }
+}
