@@ -27,7 +27,16 @@ func work(done chan bool) {
 	done <- true
 }
 
+// Release is inlined into its pointer wrapper, and leaves no instruction there.
+type buffer []byte
+
+func (buffer) Release() {}
+
+var resource interface{ Release() }
+
 func main() {
+	resource = buffer{}
+	resource.Release()
 	done := make(chan bool)
 	go work(done)
 	go work(done)

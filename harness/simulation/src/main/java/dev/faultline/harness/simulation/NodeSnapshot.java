@@ -15,6 +15,11 @@ public record NodeSnapshot(List<ThreadStack> threads, List<Core> cores) {
   /** The name of the copy of the node's data directory, next to its core files. */
   public static final String DATA = "data";
 
+  /**
+   * The name of the directory with the files that a container has written outside {@link #DATA}.
+   */
+  public static final String CONTAINER = "container";
+
   /** The snapshot of a node without threads. */
   public static final NodeSnapshot EMPTY = new NodeSnapshot(List.of(), List.of());
 

@@ -65,10 +65,11 @@ final class SimulatedMembers implements MemberChanges.Hosts {
                 : system.simulatedMembership(cluster.connections(), CHANGE_TIMEOUT))
             .map(membership ->
                 new MemberChanges(
-                    cluster.nodes(),
-                    membership,
-                    this,
-                    task -> cluster.scheduler.after(RETRY_DELAY.toNanos(), task)))
+                        cluster.nodes(),
+                        membership,
+                        this,
+                        task -> cluster.scheduler.after(RETRY_DELAY.toNanos(), task))
+                    .retryingImpossibleRemovals(true))
             .orElse(null);
   }
 

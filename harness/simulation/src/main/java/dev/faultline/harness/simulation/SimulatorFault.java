@@ -75,7 +75,10 @@ public enum SimulatorFault {
   /** Enabled or disabled; it has no rate. */
   HALF_OPEN_CONNECTIONS(
       1,
-      "Send nothing from a machine without power, so that its peers keep their connections. TCP keepalive and retransmissions time out.");
+      "Send nothing from a machine without power, so that its peers keep their connections. TCP keepalive and retransmissions time out."),
+  /** Enabled or disabled; it has no rate. */
+  LOST_RENAMES(
+      1, "Let a power loss undo a rename after which the file was synced, but not its directory.");
 
   /** The faults that affect individual messages. */
   static final List<SimulatorFault> MESSAGE_FAULTS = List.of(LOSS, DUPLICATION, DELAY);
@@ -92,7 +95,8 @@ public enum SimulatorFault {
           LOCK_STALLS,
           ACCESS_STALLS,
           WRITE_REORDERING,
-          HALF_OPEN_CONNECTIONS);
+          HALF_OPEN_CONNECTIONS,
+          LOST_RENAMES);
 
   private final double maxRate;
 

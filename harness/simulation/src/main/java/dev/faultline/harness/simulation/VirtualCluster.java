@@ -95,8 +95,17 @@ public abstract class VirtualCluster implements ManagedCluster {
   /** Returns the node called {@code name}, which must exist. */
   protected abstract Node node(String name);
 
+  /** Called before a node is killed, paused or disconnected, and before the links change. */
+  protected void beforeFault() {}
+
   /** Enables background faults. Called when the cluster is up and clients are about to start. */
   public abstract void startBackgroundFaults();
+
+  /**
+   * Stops all background faults of unmodified programs, while planned faults continue. Idempotent.
+   * In-process nodes have {@link QuorumLivenessCheck} instead.
+   */
+  public void stopBackgroundFaults() {}
 
   /** Stops background faults on machines. Called just before all planned faults are healed. */
   public abstract void stopMachineFaults();
@@ -232,7 +241,7 @@ public abstract class VirtualCluster implements ManagedCluster {
   }
 
   @Override
-  public final CompletionStage<Void> startAll() {
+  public CompletionStage<Void> startAll() {
     return perform(
         "start the nodes",
         () -> {
@@ -249,11 +258,13 @@ public abstract class VirtualCluster implements ManagedCluster {
 
   @Override
   public final CompletionStage<Void> kill(String name) {
+    beforeFault();
     return perform("kill " + name, node(name)::kill);
   }
 
   @Override
   public final CompletionStage<Void> pause(String name) {
+    beforeFault();
     return perform("pause " + name, node(name)::pause);
   }
 
@@ -264,6 +275,7 @@ public abstract class VirtualCluster implements ManagedCluster {
 
   @Override
   public final CompletionStage<Void> disconnect(String name) {
+    beforeFault();
     return perform("disconnect " + name, () -> node(name).unplug(true));
   }
 
@@ -295,6 +307,7 @@ public abstract class VirtualCluster implements ManagedCluster {
 
   @Override
   public final CompletionStage<Long> shapeLinks(Map<Link, LinkState> states) {
+    beforeFault();
     network.setLinkStates(states);
     return CompletableFuture.completedFuture(0L);
   }

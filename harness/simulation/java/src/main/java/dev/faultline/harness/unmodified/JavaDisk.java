@@ -9,6 +9,7 @@ import dev.faultline.harness.simulation.programs.ProgramDisk;
 import dev.faultline.harness.simulation.programs.SharedMapping;
 import dev.faultline.harness.unmodified.hooks.FileHooks;
 import dev.faultline.harness.unmodified.hooks.Jdk;
+import dev.faultline.nemeses.Failpoint;
 import java.io.FileDescriptor;
 import java.io.IOException;
 import java.io.SyncFailedException;
@@ -327,8 +328,12 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
   }
 
   /** Undoes the end of the write that has just completed; see {@link CrashModel#interruptWrite}. */
-  void interruptWrite(FileDescriptor descriptor) throws IOException {
-    updateModel(() -> interruptWrite(procFdLink(Jdk.fd(descriptor))));
+  void interruptWrite(FileDescriptor descriptor, Failpoint failpoint) throws IOException {
+    updateModel(() -> interruptWrite(procFdLink(Jdk.fd(descriptor)), failpoint));
+  }
+
+  boolean canTearWrite(FileDescriptor descriptor, Failpoint failpoint) throws IOException {
+    return callModel(() -> canTearWrite(procFdLink(Jdk.fd(descriptor)), failpoint));
   }
 
   // Syncs.

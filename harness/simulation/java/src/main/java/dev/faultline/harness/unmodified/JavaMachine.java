@@ -61,7 +61,7 @@ final class JavaMachine implements NodeMachine {
                 || context.faultRates().rate(SimulatorFault.POWER_LOSS) > 0
                 || context.faultRates().rate(SimulatorFault.CRASH_AFTER_WRITE) > 0,
             setup.triggerPowerFailure());
-    disk.enableTracing(setup.node(), context, threadScheduler::now);
+    disk.attach(setup.node(), context, threadScheduler::now);
   }
 
   @Override

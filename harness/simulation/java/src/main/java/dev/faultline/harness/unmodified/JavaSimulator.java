@@ -2,6 +2,7 @@ package dev.faultline.harness.unmodified;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.Platform;
+import dev.faultline.harness.image.ImageResolver;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.Simulator;
@@ -47,7 +48,8 @@ record JavaSimulator(SystemDescription system, SystemOptions options) implements
       throws EnvironmentException, IOException {
     JavaClientHost host = JavaClientHost.create(system, context);
     ProgramCluster cluster =
-        new ProgramCluster(system, options, platform(), context, host, ScratchFolder.open());
+        new ProgramCluster(
+            system, options, ImageResolver.NONE, platform(), context, host, ScratchFolder.open());
     cluster.prepare(nodes, new Machines(host), "nodes run as Java programs inside Faultline's JVM");
     return cluster;
   }

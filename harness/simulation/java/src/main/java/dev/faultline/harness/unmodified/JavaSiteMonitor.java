@@ -80,10 +80,15 @@ final class JavaSiteMonitor implements FileHooks.Disk {
   @Override
   public void afterWrite(FileDescriptor file) throws IOException {
     Trigger trigger = takeCurrentThreadTrigger();
-    boolean isDuring = trigger != null && trigger.failpoint().timing() == Timing.DURING;
+    if (trigger != null
+        && trigger.failpoint().timing() == Timing.INSIDE
+        && !disk.canTearWrite(file, trigger.failpoint())) {
+      trigger = null;
+    }
+    boolean isDuring = trigger != null && trigger.failpoint().timing() != Timing.AFTER;
     if (trigger != null && isDuring && fire(trigger)) {
       if (trigger.interruptsWrite()) {
-        disk.interruptWrite(file);
+        disk.interruptWrite(file, trigger.failpoint());
       }
       blockUntilReleased(trigger);
     }

@@ -94,4 +94,29 @@ class JavaFailpointsIT {
     assertThat(SimulatedProgram.run(Flusher.class, 1, trackingWrites, 1, directory))
         .startsWith("failed", "synced", "failed", "synced", "[exit code 0]");
   }
+
+  /** Appends records, of which the fifth is the first to cross a block boundary. */
+  @SimulatedProgram.Failpoints("crash inside write:log")
+  static final class TornAppender {
+    public static void main(String[] arguments) throws IOException {
+      Path log = Path.of(arguments[0], "log");
+      if (Files.exists(log)) {
+        System.out.println("restarted with " + Files.size(log));
+        return;
+      }
+      try (FileOutputStream out = new FileOutputStream(log.toFile())) {
+        for (int record = 0; record < 9; record++) {
+          out.write(new byte[1000]);
+          out.getFD().sync();
+        }
+      }
+    }
+  }
+
+  @Test
+  void aCrashInsideAWriteWaitsForOneThatCrossesAPage() throws Exception {
+    var trackingWrites = Map.of(SimulatorFault.POWER_LOSS, Double.MIN_VALUE);
+    assertThat(SimulatedProgram.run(TornAppender.class, 1, trackingWrites, 1, directory))
+        .startsWith("restarted with 4096");
+  }
 }

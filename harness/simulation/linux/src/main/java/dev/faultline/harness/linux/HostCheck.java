@@ -5,6 +5,7 @@ import dev.faultline.harness.FileTree;
 import dev.faultline.harness.linux.fs.Confinement;
 import dev.faultline.harness.linux.fs.FileSystemView;
 import dev.faultline.harness.linux.fs.PrivateDirectories;
+import dev.faultline.harness.linux.fs.WritableLayer;
 import dev.faultline.harness.linux.task.ProgramLauncher;
 import dev.faultline.harness.linux.trace.CLibrary;
 import dev.faultline.harness.linux.trace.TracerThread;
@@ -23,6 +24,13 @@ final class HostCheck {
 
   /** The result of the first successful check. A hunt asks before each run. */
   private static @Nullable Confinement confinement;
+
+  private static boolean canRunContainers;
+
+  /** An experiment that needs a tracer thread and an empty directory. */
+  private interface Probe {
+    void run(Path scratch) throws IOException;
+  }
 
   private HostCheck() {}
 
@@ -43,6 +51,42 @@ final class HostCheck {
       confinement = firstWorkingConfinement();
     }
     return confinement;
+  }
+
+  /**
+   * Checks that programs can run inside images.
+   *
+   * @throws EnvironmentException if the host forbids user namespaces, or cannot mount an overlay in
+   *     one
+   */
+  static synchronized void requireContainers() throws EnvironmentException {
+    if (canRunContainers) {
+      return;
+    }
+    if (require() != Confinement.NAMESPACES) {
+      throw new EnvironmentException(
+          "simulating an image requires user namespaces, which this machine does not allow",
+          "On Ubuntu, run 'sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0'."
+              + " Elsewhere, set the sysctl user.max_user_namespaces above 0. Start a container"
+              + " with --security-opt seccomp=unconfined --security-opt apparmor=unconfined."
+              + " Or use --cluster docker.");
+    }
+    IOException failure = attempt(HostCheck::mountOverlay);
+    if (failure != null) {
+      throw new EnvironmentException(
+          "cannot mount the writable layer of a simulated image: " + failure.getMessage(),
+          "Use Linux 6.6 or later with the module 'overlay' loaded, or use --cluster docker.");
+    }
+    canRunContainers = true;
+  }
+
+  private static void mountOverlay(Path scratch) throws IOException {
+    // Without extended attributes, an overlay mounts but cannot replace the image's directories.
+    Files.setAttribute(scratch, "user:faultline", new byte[1]);
+    try (WritableLayer layer =
+        new WritableLayer(Files.createDirectory(scratch.resolve("image")), scratch)) {
+      new ProgramLauncher(new CLibrary()).runInHelper(layer::mount);
+    }
   }
 
   private static Confinement firstWorkingConfinement() throws EnvironmentException {
@@ -72,10 +116,14 @@ final class HostCheck {
 
   /** Runs a program under a confinement. Returns why that failed, or null if it worked. */
   static @Nullable IOException tryConfinement(Confinement candidate) {
+    return attempt(scratch -> runBinTrueConfined(candidate, scratch));
+  }
+
+  private static @Nullable IOException attempt(Probe probe) {
     try (TracerThread tracer = new TracerThread(() -> 0)) {
       tracer.run(() -> {
         try {
-          runBinTrueConfined(candidate);
+          runInScratchDirectory(probe);
         } catch (IOException e) {
           throw new UncheckedIOException(e);
         }
@@ -86,19 +134,25 @@ final class HostCheck {
     }
   }
 
-  private static void runBinTrueConfined(Confinement candidate) throws IOException {
+  private static void runInScratchDirectory(Probe probe) throws IOException {
     Path shmDirectory = Path.of("/dev/shm"); // Runs use it too, so /tmp need not be writable.
     Path scratch =
         Files.isWritable(shmDirectory)
             ? Files.createTempDirectory(shmDirectory, "faultline-check")
             : Files.createTempDirectory("faultline-check");
+    try {
+      probe.run(scratch);
+    } finally {
+      FileTree.delete(scratch);
+    }
+  }
+
+  private static void runBinTrueConfined(Confinement candidate, Path scratch) throws IOException {
     try (PrivateDirectories directories = new PrivateDirectories(scratch.resolve("private"))) {
       FileSystemView view = new FileSystemView(candidate, directories, List.of(scratch), List.of());
       new ProgramLauncher(new CLibrary())
           .start(List.of("/bin/true"), List.of(), scratch.resolve("log"), view, List.of())
           .runToExit();
-    } finally {
-      FileTree.delete(scratch);
     }
   }
 }

@@ -1,7 +1,7 @@
 package dev.faultline.harness.linux;
 
+import com.google.common.net.InetAddresses;
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.linux.abi.Signal;
 import dev.faultline.harness.linux.fs.FdTable;
 import dev.faultline.harness.linux.fs.FileMetadata;
 import dev.faultline.harness.linux.fs.FileSystemView;
@@ -9,10 +9,11 @@ import dev.faultline.harness.linux.fs.LinuxDisk;
 import dev.faultline.harness.linux.task.Instrumentation;
 import dev.faultline.harness.linux.task.LinuxClock;
 import dev.faultline.harness.linux.task.LinuxNode;
-import dev.faultline.harness.linux.task.LinuxProcess;
 import dev.faultline.harness.linux.task.LinuxSnapshots;
+import dev.faultline.harness.linux.task.MachineBoot;
 import dev.faultline.harness.linux.task.OpenDescriptor;
-import dev.faultline.harness.linux.task.SignalInfo;
+import dev.faultline.harness.linux.task.ProcessLifecycle;
+import dev.faultline.harness.linux.task.RunningCommand;
 import dev.faultline.harness.linux.task.SimulatedKernel;
 import dev.faultline.harness.linux.task.StallSchedule;
 import dev.faultline.harness.linux.trace.SharedPage;
@@ -21,7 +22,10 @@ import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.kernel.Descriptor;
+import dev.faultline.harness.simulation.kernel.Host;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
+import dev.faultline.harness.simulation.programs.ContainerCommand;
+import dev.faultline.harness.simulation.programs.NodeContainer;
 import dev.faultline.harness.simulation.programs.NodeMachine;
 import dev.faultline.harness.simulation.sites.CallSites;
 import dev.faultline.harness.simulation.sites.FunctionCoverage;
@@ -29,10 +33,13 @@ import dev.faultline.harness.system.Launch;
 import dev.faultline.nemeses.DiskState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,23 +52,24 @@ final class LinuxMachine implements NodeMachine {
     SimulatedKernel simulation() throws IOException;
   }
 
-  /** Creates the machine's view of the file system, in which a program's code must be visible. */
-  interface ViewFactory {
-    FileSystemView of(ProgramInvocation program) throws EnvironmentException, IOException;
+  /** Finds a program of the host, and creates the view of the file system that it needs. */
+  interface HostProgramFactory {
+    HostProgram of(Launch launch) throws EnvironmentException, IOException;
   }
 
   private final Setup setup;
   private final SimulationContext context;
   private final LoopbackNetwork network;
   private final int sharedPageSlot;
-  private final ViewFactory viewFactory;
+  private final HostProgramFactory hostPrograms;
   private final SimulationSupplier simulationSupplier;
   private final Set<String> knownProbes;
-  private final LinuxClock clock;
+  private final MachineBoot boot;
   private final LinuxDisk disk;
   private final StallSchedule stalls;
-  private ProgramInvocation program;
-  private FileSystemView view;
+  private MachineProgram program;
+
+  private Consumer<LinuxNode> startListener = _ -> {};
   private int incarnationCount;
   private @Nullable LinuxNode node;
   private @Nullable String unsupportedFeature;
@@ -81,22 +89,26 @@ final class LinuxMachine implements NodeMachine {
       LoopbackNetwork network,
       int sharedPageSlot,
       int incarnationCount,
-      ProgramInvocation program,
-      ViewFactory viewFactory,
+      MachineProgram program,
+      HostProgramFactory hostPrograms,
       Set<String> knownProbes,
       SimulationSupplier simulationSupplier)
-      throws EnvironmentException, IOException {
+      throws IOException {
     this.setup = setup;
     this.context = context;
     this.network = network;
     this.sharedPageSlot = sharedPageSlot;
     this.incarnationCount = incarnationCount;
     this.program = program;
-    this.viewFactory = viewFactory;
-    this.view = viewFactory.of(program);
+    this.hostPrograms = hostPrograms;
     this.knownProbes = knownProbes;
     this.simulationSupplier = simulationSupplier;
-    this.clock = new LinuxClock(setup.clock());
+    this.boot =
+        new MachineBoot(
+            setup.node(),
+            new LinuxClock(setup.clock()),
+            context.scheduler()::nowNanos,
+            setup.container() != null);
     this.stalls = new StallSchedule(context.randomStream("thread stalls of " + setup.node()));
     FileMetadata.normalizePermissions(setup.dataDirectory());
     this.disk =
@@ -106,7 +118,24 @@ final class LinuxMachine implements NodeMachine {
             context.faultRates().withDriftOnly(),
             context.hasDiskFaults() || context.faultRates().rate(SimulatorFault.POWER_LOSS) > 0,
             setup.triggerPowerFailure());
-    disk.enableTracing(setup.node(), context, context.scheduler()::nowNanos);
+    disk.attach(setup.node(), context, context.scheduler()::nowNanos);
+  }
+
+  /** Sets what receives each incarnation, before its program starts. */
+  void setStartListener(Consumer<LinuxNode> listener) {
+    startListener = listener;
+  }
+
+  /** Gives a container that has never started the files of its initialization. */
+  void restore(DatabaseInitialization.Result initialized) throws IOException {
+    ((InstalledContainer) program).storage().restore(initialized.files());
+    boot.powerOff(); // Process 1 must not have the start time that it had during the
+    // initialization.
+    initialized.nondeterminism().forEach(context.events()::mayNotReproduce);
+    Files.writeString(
+        setup.log(),
+        "[simulation: the entry script initialized this container before the run]\n",
+        StandardOpenOption.APPEND);
   }
 
   @Override
@@ -122,6 +151,22 @@ final class LinuxMachine implements NodeMachine {
   @Override
   public void start() throws IOException {
     SimulatedKernel simulation = simulationSupplier.simulation();
+    try {
+      simulation.onTracerThread(() -> {
+        try {
+          startOnTracerThread(simulation.lifecycle());
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      });
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  private void startOnTracerThread(ProcessLifecycle lifecycle) throws IOException {
+    FileSystemView view = program.prepareStart(lifecycle, disk);
+    boot.prepareStart();
     incarnationCount++;
     int incarnation = incarnationCount;
     LinuxNode started =
@@ -129,7 +174,7 @@ final class LinuxMachine implements NodeMachine {
             setup.node(),
             sharedPageSlot,
             incarnation,
-            clock,
+            boot,
             context.seed().fork("chance of " + setup.node() + ", life " + incarnation).random(),
             context
                 .seed()
@@ -148,20 +193,25 @@ final class LinuxMachine implements NodeMachine {
     node = started;
     unsupportedFeature = null;
     disk.onProgramStart();
-    ProgramInvocation portable = PortableInvocation.of(program, view);
-    try {
-      simulation.onTracerThread(() -> {
-        try {
-          simulation
-              .lifecycle()
-              .start(started, portable.command(), portable.environment(), setup.dataDirectory());
-        } catch (IOException e) {
-          throw new UncheckedIOException(e);
-        }
-      });
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
+    if (view.container() != null) {
+      Host host = network.hostOf(started);
+      view.container()
+          .writeNameFiles(
+              host == null ? InetAddresses.forString("127.0.0.1") : host.address(),
+              network.names(setup.node()));
+      network.startNameServer(setup.node());
+      network.endTimeWait(setup.node());
     }
+    startListener.accept(started);
+    program.start(lifecycle, started);
+  }
+
+  @Override
+  public ContainerCommand execute(Launch command) throws IOException {
+    if (node == null || node.processes().isEmpty() || node.view().container() == null) {
+      throw new IOException(setup.node() + " has no running container");
+    }
+    return RunningCommand.start(simulationSupplier.simulation(), node, command);
   }
 
   /** A run with failpoints counts as having disk faults. */
@@ -188,8 +238,7 @@ final class LinuxMachine implements NodeMachine {
    */
   private void reportExit(int incarnation, int waitStatus) {
     if (node != null && incarnation == incarnationCount) {
-      int signal = waitStatus & 0x7f;
-      setup.onExit().accept(signal == 0 ? waitStatus >> Byte.SIZE & 0xff : 128 + signal);
+      setup.onExit().accept(RunningCommand.exitCode(waitStatus));
     }
   }
 
@@ -213,22 +262,30 @@ final class LinuxMachine implements NodeMachine {
   @Override
   public void terminate() throws IOException {
     LinuxNode running = node;
-    if (running != null) {
+    if (running != null && !running.processes().isEmpty()) {
       SimulatedKernel simulation = simulationSupplier.simulation();
-      simulation.onTracerThread(() -> {
-        for (LinuxProcess each : List.copyOf(running.processes())) {
-          if (!each.hasExited()) {
-            simulation.lifecycle().signals().send(each, SignalInfo.toProcess(Signal.SIGTERM, 0));
-          }
-        }
-      });
+      simulation.onTracerThread(() -> program.terminate(simulation.lifecycle(), running));
     }
   }
 
   @Override
   public void install(Launch launch) throws EnvironmentException, IOException {
-    program = ProgramInvocation.of(launch);
-    view = viewFactory.of(program);
+    replaceProgram(hostPrograms.of(launch));
+  }
+
+  @Override
+  public void install(NodeContainer container) throws EnvironmentException, IOException {
+    if (!(program instanceof InstalledContainer current)) {
+      throw new EnvironmentException(
+          setup.node() + " runs a program of this machine, so it cannot change to an image",
+          "Give both versions as images, or both as programs.");
+    }
+    replaceProgram(current.successor(container));
+  }
+
+  private void replaceProgram(MachineProgram next) throws IOException {
+    program.uninstall(disk);
+    program = next;
   }
 
   @Override
@@ -243,22 +300,38 @@ final class LinuxMachine implements NodeMachine {
     }
     kill();
     disk.losePower();
-    view.directories().losePower();
+    program.losePower();
+    boot.powerOff();
   }
 
   private void applyPendingPowerLoss() throws IOException {
     if (disk.onProgramExit()) {
-      view.directories().losePower();
+      program.losePower();
+      boot.powerOff();
     }
   }
 
   @Override
   public void close() throws IOException {
-    disk.close();
+    try {
+      program.uninstall(disk);
+    } finally {
+      disk.close();
+    }
+  }
+
+  @Override
+  public void copySharedVolumes(Path root) throws IOException {
+    if (program instanceof InstalledContainer container) {
+      container.storage().copySharedVolumes(root);
+    }
   }
 
   @Override
   public NodeSnapshot snapshot(Path directory) throws IOException {
+    if (program instanceof InstalledContainer container) {
+      container.copyOtherFiles(directory.resolve(NodeSnapshot.CONTAINER));
+    }
     return node == null
         ? NodeSnapshot.EMPTY
         : LinuxSnapshots.take(simulationSupplier.simulation(), node, directory);

@@ -1,6 +1,7 @@
 package dev.faultline.harness.linux;
 
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.linux.fs.ContainerStorage;
 import dev.faultline.harness.linux.fs.DirectoryAliases;
 import dev.faultline.harness.linux.fs.FileSystemView;
 import dev.faultline.harness.linux.fs.PrivateDirectories;
@@ -9,11 +10,13 @@ import dev.faultline.harness.linux.task.SimulatedKernel;
 import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
+import dev.faultline.harness.simulation.programs.NodeContainer;
 import dev.faultline.harness.simulation.programs.NodeMachine;
 import dev.faultline.harness.simulation.programs.NodePrograms;
 import dev.faultline.harness.system.Launch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -42,12 +45,17 @@ public final class LinuxPrograms implements NodePrograms {
   }
 
   @Override
+  public void checkContainers() throws EnvironmentException {
+    HostCheck.requireContainers();
+  }
+
+  @Override
   public Machines begin(SimulationContext context, LoopbackNetwork network) {
     return new LinuxMachines(context, network);
   }
 
   /** The machines of one cluster, which share a {@link SimulatedKernel}. */
-  private static final class LinuxMachines implements Machines {
+  static final class LinuxMachines implements Machines {
 
     private final SimulationContext context;
     private final LoopbackNetwork network;
@@ -72,6 +80,21 @@ public final class LinuxPrograms implements NodePrograms {
 
     @Override
     public NodeMachine machine(NodeMachine.Setup setup) throws EnvironmentException, IOException {
+      LinuxMachine machine = uninitializedMachine(setup);
+      if (simulation == null) { // A node that is replaced during the run initializes itself.
+        InitializationCache.initialize(
+            machine,
+            setup,
+            network.hosts().stream()
+                .filter(host -> host.name().equals(setup.node()))
+                .findFirst()
+                .orElse(null));
+      }
+      return machine;
+    }
+
+    private LinuxMachine uninitializedMachine(NodeMachine.Setup setup)
+        throws EnvironmentException, IOException {
       if (!nodeNamesBySlot.contains(
           setup.node())) { // A replacement node reuses its predecessor's slot.
         nodeNamesBySlot.add(setup.node());
@@ -90,10 +113,10 @@ public final class LinuxPrograms implements NodePrograms {
     }
 
     @Override
-    public NodeMachine initializationMachine(NodeMachine.Setup setup)
+    public LinuxMachine initializationMachine(NodeMachine.Setup setup)
         throws EnvironmentException, IOException {
       keepsRealPaths = true;
-      return machine(setup);
+      return uninitializedMachine(setup);
     }
 
     private void createDirectories(NodeMachine.Setup setup) throws IOException {
@@ -130,9 +153,25 @@ public final class LinuxPrograms implements NodePrograms {
       return view;
     }
 
-    private NodeMachine machine(NodeMachine.Setup setup, int slot, int incarnations)
+    private HostProgram hostProgram(NodeMachine.Setup setup, Launch launch)
         throws EnvironmentException, IOException {
-      ProgramInvocation program = ProgramInvocation.of(setup.launch());
+      ProgramInvocation invocation = ProgramInvocation.of(launch);
+      return new HostProgram(invocation, view(setup, invocation), setup.dataDirectory());
+    }
+
+    private InstalledContainer install(NodeMachine.Setup setup, NodeContainer container)
+        throws EnvironmentException, IOException {
+      HostCheck.requireContainers();
+      PrivateDirectories own = Objects.requireNonNull(directories.get(setup.node()));
+      Path directory = Files.createDirectory(own.root().resolve("machine-" + machines.size()));
+      return new InstalledContainer(container, new ContainerStorage(setup, directory), own);
+    }
+
+    private LinuxMachine machine(NodeMachine.Setup setup, int slot, int incarnations)
+        throws EnvironmentException, IOException {
+      NodeContainer container = setup.container();
+      MachineProgram program =
+          container == null ? hostProgram(setup, setup.launch()) : install(setup, container);
       Path parent = setup.dataDirectory().resolveSibling("");
       LinuxMachine created =
           new LinuxMachine(
@@ -142,7 +181,7 @@ public final class LinuxPrograms implements NodePrograms {
               slot,
               incarnations,
               program,
-              installed -> view(setup, installed),
+              launch -> hostProgram(setup, launch),
               knownProbes.computeIfAbsent(setup.node(), _ -> new LinkedHashSet<>()),
               () -> simulation(parent));
       machines.add(created);

@@ -38,6 +38,12 @@
  * enforces that through a {@link dev.faultline.harness.linux.fs.Confinement}, and the {@link
  * dev.faultline.harness.linux.task.WriteMonitor} logs what was refused.
  *
+ * <h2>Containers</h2>
+ *
+ * A node that has an image sees a {@link dev.faultline.harness.linux.fs.ContainerFileSystem}
+ * instead of the host's files. Code must therefore never open a program's path directly, but
+ * translate it through the node's view.
+ *
  * <h2>Performance</h2>
  *
  * A ptrace stop costs roughly ten microseconds, for two context switches and the transfer of

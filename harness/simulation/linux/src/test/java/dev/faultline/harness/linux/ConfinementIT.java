@@ -268,4 +268,13 @@ class ConfinementIT {
       }
     }
   }
+
+  @ParameterizedTest
+  @EnumSource
+  void theDataIsNotOnTheDeviceOfSharedMemory(Confinement confinement) throws IOException {
+    List<String> devices =
+        shell(confinement, "stat -c %d /dev/shm - " + data + " </dev/shm").lines().toList();
+    assertThat(devices).hasSize(3);
+    assertThat(devices.getFirst()).isEqualTo(devices.get(1)).isNotEqualTo(devices.get(2));
+  }
 }

@@ -164,4 +164,27 @@ class FailpointsIT {
         .map(each -> each.site().name().toString().replaceFirst("@.*", ""))
         .contains("fsync:log:journal.serve/Log.commit");
   }
+
+  @ParameterizedTest
+  @CsvSource({"conv=fsync", "oflag=dsync"})
+  void aCrashInsideAWriteWaitsForOneThatCrossesAPage(String sync) throws IOException {
+    sites.setCounting(true);
+    var _ =
+        sites.arm("p1", FailpointText.parse("crash inside write:wal").failpoint(), List.of("n1"));
+    Path log = folder.resolve("wal");
+    OneProgram.run(
+        folder,
+        node -> {
+          nodes.add(node);
+          node.reportCallsTo(sites);
+        },
+        events::add,
+        "dd",
+        "if=/dev/zero",
+        "of=" + log,
+        "bs=1000",
+        "count=9",
+        sync);
+    assertThat(log).hasSize(4096);
+  }
 }

@@ -10,6 +10,7 @@ import dev.faultline.harness.linux.fs.PrivateDirectories;
 import dev.faultline.harness.linux.syscalls.Syscalls;
 import dev.faultline.harness.linux.task.LinuxClock;
 import dev.faultline.harness.linux.task.LinuxNode;
+import dev.faultline.harness.linux.task.MachineBoot;
 import dev.faultline.harness.linux.task.SimulatedKernel;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulatedClock;
@@ -137,7 +138,8 @@ record OneProgram(String output, int status, Duration time, @Nullable String pos
               "n1",
               0,
               1,
-              new LinuxClock(clock),
+              new MachineBoot(
+                  "n1", new LinuxClock(clock), scheduler::nowNanos, /* isContainer= */ false),
               chance.fork("chance").random(),
               chance.fork("rdrand").random(),
               disk,

@@ -21,6 +21,7 @@ import static dev.faultline.harness.simulation.kernel.Socket.IP_MULTICAST_IF;
 import static dev.faultline.harness.simulation.kernel.Socket.IP_MULTICAST_LOOP;
 import static dev.faultline.harness.simulation.kernel.Socket.IP_MULTICAST_TTL;
 import static dev.faultline.harness.simulation.kernel.Socket.IP_PKTINFO;
+import static dev.faultline.harness.simulation.kernel.Socket.IP_RECVERR;
 import static dev.faultline.harness.simulation.kernel.Socket.IP_RECVTOS;
 import static dev.faultline.harness.simulation.kernel.Socket.IP_RECVTTL;
 import static dev.faultline.harness.simulation.kernel.Socket.IP_TOS;
@@ -119,7 +120,13 @@ public final class IgnoredSocketOptions {
             || (level == IPPROTO_TCP && name == TCP_USER_TIMEOUT);
     boolean hasTimeouts =
         socket instanceof NetworkSocket ip && ip.network.halfOpenConnections().isEnabled();
-    if (isImplementedOrHarmless(level, name) || (isTimeout && hasTimeouts)) {
+    // glibc sets it for each DNS query, which a container's name server always answers.
+    boolean isForResolver =
+        level == IPPROTO_IP
+            && name == IP_RECVERR
+            && socket instanceof UdpSocket udp
+            && udp.network.nameServerAt(udp.owner(), NameServer.ADDRESS) != null;
+    if (isImplementedOrHarmless(level, name) || isForResolver || (isTimeout && hasTimeouts)) {
       return null;
     }
     String numbered = "socket option " + name + " of level " + level;

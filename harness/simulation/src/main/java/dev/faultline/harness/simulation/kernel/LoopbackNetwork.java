@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +36,10 @@ public final class LoopbackNetwork {
   private final HalfOpenConnections halfOpenConnections = new HalfOpenConnections(tcpPorts);
   private final Set<String> unpluggedNodes = new LinkedHashSet<>();
   private @Nullable SocketTracer tracer;
+  private Consumer<InetAddress> destinationListener = address -> {};
   private final Map<String, Host> hosts = new LinkedHashMap<>();
+  private final Map<String, NameTable> nameTables = new LinkedHashMap<>();
+  private final Map<String, NameServer> nameServers = new LinkedHashMap<>();
 
   /**
    * Creates a network with no sockets.
@@ -99,6 +103,13 @@ public final class LoopbackNetwork {
     tcpPorts.ownedBy(owner).forEach(StreamSocket::abort);
   }
 
+  /** Frees the ports that a stopped node holds in TIME_WAIT, as a new network namespace does. */
+  public void endTimeWait(String node) {
+    tcpPorts.all().stream()
+        .filter(socket -> socket.isClosed() && socket.owner().name().equals(node))
+        .forEach(tcpPorts::unbind);
+  }
+
   // Hosts.
 
   /** Gives a node a host of its own. The node must not have any sockets yet. */
@@ -131,9 +142,40 @@ public final class LoopbackNetwork {
     return null;
   }
 
+  /** Reports each address that a program tries to reach, successfully or not. */
+  public void setDestinationListener(Consumer<InetAddress> listener) {
+    destinationListener = listener;
+  }
+
   /** Returns whether {@code address} is a loopback or wildcard address, or that of a host. */
   public boolean isReachable(InetAddress address) {
+    destinationListener.accept(address);
     return address.isAnyLocalAddress() || address.isLoopbackAddress() || hostAt(address) != null;
+  }
+
+  // Names.
+
+  /** Sets the names that the container of {@code node} resolves from its next start on. */
+  public void setNames(String node, NameTable names) {
+    nameTables.put(node, names);
+  }
+
+  /**
+   * Returns the names that the container of {@code node} resolves: by default, those of all hosts.
+   */
+  public NameTable names(String node) {
+    NameTable names = nameTables.get(node);
+    return names == null ? NameTable.of(hosts()) : names;
+  }
+
+  /** Answers the queries that {@code node} sends to {@link NameServer#ADDRESS} from now on. */
+  public void startNameServer(String node) {
+    nameServers.put(node, new NameServer(names(node)));
+  }
+
+  /** Returns the name server that {@code sender} reaches at {@code address}, or null. */
+  @Nullable NameServer nameServerAt(DescriptorOwner sender, InetSocketAddress address) {
+    return address.equals(NameServer.ADDRESS) ? nameServers.get(sender.name()) : null;
   }
 
   // Links.

@@ -69,6 +69,7 @@ public final class Socket {
   public static final int IP_TTL = 2;
   public static final int IP_PKTINFO = 8;
   public static final int IP_MTU_DISCOVER = 10;
+  public static final int IP_RECVERR = 11;
   public static final int IP_RECVTTL = 12;
   public static final int IP_RECVTOS = 13;
   public static final int IP_MULTICAST_IF = 32;

@@ -191,7 +191,10 @@ public final class UdpSocket extends NetworkSocket {
             host.isAnyLocalAddress() ? loopbackOfSameFamily(host) : host,
             fields,
             ByteQueue.take(data, length));
-    if (host.isMulticastAddress()) {
+    NameServer nameServer = network.nameServerAt(owner(), target);
+    if (nameServer != null) {
+      query(nameServer, sent);
+    } else if (host.isMulticastAddress()) {
       for (UdpSocket member : network.udpPorts().boundTo(host, target.getPort())) {
         boolean isSameOwner = member.owner().equals(owner());
         if (member.acceptsMulticast(host, from)
@@ -243,6 +246,15 @@ public final class UdpSocket extends NetworkSocket {
     return bound.isAnyLocalAddress() || bound.isMulticastAddress()
         ? sourceFor(to.getAddress())
         : bound;
+  }
+
+  private void query(NameServer server, Datagram query) {
+    byte[] answer = server.answer(query.data());
+    if (answer != null) {
+      Datagram response =
+          new Datagram(NameServer.ADDRESS, query.from().getAddress(), query.fields(), answer);
+      network.deliverDatagram(null, answer.length, () -> onDatagram(response));
+    }
   }
 
   private void sendTo(UdpSocket to, Datagram datagram) {

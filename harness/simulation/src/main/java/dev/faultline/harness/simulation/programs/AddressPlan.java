@@ -1,8 +1,16 @@
 package dev.faultline.harness.simulation.programs;
 
+import com.google.common.collect.Maps;
+import com.google.common.net.InetAddresses;
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.compose.ComposeProject;
+import dev.faultline.harness.compose.Service;
+import dev.faultline.harness.compose.Subnet;
 import dev.faultline.harness.simulation.kernel.Host;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
+import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.SimulatedHosts;
+import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.model.SystemDescription;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -10,12 +18,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.ToIntFunction;
 
 /**
  * Assigns addresses and ports to the nodes of a {@link ProgramCluster}. See {@link SimulatedHosts}.
  */
-record AddressPlan(SystemDescription system, List<String> nodes) {
+record AddressPlan(
+    SystemDescription system,
+    SystemOptions options,
+    List<String> nodes,
+    Map<String, InetAddress> hostAddresses) {
 
   /** The first of the blocks of ports, one per node, at the loopback address. */
   private static final int FIRST_PORT = 20_000;
@@ -24,6 +37,21 @@ record AddressPlan(SystemDescription system, List<String> nodes) {
 
   /** The ports that every node has. Additional ones follow them in its block. */
   private static final int COMMON_PORTS = 3;
+
+  /** Returns the plan for {@code nodes} or, for a Compose file, for all its containers. */
+  static AddressPlan of(SystemDescription system, SystemOptions options, List<String> nodes)
+      throws EnvironmentException {
+    Map<String, Service> services =
+        system.ability(ComposeProject.class).map(ComposeProject::services).orElse(Map.of());
+    List<String> all = services.isEmpty() ? nodes : List.copyOf(services.keySet());
+    Optional<Subnet> subnet = Subnet.requiredBy(services.values());
+    Map<String, InetAddress> addresses =
+        subnet.isPresent()
+            ? Maps.transformValues(
+                subnet.get().assignAddresses(services.values()), InetAddresses::forString)
+            : Maps.toMap(all, node -> Host.address(all.indexOf(node) + 1));
+    return new AddressPlan(system, options, all, addresses);
+  }
 
   /** Adds the nodes that have hosts of their own to {@code network}. */
   void addHostsTo(LoopbackNetwork network) {
@@ -74,7 +102,7 @@ record AddressPlan(SystemDescription system, List<String> nodes) {
   }
 
   private InetAddress hostAddress(String node) {
-    return Host.address(nodes.indexOf(node) + 1);
+    return Objects.requireNonNull(hostAddresses.get(node), node);
   }
 
   private boolean hasSeparateHost(String node) {
@@ -82,6 +110,11 @@ record AddressPlan(SystemDescription system, List<String> nodes) {
   }
 
   private SimulatedHosts hostSettings(String node) {
+    if (system.simulatedImageOf(node, options).isPresent()) {
+      ContainerImage image = system.imageOf(node, options).orElseThrow();
+      return new SimulatedHosts(
+          SimulatedHosts.Mode.SEPARATE, image.clientPort(), image.peerPort(), image.metricsPort());
+    }
     return system.roleOf(node).network().simulatedHosts();
   }
 }

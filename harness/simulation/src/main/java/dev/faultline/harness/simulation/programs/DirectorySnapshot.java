@@ -50,20 +50,27 @@ final class DirectorySnapshot {
     }
   }
 
-  private final Path directory;
+  private final DiskMount mount;
   private final SortedMap<String, Contents> files = new TreeMap<>();
 
-  DirectorySnapshot(Path directory) throws IOException {
-    this.directory = directory;
+  DirectorySnapshot(DiskMount mount) throws IOException {
+    this.mount = mount;
+    Path directory = mount.changedFiles();
     try (Stream<Path> all = Files.walk(directory)) {
       for (Path file : all.toList()) {
+        Path relative = directory.relativize(file);
         if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+            && !mount.root().resolve(relative).startsWith(mount.backups())
             && Files.isReadable(file)
             && Files.size(file) <= MAX_FILE_BYTES) {
-          files.put(directory.relativize(file).toString(), read(file));
+          files.put(mount.name().resolve(relative).toString(), read(file));
         }
       }
     }
+  }
+
+  DiskMount mount() {
+    return mount;
   }
 
   private static Contents read(Path file) throws IOException {
@@ -138,7 +145,8 @@ final class DirectorySnapshot {
 
   /** Gives the file {@code name} the contents that it has in this snapshot, or removes it. */
   void restore(String name) throws IOException {
-    Path file = directory.resolve(name);
+    Path directory = mount.root();
+    Path file = directory.resolve(mount.name().relativize(Path.of(name)));
     for (Path each = file; !each.equals(directory); each = each.resolveSibling("")) {
       if (Files.isSymbolicLink(each)) {
         return; // The power loss restored a link, which may lead out of the directory.

@@ -9,7 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Reports the changes, syncs and power losses of one {@link ProgramDisk} to a {@link Tracer}. */
 final class DiskTracer implements CrashModel.Listener {
@@ -21,17 +23,19 @@ final class DiskTracer implements CrashModel.Listener {
 
   private record PendingSync(CrashModel.Sync sync, long id) {}
 
+  private record Loss(DirectorySnapshot before, TraceEvent.FileLoss event) {}
+
   private final Tracer tracer;
   private final String node;
-  private final Path directory;
+  private final Supplier<DiskLayout> layout;
   private final LongSupplier nowNanos;
   private final List<PendingSync> pendingSyncs = new ArrayList<>();
   private long lastSyncId;
 
-  DiskTracer(Tracer tracer, String node, Path directory, LongSupplier nowNanos) {
+  DiskTracer(Tracer tracer, String node, Supplier<DiskLayout> layout, LongSupplier nowNanos) {
     this.tracer = tracer;
     this.node = node;
-    this.directory = directory;
+    this.layout = layout;
     this.nowNanos = nowNanos;
   }
 
@@ -46,16 +50,16 @@ final class DiskTracer implements CrashModel.Listener {
     tracer.onEvent(new TraceEvent.FileRenamed(nowNanos.getAsLong(), node, name(from), name(to)));
   }
 
-  /** Returns the name in the data directory of a path, which may be a link in {@code /proc}. */
+  /** Returns the name on the disk of a path, which may be a link in {@code /proc}. */
   private String name(Path path) throws IOException {
-    Path file =
-        path.startsWith("/proc") && Files.isSymbolicLink(path)
-            ? Files.readSymbolicLink(path)
-            : path;
-    if (!file.startsWith(directory)) {
-      return file.toString();
+    DiskLayout disk = layout.get();
+    Path name = disk.nameOf(path);
+    if (name == null && path.startsWith("/proc") && Files.isSymbolicLink(path)) {
+      Path file = Files.readSymbolicLink(path);
+      name = Objects.requireNonNullElse(disk.nameOf(disk.onHost(file)), file);
     }
-    return file.equals(directory) ? "." : directory.relativize(file).toString();
+    String text = Objects.requireNonNullElse(name, path).toString();
+    return text.isEmpty() ? "." : text;
   }
 
   /** Reports that {@code sync} begins, and returns an equivalent one for {@link #endSync}. */
@@ -84,16 +88,25 @@ final class DiskTracer implements CrashModel.Listener {
 
   /** Applies a power loss, and then restores each file whose loss the tracer suppresses. */
   void losePower(PowerLoss powerLoss) throws IOException {
-    DirectorySnapshot before = new DirectorySnapshot(directory);
+    List<DirectorySnapshot> snapshots = new ArrayList<>();
+    for (DiskMount mount : layout.get().mounts()) {
+      snapshots.add(new DirectorySnapshot(mount));
+    }
     powerLoss.apply();
     pendingSyncs.clear();
     long nanos = nowNanos.getAsLong();
-    List<TraceEvent.FileLoss> losses = before.lossesIn(new DirectorySnapshot(directory));
-    tracer.onEvent(new TraceEvent.PowerLost(nanos, node, losses));
-    for (TraceEvent.FileLoss loss : losses) {
-      if (!tracer.allows(
-          new InjectedFault(nanos, InjectedFault.Kind.LOST_WRITE, node, loss.file(), 0))) {
-        before.restore(loss.file());
+    List<Loss> losses = new ArrayList<>();
+    for (DirectorySnapshot before : snapshots) {
+      before
+          .lossesIn(new DirectorySnapshot(before.mount()))
+          .forEach(event -> losses.add(new Loss(before, event)));
+    }
+    tracer.onEvent(
+        new TraceEvent.PowerLost(nanos, node, losses.stream().map(Loss::event).toList()));
+    for (Loss loss : losses) {
+      String file = loss.event.file();
+      if (!tracer.allows(new InjectedFault(nanos, InjectedFault.Kind.LOST_WRITE, node, file, 0))) {
+        loss.before.restore(file);
       }
     }
   }

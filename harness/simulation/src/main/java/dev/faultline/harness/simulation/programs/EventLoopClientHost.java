@@ -154,7 +154,7 @@ public final class EventLoopClientHost extends ClientHost {
     InetSocketAddress client = Objects.requireNonNull(clients.get(node), node);
     return probe(() -> {
       HealthCheck check = system.roleOf(node).probes().declaredCheck().orElse(HealthCheck.NONE);
-      if (check.isNone()) {
+      if (check.isNone() || client.getPort() == 0) { // A Compose service may have no port.
         return CompletableFuture.completedFuture(null);
       }
       String path = check.path();

@@ -3,6 +3,7 @@ package dev.faultline.harness.simulation.programs;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.Platform;
+import dev.faultline.harness.image.ImageResolver;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.Simulator;
@@ -20,6 +21,7 @@ import java.util.function.Supplier;
 /**
  * The simulator for unmodified Linux programs. {@link NodePrograms} runs the nodes.
  *
+ * @param images provides the images of the nodes that run in containers
  * @param clients runs the system's clients and probes
  * @param javaNodes the nodes that run as Java programs on the threads of {@code clients} instead
  * @param selectionNote a message that explains to the user why this simulator was chosen
@@ -27,6 +29,7 @@ import java.util.function.Supplier;
 public record LinuxSimulator(
     SystemDescription system,
     SystemOptions options,
+    ImageResolver images,
     ClientHost.Provider clients,
     List<String> javaNodes,
     String selectionNote,
@@ -50,7 +53,7 @@ public record LinuxSimulator(
 
   @Override
   public Simulator withScratchSlot(int slot) {
-    return new LinuxSimulator(system, options, clients, javaNodes, selectionNote, slot);
+    return new LinuxSimulator(system, options, images, clients, javaNodes, selectionNote, slot);
   }
 
   @Override
@@ -66,6 +69,7 @@ public record LinuxSimulator(
         new ProgramCluster(
             system,
             options,
+            images,
             platform(),
             context,
             host,

@@ -35,6 +35,7 @@ public interface NodeMachine {
    *     never called for one that was already {@linkplain #kill killed}
    * @param triggerPowerFailure called from any thread to trigger a random power failure; the
    *     cluster then calls {@link #losePower}
+   * @param container the container in which the program runs, or null for a program of the host
    */
   record Setup(
       String node,
@@ -44,7 +45,35 @@ public interface NodeMachine {
       Path log,
       SimulatedClock clock,
       IntConsumer onExit,
-      Runnable triggerPowerFailure) {}
+      Runnable triggerPowerFailure,
+      @Nullable NodeContainer container) {
+    /** Configures a machine for a program of the host. */
+    public Setup(
+        String node,
+        Launch launch,
+        Path dataDirectory,
+        Path output,
+        Path log,
+        SimulatedClock clock,
+        IntConsumer onExit,
+        Runnable triggerPowerFailure) {
+      this(node, launch, dataDirectory, output, log, clock, onExit, triggerPowerFailure, null);
+    }
+
+    /** Returns a copy whose program is that of {@code container}. */
+    public Setup in(NodeContainer container) {
+      return new Setup(
+          node,
+          container.launch(),
+          dataDirectory,
+          output,
+          log,
+          clock,
+          onExit,
+          triggerPowerFailure,
+          container);
+    }
+  }
 
   /** Returns warnings about how the simulated program differs from a real process. */
   List<String> simulationWarnings();
@@ -70,11 +99,30 @@ public interface NodeMachine {
    */
   void kill() throws IOException;
 
-  /** Sends SIGTERM to the program if it is running. Its exit is reported like any other. */
+  /**
+   * Sends SIGTERM, or its container's stop signal, to the program if it is running. Its exit is
+   * reported like any other.
+   */
   void terminate() throws IOException;
 
   /** Sets the command for the next starts. The program must not be running. */
   void install(Launch launch) throws EnvironmentException, IOException;
+
+  /** Replaces the machine's container, and keeps its volumes. The program must not be running. */
+  default void install(NodeContainer container) throws EnvironmentException, IOException {
+    throw new UnsupportedOperationException("only Linux programs run in containers");
+  }
+
+  /**
+   * Starts a command inside the machine's container, like {@code docker exec}. It has the
+   * container's user, variables, files and network, and is paused and killed with it.
+   *
+   * @param command the command line, and additional variables
+   * @throws IOException if the container is not running
+   */
+  default ContainerCommand execute(Launch command) throws IOException {
+    throw new UnsupportedOperationException("only Linux programs run in containers");
+  }
 
   /**
    * Makes the files durable as they are, so that the caller may change them. The program must not
@@ -115,11 +163,18 @@ public interface NodeMachine {
   void close() throws IOException;
 
   /**
-   * Takes the stacks of the program's threads, and writes any core files into {@code directory}.
+   * Takes the stacks of the program's threads, and writes any core files and {@link
+   * NodeSnapshot#CONTAINER} into {@code directory}.
    */
   default NodeSnapshot snapshot(Path directory) throws IOException {
     return NodeSnapshot.EMPTY;
   }
+
+  /**
+   * Copies each volume that the machine shares with others to its mount point below {@code root}.
+   * This also works after {@link #close}.
+   */
+  default void copySharedVolumes(Path root) throws IOException {}
 
   /** Returns the number of fsyncs across all restarts, or 0 if it is unknown. */
   default long syncCount() {

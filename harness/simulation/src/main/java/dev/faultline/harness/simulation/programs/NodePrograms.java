@@ -72,6 +72,13 @@ public interface NodePrograms {
   void checkHost() throws EnvironmentException;
 
   /**
+   * Checks that this host can run programs in a {@link NodeContainer}.
+   *
+   * @throws EnvironmentException if it cannot; the exception suggests a remedy
+   */
+  void checkContainers() throws EnvironmentException;
+
+  /**
    * Creates the machine factory for a cluster. It holds no resources until a program starts.
    *
    * @param context the event loop that runs all threads of all nodes, and the seed from which

@@ -3,6 +3,8 @@ package dev.faultline.harness.simulation.programs;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.cluster.Upgrade;
+import dev.faultline.harness.compose.ComposeProject;
+import dev.faultline.harness.image.ImageResolver;
 import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeAddresses;
@@ -32,6 +34,7 @@ final class NodeProvisioner {
 
   private final SystemDescription system;
   private final SystemOptions options;
+  private final ImageResolver images;
   private final SimulationContext context;
   private final Path scratchDirectory;
   private final Map<String, Path> assertionFiles = new LinkedHashMap<>();
@@ -40,10 +43,12 @@ final class NodeProvisioner {
   NodeProvisioner(
       SystemDescription system,
       SystemOptions options,
+      ImageResolver images,
       SimulationContext context,
       Path scratchDirectory) {
     this.system = system;
     this.options = options;
+    this.images = images;
     this.context = context;
     this.scratchDirectory = scratchDirectory;
   }
@@ -57,7 +62,16 @@ final class NodeProvisioner {
   }
 
   void writeConfigurationFiles(NodeAddresses node) throws IOException {
-    NodeProvisioning.writeFiles(system, node, options);
+    if (runsInContainer(node.node())) {
+      Files.createDirectories(
+          Path.of(node.dataDirectory())); // As in Docker, the image has the files.
+    } else {
+      NodeProvisioning.writeFiles(system, node, options);
+    }
+  }
+
+  boolean runsInContainer(String node) {
+    return system.simulatedImageOf(node, options).isPresent();
   }
 
   private NodeAddresses addresses(String name, AddressPlan plan, Path dataDirectory)
@@ -85,7 +99,7 @@ final class NodeProvisioner {
   void initializeData(String name, AddressPlan plan) throws EnvironmentException, IOException {
     NodeAddresses node = addresses(name, plan, Path.of("."));
     List<String> command = system.roleOf(name).launcher().simulatedInit(node, options);
-    if (!command.isEmpty()) {
+    if (!command.isEmpty() && !runsInContainer(name)) {
       Launch nodeLaunch = withUserPath(system.process(node, options));
       InitialData.of(
               node.node(),
@@ -100,7 +114,7 @@ final class NodeProvisioner {
     if (context.certificates().isEmpty()) {
       return node;
     }
-    Path directory = outputDirectory(node.node()).resolve("tls");
+    Path directory = outputDirectory(node.node()).resolve(RoleContainers.TLS_DIRECTORY);
     context.certificates().get().writeNode(directory, node);
     return node.withTls(TlsFiles.in(directory.toString()));
   }
@@ -108,6 +122,20 @@ final class NodeProvisioner {
   /** Sets the version that upgraded nodes will run. */
   void prepareUpgrade(Upgrade next) {
     upgrade = next;
+  }
+
+  /** Returns the container of a node that {@linkplain #runsInContainer runs in one}. */
+  NodeContainer prepareContainer(NodeAddresses node, boolean isUpgraded, boolean isErased)
+      throws EnvironmentException, IOException {
+    var unused = createOutput(node.node());
+    Upgrade next = isUpgraded ? Objects.requireNonNull(upgrade) : null;
+    SystemDescription version = next == null ? system : next.system();
+    SystemOptions versionOptions = next == null ? options : next.options();
+    Optional<ComposeProject> project = version.ability(ComposeProject.class);
+    return project.isPresent()
+        ? new ServiceContainers(project.get().services(versionOptions), images)
+            .create(node.node(), isErased)
+        : new RoleContainers(version, versionOptions, images).create(node);
   }
 
   Launch prepareLaunch(NodeAddresses node, boolean isUpgraded)

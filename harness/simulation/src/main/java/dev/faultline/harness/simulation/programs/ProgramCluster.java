@@ -10,6 +10,9 @@ import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.cluster.Upgrade;
 import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.commands.CommandRunner;
+import dev.faultline.harness.compose.ComposeProject;
+import dev.faultline.harness.compose.SimulationLimits;
+import dev.faultline.harness.image.ImageResolver;
 import dev.faultline.harness.simulation.ClusterWorkStats;
 import dev.faultline.harness.simulation.NodeSnapshot;
 import dev.faultline.harness.simulation.SimulatedClock;
@@ -35,6 +38,7 @@ import dev.faultline.nemeses.Corruption;
 import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.FailpointHit;
+import dev.faultline.nemeses.MemberRequest;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.nemeses.Roles;
@@ -57,6 +61,8 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +81,7 @@ public final class ProgramCluster extends VirtualCluster {
   private static final Duration COMMAND_RETRY_DELAY = Duration.ofMillis(600);
 
   private final SystemDescription system;
+  private final SystemOptions options;
   private final Platform platform;
   private final SimulationContext simulation;
   private final ClientHost clientHost;
@@ -82,13 +89,23 @@ public final class ProgramCluster extends VirtualCluster {
   private final NodeProvisioner provisioner;
   private final LinuxRuntime linux;
   private final Map<String, ProgramNode> nodes = new LinkedHashMap<>();
+
+  /** The nodes, and the services of a Compose file that get no faults. */
+  private final Map<String, ProgramNode> programs = new LinkedHashMap<>();
+
   private final PowerFailureScope powerFailureScope;
   private final CallSites sites = new CallSites(scheduler, new FailpointTargets());
 
   /** Null until a node leaves, because creating a client could change a run that needs none. */
   private @Nullable MemberChanges memberChanges;
 
+  private @Nullable BiConsumer<String, MemberRequest> memberRequestListener;
+
+  /** Null unless the system is a Compose file. */
+  private @Nullable SimulatedProject project;
+
   private SimulatorFaultRates faultRates;
+  private boolean hasBackgroundFaults = true;
   private boolean isClosed;
 
   /** Cached, because each finished operation asks for them. */
@@ -101,18 +118,20 @@ public final class ProgramCluster extends VirtualCluster {
   public ProgramCluster(
       SystemDescription system,
       SystemOptions options,
+      ImageResolver images,
       Platform platform,
       SimulationContext simulation,
       ClientHost clientHost,
       ScratchFolder scratch) {
     super(simulation.scheduler(), clientHost.links(), simulation.events());
     this.system = system;
+    this.options = options;
     this.platform = platform;
     this.simulation = simulation;
     this.clientHost = clientHost;
     this.scratch = scratch;
     this.faultRates = simulation.faultRates().withDriftOnly();
-    this.provisioner = new NodeProvisioner(system, options, simulation, scratch.path());
+    this.provisioner = new NodeProvisioner(system, options, images, simulation, scratch.path());
     this.linux = new LinuxRuntime(simulation, clientHost.network(), scratch.path());
     this.powerFailureScope = new PowerFailureScope(simulation.randomStream("power"));
   }
@@ -127,20 +146,25 @@ public final class ProgramCluster extends VirtualCluster {
   public void prepare(List<String> names, MachineFactory factory, String note)
       throws EnvironmentException, IOException {
     try {
-      AddressPlan plan = new AddressPlan(system, names);
+      AddressPlan plan = AddressPlan.of(system, options, names);
       plan.addHostsTo(clientHost.network());
       if (simulation.faultRates().rate(SimulatorFault.HALF_OPEN_CONNECTIONS) > 0) {
-        clientHost.network().halfOpenConnections().enable(plan.nodes());
+        clientHost.network().halfOpenConnections().enable(names);
       }
-      addNodes(plan, factory);
+      addPrograms(plan, names, factory);
+      Optional<ComposeProject> compose = system.ability(ComposeProject.class);
+      if (compose.isPresent()) {
+        superviseServices(compose.get());
+      }
       Set<String> notes = new LinkedHashSet<>(List.of(note));
-      nodes.values().forEach(node -> notes.addAll(node.machine().simulationWarnings()));
+      programs.values().forEach(node -> notes.addAll(node.machine().simulationWarnings()));
       notes.forEach(events::progress);
       clientHost.start(
           new ClientHost.Setup(
-              plan.clientAddresses(),
+              Maps.filterKeys(plan.clientAddresses(), names::contains),
               Maps.filterKeys(
-                  plan.metricsAddresses(), node -> system.roleOf(node).network().servesMetrics()),
+                  plan.metricsAddresses(),
+                  node -> names.contains(node) && system.roleOf(node).network().servesMetrics()),
               scratch.path().resolve(ClientHost.NAME),
               provisioner.createOutput(ClientHost.NAME),
               provisioner.logFile(ClientHost.NAME)));
@@ -155,23 +179,41 @@ public final class ProgramCluster extends VirtualCluster {
     }
   }
 
-  private void addNodes(AddressPlan plan, MachineFactory factory)
+  private void addPrograms(AddressPlan plan, List<String> nodeNames, MachineFactory factory)
       throws EnvironmentException, IOException {
-    ProgramNode.Context context =
-        new ProgramNode.Context(
-            provisioner,
-            factory,
-            clientHost.network(),
-            sites,
-            this::onExit,
-            name -> scheduler.post(() -> injectPowerFailure(name)));
+
     for (String name : plan.nodes()) {
       NodeAddresses addresses = provisioner.provision(name, plan);
       SimulatedClock clock =
           new SimulatedClock(
-              simulation.faultRates(), simulation.seed().fork("clock of " + name).random());
-      nodes.put(name, new ProgramNode(addresses, clock, context));
+              nodeNames.contains(name) ? simulation.faultRates() : SimulatorFaultRates.CALM,
+              simulation.seed().fork("clock of " + name).random());
+      programs.put(
+          name, new ProgramNode(addresses, clock, contextFor(factory, nodeNames.contains(name))));
       provisioner.initializeData(name, plan);
+    }
+    nodeNames.forEach(name -> nodes.put(name, node(name)));
+  }
+
+  /** The calls of a program that is not a node are counted apart, where no failpoint is armed. */
+  private ProgramNode.Context contextFor(MachineFactory factory, boolean isNode) {
+    return new ProgramNode.Context(
+        provisioner,
+        factory,
+        clientHost.network(),
+        isNode ? sites : new CallSites(scheduler, new FailpointTargets()),
+        this::onExit,
+        name -> scheduler.post(() -> injectPowerFailure(name)));
+  }
+
+  private void superviseServices(ComposeProject compose) throws IOException {
+    Stream.concat(compose.warnings().stream(), SimulationLimits.check(compose).stream())
+        .forEach(warning -> events.progress("warning: " + warning));
+    project =
+        new SimulatedProject(
+            compose.services(options), nodes(), simulation, provisioner, this::start);
+    for (ProgramNode program : programs.values()) {
+      project.add(program, clientHost.network());
     }
   }
 
@@ -187,11 +229,14 @@ public final class ProgramCluster extends VirtualCluster {
             changes.runsCommands()
                 ? changes
                     .withExecutor(linux::runMemberCommand)
-                    .connect(new AddressPlan(system, nodes()).clientAddresses(), addresses)
+                    .connect(
+                        Maps.toMap(nodes(), name -> node(name).addresses().client()), addresses)
                 : clientHost.membership(addresses),
             new MemberChangeHosts(),
             task -> scheduler.after(retryDelay.toNanos(), task))
-        .askingAffectedNode(changes.runsCommands());
+        .notifying(memberRequestListener)
+        .askingAffectedNode(changes.runsCommands())
+        .retryingImpossibleRemovals(!changes.runsCommands());
   }
 
   NodePrograms.Machines linuxMachines() throws EnvironmentException {
@@ -221,10 +266,27 @@ public final class ProgramCluster extends VirtualCluster {
 
   @Override
   protected ProgramNode node(String name) {
-    return Objects.requireNonNull(nodes.get(name), name);
+    return Objects.requireNonNull(programs.get(name), name);
+  }
+
+  @Override
+  public List<CommandRunner> commandRunners() {
+    return project == null ? List.of() : project.commandRunners();
   }
 
   // Node lifecycle.
+
+  @Override
+  public CompletionStage<Void> startAll() {
+    return project == null ? super.startAll() : project.startAll();
+  }
+
+  @Override
+  protected void beforeFault() {
+    if (project != null) {
+      project.faultInjected();
+    }
+  }
 
   private final class MemberChangeHosts implements MemberChanges.Hosts {
 
@@ -262,6 +324,7 @@ public final class ProgramCluster extends VirtualCluster {
 
   @Override
   public CompletionStage<Void> terminate(String name) {
+    beforeFault();
     return perform("terminate " + name, node(name)::terminate);
   }
 
@@ -288,6 +351,24 @@ public final class ProgramCluster extends VirtualCluster {
               corruption.apply(node.dataDirectory()).ifPresent(damage::add);
             })
         .thenApply(unused -> damage.stream().findFirst());
+  }
+
+  @Override
+  public void observeMemberRequests(BiConsumer<String, MemberRequest> listener) {
+    memberRequestListener = listener;
+  }
+
+  /** Queries through a driver or etcd's API would change how stored runs replay. */
+  @Override
+  public boolean canCompareMembers() {
+    return memberChanges != null
+        && memberChanges.isIdle()
+        && system.abilityOfAnyRole(MembershipChanges.class).orElseThrow().runsCommands();
+  }
+
+  @Override
+  public CompletionStage<Set<String>> listMembers(String name) {
+    return memberChanges == null ? super.listMembers(name) : memberChanges.list(name);
   }
 
   @Override
@@ -369,6 +450,7 @@ public final class ProgramCluster extends VirtualCluster {
   }
 
   private void losePower(String name) {
+    beforeFault();
     perform("cut the power of " + name, node(name)::losePower);
   }
 
@@ -425,13 +507,25 @@ public final class ProgramCluster extends VirtualCluster {
   }
 
   @Override
-  public void stopMachineFaults() {
-    sites.setCounting(false);
+  public void stopBackgroundFaults() {
+    if (hasBackgroundFaults) {
+      hasBackgroundFaults = false;
+      beginRecovery();
+      setFaultRates(faultRates.withDriftOnly());
+    }
+  }
+
+  private void beginRecovery() {
     nodes.values().forEach(node -> node.machine().beginRecovery());
     clientHost.network().halfOpenConnections().beginRecovery();
+  }
+
+  @Override
+  public void stopMachineFaults() {
+    sites.setCounting(false);
+    beginRecovery();
     setFaultRates(
-        simulation
-            .faultRates()
+        (hasBackgroundFaults ? simulation.faultRates() : faultRates)
             .without(
                 EnumSet.of(
                     SimulatorFault.POWER_LOSS,
@@ -464,6 +558,7 @@ public final class ProgramCluster extends VirtualCluster {
 
   @Override
   public void copyData(String name, Path target) throws IOException {
+    node(name).machine().copySharedVolumes(target);
     SparseCopy.copyTree(node(name).dataDirectory(), target);
   }
 
@@ -494,14 +589,16 @@ public final class ProgramCluster extends VirtualCluster {
   public CompletionStage<NodeStatus> status(String name) {
     if (memberChanges != null
         && !memberChanges.isFullMember(name)) { // A request could make it exit.
-      return CompletableFuture.failedFuture(new IOException(name + " is no member"));
+      return CompletableFuture.failedFuture(memberChanges.notMember(name));
     }
     return clientHost.status(name);
   }
 
   @Override
   public CompletionStage<Void> checkHealth(String name) {
-    return clientHost.checkHealth(name);
+    return project == null
+        ? clientHost.checkHealth(name)
+        : project.checkHealth(name, clientHost::checkHealth);
   }
 
   @Override
@@ -546,8 +643,11 @@ public final class ProgramCluster extends VirtualCluster {
       closer.register(scratch::close);
       closer.register(linux);
       closer.register(clientHost::close);
-      nodes.values().forEach(node -> closer.register(node.machine()::close));
-      List.copyOf(nodes.values()).reversed().forEach(node -> closer.register(node::kill));
+      if (project != null) {
+        closer.register(project::close);
+      }
+      programs.values().forEach(node -> closer.register(node.machine()::close));
+      List.copyOf(programs.values()).reversed().forEach(node -> closer.register(node::kill));
     }
   }
 }

@@ -9,12 +9,14 @@ import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Tracer;
 import dev.faultline.nemeses.DiskState;
+import dev.faultline.nemeses.Failpoint;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,7 @@ public abstract class ProgramDisk {
   /** Wakes blocked syncs when the injected faults change. */
   private final List<Runnable> faultListeners = new ArrayList<>();
 
+  private DiskLayout layout;
   private SimulatorFaultRates faultRates;
   private DiskState faults = DiskState.HEALTHY;
   private int writesSinceSync;
@@ -58,16 +61,24 @@ public abstract class ProgramDisk {
       Runnable onPowerLoss)
       throws IOException {
     this.model = new CrashModel(directory, WritebackOrder.IN_ORDER, opener);
+    this.layout = new DiskLayout(model.directory(), List.of(), UnaryOperator.identity());
     this.random = random;
     this.faultRates = faultRates;
     this.tracksWrites = tracksWrites;
     this.onPowerLoss = onPowerLoss;
   }
 
-  /** Reports this disk's events under the name {@code node}, if the run has a {@link Tracer}. */
-  public final void enableTracing(String node, SimulationContext context, LongSupplier now) {
+  /**
+   * Makes this the disk of {@code node} in a run. It takes the run's rule for renames, and reports
+   * to its {@link Tracer}, if there is one.
+   */
+  public final void attach(String node, SimulationContext context, LongSupplier now) {
+    if (context.faultRates().rate(SimulatorFault.LOST_RENAMES) > 0) {
+      model.requireDirectorySyncForRenames(file ->
+          context.events().renameLost(Objects.requireNonNullElse(layout.nameOf(file), file)));
+    }
     if (context.watch() instanceof Tracer observer) {
-      tracer = new DiskTracer(observer, node, model.directory(), now);
+      tracer = new DiskTracer(observer, node, this::layout, now);
       model.setListener(tracer);
     }
   }
@@ -80,6 +91,24 @@ public abstract class ProgramDisk {
   /** Returns the crash model of the data directory. */
   public final CrashModel model() {
     return model;
+  }
+
+  /** Returns where the disk's files are. */
+  public final DiskLayout layout() {
+    return layout;
+  }
+
+  /**
+   * Replaces the directories that belong to the disk besides the data directory. All changes so far
+   * become durable. No program may be running.
+   *
+   * @param toHost see {@link DiskLayout#onHost}
+   */
+  public final void setMounts(List<DiskMount> mounts, UnaryOperator<Path> toHost)
+      throws IOException {
+    model.removeMounts();
+    mounts.forEach(mount -> model.addMount(mount.root(), mount.backups()));
+    layout = new DiskLayout(model.directory(), mounts, toHost);
   }
 
   /** Returns the generator of latencies and of random faults. */
@@ -139,10 +168,20 @@ public abstract class ProgramDisk {
   }
 
   /**
-   * See {@link CrashModel#interruptWrite}. {@code link} is the descriptor's entry in {@code /proc}.
+   * Returns whether {@code failpoint} can act inside the write that has just completed. {@code
+   * link} is the descriptor's entry in {@code /proc}.
    */
-  public final void interruptWrite(Path link) throws IOException {
-    model.interruptWrite(link, random);
+  public final boolean canTearWrite(Path link, Failpoint failpoint) throws IOException {
+    return model.canTearWrite(link, failpoint.action() == Failpoint.Action.POWER_LOSS);
+  }
+
+  /** Undoes the end of the write that has just completed, at which {@code failpoint} has fired. */
+  public final void interruptWrite(Path link, Failpoint failpoint) throws IOException {
+    if (failpoint.timing() == Failpoint.Timing.INSIDE) {
+      model.tearWrite(link, failpoint.action() == Failpoint.Action.POWER_LOSS, random);
+    } else {
+      model.interruptWrite(link, random);
+    }
   }
 
   // Random power losses.
@@ -179,7 +218,7 @@ public abstract class ProgramDisk {
   /** Returns what an fsync(2) covers. {@code link} is the descriptor's entry in {@code /proc}. */
   public final CrashModel.Sync syncOfFile(Path link) throws IOException {
     return tracksWrites
-        ? syncOfFile(link, Files.readSymbolicLink(link), CrashModel.inode(link))
+        ? syncOfFile(link, layout.targetOf(link), CrashModel.inode(link))
         : traceSyncStart(link, CrashModel.Sync.NONE);
   }
 
@@ -194,8 +233,7 @@ public abstract class ProgramDisk {
     return traceSyncStart(
         link,
         tracksWrites
-            ? model.beginRangeSync(
-                Files.readSymbolicLink(link), CrashModel.inode(link), position, length)
+            ? model.beginRangeSync(layout.targetOf(link), CrashModel.inode(link), position, length)
             : CrashModel.Sync.NONE);
   }
 
@@ -215,7 +253,7 @@ public abstract class ProgramDisk {
   /** Returns the mappings of this disk's files in a range of memory; see {@link SharedMapping}. */
   public final List<SharedMapping> mappings(Path maps, long address, long length)
       throws IOException {
-    return SharedMapping.findInRange(maps, address, length).stream()
+    return SharedMapping.findInRange(maps, address, length, layout).stream()
         .filter(mapping -> model.contains(mapping.file()))
         .toList();
   }

@@ -11,6 +11,7 @@ import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.VirtualCluster;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.simulation.sites.CallSites;
+import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.ProgramOutput;
 import dev.faultline.nemeses.DiskState;
@@ -19,9 +20,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** The life cycle of one node of a {@link ProgramCluster}, across restarts and replacements. */
 final class ProgramNode implements VirtualCluster.Node {
@@ -45,6 +48,8 @@ final class ProgramNode implements VirtualCluster.Node {
   private final SimulatedClock clock;
   private final Context context;
   private NodeMachine machine;
+  private @Nullable NodeContainer container;
+  private NodeSupervisor supervisor = NodeSupervisor.NONE;
 
   /** Whether the node has been wiped, and must join the cluster as a new member. */
   private boolean isReplaced;
@@ -78,16 +83,38 @@ final class ProgramNode implements VirtualCluster.Node {
   }
 
   private NodeMachine createMachine(NodeAddresses node) throws EnvironmentException, IOException {
-    return context.factory.machine(
-        new NodeMachine.Setup(
-            name,
-            context.provisioner.prepareLaunch(node, false),
-            dataDirectory(),
-            context.provisioner.outputDirectory(name),
-            context.provisioner.logFile(name),
-            clock,
-            code -> context.onExit.accept(name, code),
-            () -> context.onPowerFailure.accept(name)));
+    if (context.provisioner.runsInContainer(name)) {
+      NodeContainer container = prepareContainer(node, false);
+      return context.factory.machine(machineSetup(container.launch()).in(container));
+    }
+    return context.factory.machine(machineSetup(context.provisioner.prepareLaunch(node, false)));
+  }
+
+  private NodeMachine.Setup machineSetup(Launch launch) {
+    return new NodeMachine.Setup(
+        name,
+        launch,
+        dataDirectory(),
+        context.provisioner.outputDirectory(name),
+        context.provisioner.logFile(name),
+        clock,
+        code -> context.onExit.accept(name, code),
+        () -> context.onPowerFailure.accept(name));
+  }
+
+  private NodeContainer prepareContainer(NodeAddresses node, boolean upgraded)
+      throws EnvironmentException, IOException {
+    container = context.provisioner.prepareContainer(node, upgraded, isReplaced);
+    return container;
+  }
+
+  /** Returns the current container of a node that runs in one. */
+  NodeContainer container() {
+    return Objects.requireNonNull(container);
+  }
+
+  void setSupervisor(NodeSupervisor next) {
+    supervisor = next;
   }
 
   NodeAddresses addresses() {
@@ -119,12 +146,13 @@ final class ProgramNode implements VirtualCluster.Node {
 
   @Override
   public void start() throws IOException {
-    if (!isAlive()) {
+    if (!isAlive() && supervisor.mayStart()) {
       new ProgramOutput(context.provisioner.outputDirectory(name)).rotate();
       context.network.halfOpenConnections().powerOn(name);
       machine.reportCallsTo(context.sites);
       machine.start();
       condition = NodeCondition.RUNNING;
+      supervisor.started();
     }
   }
 
@@ -132,6 +160,7 @@ final class ProgramNode implements VirtualCluster.Node {
   public void kill() throws IOException {
     powerOffIfPlanned();
     machine.kill();
+    supervisor.stopped();
     condition = NodeCondition.DOWN;
     isTerminating = false;
   }
@@ -139,6 +168,7 @@ final class ProgramNode implements VirtualCluster.Node {
   @Override
   public void pause() {
     if (isAlive()) {
+      supervisor.paused();
       machine.pause();
       condition = NodeCondition.PAUSED;
     }
@@ -149,6 +179,7 @@ final class ProgramNode implements VirtualCluster.Node {
     if (condition == NodeCondition.PAUSED) {
       condition = NodeCondition.RUNNING;
       machine.resume();
+      supervisor.resumed();
     }
   }
 
@@ -197,10 +228,19 @@ final class ProgramNode implements VirtualCluster.Node {
   /** Selects the version that the next start runs. */
   void install(boolean upgraded) throws IOException {
     try {
-      machine.install(context.provisioner.prepareLaunch(addresses, upgraded));
+      install(addresses, upgraded);
       isUpgraded = upgraded;
     } catch (EnvironmentException e) {
       throw new IOException(e.what(), e);
+    }
+  }
+
+  private void install(NodeAddresses node, boolean upgraded)
+      throws EnvironmentException, IOException {
+    if (context.provisioner.runsInContainer(name)) {
+      machine.install(prepareContainer(node, upgraded));
+    } else {
+      machine.install(context.provisioner.prepareLaunch(node, upgraded));
     }
   }
 
@@ -223,7 +263,7 @@ final class ProgramNode implements VirtualCluster.Node {
     context.provisioner.writeConfigurationFiles(joining);
     machine = createMachine(joining);
     if (isUpgraded) {
-      machine.install(context.provisioner.prepareLaunch(joining, true));
+      install(joining, true);
     }
     machine.setFaultRates(rates);
   }
@@ -239,6 +279,7 @@ final class ProgramNode implements VirtualCluster.Node {
     isTerminating = false;
     context.network.halfOpenConnections().powerOff(name);
     machine.losePower();
+    supervisor.stopped();
   }
 
   /** Records whether {@code fault} may currently make the node exit. */
@@ -263,8 +304,12 @@ final class ProgramNode implements VirtualCluster.Node {
     if (isExpected) {
       return; // The node is restarted when the disk recovers or the fault ends.
     }
-    condition = NodeCondition.EXITED;
     String unsupportedFeature = machine.unsupportedFeature();
+    // A restart policy must not hide a failure that the simulator has caused.
+    if ((code == 0 || unsupportedFeature == null) && supervisor.acceptExit(code)) {
+      return;
+    }
+    condition = NodeCondition.EXITED;
     if (unsupportedFeature == null) {
       events.exited(new NodeExit(name, code, hasLostPower ? ExitCause.AFTER_POWER_LOSS : ""));
     } else {

@@ -161,7 +161,7 @@ public final class ScratchFolder implements AutoCloseable {
   }
 
   /** Opens a directory that can outlive a run, because it does not occupy the path of a seed. */
-  static synchronized ScratchFolder openForManyRuns() throws IOException {
+  public static synchronized ScratchFolder openForManyRuns() throws IOException {
     Path base = parentDirectory();
     LockedFolder parent =
         lockFirstFree(
@@ -170,7 +170,7 @@ public final class ScratchFolder implements AutoCloseable {
   }
 
   /** Keeps a directory from {@link #openForManyRuns} until the JVM exits. Do not close it then. */
-  void deleteOnExit() throws IOException {
+  public void deleteOnExit() throws IOException {
     FileTree.deleteOnExit(Objects.requireNonNull(parent).folder);
   }
 
@@ -349,7 +349,7 @@ public final class ScratchFolder implements AutoCloseable {
     return FIXED_PATH;
   }
 
-  Path path() {
+  public Path path() {
     return path;
   }
 

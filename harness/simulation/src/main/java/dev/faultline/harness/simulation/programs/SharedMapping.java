@@ -17,7 +17,8 @@ import java.util.List;
 /**
  * A part of a file that a process has mapped with MAP_SHARED. See mmap(2).
  *
- * @param file the file's current name, which ends in " (deleted)" if it has been removed
+ * @param file the file's current name on the host, which ends in " (deleted)" if it has been
+ *     removed
  * @param position the file offset of the part
  */
 public record SharedMapping(Path file, long inode, long position, long length, boolean isWritable) {
@@ -30,7 +31,7 @@ public record SharedMapping(Path file, long inode, long position, long length, b
    *
    * @param maps the process's {@code /proc/PID/maps}; see proc_pid_maps(5)
    */
-  public static List<SharedMapping> findInRange(Path maps, long address, long length)
+  static List<SharedMapping> findInRange(Path maps, long address, long length, DiskLayout layout)
       throws IOException {
     List<SharedMapping> found = new ArrayList<>();
     long limit = LongMath.saturatedAdd(address, length);
@@ -44,7 +45,7 @@ public record SharedMapping(Path file, long inode, long position, long length, b
         long from = Math.max(start, address);
         long to = Math.min(end, limit);
         if (from < to) {
-          Path file = toPathWithAsciiFallback(fields.getLast());
+          Path file = layout.onHost(toPathWithAsciiFallback(fields.getLast()));
           found.add(
               new SharedMapping(
                   file,

@@ -13,7 +13,10 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /** Copies a node's directory without filling in its preallocated files. */
-final class SparseCopy {
+public final class SparseCopy {
+
+  private static final String MODE = "unix:mode";
+  private static final int SETGID_AND_STICKY = 03000;
 
   private SparseCopy() {}
 
@@ -22,7 +25,10 @@ final class SparseCopy {
    * are left out. The copies keep their permissions, but the owner can always change them. A file
    * that already exists in {@code to} is kept.
    */
-  static void copyTree(Path from, Path to) throws IOException {
+  public static void copyTree(Path from, Path to) throws IOException {
+    if (Files.isSymbolicLink(to)) {
+      return; // A container's link could lead anywhere on the host.
+    }
     PosixFileAttributes source =
         Files.readAttributes(from, PosixFileAttributes.class, NOFOLLOW_LINKS);
     Set<PosixFilePermission> permissions =
@@ -44,6 +50,11 @@ final class SparseCopy {
       return;
     }
     Files.setPosixFilePermissions(to, permissions);
+    int special =
+        source.isDirectory() ? (int) Files.getAttribute(from, MODE) & SETGID_AND_STICKY : 0;
+    if (special != 0) {
+      Files.setAttribute(to, MODE, (int) Files.getAttribute(to, MODE) | special);
+    }
     Files.setLastModifiedTime(to, source.lastModifiedTime());
   }
 }

@@ -341,6 +341,9 @@ public final class CallSites {
 
     /** Returns whether the failpoint kills the process in a write, which may then be incomplete. */
     public boolean interruptsWrite() {
+      if (armed.failpoint.timing() == Failpoint.Timing.INSIDE) {
+        return true;
+      }
       return armed.failpoint.action() == Failpoint.Action.CRASH
           && armed.failpoint.timing() == Failpoint.Timing.DURING
           && site.name().call() == SiteCall.WRITE;

@@ -26,11 +26,10 @@ class DirectorySnapshotTest {
       byte[] written = scribble(new byte[1 + random.nextInt(20_000)], random);
       byte[] left = scribble(Arrays.copyOf(written, 1 + random.nextInt(25_000)), random);
       Files.write(file, written);
-      DirectorySnapshot before = new DirectorySnapshot(directory);
+      DirectorySnapshot before = snapshotOf(directory);
       Files.write(file, left);
 
-      List<ByteRange> ranges =
-          before.lossesIn(new DirectorySnapshot(directory)).getFirst().ranges();
+      List<ByteRange> ranges = before.lossesIn(snapshotOf(directory)).getFirst().ranges();
 
       BitSet lost = new BitSet();
       for (int i = 0; i < written.length; i++) {
@@ -57,10 +56,10 @@ class DirectorySnapshotTest {
   @Test
   void anUndoneRenameIsOneMissingAndOneReturnedFile() throws IOException {
     Path named = Files.writeString(directory.resolve("snap"), "state");
-    DirectorySnapshot before = new DirectorySnapshot(directory);
+    DirectorySnapshot before = snapshotOf(directory);
     Files.move(named, directory.resolve("snap.tmp"));
 
-    List<FileLoss> losses = before.lossesIn(new DirectorySnapshot(directory));
+    List<FileLoss> losses = before.lossesIn(snapshotOf(directory));
 
     assertThat(losses)
         .map(loss -> loss.file() + " " + loss.sizeBefore() + " " + loss.sizeAfter())
@@ -71,12 +70,16 @@ class DirectorySnapshotTest {
   void restoringDoesNotFollowALinkThatHasReappeared(@TempDir Path outside) throws IOException {
     Path precious = Files.writeString(outside.resolve("precious"), "kept");
     Path file = Files.writeString(directory.resolve("wal"), "records");
-    DirectorySnapshot before = new DirectorySnapshot(directory);
+    DirectorySnapshot before = snapshotOf(directory);
     Files.delete(file);
     Files.createSymbolicLink(file, precious);
 
     before.restore("wal");
 
     assertThat(precious).hasContent("kept");
+  }
+
+  private static DirectorySnapshot snapshotOf(Path root) throws IOException {
+    return new DirectorySnapshot(DiskMount.of(Path.of(""), root));
   }
 }

@@ -6,6 +6,7 @@ import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.cluster.Platform;
+import dev.faultline.harness.image.ImageResolver;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
@@ -70,6 +71,7 @@ class ProgramClusterTest {
         new ProgramCluster(
             system,
             SystemOptions.STANDARD,
+            ImageResolver.NONE,
             Platform.LINUX_SIMULATOR,
             surroundings,
             EventLoopClientHost.PROVIDER.create(system, surroundings),

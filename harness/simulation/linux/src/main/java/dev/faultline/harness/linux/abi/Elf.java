@@ -90,6 +90,8 @@ public final class Elf {
   public static final long AT_NULL = 0;
   public static final long AT_ENTRY = 9;
   public static final long AT_UID = 11;
+  public static final long AT_EUID = 12;
+  public static final long AT_GID = 13;
   public static final long AT_EGID = 14;
   public static final long AT_RANDOM = 25;
   public static final long AT_SYSINFO_EHDR = 33;

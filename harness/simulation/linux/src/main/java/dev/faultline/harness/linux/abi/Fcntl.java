@@ -27,6 +27,7 @@ public final class Fcntl {
   public static final int AT_FDCWD = -100;
   public static final int AT_SYMLINK_NOFOLLOW = 0x100;
   public static final int AT_REMOVEDIR = 0x200;
+  public static final int AT_EACCESS = 0x200;
   public static final int AT_SYMLINK_FOLLOW = 0x400;
   public static final int AT_EMPTY_PATH = 0x1000;
   public static final int AT_RECURSIVE = 0x8000;
@@ -88,6 +89,9 @@ public final class Fcntl {
   // Types of the owner in struct f_owner_ex.
   public static final int F_OWNER_PID = 1;
   public static final int F_OWNER_PGRP = 2;
+
+  // inotify_add_watch(2).
+  public static final int IN_DONT_FOLLOW = 0x2000000;
 
   private Fcntl() {}
 }

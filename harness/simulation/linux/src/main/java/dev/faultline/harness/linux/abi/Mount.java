@@ -11,7 +11,12 @@ public final class Mount {
   public static final int MS_PRIVATE = 0x40000;
   public static final int MOUNT_ATTR_RDONLY = 1;
   public static final int MOUNT_ATTR_NODEV = 4;
+  public static final int MOUNT_ATTR_NOEXEC = 8;
+  public static final int MOUNT_ATTR_NOSYMFOLLOW = 0x200000;
   public static final int MOUNT_ATTR_SIZE_VER0 = 32;
+
+  // umount2(2).
+  public static final int MNT_DETACH = 2;
 
   private Mount() {}
 }

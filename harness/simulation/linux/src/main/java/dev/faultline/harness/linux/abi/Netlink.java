@@ -46,6 +46,7 @@ public final class Netlink {
   public static final short RTM_GETLINK = 18;
   public static final short RTM_NEWADDR = 20;
   public static final short RTM_GETADDR = 22;
+  public static final short RTM_NEWROUTE = 24;
   public static final short RTM_GETROUTE = 26;
 
   // Message flags.
@@ -64,6 +65,22 @@ public final class Netlink {
   public static final int IFA_F_PERMANENT = 0x80;
   public static final int RT_SCOPE_UNIVERSE = 0;
   public static final int RT_SCOPE_HOST = 254;
+
+  // Sizes of struct ifinfomsg and struct rtmsg.
+  public static final int SIZEOF_IFINFOMSG = 16;
+  public static final int SIZEOF_RTMSG = 12;
+
+  // Attributes, table, origin, scope, type and flags of a route.
+  public static final int RTA_DST = 1;
+  public static final int RTA_OIF = 4;
+  public static final int RTA_GATEWAY = 5;
+  public static final int RTA_PREFSRC = 7;
+  public static final int RT_TABLE_MAIN = 254;
+  public static final int RTPROT_BOOT = 3;
+  public static final int RT_SCOPE_LINK = 253;
+  public static final int RTN_UNICAST = 1;
+  public static final int RTF_UP = 1;
+  public static final int RTF_GATEWAY = 2;
 
   private Netlink() {}
 }

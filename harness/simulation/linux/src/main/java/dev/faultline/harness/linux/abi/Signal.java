@@ -4,8 +4,11 @@ package dev.faultline.harness.linux.abi;
 public final class Signal {
 
   // Signals.
+  public static final int SIGQUIT = 3;
   public static final int SIGILL = 4;
   public static final int SIGTRAP = 5;
+  public static final int SIGBUS = 7;
+  public static final int SIGFPE = 8;
   public static final int SIGKILL = 9;
   public static final int SIGSEGV = 11;
   public static final int SIGUSR1 = 10;
@@ -24,6 +27,7 @@ public final class Signal {
   public static final int SIGIO = 29;
 
   // The kernel's range of real-time signals. The C library reserves the first few.
+  public static final int SIGSYS = 31;
   public static final int SIGRTMIN = 32;
   public static final int SIGRTMAX = 64;
 

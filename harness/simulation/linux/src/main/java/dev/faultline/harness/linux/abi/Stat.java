@@ -12,6 +12,9 @@ public final class Stat {
   public static final int S_IFDIR = 040000;
   public static final int S_IFCHR = 020000;
   public static final int S_IFIFO = 010000;
+  public static final int ALLPERMS = 07777;
+  public static final int S_ISUID = 04000;
+  public static final int S_ISGID = 02000;
   public static final int S_IRWXU = 0700;
   public static final int S_IRUSR = 0400;
 

@@ -36,6 +36,10 @@ public final class Time {
   public static final int TIMEX_TIME = 72;
   public static final int TIMEX_TICK = 88;
 
+  // The clock tick of times(2) and proc(5).
+  public static final int USER_HZ = 100;
+  public static final long TICK_NANOS = 1_000_000_000 / USER_HZ;
+
   private Time() {}
 
   /**

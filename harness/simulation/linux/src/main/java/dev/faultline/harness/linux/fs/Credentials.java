@@ -9,6 +9,7 @@ import static dev.faultline.harness.linux.abi.Capability.PR_SET_NO_NEW_PRIVS;
 import static dev.faultline.harness.linux.abi.Capability.PR_SET_SECUREBITS;
 import static dev.faultline.harness.linux.abi.Capability.SECBIT_NOROOT;
 import static dev.faultline.harness.linux.abi.Capability.SECBIT_NOROOT_LOCKED;
+import static dev.faultline.harness.linux.abi.Capability.SECBIT_NO_SETUID_FIXUP;
 import static dev.faultline.harness.linux.abi.Sched.CLONE_NEWUSER;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
@@ -92,6 +93,22 @@ final class Credentials {
     }
     int capability =
         held != 0 && hasPrivateFileOfOthers(inputs) ? CAP_DAC_OVERRIDE : CAP_DAC_READ_SEARCH;
+    keepOnly(calls, held, capability);
+  }
+
+  /**
+   * Drops the capabilities that a process has in its user namespace, except the one with which a
+   * container's root ignores file permissions.
+   */
+  static void keepOnlyDacOverride(InjectedCalls calls) throws IOException {
+    calls.callOrThrow("PR_SET_NO_NEW_PRIVS", PRCTL, PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+    // Without the last bit, access(2) would use the capability only if root has started Faultline.
+    int bits = SECBIT_NOROOT | SECBIT_NOROOT_LOCKED | SECBIT_NO_SETUID_FIXUP;
+    calls.callOrThrow("PR_SET_SECUREBITS", PRCTL, PR_SET_SECUREBITS, bits, 0, 0, 0);
+    keepOnly(calls, ~0L, CAP_DAC_OVERRIDE);
+  }
+
+  private static void keepOnly(InjectedCalls calls, long held, int capability) throws IOException {
     int retained = (int) held & (1 << capability);
     ByteBuffer header = Structs.allocate(2 * Integer.BYTES).putInt(LINUX_CAPABILITY_VERSION_3);
     ByteBuffer sets =

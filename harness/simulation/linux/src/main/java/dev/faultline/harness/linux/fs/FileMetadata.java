@@ -32,10 +32,13 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the metadata of real files deterministic: inode and device numbers, owners, block counts
@@ -47,7 +50,9 @@ import java.util.stream.Stream;
  */
 public final class FileMetadata {
 
-  /** The user and group id that programs see, whoever started Faultline. */
+  /**
+   * The user and group id that programs outside containers see, whichever user started Faultline.
+   */
   public static final int UID = 1000;
 
   private static final int BLOCKS_PER_PAGE = 8;
@@ -57,7 +62,7 @@ public final class FileMetadata {
       nanos(Instant.parse("2026-01-01T00:00:00Z"));
 
   /** The major device number reported for all files. */
-  private static final int DISK_MAJOR = 8;
+  static final int DISK_MAJOR = 8;
 
   /** The host's identity of a file. */
   private record Key(long device, long inode) {}
@@ -65,6 +70,12 @@ public final class FileMetadata {
   /** A file's virtual inode number, and its timestamp when a program first saw it. */
   private record VirtualInode(long inode, long firstSeenNanos) {}
 
+  /**
+   * The host's devices of a container's writable layer and volumes, and when the layer was created.
+   */
+  private record Layer(long device, long volumeDevice, long createdNanos) {}
+
+  private @Nullable Layer layer;
   private final long dataDirectoryCreatedNanos;
   private final int dataDirectoryOwnerUid;
 
@@ -73,6 +84,8 @@ public final class FileMetadata {
 
   private final Map<Key, VirtualInode> virtualInodes = new LinkedHashMap<>();
   private final Map<Long, Integer> virtualMinorsByHostDevice = new LinkedHashMap<>();
+  private long lastInode = 1;
+  private int lastMinor;
 
   /** The mtimes that programs set explicitly, which must not be mistaken for host time. */
   private final Map<Key, Long> explicitMtimes = new LinkedHashMap<>();
@@ -91,6 +104,25 @@ public final class FileMetadata {
               (long) Files.getAttribute(each, "unix:dev"),
               (long) Files.getAttribute(each, "unix:ino")));
     }
+  }
+
+  /**
+   * Notes that the machine has a new container. The kernel may reuse the previous one's device
+   * number.
+   */
+  void setLayer(WritableLayer next) throws IOException {
+    if (layer != null) {
+      long previous = layer.device;
+      for (Map<Key, ?> each : List.of(virtualInodes, explicitMtimes, explicitAtimes)) {
+        each.keySet().removeIf(key -> key.device == previous);
+      }
+      virtualMinorsByHostDevice.remove(previous);
+    }
+    layer =
+        new Layer(
+            (long) Files.getAttribute(next.root(), "unix:dev"),
+            (long) Files.getAttribute(next.upper(), "unix:dev"),
+            nanos(next.creationTime()));
   }
 
   /** Sets all permissions below {@code directory} to 755 or 644, as with umask 022. */
@@ -136,12 +168,27 @@ public final class FileMetadata {
     return (minor & 0xff) | ((long) statx.getInt(offset) << 8) | ((minor & ~0xffL) << 12);
   }
 
+  /** Returns whether {@code statx}, as the kernel has filled it, is that of {@code hostFile}. */
+  public static boolean describes(ByteBuffer statx, Path hostFile) {
+    try {
+      return statx.getLong(STX_INO) == (long) Files.getAttribute(hostFile, "unix:ino")
+          && device(statx, STX_DEV_MAJOR) == (long) Files.getAttribute(hostFile, "unix:dev");
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
   private static Key key(ByteBuffer statx) {
     return new Key(device(statx, STX_DEV_MAJOR), statx.getLong(STX_INO));
   }
 
   /** Returns whether the file was created after the data directory, and so counts as the node's. */
   private boolean isCreatedByNode(ByteBuffer statx) {
+    long device = device(statx, STX_DEV_MAJOR);
+    if (layer != null && (device == layer.device || device == layer.volumeDevice)) {
+      // An image may have been unpacked later, and a shared volume created earlier.
+      return device == layer.volumeDevice || nanos(statx, STX_BTIME) >= layer.createdNanos;
+    }
     return nanos(statx, STX_BTIME) >= dataDirectoryCreatedNanos && !ancestors.contains(key(statx));
   }
 
@@ -172,9 +219,22 @@ public final class FileMetadata {
     return lookUpOrAssign(new Key(onDevice, inode), nowNanos).inode;
   }
 
+  /** Returns the minor device number that programs see for the root of their container. */
+  int layerMinor() {
+    return virtualMinor(Objects.requireNonNull(layer).device);
+  }
+
+  /** Returns the minor device number that programs see for the volumes of their container. */
+  int volumeMinor() {
+    return virtualMinor(Objects.requireNonNull(layer).volumeDevice);
+  }
+
+  private int virtualMinor(long hostDevice) {
+    return virtualMinorsByHostDevice.computeIfAbsent(hostDevice, _ -> ++lastMinor);
+  }
+
   private VirtualInode lookUpOrAssign(Key key, long nowNanos) {
-    return virtualInodes.computeIfAbsent(
-        key, _ -> new VirtualInode(virtualInodes.size() + 2L, nowNanos));
+    return virtualInodes.computeIfAbsent(key, _ -> new VirtualInode(++lastInode, nowNanos));
   }
 
   /**
@@ -194,9 +254,7 @@ public final class FileMetadata {
     }
     long atimeNanos = explicitAtimes.getOrDefault(key(statx), nanos);
     VirtualInode known = lookUpOrAssign(key(statx), nanos);
-    int minor =
-        virtualMinorsByHostDevice.computeIfAbsent(
-            device(statx, STX_DEV_MAJOR), _ -> virtualMinorsByHostDevice.size() + 1);
+    int minor = virtualMinor(device(statx, STX_DEV_MAJOR));
     if (isCreatedByNode
         || (dataDirectoryOwnerUid != 0 && statx.getInt(STX_UID) == dataDirectoryOwnerUid)) {
       statx.putInt(STX_UID, UID).putInt(STX_GID, UID);
@@ -206,7 +264,11 @@ public final class FileMetadata {
           .putLong(STX_SIZE, PAGE_SIZE)
           .putInt(STX_NLINK, isCreatedByNode ? statx.getInt(STX_NLINK) : 2);
     }
+    if (layer != null) {
+      statx.putInt(STX_BLKSIZE, PAGE_SIZE);
+    }
     if (type == S_IFDIR
+        || layer != null
         || isCreatedByNode) { // The real block count depends on the file system and on writeback.
       statx.putLong(STX_BLOCKS, Math.ceilDiv(statx.getLong(STX_SIZE), PAGE_SIZE) * BLOCKS_PER_PAGE);
     }
@@ -219,6 +281,13 @@ public final class FileMetadata {
     putTimestamp(statx, STX_MTIME, nanos);
     putTimestamp(statx, STX_CTIME, nanos);
     putTimestamp(statx, STX_BTIME, Math.min(known.firstSeenNanos, nanos));
+  }
+
+  /** Sets the access, modification and change time in a {@code struct statx}. */
+  public static void setTimes(ByteBuffer statx, long nanos) {
+    for (int offset : new int[] {STX_ATIME, STX_MTIME, STX_CTIME}) {
+      putTimestamp(statx, offset, nanos);
+    }
   }
 
   private static void putTimestamp(ByteBuffer statx, int offset, long nanos) {

@@ -2,7 +2,9 @@ package dev.faultline.harness.linux.fs;
 
 import static dev.faultline.harness.linux.abi.Stat.MAXSYMLINKS;
 
+import dev.faultline.harness.image.RootedPaths;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -17,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The file system as one node sees it: the host's tree, read-only, with {@link PrivateDirectories}
- * and a few writable directories on top. {@link Confinement} has the kernel enforce it.
+ * and a few writable directories on top. {@link Confinement} has the kernel enforce it. A node that
+ * runs in a container sees its {@link ContainerFileSystem} instead.
  */
 public final class FileSystemView {
 
@@ -29,8 +32,7 @@ public final class FileSystemView {
           .toList();
 
   private static final Path ROOT = Path.of("/");
-  private static final List<Path> PROC_SELF =
-      List.of(Path.of("/proc/self"), Path.of("/proc/thread-self"));
+  static final List<Path> PROC_SELF = List.of(Path.of("/proc/self"), Path.of("/proc/thread-self"));
 
   /**
    * A resolved path.
@@ -45,6 +47,7 @@ public final class FileSystemView {
   private final PrivateDirectories directories;
   private final DirectoryAliases aliases;
   private final List<Path> inputs;
+  private final @Nullable ContainerFileSystem container;
   private final List<Path> writable = new ArrayList<>();
   private final Set<Path> passedThrough = new LinkedHashSet<>();
   private final Set<Path> fixedNonLinks = new HashSet<>();
@@ -78,6 +81,7 @@ public final class FileSystemView {
       DirectoryAliases aliases)
       throws IOException {
     this.aliases = aliases;
+    this.container = null;
     this.inputs = List.copyOf(inputs);
     this.confinement = confinement;
     this.directories = directories;
@@ -93,6 +97,22 @@ public final class FileSystemView {
         passThrough(input.toRealPath());
       }
     }
+  }
+
+  /** Creates the view of a container, which has no aliases and does not see {@code directories}. */
+  public FileSystemView(
+      ContainerFileSystem container, PrivateDirectories directories, Path dataDirectory) {
+    this.container = container;
+    this.aliases = new DirectoryAliases(directories.root().resolve("aliases"));
+    this.inputs = List.of();
+    this.confinement = Confinement.NAMESPACES;
+    this.directories = directories;
+    writable.add(dataDirectory);
+  }
+
+  /** Returns the node's container, or null if it runs a program of the host. */
+  public @Nullable ContainerFileSystem container() {
+    return container;
   }
 
   private void passThrough(Path path) {
@@ -121,7 +141,9 @@ public final class FileSystemView {
 
   /** Returns whether the node sees the host's file at {@code path}, and cannot change it. */
   public boolean isHostFile(Path path) {
-    return writableRoot(path) == null && !path.startsWith(aliases.root().resolveSibling(""));
+    return container == null
+        && writableRoot(path) == null
+        && !path.startsWith(aliases.root().resolveSibling(""));
   }
 
   public Path dataDirectory() {
@@ -142,8 +164,37 @@ public final class FileSystemView {
     return passedThrough;
   }
 
-  /** Translates an absolute, normalized path of the node to the host. */
+  /**
+   * Like {@link #onHost}, for an executable or library. All runs of an image get the same file, so
+   * that it is analyzed once.
+   */
+  public Path codeFile(Path path) {
+    Path original = container == null ? null : container.imageFile(path);
+    return original == null ? onHost(path) : original;
+  }
+
+  /** Like {@link #codeFile}, for a link in {@code /proc}, whose file may have no name. */
+  public Path linkedCodeFile(Path link) throws IOException {
+    Path original = container == null ? null : container.imageFile(Files.readSymbolicLink(link));
+    return original == null ? link : original;
+  }
+
+  /** Must be called before a program changes, renames or removes a file. */
+  public void beforeChange(Lookup file) {
+    if (container != null) {
+      try {
+        container.beforeChange(file.path);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  /** Translates a {@linkplain #resolve resolved} path of the node to the host. */
   public Path onHost(Path path) {
+    if (container != null) {
+      return container.onHost(path);
+    }
     for (Path entry : passedThrough) {
       if (path.startsWith(entry)) {
         return path;
@@ -160,6 +211,16 @@ public final class FileSystemView {
       }
     }
     return path;
+  }
+
+  /**
+   * Returns whether the simulator forbids changes to a path. A container's read-only mounts are the
+   * user's choice, and do not count.
+   */
+  public boolean isProtected(Path path) {
+    return container == null
+        ? writableRoot(path) == null
+        : MachineFiles.isKernelFile(path) || path.equals(ContainerFileSystem.SHARED_PAGE);
   }
 
   /** Returns the writable host directory that contains a path of the node, or null if none does. */
@@ -186,6 +247,9 @@ public final class FileSystemView {
    * @param followLast whether to follow a symbolic link in the last component
    */
   public Lookup resolve(int pid, Path path, boolean followLast) {
+    if (container != null) {
+      return new Lookup(container.resolve(pid, path, followLast), /* crossesPrivate= */ true);
+    }
     Deque<Path> names = new ArrayDeque<>();
     path.forEach(names::add);
     Path current = ROOT;
@@ -227,9 +291,10 @@ public final class FileSystemView {
     return target;
   }
 
-  private static @Nullable Path linkTarget(Path path) {
+  /** Returns the target of a link on the host, or null for any other file. */
+  static @Nullable Path linkTarget(Path path) {
     try {
-      return Files.isSymbolicLink(path) ? Files.readSymbolicLink(path) : null;
+      return Files.isSymbolicLink(path) ? RootedPaths.readLink(path) : null;
     } catch (IOException _) {
       return null; // The kernel reports the same error to the program.
     }

@@ -1,5 +1,8 @@
 package dev.faultline.harness.linux.fs;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import dev.faultline.harness.crash.CrashModel;
 import dev.faultline.harness.crash.DataFile;
 import dev.faultline.harness.linux.trace.CLibrary;
 import dev.faultline.harness.simulation.SimulatorFault;
@@ -63,10 +66,27 @@ public final class LinuxDisk extends ProgramDisk {
   public boolean hasFile(Path file) {
     try {
       return Files.isRegularFile(file)
-          && model().contains(Files.isSymbolicLink(file) ? Files.readSymbolicLink(file) : file);
+          && model().contains(Files.isSymbolicLink(file) ? layout().targetOf(file) : file);
     } catch (IOException _) {
       return false; // Its path is longer than PATH_MAX.
     }
+  }
+
+  /**
+   * Makes a program durable, because execve(2) fails with ETXTBSY while the crash model has it
+   * open.
+   */
+  public void beforeExec(Path realPath) throws IOException {
+    Path file = layout().onHost(realPath);
+    if (model().contains(file) && Files.isRegularFile(file, NOFOLLOW_LINKS)) {
+      model().forget(CrashModel.inode(file));
+    }
+  }
+
+  /** Removes the machine's System V shared memory and semaphores. */
+  public void clearIpc() {
+    sharedMemory.close();
+    semaphores.clear();
   }
 
   /** Returns the deterministic metadata of the machine's files. */
@@ -150,8 +170,7 @@ public final class LinuxDisk extends ProgramDisk {
 
   @Override
   public void losePower() throws IOException {
-    sharedMemory.close();
-    semaphores.clear();
+    clearIpc();
     super.losePower();
   }
 

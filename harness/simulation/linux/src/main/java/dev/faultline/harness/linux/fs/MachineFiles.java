@@ -25,6 +25,7 @@ public final class MachineFiles {
   /** The files whose whole content {@code SystemInfoFiles} computes. */
   private static final List<String> COMPUTED =
       List.of(
+          "/proc/mounts",
           "/proc/uptime",
           "/proc/stat",
           "/proc/sys/kernel/hostname",

@@ -48,9 +48,19 @@ public final class PrivateDirectories implements AutoCloseable {
     createLockDirectory();
   }
 
+  /** Returns the directory that holds the others. {@link #close} deletes everything in it. */
+  public Path root() {
+    return root;
+  }
+
   /** Returns the home directory, which has the same path on the host and for the node. */
   public Path home() {
     return root.resolve("home");
+  }
+
+  /** Returns the directory that backs {@code /dev/shm}. */
+  public Path sharedMemory() {
+    return backingDirectory("/dev/shm");
   }
 
   /** Maps each path that the node sees, such as {@code /tmp}, to the directory that backs it. */
@@ -86,7 +96,7 @@ public final class PrivateDirectories implements AutoCloseable {
   }
 
   /** Deletes a tree, including directories that a program made read-only. Follows no links. */
-  private static void delete(Path path) throws IOException {
+  static void delete(Path path) throws IOException {
     if (Files.isDirectory(path, NOFOLLOW_LINKS)) {
       Files.setAttribute(path, "unix:mode", S_IRWXU);
       try (Stream<Path> entries = Files.list(path)) {

@@ -74,8 +74,11 @@ public final class SharedMemory implements AutoCloseable {
         : call.inject(SystemCall.SHMAT, segment.hostId, address, flags);
   }
 
-  /** Implements shmctl(2). IPC_STAT hides the host's ids and timestamps. */
-  public long shmctl(StoppedThread call, int id, int command, long buffer)
+  /**
+   * Implements shmctl(2). IPC_STAT hides the host's ids and timestamps, and reports {@code uid} and
+   * {@code gid} as the owner and the creator.
+   */
+  public long shmctl(StoppedThread call, int id, int command, long buffer, int uid, int gid)
       throws BadAddressException {
     Segment segment = segmentsByVirtualId.get(id);
     if (segment == null) {
@@ -87,9 +90,7 @@ public final class SharedMemory implements AutoCloseable {
       detach(segment);
     } else if (result == 0 && command == IPC_STAT) {
       ByteBuffer state = Structs.read(call, buffer, SIZEOF_SHMID_DS);
-      for (int user = 1; user <= 4; user++) {
-        state.putInt(user * Integer.BYTES, FileMetadata.UID);
-      }
+      state.position(Integer.BYTES).putInt(uid).putInt(gid).putInt(uid).putInt(gid);
       state.putInt(0, segment.key).putLong(SHM_SEGSZ, segment.size);
       state.putInt(SHM_PERM_MODE, state.getInt(SHM_PERM_MODE) & ~SHM_DEST);
       state.putLong(SHM_NATTCH, state.getLong(SHM_NATTCH) - 1); // Do not count this JVM.

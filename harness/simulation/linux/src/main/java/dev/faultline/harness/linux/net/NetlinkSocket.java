@@ -30,7 +30,7 @@ public final class NetlinkSocket extends Descriptor {
     super(process.node());
     this.node = process.node();
     this.portId = process.pid();
-    this.interfaces = new NetworkInterfaces(network.hostOf(process.node()));
+    this.interfaces = new NetworkInterfaces(process.node(), network);
   }
 
   /** Returns a {@code struct sockaddr_nl}. The kernel's port id is 0. */

@@ -23,13 +23,24 @@ import static dev.faultline.harness.linux.abi.Netlink.NLMSG_SEQ;
 import static dev.faultline.harness.linux.abi.Netlink.NLMSG_TYPE;
 import static dev.faultline.harness.linux.abi.Netlink.NLM_F_DUMP;
 import static dev.faultline.harness.linux.abi.Netlink.NLM_F_MULTI;
+import static dev.faultline.harness.linux.abi.Netlink.RTA_DST;
+import static dev.faultline.harness.linux.abi.Netlink.RTA_GATEWAY;
+import static dev.faultline.harness.linux.abi.Netlink.RTA_OIF;
+import static dev.faultline.harness.linux.abi.Netlink.RTA_PREFSRC;
+import static dev.faultline.harness.linux.abi.Netlink.RTF_GATEWAY;
+import static dev.faultline.harness.linux.abi.Netlink.RTF_UP;
 import static dev.faultline.harness.linux.abi.Netlink.RTM_GETADDR;
 import static dev.faultline.harness.linux.abi.Netlink.RTM_GETLINK;
 import static dev.faultline.harness.linux.abi.Netlink.RTM_GETROUTE;
 import static dev.faultline.harness.linux.abi.Netlink.RTM_NEWADDR;
 import static dev.faultline.harness.linux.abi.Netlink.RTM_NEWLINK;
+import static dev.faultline.harness.linux.abi.Netlink.RTM_NEWROUTE;
+import static dev.faultline.harness.linux.abi.Netlink.RTN_UNICAST;
+import static dev.faultline.harness.linux.abi.Netlink.RTPROT_BOOT;
 import static dev.faultline.harness.linux.abi.Netlink.RT_SCOPE_HOST;
+import static dev.faultline.harness.linux.abi.Netlink.RT_SCOPE_LINK;
 import static dev.faultline.harness.linux.abi.Netlink.RT_SCOPE_UNIVERSE;
+import static dev.faultline.harness.linux.abi.Netlink.RT_TABLE_MAIN;
 import static dev.faultline.harness.linux.abi.Netlink.SIOCGIFADDR;
 import static dev.faultline.harness.linux.abi.Netlink.SIOCGIFBRDADDR;
 import static dev.faultline.harness.linux.abi.Netlink.SIOCGIFCONF;
@@ -39,8 +50,10 @@ import static dev.faultline.harness.linux.abi.Netlink.SIOCGIFINDEX;
 import static dev.faultline.harness.linux.abi.Netlink.SIOCGIFMTU;
 import static dev.faultline.harness.linux.abi.Netlink.SIOCGIFNAME;
 import static dev.faultline.harness.linux.abi.Netlink.SIOCGIFNETMASK;
+import static dev.faultline.harness.linux.abi.Netlink.SIZEOF_IFINFOMSG;
 import static dev.faultline.harness.linux.abi.Netlink.SIZEOF_IFREQ;
 import static dev.faultline.harness.linux.abi.Netlink.SIZEOF_NLMSGHDR;
+import static dev.faultline.harness.linux.abi.Netlink.SIZEOF_RTMSG;
 import static dev.faultline.harness.simulation.kernel.Errno.ENODEV;
 import static dev.faultline.harness.simulation.kernel.Socket.AF_INET;
 import static dev.faultline.harness.simulation.kernel.Socket.AF_INET6;
@@ -48,18 +61,20 @@ import static dev.faultline.harness.simulation.kernel.Socket.AF_INET6;
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Ints;
 import dev.faultline.harness.linux.task.Call;
+import dev.faultline.harness.linux.task.LinuxNode;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.simulation.kernel.Errno;
 import dev.faultline.harness.simulation.kernel.Host;
+import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Answers queries about a node's network interfaces: {@code lo}, and {@code eth0} if it has a
@@ -112,14 +127,47 @@ public final class NetworkInterfaces {
     }
   }
 
+  /** An IPv4 route. {@code gateway} is 0 if the destination is on the link. */
+  private record Route(Device device, int destination, int prefixBits, int gateway) {
+    int mask() {
+      return (int) (-1L << (Integer.SIZE - prefixBits));
+    }
+  }
+
+  /** From the least to the most specific. Empty outside containers, so that stored runs replay. */
+  private final List<Route> routes = new ArrayList<>();
+
   private final List<Device> devices =
       new ArrayList<>(List.of(new Device(1, "lo", LOOPBACK_IPV4, 8)));
 
-  /** Creates the interfaces of a node. {@code host} is null if it has no host of its own. */
-  public NetworkInterfaces(@Nullable Host host) {
-    if (host != null) {
-      devices.add(new Device(2, "eth0", host.address().getAddress(), Host.PREFIX_BITS));
+  public NetworkInterfaces(LinuxNode node, LoopbackNetwork network) {
+    Host host = network.hostOf(node);
+    if (host == null) {
+      return;
     }
+    Device eth0 = new Device(2, "eth0", host.address().getAddress(), Host.PREFIX_BITS);
+    devices.add(eth0);
+    if (node.view().container() != null) {
+      int subnet = Ints.fromByteArray(eth0.address) & Ints.fromByteArray(eth0.netmask());
+      routes.add(new Route(eth0, 0, 0, Ints.fromByteArray(eth0.broadcast()) - 1));
+      routes.add(new Route(eth0, subnet, eth0.prefixBits, 0));
+    }
+  }
+
+  /** Returns the lines of {@code /proc/net/route}, without the heading. */
+  public String formatRoutes() {
+    StringBuilder text = new StringBuilder();
+    for (Route route : routes) {
+      text.append(
+          "%s\t%08X\t%08X\t%04X\t0\t0\t0\t%08X\t0\t0\t0\n"
+              .formatted(
+                  route.device.label,
+                  Integer.reverseBytes(route.destination),
+                  Integer.reverseBytes(route.gateway),
+                  RTF_UP | (route.gateway == 0 ? 0 : RTF_GATEWAY),
+                  Integer.reverseBytes(route.mask())));
+    }
+    return text.toString();
   }
 
   // netdevice(7).
@@ -195,9 +243,9 @@ public final class NetworkInterfaces {
   }
 
   /**
-   * Returns the datagrams that answer a dump request for links, addresses or routes. Any other
-   * request gets an EOPNOTSUPP error message, and its description is passed to {@code
-   * onUnsupported}.
+   * Returns the datagrams that answer a dump request for links, addresses or routes, or a
+   * container's request for one link or route. Any other request gets an EOPNOTSUPP error message,
+   * and its description is passed to {@code onUnsupported}.
    */
   List<byte[]> replies(ByteBuffer request, int portId, Consumer<String> onUnsupported) {
     if (request.remaining() < SIZEOF_NLMSGHDR) {
@@ -206,14 +254,14 @@ public final class NetworkInterfaces {
     short type = request.getShort(NLMSG_TYPE);
     boolean isKnown = type == RTM_GETLINK || type == RTM_GETADDR || type == RTM_GETROUTE;
     int sequence = request.getInt(NLMSG_SEQ);
-    if (!isKnown || (request.getShort(NLMSG_FLAGS) & NLM_F_DUMP) == 0) {
-      onUnsupported.accept("netlink requests of type " + type);
-      ByteBuffer errorPayload =
-          Structs.allocate(Integer.BYTES + SIZEOF_NLMSGHDR).putInt(-Errno.EOPNOTSUPP);
-      errorPayload.put(request.slice(request.position(), SIZEOF_NLMSGHDR));
+    boolean isDump = (request.getShort(NLMSG_FLAGS) & NLM_F_DUMP) != 0;
+    if (!isDump && !routes.isEmpty() && (type == RTM_GETLINK || type == RTM_GETROUTE)) {
       return List.of(
-          encodeNetlinkMessage(
-              NLMSG_ERROR, (short) 0, sequence, portId, Structs.bytes(errorPayload)));
+          type == RTM_GETLINK ? lookUpLink(request, portId) : lookUpRoute(request, portId));
+    }
+    if (!isKnown || !isDump) {
+      onUnsupported.accept("netlink requests of type " + type);
+      return List.of(errorReply(request, portId, Errno.EOPNOTSUPP));
     }
     int family = request.remaining() > SIZEOF_NLMSGHDR ? request.get(SIZEOF_NLMSGHDR) : 0;
     BiFunction<Short, Function<Device, byte[]>, byte[]> dump =
@@ -240,9 +288,98 @@ public final class NetworkInterfaces {
               portId,
               address(devices.getFirst(), LOOPBACK_IPV6, 128)));
     }
+    if (type == RTM_GETROUTE && family != AF_INET6) {
+      for (Route route : routes) {
+        replies.add(
+            encodeNetlinkMessage(RTM_NEWROUTE, NLM_F_MULTI, sequence, portId, routePayload(route)));
+      }
+    }
     replies.add(
         encodeNetlinkMessage(NLMSG_DONE, NLM_F_MULTI, sequence, portId, new byte[Integer.BYTES]));
     return replies;
+  }
+
+  private byte[] lookUpLink(ByteBuffer request, int portId) {
+    if (request.limit() < SIZEOF_NLMSGHDR + SIZEOF_IFINFOMSG) {
+      return errorReply(request, portId, Errno.EINVAL);
+    }
+    int index = request.getInt(SIZEOF_NLMSGHDR + Integer.BYTES);
+    byte[] name = attribute(request, SIZEOF_IFINFOMSG, IFLA_IFNAME);
+    for (Device device : devices) {
+      if (device.index == index || Arrays.equals(name, device.nulTerminatedName())) {
+        return reply(request, portId, RTM_NEWLINK, linkPayload(device));
+      }
+    }
+    return errorReply(request, portId, ENODEV);
+  }
+
+  private byte[] lookUpRoute(ByteBuffer request, int portId) {
+    byte[] address = attribute(request, SIZEOF_RTMSG, RTA_DST);
+    if (address.length != Integer.BYTES) {
+      return errorReply(request, portId, Errno.ENETUNREACH);
+    }
+    int destination = Ints.fromByteArray(address);
+    Route best =
+        routes.reversed().stream()
+            .filter(route -> (destination & route.mask()) == route.destination)
+            .findFirst()
+            .orElseThrow();
+    Route found =
+        address[0] == LOOPBACK_IPV4[0]
+            ? new Route(devices.getFirst(), destination, Integer.SIZE, 0)
+            : new Route(best.device, destination, Integer.SIZE, best.gateway);
+    return reply(request, portId, RTM_NEWROUTE, routePayload(found));
+  }
+
+  /**
+   * Returns an attribute that follows a request's structure of {@code structBytes}; empty if
+   * absent.
+   */
+  private static byte[] attribute(ByteBuffer request, int structBytes, int type) {
+    int headerBytes = 2 * Short.BYTES;
+    int offset = SIZEOF_NLMSGHDR + structBytes;
+    while (offset + headerBytes <= request.limit()) {
+      int length = request.getShort(offset);
+      if (length < headerBytes || offset + length > request.limit()) {
+        break;
+      }
+      if (request.getShort(offset + Short.BYTES) == type) {
+        byte[] value = new byte[length - headerBytes];
+        request.get(offset + headerBytes, value);
+        return value;
+      }
+      offset += (length + 3) / 4 * 4;
+    }
+    return new byte[0];
+  }
+
+  private static byte[] routePayload(Route route) {
+    ByteBuffer entry = Structs.allocate(80);
+    boolean isSubnet = route.gateway == 0 && route.prefixBits < Integer.SIZE;
+    entry.put((byte) AF_INET).put((byte) route.prefixBits).putShort((short) 0);
+    entry.put((byte) RT_TABLE_MAIN).put((byte) RTPROT_BOOT);
+    entry.put((byte) (isSubnet ? RT_SCOPE_LINK : RT_SCOPE_UNIVERSE));
+    entry.put((byte) RTN_UNICAST).putInt(0);
+    appendAttribute(
+        entry, RTA_OIF, Structs.allocate(Integer.BYTES).putInt(route.device.index).array());
+    if (route.prefixBits > 0) {
+      appendAttribute(entry, RTA_DST, Ints.toByteArray(route.destination));
+      appendAttribute(entry, RTA_PREFSRC, route.device.address);
+    }
+    if (route.gateway != 0) {
+      appendAttribute(entry, RTA_GATEWAY, Ints.toByteArray(route.gateway));
+    }
+    return writtenBytes(entry);
+  }
+
+  private static byte[] errorReply(ByteBuffer request, int portId, int errno) {
+    ByteBuffer payload = Structs.allocate(Integer.BYTES + SIZEOF_NLMSGHDR).putInt(-errno);
+    payload.put(request.slice(request.position(), SIZEOF_NLMSGHDR));
+    return reply(request, portId, NLMSG_ERROR, Structs.bytes(payload));
+  }
+
+  private static byte[] reply(ByteBuffer request, int portId, short type, byte[] payload) {
+    return encodeNetlinkMessage(type, (short) 0, request.getInt(NLMSG_SEQ), portId, payload);
   }
 
   private static byte[] encodeNetlinkMessage(

@@ -1,7 +1,6 @@
 package dev.faultline.harness.linux.net;
 
 import dev.faultline.harness.linux.fs.FdTable;
-import dev.faultline.harness.linux.fs.FileMetadata;
 import dev.faultline.harness.linux.task.LinuxNode;
 import dev.faultline.harness.linux.task.LinuxProcess;
 import dev.faultline.harness.linux.task.OpenDescriptor;
@@ -35,7 +34,7 @@ public final class ProcNetTcp {
                     address(each.local(), isIpv6),
                     address(isConnected ? each.remote() : null, isIpv6),
                     isConnected ? ESTABLISHED : LISTEN,
-                    FileMetadata.UID,
+                    node.processes().getFirst().credentials().user().effective(),
                     ++number));
       }
     }

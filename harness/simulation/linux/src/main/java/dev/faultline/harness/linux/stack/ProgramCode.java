@@ -3,9 +3,12 @@ package dev.faultline.harness.linux.stack;
 import dev.faultline.harness.linux.trace.Tracee;
 import dev.faultline.harness.simulation.sites.BinaryFunctions;
 import dev.faultline.harness.simulation.sites.StackFrame;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +35,11 @@ public final class ProgramCode {
 
   private static final Pattern GO_CLOSURE =
       Pattern.compile("(\\.(func|gowrap|deferwrap)|-range)\\d");
+
+  private static final Pattern GO_POINTER_RECEIVER = Pattern.compile("\\(\\*([^)]+)\\)");
+
+  private static final byte CALL_REL32 = (byte) 0xe8;
+  private static final int CALL_BYTES = 5;
 
   /** Functions of programs that checksum their code, as FIPS modules do, or copy it, as V8 does. */
   private static final Pattern READS_OWN_CODE =
@@ -93,6 +101,7 @@ public final class ProgramCode {
               .toList();
       Set<String> inlined = new HashSet<>();
       if (goTable != null) {
+        inlined.addAll(inlinedIntoWrappers(own));
         for (FunctionBody each : functions) {
           if (!ApplicationCode.isStandardLibrary(each.entry())) {
             inlined.addAll(goTable.inlinedInto(each.entry().address()));
@@ -108,6 +117,35 @@ public final class ProgramCode {
               own.stream().map(FunctionBody::offset).toList());
     }
     return entries;
+  }
+
+  /**
+   * Returns the Go methods {@code T.M} whose generated wrapper {@code (*T).M} does not call them.
+   * Interfaces call the wrapper. Its inline tree lacks a method that needed no instruction of its
+   * own, such as an empty one.
+   */
+  private Set<String> inlinedIntoWrappers(List<FunctionBody> methods) {
+    Map<String, FunctionBody> byName = new HashMap<>();
+    methods.forEach(each -> byName.put(each.entry().function(), each));
+    Set<String> inlined = new HashSet<>();
+    for (FunctionBody wrapper : functions) {
+      Matcher receiver = GO_POINTER_RECEIVER.matcher(wrapper.entry().function());
+      FunctionBody method = receiver.find() ? byName.get(receiver.replaceFirst("$1")) : null;
+      if (method != null && !calls(wrapper, method)) {
+        inlined.add(method.entry().function());
+      }
+    }
+    return inlined;
+  }
+
+  private boolean calls(FunctionBody caller, FunctionBody callee) {
+    for (int at = caller.offset(); at + CALL_BYTES <= caller.offset() + caller.size(); at++) {
+      if (byteAt(at) == CALL_REL32
+          && at + CALL_BYTES + file.bytes().getInt(at + 1) == callee.offset()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns the places for thread stalls. */

@@ -29,7 +29,6 @@ import static dev.faultline.harness.linux.abi.Wait.W_CONTINUED;
 import static dev.faultline.harness.linux.abi.Wait.W_STOPPED;
 import static dev.faultline.harness.linux.abi.Wait.__WALL;
 
-import dev.faultline.harness.linux.fs.FileMetadata;
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.task.LinuxProcess;
 import dev.faultline.harness.linux.task.LinuxThread;
@@ -170,7 +169,7 @@ final class ChildWaitCalls implements SyscallHandler {
     if (parent.argument(2) != 0) {
       ByteBuffer info = Structs.allocate(SIZEOF_SIGINFO);
       if (changed != null) {
-        fillSiginfo(info, changed.pid(), waitStatus(changed));
+        fillSiginfo(info, changed, waitStatus(changed));
       }
       Structs.write(parent, parent.argument(2), info);
     }
@@ -184,10 +183,12 @@ final class ChildWaitCalls implements SyscallHandler {
   }
 
   /** Converts a wait status to the {@code siginfo_t} that waitid(2) returns. */
-  private static void fillSiginfo(ByteBuffer info, int child, int status) {
+  private static void fillSiginfo(ByteBuffer info, LinuxProcess child, int status) {
     int signal = status & 0x7f;
     int high = status >> Byte.SIZE & 0xff;
-    info.putInt(SI_SIGNO, SIGCHLD).putInt(SI_PID, child).putInt(SI_UID, FileMetadata.UID);
+    info.putInt(SI_SIGNO, SIGCHLD)
+        .putInt(SI_PID, child.pid())
+        .putInt(SI_UID, child.credentials().user().real());
     if (status == W_CONTINUED) {
       info.putInt(SI_CODE, CLD_CONTINUED).putInt(SI_STATUS, SIGCONT);
     } else if (signal == 0 || signal == W_STOPPED) {

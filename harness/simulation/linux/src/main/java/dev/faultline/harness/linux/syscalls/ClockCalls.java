@@ -6,6 +6,7 @@ import static dev.faultline.harness.linux.abi.Time.CLOCK_REALTIME;
 import static dev.faultline.harness.linux.abi.Time.CLOCK_TAI;
 import static dev.faultline.harness.linux.abi.Time.CLOCK_THREAD_CPUTIME_ID;
 import static dev.faultline.harness.linux.abi.Time.SIZEOF_TIMEX;
+import static dev.faultline.harness.linux.abi.Time.TICK_NANOS;
 import static dev.faultline.harness.linux.abi.Time.TIMER_ABSTIME;
 import static dev.faultline.harness.linux.abi.Time.TIMEX_TICK;
 import static dev.faultline.harness.linux.abi.Time.TIMEX_TIME;
@@ -30,9 +31,6 @@ import java.util.function.LongSupplier;
 final class ClockCalls implements SyscallHandler {
 
   private static final int LAST_CLOCK = CLOCK_TAI;
-
-  /** The clock tick of times(2): 10 ms. */
-  private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /** Relative sleeps up to this length count as polling, and may be extended. */
   private static final long POLLING_SLEEP_NANOS = TimeUnit.MICROSECONDS.toNanos(100);

@@ -136,13 +136,18 @@ final class DirectoryEntryCalls implements SyscallHandler {
   }
 
   /**
-   * Returns the first or the second file that a call names, with symbolic links resolved as the
-   * call resolves them. The undo log must never follow a link out of the data directory. If the
-   * path cannot be resolved, returns the root directory, which belongs to no node.
+   * Returns the first or the second file that a call is about to change, as the crash model knows
+   * it, with symbolic links resolved as the call resolves them. The undo log must never follow a
+   * link out of the data directory. If the path cannot be resolved, returns the root directory,
+   * which belongs to no node.
    */
   static Path resolvePath(Call call, int index) throws BadAddressException {
     FileSystemView.Lookup lookup =
         PathArgument.of(call.syscall()).get(index).resolve(call, call.syscall(), call.arguments());
-    return lookup == null ? Path.of("/") : lookup.path();
+    if (lookup == null) {
+      return Path.of("/");
+    }
+    call.process().node().view().beforeChange(lookup);
+    return disk(call).layout().onHost(lookup.path());
   }
 }

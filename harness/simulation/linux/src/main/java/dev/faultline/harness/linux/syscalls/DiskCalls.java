@@ -116,10 +116,10 @@ final class DiskCalls implements SyscallHandler {
     if (file == null || file.hasFlag(O_PATH)) {
       return -Errno.EBADF;
     }
-    disk(call).noteSync(file.name());
+    disk(call).noteSync(file.diskPath());
     return switch (file.type()) {
       case S_IFREG, S_IFDIR, S_IFBLK ->
-          beginSync(call, disk(call).syncOfFile(file.link(), file.name(), file.inode()), 0);
+          beginSync(call, disk(call).syncOfFile(file.link(), file.diskPath(), file.inode()), 0);
       default -> -Errno.EINVAL;
     };
   }

@@ -75,8 +75,8 @@ final class EmulatedInodes {
             .putInt(STX_MASK, STATX_BASIC_STATS)
             .putInt(STX_BLKSIZE, PAGE_SIZE)
             .putInt(STX_NLINK, 1)
-            .putInt(STX_UID, FileMetadata.UID)
-            .putInt(STX_GID, FileMetadata.UID)
+            .putInt(STX_UID, call.credentials().user().effective())
+            .putInt(STX_GID, call.credentials().group().effective())
             .putShort(STX_MODE, (short) mode)
             .putLong(STX_INO, inodeNumber(call, file));
     switch (call.syscall()) {

@@ -4,6 +4,7 @@ import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
 
 import dev.faultline.harness.crash.CrashModel;
 import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.linux.fs.FileSystemView;
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.task.PathArgument;
 import dev.faultline.harness.linux.task.SyscallHandler;
@@ -28,7 +29,14 @@ final class ExecCalls implements SyscallHandler {
     CrashModel model = call.process().node().disk().model();
     try {
       model.closeCleanFiles();
-      if (program != null
+      FileSystemView view = call.process().node().view();
+      if (program != null && view.container() != null) {
+        call.process()
+            .node()
+            .disk()
+            .beforeExec(
+                view.resolve(call.process().hostPid(), program, /* followLast= */ true).path());
+      } else if (program != null
           && model.contains(program.normalize())
           && Files.isRegularFile(program)
           && model.contains(program.toRealPath())) {

@@ -259,7 +259,7 @@ final class FdCalls implements SyscallHandler {
       }
       default -> {
         return isSocket(file.descriptor())
-            ? new NetworkInterfaces(network.hostOf(call.process().node()))
+            ? new NetworkInterfaces(call.process().node(), network)
                 .ioctl(call, (int) call.argument(1), address)
             : -Errno.ENOTTY;
       }

@@ -18,9 +18,11 @@ import static dev.faultline.harness.linux.abi.SystemCall.OPEN;
 import static dev.faultline.harness.linux.abi.SystemCall.OPENAT;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import dev.faultline.harness.linux.fs.FileSystemView;
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.task.FdAllocator;
 import dev.faultline.harness.linux.task.OpenDescriptor;
+import dev.faultline.harness.linux.task.PathArgument;
 import dev.faultline.harness.linux.task.SyscallHandler;
 import dev.faultline.harness.linux.task.SyscallTable;
 import dev.faultline.harness.linux.trace.BadAddressException;
@@ -117,10 +119,15 @@ final class FifoCalls implements SyscallHandler {
 
   /** Returns the file that a call opens if it is one of the node's FIFOs, or else null. */
   private static @Nullable FileId findFifo(Call call) throws BadAddressException {
-    Path named = DirectoryEntryCalls.resolvePath(call, 0);
+    FileSystemView.Lookup lookup =
+        PathArgument.of(call.syscall()).getFirst().resolve(call, call.syscall(), call.arguments());
+    if (lookup == null) {
+      return null;
+    }
+    Path named = lookup.path();
     Path path = call.process().node().view().onHost(named);
     try {
-      if (call.process().node().view().writableRoot(named) == null
+      if (call.process().node().view().isProtected(named)
           || ((int) Files.getAttribute(path, "unix:mode", NOFOLLOW_LINKS) & S_IFMT) != S_IFIFO) {
         return null;
       }

@@ -1,9 +1,11 @@
 package dev.faultline.harness.linux.syscalls;
 
 import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
+import static dev.faultline.harness.linux.abi.Fcntl.IN_DONT_FOLLOW;
 import static dev.faultline.harness.linux.abi.Ioctl.FIONREAD;
 import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.linux.fs.Confinement;
@@ -57,7 +59,18 @@ final class Inotify extends Descriptor {
     String prefix = "/proc/" + thread.tracee.tid() + (path.startsWith("/") ? "/root" : "/cwd/");
     byte[] name = (prefix + path + '\0').getBytes(StandardCharsets.ISO_8859_1);
     FileSystemView view = thread.process().node().view();
-    if (view.confinement() == Confinement.LANDLOCK) {
+    if (view.container() != null) {
+      FileSystemView.Lookup lookup =
+          PathArgument.resolve(
+              thread,
+              AT_FDCWD,
+              new String(path.getBytes(StandardCharsets.ISO_8859_1), UTF_8),
+              (mask & IN_DONT_FOLLOW) == 0);
+      if (lookup == null || path.isEmpty()) {
+        return -Errno.ENOENT;
+      }
+      name = (view.onHost(lookup.path()) + "\0").getBytes(UTF_8);
+    } else if (view.confinement() == Confinement.LANDLOCK) {
       FileSystemView.Lookup lookup = PathArgument.resolve(thread, AT_FDCWD, path, false);
       if (lookup != null && lookup.crossesPrivate()) {
         name = (view.onHost(lookup.path()) + "\0").getBytes(StandardCharsets.ISO_8859_1);

@@ -35,9 +35,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProcessCalls implements SyscallHandler {
 
-  /** The parent pid reported for the main process and for orphans. */
-  private static final int INIT_PID = 1;
-
   private final ProcessLifecycle lifecycle;
 
   ProcessCalls(ProcessLifecycle lifecycle) {
@@ -84,7 +81,7 @@ final class ProcessCalls implements SyscallHandler {
     return switch (call.syscall()) {
       case GETPID -> process.pid();
       case GETTID -> thread.tid();
-      case GETPPID -> process.parent() == null ? INIT_PID : process.parent().pid();
+      case GETPPID -> process.parentPid();
       case GETPGRP -> process.pgid();
       case GETPGID, GETSID -> getpgidOrGetsid(call, process, arg0);
       case SETPGID -> setpgid(process, arg0, arg1);
@@ -177,24 +174,29 @@ final class ProcessCalls implements SyscallHandler {
     if (signal < 0 || signal > SIGRTMAX) {
       return -Errno.EINVAL;
     }
-    boolean isFound = false;
+    long error = -Errno.ESRCH;
     for (LinuxProcess each : List.copyOf(sender.node().processes())) {
       boolean isTarget =
           pid > 0
-              ? each.pid() == pid
+              ? each.pid() == sender.node().resolvePid(pid)
               : pid == -1
                   ? each != sender && !sender.node().isMainProcess(each)
                   : each.pgid() == (pid == 0 ? sender.pgid() : -pid);
-      if (isTarget && !each.isReaped()) {
-        isFound = true;
-        if (signal == SIGKILL) {
+      if (!isTarget || each.isReaped()) {
+        continue;
+      }
+      if (!sender.credentials().maySignal(each.credentials())) {
+        error = error == 0 ? 0 : -Errno.EPERM;
+      } else {
+        error = 0;
+        if (signal == SIGKILL && !each.isInit()) {
           lifecycle.kill(each);
         } else if (signal != 0 && !each.hasExited()) {
           lifecycle.signals().send(each, info);
         }
       }
     }
-    return isFound ? resultAfterSending(sender) : -Errno.ESRCH;
+    return error == 0 ? resultAfterSending(sender) : error;
   }
 
   /** Implements pidfd_open(2). The process may be a zombie. */
@@ -241,7 +243,7 @@ final class ProcessCalls implements SyscallHandler {
     if (thread == null) {
       return -Errno.ESRCH;
     }
-    if (signal == SIGKILL) {
+    if (signal == SIGKILL && !thread.process().isInit()) {
       lifecycle.kill(thread.process());
     } else if (signal != 0) {
       lifecycle.signals().send(thread, info);

@@ -89,7 +89,7 @@ final class ReadWriteCalls {
         return transferred > 0 ? transferred : count;
       }
       if (from instanceof NetworkSocket) {
-        call.process().node().refusals().countNetworkRead();
+        call.process().refusals().countNetworkRead();
       }
       to.scatter(call, transferred, buffer.array(), count);
       transferred += count;

@@ -26,7 +26,6 @@ import static dev.faultline.harness.linux.abi.SystemCall.SEMOP;
 import static dev.faultline.harness.linux.abi.SystemCall.SEMTIMEDOP;
 
 import dev.faultline.harness.linux.abi.Sem;
-import dev.faultline.harness.linux.fs.FileMetadata;
 import dev.faultline.harness.linux.fs.LinuxDisk;
 import dev.faultline.harness.linux.fs.SemaphoreSet;
 import dev.faultline.harness.linux.task.Call;
@@ -165,7 +164,7 @@ final class SemaphoreCalls implements SyscallHandler {
         yield setValues(call, set, 0, values.asCharBuffer().chars().toArray());
       }
       case IPC_STAT -> {
-        Structs.write(call, argument, stat(set));
+        Structs.write(call, argument, stat(call, set));
         yield 0;
       }
       case IPC_SET -> {
@@ -186,10 +185,12 @@ final class SemaphoreCalls implements SyscallHandler {
   }
 
   /** Returns a {@code struct semid_ds}, without the time of the last change. */
-  private static ByteBuffer stat(SemaphoreSet set) {
+  private static ByteBuffer stat(Call call, SemaphoreSet set) {
     ByteBuffer stat = Structs.allocate(SIZEOF_SEMID_DS).putInt(set.key());
     while (stat.position() < SEM_PERM_MODE) {
-      stat.putInt(FileMetadata.UID); // The user and group of the owner and of the creator.
+      // The caller counts as both the owner and the creator.
+      stat.putInt(call.credentials().user().effective())
+          .putInt(call.credentials().group().effective());
     }
     return stat.putInt(set.mode())
         .putLong(SEM_OTIME, set.operationSeconds())

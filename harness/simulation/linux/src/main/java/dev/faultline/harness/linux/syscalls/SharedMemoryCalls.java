@@ -22,7 +22,14 @@ final class SharedMemoryCalls implements SyscallHandler {
     return switch (call.syscall()) {
       case SHMGET -> memory.shmget(call, keyOrId, call.argument(1), (int) call.argument(2));
       case SHMAT -> memory.shmat(call, keyOrId, call.argument(1), call.argument(2));
-      default -> memory.shmctl(call, keyOrId, (int) call.argument(1), call.argument(2));
+      default ->
+          memory.shmctl(
+              call,
+              keyOrId,
+              (int) call.argument(1),
+              call.argument(2),
+              call.credentials().user().effective(),
+              call.credentials().group().effective());
     };
   }
 }

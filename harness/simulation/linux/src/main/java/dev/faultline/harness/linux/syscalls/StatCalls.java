@@ -6,8 +6,13 @@ import static dev.faultline.harness.linux.abi.Fcntl.AT_SYMLINK_NOFOLLOW;
 import static dev.faultline.harness.linux.abi.Stat.PATH_MAX;
 import static dev.faultline.harness.linux.abi.Stat.SIZEOF_STATX;
 import static dev.faultline.harness.linux.abi.Stat.STATX_ALL;
+import static dev.faultline.harness.linux.abi.Stat.STX_DEV_MAJOR;
+import static dev.faultline.harness.linux.abi.Stat.STX_GID;
+import static dev.faultline.harness.linux.abi.Stat.STX_MNT_ID;
 import static dev.faultline.harness.linux.abi.Stat.STX_MODE;
 import static dev.faultline.harness.linux.abi.Stat.STX_SIZE;
+import static dev.faultline.harness.linux.abi.Stat.STX_UID;
+import static dev.faultline.harness.linux.abi.Stat.S_IFDIR;
 import static dev.faultline.harness.linux.abi.Stat.S_IFMT;
 import static dev.faultline.harness.linux.abi.Stat.S_IFREG;
 import static dev.faultline.harness.linux.abi.Stat.UTIME_NOW;
@@ -20,6 +25,9 @@ import dev.faultline.harness.linux.fs.DirectoryAliases;
 import dev.faultline.harness.linux.fs.FileMetadata;
 import dev.faultline.harness.linux.fs.MachineFiles;
 import dev.faultline.harness.linux.task.Call;
+import dev.faultline.harness.linux.task.LinuxNode;
+import dev.faultline.harness.linux.task.LinuxProcess;
+import dev.faultline.harness.linux.task.OwnerTracker;
 import dev.faultline.harness.linux.task.PathArgument;
 import dev.faultline.harness.linux.task.ProcPath;
 import dev.faultline.harness.linux.task.SyscallHandler;
@@ -31,13 +39,20 @@ import dev.faultline.harness.linux.trace.TimeStructs;
 import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 
 /** Handles the stat(2) family and utimensat(2) for real files. See {@link FileMetadata}. */
 final class StatCalls implements SyscallHandler {
 
+  /** Matches what follows {@code /proc/PID}, unless it can be a link to another file. */
+  private static final Pattern PROCESS_FILE = Pattern.compile("(/(?!cwd|exe|root)\\w*)?");
+
   private final LongSupplier now;
   private final SystemInfoFiles systemFiles;
+  private final Map<LinuxNode, Long> shmMountIds = new WeakHashMap<>();
 
   /** Creates the handler. {@code now} supplies the simulation time. */
   StatCalls(LongSupplier now, SystemInfoFiles systemFiles) {
@@ -128,7 +143,20 @@ final class StatCalls implements SyscallHandler {
           scratch,
           isByFd ? 0 : file.flags & AT_SYMLINK_NOFOLLOW);
     }
+    long mountId = statx.getLong(STX_MNT_ID);
+    boolean isSharedMemory = isPrivateShmDirectory(call, statx);
     metadata.virtualize(statx, nanos);
+    OwnerTracker owners = call.process().node().owners();
+    if (owners != null) {
+      owners.virtualize(call, statx);
+      describeProcess(call, (int) file.dirfd, text, statx);
+      isSharedMemory = mountId == shmMountId(call);
+    }
+    if (isSharedMemory) {
+      // On the host, /dev/shm shares a file system with the node's data. It must appear as another
+      // device: MariaDB takes that device for persistent memory, and never syncs a redo log there.
+      statx.putInt(STX_DEV_MAJOR, 0);
+    }
     String emulated =
         name != null && name.startsWith("/etc")
             ? systemFiles.systemFile(call, name.toString())
@@ -138,6 +166,44 @@ final class StatCalls implements SyscallHandler {
     }
     Structs.write(call, statAddress, call.syscall() == STATX ? statx : FileMetadata.toStat(statx));
     return 0;
+  }
+
+  /** Gives {@code /proc/PID} and its files the owner and the start time of the process. */
+  private static void describeProcess(Call call, int dirfd, String path, ByteBuffer statx) {
+    if (path.isEmpty() && (statx.getShort(STX_MODE) & S_IFMT) == S_IFREG) {
+      return; // Keeps fstat(2) of data files fast.
+    }
+    ProcPath proc =
+        ProcPath.of(call, dirfd, path.isEmpty() ? ProcPath.directory(call, dirfd) : path);
+    LinuxProcess process =
+        proc == null || !PROCESS_FILE.matcher(proc.subpath()).matches() ? null : proc.process();
+    if (process != null) {
+      statx.putInt(STX_UID, process.credentials().user().effective());
+      statx.putInt(STX_GID, process.credentials().group().effective());
+      FileMetadata.setTimes(statx, process.startTime().realtimeNanos());
+    }
+  }
+
+  /**
+   * Returns whether the file is the {@code /dev/shm} of a program of the host. Under Landlock, that
+   * is not a mount.
+   */
+  private static boolean isPrivateShmDirectory(Call call, ByteBuffer statx) {
+    return (statx.getShort(STX_MODE) & S_IFMT) == S_IFDIR
+        && FileMetadata.describes(statx, call.process().node().view().directories().sharedMemory());
+  }
+
+  /** Returns the kernel's id of the mount at a container's {@code /dev/shm}. */
+  private long shmMountId(Call call) throws BadAddressException {
+    Long id = shmMountIds.get(call.process().node());
+    if (id == null) {
+      long statx = call.scratch(SIZEOF_STATX + PATH_MAX);
+      call.write(statx + SIZEOF_STATX, "/dev/shm\0".getBytes(UTF_8));
+      long error = call.inject(STATX, AT_FDCWD, statx + SIZEOF_STATX, 0, STATX_ALL, statx);
+      id = error < 0 ? error : Structs.readLong(call, statx + STX_MNT_ID);
+      shmMountIds.put(call.process().node(), id);
+    }
+    return id;
   }
 
   /**

@@ -52,6 +52,7 @@ public final class Syscalls {
     new DirectIoCalls().registerIn(calls);
     new DiskCalls(scheduler.forAnyThread()).registerIn(calls);
     new DirectoryEntryCalls().registerIn(calls);
+    new ContainerLogCalls().registerIn(calls);
     new FdLinkCalls().registerIn(calls);
     return kernel;
   }

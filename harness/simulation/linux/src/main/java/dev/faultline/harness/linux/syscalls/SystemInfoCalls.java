@@ -18,11 +18,13 @@ import static dev.faultline.harness.linux.abi.Stat.SIZEOF_STATFS;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 import static dev.faultline.harness.linux.abi.SystemCall.MLOCKALL;
 import static dev.faultline.harness.linux.abi.SystemCall.MUNLOCKALL;
+import static dev.faultline.harness.linux.abi.Time.USER_HZ;
 
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.task.FdInfo;
 import dev.faultline.harness.linux.task.LinuxClock;
 import dev.faultline.harness.linux.task.LinuxProcess;
+import dev.faultline.harness.linux.task.MachineBoot;
 import dev.faultline.harness.linux.task.SyscallHandler;
 import dev.faultline.harness.linux.task.SyscallTable;
 import dev.faultline.harness.linux.trace.BadAddressException;
@@ -32,7 +34,6 @@ import dev.faultline.harness.simulation.kernel.Errno;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -79,8 +80,8 @@ final class SystemInfoCalls implements SyscallHandler {
     long arg0 = call.argument(0);
     long arg1 = call.argument(1);
     switch (call.syscall()) {
-      case UNAME -> call.write(arg0, uname(network.hostName(call.process().node())));
-      case SYSINFO -> call.write(arg0, sysinfo());
+      case UNAME -> call.write(arg0, uname(call.process().node().hostName(network)));
+      case SYSINFO -> call.write(arg0, sysinfo(call.process().node().boot()));
       case STATFS -> {
         long error = call.inject(ACCESS, arg0, 0);
         if (error < 0) {
@@ -161,9 +162,9 @@ final class SystemInfoCalls implements SyscallHandler {
   }
 
   /** Returns the {@code struct sysinfo} of sysinfo(2). */
-  private byte[] sysinfo() {
+  private static byte[] sysinfo(MachineBoot boot) {
     return Structs.allocate(SIZEOF_SYSINFO)
-        .putLong(SYSINFO_UPTIME, 1000 + TimeUnit.NANOSECONDS.toSeconds(now.getAsLong()))
+        .putLong(SYSINFO_UPTIME, boot.uptimeTicks() / USER_HZ)
         .putLong(SYSINFO_TOTALRAM, MEMORY_BYTES)
         .putLong(SYSINFO_FREERAM, MEMORY_BYTES / 2)
         .putShort(SYSINFO_PROCS, (short) 50)

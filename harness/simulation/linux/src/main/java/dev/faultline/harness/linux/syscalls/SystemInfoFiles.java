@@ -11,24 +11,33 @@ import static dev.faultline.harness.linux.abi.Mman.MFD_CLOEXEC;
 import static dev.faultline.harness.linux.abi.Stat.PATH_MAX;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
-import dev.faultline.harness.linux.fs.FileMetadata;
+import dev.faultline.harness.linux.fs.ContainerFileSystem;
 import dev.faultline.harness.linux.fs.MachineFiles;
+import dev.faultline.harness.linux.fs.MountTable;
+import dev.faultline.harness.linux.net.NetworkInterfaces;
 import dev.faultline.harness.linux.net.ProcNetTcp;
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.task.LinuxClock;
 import dev.faultline.harness.linux.task.LinuxNode;
 import dev.faultline.harness.linux.task.LinuxProcess;
 import dev.faultline.harness.linux.task.LinuxThread;
+import dev.faultline.harness.linux.task.MachineBoot;
 import dev.faultline.harness.linux.task.OpenDescriptor;
 import dev.faultline.harness.linux.task.PathArgument;
 import dev.faultline.harness.linux.task.ProcPath;
 import dev.faultline.harness.linux.task.SyscallHandler;
 import dev.faultline.harness.linux.task.SyscallTable;
+import dev.faultline.harness.linux.task.ThreadCredentials;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.simulation.kernel.Errno;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -108,7 +117,9 @@ final class SystemInfoFiles implements SyscallHandler {
 
   private long openEmulated(Call call, int dirfd, String path, long flags)
       throws BadAddressException {
-    if (path.equals(LoaderCache.PATH) && (flags & (O_WRONLY | O_RDWR)) == 0) {
+    if (path.equals(LoaderCache.PATH)
+        && call.process().node().view().container() == null
+        && (flags & (O_WRONLY | O_RDWR)) == 0) {
       return call.inject(
           OPENAT, AT_FDCWD, copyString(call, loaderCache.file().toString()), flags, 0);
     }
@@ -163,9 +174,12 @@ final class SystemInfoFiles implements SyscallHandler {
         call.inject(
             MEMFD_CREATE, copyString(call, "file"), (flags & O_CLOEXEC) == 0 ? 0 : MFD_CLOEXEC);
     if (fd >= 0) {
-      for (int from = 0; from < text.length(); from += CHUNK_BYTES) {
-        String part = text.substring(from, Math.min(from + CHUNK_BYTES, text.length()));
-        call.inject(WRITE, fd, copyString(call, part), part.length());
+      byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+      for (int from = 0; from < bytes.length; from += CHUNK_BYTES) {
+        byte[] part = Arrays.copyOfRange(bytes, from, Math.min(from + CHUNK_BYTES, bytes.length));
+        long scratch = call.scratch(part.length);
+        call.write(scratch, part);
+        call.inject(WRITE, fd, scratch, part.length);
       }
       call.inject(LSEEK, fd, 0, SEEK_SET);
     }
@@ -174,31 +188,43 @@ final class SystemInfoFiles implements SyscallHandler {
 
   /** Returns the content of an emulated file that belongs to no process, or null. */
   @Nullable String systemFile(Call call, String path) {
-    long seconds = 1000 + TimeUnit.NANOSECONDS.toSeconds(now.getAsLong());
+    if (call.process().node().view().container() != null && path.startsWith("/etc/")) {
+      return null;
+    }
+    MachineBoot boot = call.process().node().boot();
     return switch (path) {
       case "/etc/passwd" -> {
         Path home = call.process().node().view().directories().home();
         yield Objects.requireNonNull(MachineFiles.content(path)).replace("{home}", home.toString());
       }
       case "/etc/hostname", "/proc/sys/kernel/hostname" ->
-          network.hostName(call.process().node()) + "\n";
+          call.process().node().hostName(network) + "\n";
       case "/etc/hosts" ->
           network.hosts().stream()
               .map(host -> host.address().getHostAddress() + " " + host.name() + "\n")
               .collect(
                   Collectors.joining("", Objects.requireNonNull(MachineFiles.content(path)), ""));
-      case "/proc/uptime" -> seconds + ".00 " + seconds + ".00\n";
+      case "/proc/mounts" -> processFile(call.process(), call.process().pid(), "/mounts");
+      case "/proc/uptime" -> "%1$s %1$s\n".formatted(BigDecimal.valueOf(boot.uptimeTicks(), 2));
       case "/proc/stat" -> {
-        String cpu = " " + cpuTicks() + " 0 0 " + 100 * seconds + " 0 0 0 0 0 0\n";
-        yield "cpu " + cpu + "cpu0" + cpu + "btime 1704066200\nprocesses 200\n";
+        String cpu = " " + cpuTicks() + " 0 0 " + boot.uptimeTicks() + " 0 0 0 0 0 0\n";
+        yield "cpu "
+            + cpu
+            + "cpu0"
+            + cpu
+            + "btime "
+            + boot.bootEpochSeconds()
+            + "\nprocesses 200\n";
       }
       case "/proc/sys/kernel/random/uuid" -> {
         byte[] bytes = new byte[16];
         call.process().node().random().nextBytes(bytes);
         yield UUID.nameUUIDFromBytes(bytes) + "\n";
       }
-      case "/proc/sys/kernel/random/boot_id" ->
-          UUID.nameUUIDFromBytes(call.process().nodeName().getBytes(StandardCharsets.UTF_8)) + "\n";
+      case "/proc/sys/kernel/random/boot_id" -> boot.id() + "\n";
+      case "/proc/net/route" ->
+          MachineFiles.content(path)
+              + new NetworkInterfaces(call.process().node(), network).formatRoutes();
       case "/proc/net/tcp", "/proc/net/tcp6" ->
           MachineFiles.content(path) + ProcNetTcp.of(call.process().node(), path.endsWith("6"));
       default -> MachineFiles.content(path);
@@ -210,31 +236,39 @@ final class SystemInfoFiles implements SyscallHandler {
    * last id.
    */
   private @Nullable String processFile(LinuxProcess process, int id, String file) {
-    LinuxProcess parent = process.parent();
-    int parentPid = parent == null ? 1 : parent.pid();
+    int parentPid = process.parentPid();
+    LinuxThread thread = process.node().thread(id);
+    ThreadCredentials credentials = thread == null ? process.credentials() : thread.credentials();
+    ContainerFileSystem container = process.node().view().container();
+    if (container != null && (file.equals("/mounts") || file.equals("/mountinfo"))) {
+      MountTable table = container.mountTable(process.node().disk().metadata());
+      return file.equals("/mounts") ? table.mounts() : table.mountinfo();
+    }
     return switch (file) {
       case "/stat" ->
-          "%d (program) S %d %d %d 0 -1 4194560 100 0 0 0 %d 0 0 0 20 0 %d 0 100 100000000 5000%s\n"
+          "%d (%s) S %d %d %d 0 -1 4194560 100 0 0 0 %d 0 0 0 20 0 %d 0 %d 100000000 5000%s\n"
               .formatted(
                   id,
+                  commandName(process, thread),
                   parentPid,
                   process.pgid(),
                   process.sid(),
                   cpuTicks(),
                   process.threads().size(),
+                  (thread == null ? process.startTime() : thread.startTime()).ticks(),
                   " 0".repeat(28));
       case "/statm" -> "25000 5000 1000 1000 0 10000 0\n";
       case "/status" ->
           """
-          Name:\tprogram
+          Name:\t%7$s
           Umask:\t0022
           State:\tS (sleeping)
           Tgid:\t%1$d
           Pid:\t%5$d
           PPid:\t%2$d
           TracerPid:\t0
-          Uid:\t%3$d\t%3$d\t%3$d\t%3$d
-          Gid:\t%3$d\t%3$d\t%3$d\t%3$d
+          Uid:\t%3$s
+          Gid:\t%6$s
           VmPeak:\t  100000 kB
           VmSize:\t  100000 kB
           VmRSS:\t   20000 kB
@@ -242,9 +276,36 @@ final class SystemInfoFiles implements SyscallHandler {
           Cpus_allowed:\t1
           Cpus_allowed_list:\t0
           """
-              .formatted(process.pid(), parentPid, FileMetadata.UID, process.threads().size(), id);
+                  .formatted(
+                      process.pid(),
+                      parentPid,
+                      credentials.user().format(),
+                      process.threads().size(),
+                      id,
+                      credentials.group().format(),
+                      commandName(process, thread).replace("\n", "\\n"))
+              + (container == null ? "" : credentials.formatPrivileges());
       default -> MachineFiles.content("/proc/self" + file);
     };
+  }
+
+  /**
+   * Returns the name of a thread, or else of its process. See proc_pid_comm(5). Outside containers
+   * it is fixed, so that a run does not depend on what the host's files are called.
+   */
+  private static String commandName(LinuxProcess process, @Nullable LinuxThread thread) {
+    if (process.node().view().container() == null) {
+      return "program";
+    }
+    try {
+      byte[] line =
+          Files.readAllBytes(
+              Path.of(
+                  new ProcPath(process, thread, "/comm", /* hasVirtualIds= */ true).hostPath()));
+      return new String(line, 0, line.length - 1, StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Returns the reported CPU time in clock ticks of 10 ms. */

@@ -12,7 +12,6 @@ import static dev.faultline.harness.simulation.kernel.Socket.SOCK_SEQPACKET;
 import static dev.faultline.harness.simulation.kernel.Socket.SOCK_STREAM;
 import static dev.faultline.harness.simulation.kernel.Socket.SOCK_TYPE_MASK;
 
-import dev.faultline.harness.linux.fs.FileMetadata;
 import dev.faultline.harness.linux.net.SocketAddresses;
 import dev.faultline.harness.linux.net.UnixSocket;
 import dev.faultline.harness.linux.net.UnixSocketNames;
@@ -44,7 +43,10 @@ final class UnixSocketCalls implements SyscallHandler {
   }
 
   static UnixSocket.Ucred credentials(Call call) {
-    return new UnixSocket.Ucred(call.process().pid(), FileMetadata.UID, FileMetadata.UID);
+    return new UnixSocket.Ucred(
+        call.process().pid(),
+        call.credentials().user().effective(),
+        call.credentials().group().effective());
   }
 
   @Override

@@ -29,12 +29,15 @@ public interface Call extends StoppedThread {
   /** Returns the calling process. */
   LinuxProcess process();
 
+  /** Returns the calling thread's user, groups and capabilities. */
+  ThreadCredentials credentials();
+
   /**
    * Reports that the simulator lacks the feature {@code feature}, and returns the negated {@code
    * errno}.
    */
   default long refuse(String feature, int errno) {
-    process().node().reportUnsupported(feature);
+    process().reportUnsupported(feature);
     return -errno;
   }
 

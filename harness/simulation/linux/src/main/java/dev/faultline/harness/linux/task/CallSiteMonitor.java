@@ -85,7 +85,12 @@ final class CallSiteMonitor {
       if (!isDue) {
         return call.result;
       }
-      if (!call.trigger.fire(thread::wake)) {
+      boolean isSkipped =
+          timing == Timing.INSIDE
+              && !disk(thread)
+                  .canTearWrite(
+                      FdInfo.procLink(thread, thread.argument(0)), call.trigger.failpoint());
+      if (isSkipped || !call.trigger.fire(thread::wake)) {
         triggeringCalls.remove(thread);
         return timing == Timing.BEFORE ? table.dispatch(thread) : call.result;
       }
@@ -95,7 +100,8 @@ final class CallSiteMonitor {
         return injectError(thread, call.trigger);
       }
       if (call.trigger.interruptsWrite()) {
-        disk(thread).interruptWrite(FdInfo.procLink(thread, thread.argument(0)));
+        disk(thread)
+            .interruptWrite(FdInfo.procLink(thread, thread.argument(0)), call.trigger.failpoint());
       }
     }
     if (call.trigger.holdsThread()) {
@@ -141,7 +147,7 @@ final class CallSiteMonitor {
         sites != null && sites.isCounting() && thread.isKnownSyscall()
             ? siteCallKind(thread)
             : null;
-    if (sites == null || kind == null) {
+    if (sites == null || kind == null || thread.process().command() != null) {
       return null;
     }
     String node = thread.process().nodeName();
@@ -151,10 +157,10 @@ final class CallSiteMonitor {
     }
     try {
       Path file = file(thread);
-      Path data = disk(thread).model().directory();
-      return file == null || !file.startsWith(data) || file.toString().endsWith(DELETED)
+      Path name = file == null ? null : disk(thread).layout().nameOf(file);
+      return name == null || name.toString().endsWith(DELETED)
           ? null
-          : sites.onFileCall(node, kind, data.relativize(file), thread.stack());
+          : sites.onFileCall(node, kind, name, thread.stack());
     } catch (IOException | BadAddressException _) {
       return null; // The kernel rejects the call.
     }
@@ -186,7 +192,7 @@ final class CallSiteMonitor {
     if (!paths.isEmpty()) {
       FileSystemView.Lookup lookup =
           paths.getLast().resolve(thread, thread.syscall(), thread.arguments());
-      return lookup == null ? null : lookup.path();
+      return lookup == null ? null : disk(thread).layout().onHost(lookup.path());
     }
     if (thread.syscall() == SystemCall.MSYNC) {
       List<SharedMapping> mappings =
@@ -194,7 +200,7 @@ final class CallSiteMonitor {
       return mappings.isEmpty() ? null : mappings.getFirst().file();
     }
     FdInfo file = OpenDescriptor.of(thread) == null ? FdInfo.of(thread, thread.argument(0)) : null;
-    return file == null ? null : file.name();
+    return file == null ? null : file.diskPath();
   }
 
   private static @Nullable StreamSocket streamSocketArgument(LinuxThread thread) {

@@ -28,6 +28,7 @@ import static dev.faultline.harness.linux.abi.Ptrace.RSP;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.faultline.harness.linux.fs.FileSystemView;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.MemoryRegion;
 import dev.faultline.harness.linux.trace.SharedPage;
@@ -232,10 +233,11 @@ final class CoreFile {
    * Returns the path at which a debugger finds a region's file: for a data file, that of its copy.
    */
   private String persistentPath(MemoryRegion region) {
-    String data = process.node().view().dataDirectory() + "/";
-    return region.name().startsWith(data)
-        ? dataDirectoryCopy + "/" + region.name().substring(data.length())
-        : region.name();
+    FileSystemView view = process.node().view();
+    String data = view.dataDirectory() + "/";
+    String name =
+        view.container() == null ? region.name() : view.codeFile(Path.of(region.name())).toString();
+    return name.startsWith(data) ? dataDirectoryCopy + "/" + name.substring(data.length()) : name;
   }
 
   private byte[] readProcFile(String name) throws IOException {

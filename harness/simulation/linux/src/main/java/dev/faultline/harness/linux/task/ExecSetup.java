@@ -1,7 +1,10 @@
 package dev.faultline.harness.linux.task;
 
+import static dev.faultline.harness.linux.abi.Capability.PR_SET_CHILD_SUBREAPER;
 import static dev.faultline.harness.linux.abi.Elf.AT_EGID;
 import static dev.faultline.harness.linux.abi.Elf.AT_ENTRY;
+import static dev.faultline.harness.linux.abi.Elf.AT_EUID;
+import static dev.faultline.harness.linux.abi.Elf.AT_GID;
 import static dev.faultline.harness.linux.abi.Elf.AT_NULL;
 import static dev.faultline.harness.linux.abi.Elf.AT_RANDOM;
 import static dev.faultline.harness.linux.abi.Elf.AT_SYSINFO_EHDR;
@@ -26,8 +29,8 @@ import static dev.faultline.harness.linux.abi.Seccomp.SECCOMP_FILTER_FLAG_TSYNC;
 import static dev.faultline.harness.linux.abi.Seccomp.SECCOMP_SET_MODE_FILTER;
 
 import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.linux.fs.ContainerFileSystem;
 import dev.faultline.harness.linux.fs.FdTable;
-import dev.faultline.harness.linux.fs.FileMetadata;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.BinaryCache;
 import dev.faultline.harness.linux.trace.CodePatches;
@@ -86,7 +89,12 @@ public final class ExecSetup {
       Tracee tracee = thread.tracee;
       tracee.resume(Tracee.Until.SYSCALL, 0); // Let execve return.
       tracee.readRegisters();
-      long[] addresses = rewriteAuxv(tracee, thread.process().node().random());
+      OwnerTracker owners = thread.process().node().owners();
+      if (owners != null) {
+        owners.onExec(thread);
+      }
+      long[] addresses =
+          rewriteAuxv(tracee, thread.credentials(), thread.process().node().random());
       long vdsoBase = addresses[0];
       Vdso functions = cachedVdso(tracee, vdsoBase);
       SyscallInjector injector = new SyscallInjector(tracee, vdsoBase + functions.syscallOffset());
@@ -97,16 +105,20 @@ public final class ExecSetup {
 
         // Descendants inherit this. If it fails, the patches still cover most uses.
         tracee.inject(/* isBeforeCall= */ false, SystemCall.PRCTL, PR_SET_TSC, PR_TSC_SIGSEGV);
+        if (thread.process().isInit()) { // The kernel must let it wait for orphans.
+          injector.inject(SystemCall.PRCTL, PR_SET_CHILD_SUBREAPER, 1);
+        }
       }
-      mapSharedPage(tracee, injector, thread.process().node().sharedPageSlot());
+      mapSharedPage(tracee, injector, thread.process().node());
       patchVdso(tracee, vdsoBase, functions);
       thread.cpuidMask().apply(tracee);
-      recordMappedFiles(thread);
+      if (thread.process().node().view().container() == null) {
+        recordMappedFiles(thread);
+      }
       patchProgram(thread, addresses[1]);
       if (directory != null) {
         long scratch = injector.scratchAddress();
-        tracee.write(
-            scratch, SeccompFilter.base(scratch, thread.process().node().view().confinement()));
+        tracee.write(scratch, SeccompFilter.base(scratch, thread.process().node().view()));
         injector.inject(SystemCall.SECCOMP, SECCOMP_SET_MODE_FILTER, 0, scratch);
         if (thread.process().node().disk().tracksWrites()) {
           tracee.write(scratch, SeccompFilter.forDiskWrites(scratch));
@@ -173,7 +185,8 @@ public final class ExecSetup {
    * Replaces the AT_RANDOM bytes and the user and group ids in the auxiliary vector. Returns the
    * vDSO's address and the program's entry point. See getauxval(3).
    */
-  private static long[] rewriteAuxv(Tracee tracee, RandomGenerator random)
+  private static long[] rewriteAuxv(
+      Tracee tracee, ThreadCredentials credentials, RandomGenerator random)
       throws BadAddressException {
     long address = tracee.get(RSP);
     address += Long.BYTES * (readLong(tracee, address) + 2); // Skip argc, argv and its terminator.
@@ -190,8 +203,9 @@ public final class ExecSetup {
         random.nextBytes(bytes);
         tracee.write(value, bytes);
       } else if (type >= AT_UID && type <= AT_EGID) {
-        tracee.write(
-            address + Long.BYTES, Structs.allocate(Long.BYTES).putLong(FileMetadata.UID).array());
+        IdSet ids = type <= AT_EUID ? credentials.user() : credentials.group();
+        int id = type == AT_UID || type == AT_GID ? ids.real() : ids.effective();
+        tracee.write(address + Long.BYTES, Structs.allocate(Long.BYTES).putInt(id).array());
       } else if (type == AT_SYSINFO_EHDR) {
         vdsoBase = value;
       } else if (type == AT_ENTRY) {
@@ -225,7 +239,7 @@ public final class ExecSetup {
   }
 
   /** Maps the code of the {@link SharedPage} and the node's data area into the program. */
-  private void mapSharedPage(Tracee tracee, SyscallInjector injector, int sharedPageSlot)
+  private void mapSharedPage(Tracee tracee, SyscallInjector injector, LinuxNode node)
       throws BadAddressException {
     injector.inject(
         SystemCall.MMAP,
@@ -236,9 +250,10 @@ public final class ExecSetup {
         -1,
         0);
     tracee.patch(SharedPage.CODE_ADDRESS, SharedPage.machineCode());
+    Path path = node.view().container() == null ? page.file() : ContainerFileSystem.SHARED_PAGE;
     long file =
         injector.inject(
-            SystemCall.OPENAT, AT_FDCWD, injector.copyToScratch(page.file().toString()), O_RDWR);
+            SystemCall.OPENAT, AT_FDCWD, injector.copyToScratch(path.toString()), O_RDWR);
     injector.inject(
         SystemCall.MMAP,
         SharedPage.DATA_ADDRESS,
@@ -246,7 +261,7 @@ public final class ExecSetup {
         PROT_READ | PROT_WRITE,
         MAP_SHARED | MAP_FIXED,
         file,
-        SharedPage.offsetOf(sharedPageSlot));
+        SharedPage.offsetOf(node.sharedPageSlot()));
     injector.inject(SystemCall.CLOSE, file);
   }
 
@@ -256,7 +271,7 @@ public final class ExecSetup {
     Path file = Path.of("/proc", "" + tracee.tid(), "exe");
     Map<Long, Integer> rdtscLengths = new LinkedHashMap<>();
     try {
-      CodePatches code = PATCHES.get(file);
+      CodePatches code = PATCHES.get(thread.process().node().view().linkedCodeFile(file));
       for (CodePatches.Patch each : code.patches()) {
         long address = each.address() + entry - code.entry();
         tracee.patch(address, each.replacement(address));

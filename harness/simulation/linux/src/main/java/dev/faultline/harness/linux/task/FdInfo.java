@@ -12,13 +12,21 @@ import org.jspecify.annotations.Nullable;
  * The state of a real file descriptor.
  *
  * @param link its entry in {@code /proc}, through which this JVM can reach the file
- * @param name the file's current path
+ * @param name the file's current path, as the program sees it
+ * @param diskPath that path as the crash model knows it
  * @param type the S_IFMT bits of the file's mode
  * @param position the file offset
  * @param flags the access mode and status flags of open(2)
  */
 public record FdInfo(
-    Path link, Path name, long inode, int type, long sizeBytes, long position, int flags) {
+    Path link,
+    Path name,
+    Path diskPath,
+    long inode,
+    int type,
+    long sizeBytes,
+    long position,
+    int flags) {
 
   /** Describes a descriptor of the calling process. Returns null if it is not open. */
   public static @Nullable FdInfo of(Call call, long fd) {
@@ -30,7 +38,7 @@ public record FdInfo(
     FdInfo file = of(call, fd);
     return file != null
             && file.type == S_IFREG
-            && call.process().node().disk().model().contains(file.name)
+            && call.process().node().disk().model().contains(file.diskPath)
         ? file
         : null;
   }

@@ -72,7 +72,9 @@ final class FunctionBreakpoints {
   }
 
   private static String programKey(LinuxThread thread) {
-    return thread.process().nodeName() + " " + executable(thread);
+    return thread.process().nodeName()
+        + " "
+        + thread.process().node().view().codeFile(executable(thread));
   }
 
   private static Path executable(LinuxThread thread) {

@@ -60,7 +60,7 @@ final class HardwareRandom {
   static void onExec(LinuxThread thread) {
     try {
       Path program = FdInfo.procPath(thread.process(), "exe");
-      if (!OFFSETS.get(program).isEmpty()) {
+      if (!offsetsIn(thread, program).isEmpty()) {
         String name = Files.readSymbolicLink(program).toString();
         for (MemoryRegion each : MemoryRegion.of(thread.tracee.tid())) {
           if (each.isExecutable() && each.name().equals(name)) {
@@ -116,16 +116,20 @@ final class HardwareRandom {
     return true;
   }
 
+  private static List<Long> offsetsIn(LinuxThread thread, Path procLink) throws IOException {
+    return OFFSETS.get(thread.process().node().view().linkedCodeFile(procLink));
+  }
+
   private static boolean mapsFileToPatch(LinuxThread thread) throws IOException {
     FdInfo file =
         (thread.argument(3) & MAP_ANONYMOUS) == 0 ? FdInfo.of(thread, thread.argument(4)) : null;
-    return file != null && file.type() == S_IFREG && !OFFSETS.get(file.link()).isEmpty();
+    return file != null && file.type() == S_IFREG && !offsetsIn(thread, file.link()).isEmpty();
   }
 
   private static void patchFileMapping(
       LinuxThread thread, Path file, long mappingAddress, long length, long fileOffset)
       throws IOException {
-    for (long each : OFFSETS.get(file)) {
+    for (long each : offsetsIn(thread, file)) {
       if (each >= fileOffset && each + 1 < fileOffset + length) {
         replaceWithUd1(thread, mappingAddress + each - fileOffset);
       }

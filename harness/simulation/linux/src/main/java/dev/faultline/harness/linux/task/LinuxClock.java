@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The POSIX clocks of one node, derived from simulation time. All values are in nanoseconds. The
- * monotonic clock never goes backwards. See clock_gettime(2).
+ * monotonic clock goes backwards only at a reboot. See clock_gettime(2).
  */
 public final class LinuxClock {
 
   /** The uptime at the start of a simulation. Programs do not expect it to be near zero. */
-  private static final long INITIAL_UPTIME_NANOS = Duration.ofSeconds(1000).toNanos();
+  static final long INITIAL_UPTIME_NANOS = Duration.ofSeconds(1000).toNanos();
 
   private static final long EPOCH_NANOS =
       TimeUnit.SECONDS.toNanos(ProgramCluster.EPOCH.getEpochSecond());
@@ -31,6 +31,7 @@ public final class LinuxClock {
   private static final int CPU_TIME_DIVISOR = 8;
 
   private final SimulatedClock clock;
+  private long monotonicOffsetNanos = INITIAL_UPTIME_NANOS;
 
   /** The latest monotonic time that a program may have read from the shared page. */
   private long lastObservedNanos;
@@ -41,7 +42,13 @@ public final class LinuxClock {
 
   /** Returns CLOCK_MONOTONIC at the given simulation time. */
   public long monotonic(long trueTimeNanos) {
-    return Math.max(clock.monotonicAt(trueTimeNanos) + INITIAL_UPTIME_NANOS, lastObservedNanos);
+    return Math.max(clock.monotonicAt(trueTimeNanos) + monotonicOffsetNanos, lastObservedNanos);
+  }
+
+  /** Sets CLOCK_MONOTONIC for a reboot. No program may be running. */
+  void resetMonotonic(long uptimeNanos, long trueTimeNanos) {
+    monotonicOffsetNanos = uptimeNanos - clock.monotonicAt(trueTimeNanos);
+    lastObservedNanos = 0;
   }
 
   /** Returns CLOCK_REALTIME at the given simulation time. */

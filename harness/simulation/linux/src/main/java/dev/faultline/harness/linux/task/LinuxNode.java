@@ -1,9 +1,11 @@
 package dev.faultline.harness.linux.task;
 
+import dev.faultline.harness.linux.fs.ContainerFileSystem;
 import dev.faultline.harness.linux.fs.FileSystemView;
 import dev.faultline.harness.linux.fs.LinuxDisk;
 import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.simulation.kernel.DescriptorOwner;
+import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.simulation.sites.CallSites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,9 +30,15 @@ public final class LinuxNode implements DescriptorOwner {
   /** Virtual pids start above this, because programs take low pids for system processes. */
   private static final int FIRST_PID = 100;
 
+  public static final int INIT_PID = 1;
+
+  /** The last pid that Docker's runtime uses up in a new container. */
+  private static final int LAST_RUNTIME_PID = 6;
+
   private final String name;
+  private final @Nullable OwnerTracker owners;
   private final int sharedPageSlot;
-  private final LinuxClock clock;
+  private final MachineBoot boot;
   private final RandomGenerator random;
   private final RandomGenerator hardwareRandom;
   private final Set<String> nondeterminismReasons = new LinkedHashSet<>();
@@ -49,6 +57,7 @@ public final class LinuxNode implements DescriptorOwner {
   private @Nullable CallSites callSites;
   private @Nullable Instrumentation instrumentation;
   private final Map<Object, Long> inodeNumbers = new WeakHashMap<>();
+  private Runnable soleExecListener = () -> {};
   private long lastInodeNumber;
   private int lastPid;
   private int lastAddressSpaceId;
@@ -61,7 +70,8 @@ public final class LinuxNode implements DescriptorOwner {
    * Creates a node without processes.
    *
    * @param sharedPageSlot its slot in the {@link SharedPage}
-   * @param incarnation which start of the node this is, from 1; each gets a different range of pids
+   * @param incarnation which start of the node this is, from 1; outside a container, each gets a
+   *     different range of pids
    * @param random the source of the randomness that its programs get from the kernel
    * @param hardwareRandom the source of RDRAND and RDSEED
    * @param nowNanos supplies the simulation time
@@ -72,7 +82,7 @@ public final class LinuxNode implements DescriptorOwner {
       String name,
       int sharedPageSlot,
       int incarnation,
-      LinuxClock clock,
+      MachineBoot boot,
       RandomGenerator random,
       RandomGenerator hardwareRandom,
       LinuxDisk disk,
@@ -82,7 +92,7 @@ public final class LinuxNode implements DescriptorOwner {
       IntConsumer exitListener) {
     this.name = name;
     this.sharedPageSlot = sharedPageSlot;
-    this.clock = clock;
+    this.boot = boot;
     this.random = random;
     this.hardwareRandom = hardwareRandom;
     this.disk = disk;
@@ -92,7 +102,9 @@ public final class LinuxNode implements DescriptorOwner {
     this.writeMonitor = new WriteMonitor(view, refusals, this::appendToLog);
     this.tsc = new TimeStampCounter(nowNanos);
     this.exitListener = exitListener;
-    this.lastPid = FIRST_PID + 1000 * (incarnation - 1);
+    ContainerFileSystem container = view.container();
+    this.owners = container == null ? null : new OwnerTracker(container);
+    this.lastPid = container == null ? FIRST_PID + 1000 * (incarnation - 1) : LAST_RUNTIME_PID;
   }
 
   @Override
@@ -105,7 +117,11 @@ public final class LinuxNode implements DescriptorOwner {
   }
 
   LinuxClock clock() {
-    return clock;
+    return boot.clock();
+  }
+
+  public MachineBoot boot() {
+    return boot;
   }
 
   public RandomGenerator random() {
@@ -158,6 +174,43 @@ public final class LinuxNode implements DescriptorOwner {
     return log;
   }
 
+  /** Returns the tracker of file owners, or null outside a container. */
+  public @Nullable OwnerTracker owners() {
+    return owners;
+  }
+
+  /** Returns the host name that programs see. */
+  public String hostName(LoopbackNetwork network) {
+    return view.container() == null
+        ? network.hostName(this)
+        : view.container().definition().hostName();
+  }
+
+  /** Allocates the virtual id of the main process. */
+  int newMainPid() {
+    return view.container() == null || view.container().definition().hasInit()
+        ? newPid()
+        : INIT_PID;
+  }
+
+  /**
+   * Returns the pid to which {@code pid} leads. Docker's init process forwards signals to the main
+   * process and shares its output, so the main process stands in for it.
+   */
+  public int resolvePid(int pid) {
+    return pid == INIT_PID && view.container() != null ? processes.getFirst().pid() : pid;
+  }
+
+  /** Returns the real user id of a process, which may have exited, or 0 if there is none. */
+  public int userOf(int pid) {
+    for (LinuxProcess each : processes) {
+      if (each.pid() == pid) {
+        return each.credentials().user().real();
+      }
+    }
+    return 0;
+  }
+
   /** Allocates a virtual process or thread id. */
   int newPid() {
     return ++lastPid;
@@ -182,7 +235,7 @@ public final class LinuxNode implements DescriptorOwner {
   /** Returns the running process with this virtual pid, or null. */
   public @Nullable LinuxProcess process(int id) {
     for (LinuxProcess each : processes) {
-      if (each.pid() == id && !each.hasExited()) {
+      if (each.pid() == resolvePid(id) && !each.hasExited()) {
         return each;
       }
     }
@@ -223,6 +276,18 @@ public final class LinuxNode implements DescriptorOwner {
 
   void markTerminating() {
     isTerminating = true;
+  }
+
+  /** Sets what runs when the node's only process has loaded another program, before that starts. */
+  public void setSoleExecListener(Runnable listener) {
+    soleExecListener = listener;
+  }
+
+  void notifyExec(LinuxProcess process) {
+    if (isMainProcess(process)
+        && processes.stream().allMatch(each -> each == process || each.hasExited())) {
+      soleExecListener.run();
+    }
   }
 
   void notifyExit(int waitStatus) {

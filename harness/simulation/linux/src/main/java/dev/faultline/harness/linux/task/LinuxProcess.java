@@ -18,7 +18,10 @@ public final class LinuxProcess {
 
   private final LinuxNode node;
   private final int pid;
-  private final @Nullable LinuxProcess parent;
+  private final MachineBoot.StartTime startTime;
+  private @Nullable LinuxProcess parent;
+  private @Nullable ThreadCredentials credentials;
+  private boolean isSubreaper;
   private final FdTable fds;
 
   /** Identifies the address space within the node. After CLONE_VM it equals the parent's. */
@@ -39,6 +42,8 @@ public final class LinuxProcess {
   private int lastEpollFd;
   private final GoIoFastPath goFastPath;
   private @Nullable ProgramBreakpoints breakpoints;
+  private @Nullable RunningCommand command;
+  private boolean isFirstOfCommand;
   private boolean isGo;
   private boolean generatesCode;
   private int hostPid;
@@ -54,6 +59,7 @@ public final class LinuxProcess {
       LinuxNode node, int pid, @Nullable LinuxProcess parent, FdTable fds, int addressSpace) {
     this.node = node;
     this.pid = pid;
+    this.startTime = node.boot().newStartTime();
     this.parent = parent;
     this.fds = fds;
     this.goFastPath = new GoIoFastPath(fds, node.refusals());
@@ -69,7 +75,47 @@ public final class LinuxProcess {
 
   /** Creates the main process of a node. */
   static LinuxProcess createMain(LinuxNode node) {
-    return new LinuxProcess(node, node.newPid(), null, new FdTable(), node.newAddressSpaceId());
+    return new LinuxProcess(node, node.newMainPid(), null, new FdTable(), node.newAddressSpaceId());
+  }
+
+  /** Creates the first process of a command in a container. */
+  static LinuxProcess createFor(RunningCommand command, LinuxNode node) {
+    LinuxProcess first =
+        new LinuxProcess(node, node.newPid(), null, new FdTable(), node.newAddressSpaceId());
+    first.command = command;
+    first.isFirstOfCommand = true;
+    return first;
+  }
+
+  /**
+   * Returns the command that this process belongs to, or null if it is a part of the node's
+   * program.
+   */
+  @Nullable RunningCommand command() {
+    return command;
+  }
+
+  /**
+   * Returns the refusals that may explain the exit of this process's command, or else of its node.
+   */
+  public Refusals refusals() {
+    return command == null ? node.refusals() : command.refusals();
+  }
+
+  boolean isFirstOfCommand() {
+    return isFirstOfCommand;
+  }
+
+  /**
+   * Reports a feature that the simulator lacks. A command's use of one cannot explain the node's
+   * exit.
+   */
+  void reportUnsupported(String feature) {
+    if (command == null) {
+      node.reportUnsupported(feature);
+    } else {
+      command.reportUnsupported(feature);
+    }
   }
 
   /** Creates a child process. The arguments correspond to CLONE_FILES and CLONE_VM. */
@@ -81,6 +127,7 @@ public final class LinuxProcess {
             this,
             sharesFdTable ? fds.share() : fds.fork(),
             sharesMemory ? addressSpace : node.newAddressSpaceId());
+    child.command = command;
     child.breakpoints = breakpoints == null || sharesMemory ? breakpoints : breakpoints.fork();
     return child;
   }
@@ -96,6 +143,10 @@ public final class LinuxProcess {
   /** Returns the virtual pid, which programs see. */
   public int pid() {
     return pid;
+  }
+
+  public MachineBoot.StartTime startTime() {
+    return startTime;
   }
 
   /** Returns the clocks of the process's node. */
@@ -141,6 +192,59 @@ public final class LinuxProcess {
   /** Returns the parent, or null if it has exited or this is the main process. */
   public @Nullable LinuxProcess parent() {
     return parent == null || parent.hasExited ? null : parent;
+  }
+
+  /** Returns the result of getppid(2), which is 0 if the parent is outside the container. */
+  public int parentPid() {
+    LinuxProcess current = parent();
+    return current != null ? current.pid : isInit() || isFirstOfCommand ? 0 : LinuxNode.INIT_PID;
+  }
+
+  /** Returns whether this is process 1 of a container. See pid_namespaces(7). */
+  public boolean isInit() {
+    return pid == LinuxNode.INIT_PID;
+  }
+
+  /** Returns whether the program has set PR_SET_CHILD_SUBREAPER. Only containers track that. */
+  public boolean isSubreaper() {
+    return isSubreaper;
+  }
+
+  public void setSubreaper(boolean isSubreaper) {
+    this.isSubreaper = isSubreaper;
+  }
+
+  /**
+   * Gives the children of this exited process to the nearest ancestor that adopts orphans, if there
+   * is one.
+   *
+   * @return that ancestor if it has received a zombie, and otherwise null
+   */
+  @Nullable LinuxProcess reparentChildren() {
+    LinuxProcess reaper = parent();
+    while (reaper != null && !reaper.isInit() && !reaper.isSubreaper) {
+      reaper = reaper.parent();
+    }
+    if (reaper == null) {
+      return null;
+    }
+    boolean hasZombie = false;
+    for (LinuxProcess each : node.processes()) {
+      if (each.isChildOf(this) && !each.isReaped) {
+        each.parent = reaper;
+        hasZombie |= each.hasExited;
+      }
+    }
+    return hasZombie ? reaper : null;
+  }
+
+  /** Returns the credentials of the thread group leader. */
+  public ThreadCredentials credentials() {
+    return Objects.requireNonNull(credentials);
+  }
+
+  void setCredentials(ThreadCredentials credentials) {
+    this.credentials = credentials;
   }
 
   public boolean isChildOf(LinuxProcess other) {
@@ -359,7 +463,7 @@ public final class LinuxProcess {
 
   /**
    * Returns whether the exited process has been waited for, or was reaped by the kernel. An orphan
-   * is reaped at once, as init(1) would do.
+   * that no process has adopted is reaped at once, as init(1) would do.
    */
   public boolean isReaped() {
     return isReaped || (hasExited && parent() == null);

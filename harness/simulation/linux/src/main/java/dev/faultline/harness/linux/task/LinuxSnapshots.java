@@ -56,7 +56,7 @@ public final class LinuxSnapshots {
           Path.of("/proc", Integer.toString(process.threads().getFirst().tracee.tid()), "exe");
       new CoreFile(process, directory.toAbsolutePath().resolve(NodeSnapshot.DATA)).write(file);
       return new NodeSnapshot.Core(
-          file, process.node().view().onHost(Files.readSymbolicLink(link)));
+          file, process.node().view().codeFile(Files.readSymbolicLink(link)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

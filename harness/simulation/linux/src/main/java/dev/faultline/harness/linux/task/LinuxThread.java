@@ -66,6 +66,8 @@ public final class LinuxThread implements Call {
   private final SimulatedKernel kernel;
   private final LinuxProcess process;
   private final int tid;
+  private final MachineBoot.StartTime startTime;
+  private final ThreadCredentials credentials;
   public final Tracee tracee;
   private final CpuidMask cpuidMask = new CpuidMask();
 
@@ -108,16 +110,28 @@ public final class LinuxThread implements Call {
 
   private boolean hasExited;
 
-  LinuxThread(SimulatedKernel kernel, LinuxProcess process, int tid, Tracee tracee) {
+  LinuxThread(
+      SimulatedKernel kernel,
+      LinuxProcess process,
+      int tid,
+      Tracee tracee,
+      ThreadCredentials credentials) {
+    this.credentials = credentials;
     this.kernel = kernel;
     this.process = process;
     this.tid = tid;
+    this.startTime =
+        tid == process.pid() ? process.startTime() : process.node().boot().newStartTime();
     this.tracee = tracee;
   }
 
   /** Returns the virtual thread id, which programs see. */
   public int tid() {
     return tid;
+  }
+
+  public MachineBoot.StartTime startTime() {
+    return startTime;
   }
 
   SimulatedKernel kernel() {
@@ -416,6 +430,11 @@ public final class LinuxThread implements Call {
   }
 
   @Override
+  public ThreadCredentials credentials() {
+    return credentials;
+  }
+
+  @Override
   public byte[] read(long address, int length) throws BadAddressException {
     return tracee.read(address, length);
   }
@@ -589,6 +608,10 @@ public final class LinuxThread implements Call {
 
   @Override
   public long inject(SystemCall injectedCall, long... arguments) {
+    OwnerTracker owners = process.node().owners();
+    if (owners != null) {
+      return owners.inject(this, injectedCall, arguments);
+    }
     boolean isEmulated =
         process.node().view().confinement() == Confinement.LANDLOCK
             && !PathArgument.of(injectedCall).isEmpty();
@@ -597,7 +620,7 @@ public final class LinuxThread implements Call {
         : injectDirectly(injectedCall, arguments);
   }
 
-  /** Like {@link #inject}, but without {@link MountEmulation}. */
+  /** Like {@link #inject}, but without {@link MountEmulation} or the {@link OwnerTracker}. */
   long injectDirectly(SystemCall injectedCall, long... arguments) {
     if (TrackedCalls.DIRECTORY_CHANGES.contains(injectedCall)) {
       process.node().realFds().forgetNames();

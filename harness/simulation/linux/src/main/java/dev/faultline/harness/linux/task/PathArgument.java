@@ -143,8 +143,7 @@ public record PathArgument(int dirfdIndex, int pathIndex) {
     };
   }
 
-  private static long openFlags(Call thread, SystemCall call, long[] arguments)
-      throws BadAddressException {
+  static long openFlags(Call thread, SystemCall call, long[] arguments) throws BadAddressException {
     return call == OPENAT2
         ? Structs.readLong(thread, arguments[2]) // The first member of struct open_how.
         : arguments[call == OPEN ? 1 : 2];

@@ -7,7 +7,11 @@ import static dev.faultline.harness.linux.abi.Signal.SIGSTOP;
 import static dev.faultline.harness.linux.abi.Signal.SIGTRAP;
 
 import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.linux.fs.ContainerFileSystem;
+import dev.faultline.harness.linux.fs.ContainerStorage;
 import dev.faultline.harness.linux.fs.FdTable;
+import dev.faultline.harness.linux.fs.FileOwners;
+import dev.faultline.harness.linux.fs.LinuxDisk;
 import dev.faultline.harness.linux.task.BusyLoopWatchdog.Interruption;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.CLibrary;
@@ -15,12 +19,16 @@ import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.linux.trace.SpinDetector;
 import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.linux.trace.Tracee;
+import dev.faultline.harness.simulation.programs.NodeContainer;
+import dev.faultline.harness.system.Launch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Resumes traced threads, and tracks the creation, exec and exit of processes and threads from
@@ -37,6 +45,7 @@ public final class ProcessLifecycle {
 
   private final SpinDetector spinDetector = new SpinDetector();
   private final SharedPage page;
+  private final FileOwners.Table fileOwners = new FileOwners.Table();
   private final SyscallTable calls;
 
   ProcessLifecycle(SimulatedKernel kernel, SharedPage page, SyscallTable calls) {
@@ -60,19 +69,71 @@ public final class ProcessLifecycle {
       throws IOException {
     Tracee tracee =
         launcher.start(command, environment, node.log(), node.view(), List.of(page.file()));
-    LinuxThread first = addThread(LinuxProcess.createMain(node), tracee);
+    begin(
+        LinuxProcess.createMain(node), tracee, workingDirectory, ThreadCredentials.unprivileged());
+  }
+
+  /** Creates and mounts the files of a new container, and puts them on {@code disk}. */
+  public ContainerFileSystem createContainer(
+      NodeContainer definition, ContainerStorage storage, LinuxDisk disk) throws IOException {
+    ContainerFileSystem files =
+        new ContainerFileSystem(definition, storage, page.file(), fileOwners);
+    try {
+      launcher.runInHelper(injected -> files.mount(injected, disk));
+      return files;
+    } catch (IOException | RuntimeException e) {
+      files.close();
+      throw e;
+    }
+  }
+
+  /**
+   * Like {@link #start}, for a {@code command} in the node's container, or for its main process if
+   * that is null.
+   */
+  public void startInContainer(LinuxNode node, Launch launch, @Nullable RunningCommand command)
+      throws IOException {
+    ContainerFileSystem files = Objects.requireNonNull(node.view().container());
+    ContainerProgram program = new ContainerProgram(files, launch);
+    Tracee tracee =
+        launcher.startWith(injected -> {
+          if (command == null) {
+            files.enter(injected);
+          } else {
+            files.join(injected, node.processes().getFirst().liveHostId());
+          }
+          program.execute(
+              injected, node.disk(), command == null ? ContainerFileSystem.LOG : command.output());
+        });
+    begin(
+        command == null ? LinuxProcess.createMain(node) : LinuxProcess.createFor(command, node),
+        tracee,
+        program.workingDirectory(),
+        program.credentials());
+  }
+
+  private void begin(
+      LinuxProcess process, Tracee tracee, Path workingDirectory, ThreadCredentials credentials) {
+    LinuxThread first = addThread(process, tracee, credentials);
     execSetup.prepare(first, workingDirectory);
     HardwareRandom.onExec(first);
     kernel.makeReady(first);
   }
 
-  private LinuxThread addThread(LinuxProcess process, Tracee tracee) {
+  private LinuxThread addThread(
+      LinuxProcess process, Tracee tracee, ThreadCredentials credentials) {
     boolean isFirst = process.threads().isEmpty();
     LinuxThread thread =
-        new LinuxThread(kernel, process, isFirst ? process.pid() : process.node().newPid(), tracee);
+        new LinuxThread(
+            kernel,
+            process,
+            isFirst ? process.pid() : process.node().newPid(),
+            tracee,
+            credentials);
     process.threads().add(thread);
     if (isFirst) {
       process.setLeader(tracee);
+      process.setCredentials(credentials);
       process.node().processes().add(process);
     }
     return thread;
@@ -194,7 +255,8 @@ public final class ProcessLifecycle {
     var _ = CallSiteMonitor.report(thread); // With failpoints, such calls are scheduled instead.
     if (!calls.completeUnscheduled(thread)
         && !AliasCalls.intercept(thread)
-        && !ProcPath.intercept(thread)) {
+        && !ProcPath.intercept(thread)
+        && !OwnerTracker.intercept(thread)) {
       kernel.events().runUnscheduled(thread, node.writeMonitor()::run);
     }
     return true;
@@ -303,7 +365,8 @@ public final class ProcessLifecycle {
       LinuxThread child =
           addThread(
               args.isThread() ? process : process.child(args.sharesFdTable(), args.sharesMemory()),
-              tracee);
+              tracee,
+              parent.credentials().copy());
       child.cpuidMask().inheritFrom(parent.cpuidMask());
       if (args.clearsChildTid()) {
         child.setClearChildTid(args.childTidAddress());
@@ -387,11 +450,13 @@ public final class ProcessLifecycle {
     thread.tracee.setId(process.hostPid());
     thread.setClearChildTid(0);
     process.exec();
+    process.setCredentials(thread.credentials());
     if (process.fds().isUnified()) {
       thread.tracee.setFileLimit(FdTable.LIMIT); // Mapping the shared page takes a descriptor.
     }
     execSetup.prepare(thread, null);
     HardwareRandom.onExec(thread);
+    process.node().notifyExec(process);
     releaseVforkParent(process);
   }
 
@@ -459,12 +524,19 @@ public final class ProcessLifecycle {
     }
     process.leader().runToExit(); // The kernel reports the leader's exit last.
     process.markExited(status);
+    if (process.isFirstOfCommand()) {
+      Objects.requireNonNull(process.command()).notifyExit(status);
+    }
     LinuxNode node = process.node();
     if (node.isTerminating()) {
       return;
     }
     releaseVforkParent(process);
     LinuxProcess parent = process.parent();
+    LinuxProcess reaper = process.reparentChildren();
+    if (reaper != null && reaper != parent) {
+      signals.onChildExit(reaper);
+    }
     if (parent != null) { // The kernel has already sent it SIGCHLD.
       signals.onChildExit(parent);
       return;

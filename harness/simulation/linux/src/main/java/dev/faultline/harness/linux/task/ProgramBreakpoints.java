@@ -62,6 +62,7 @@ final class ProgramBreakpoints {
     Instrumentation instrumentation = thread.process().node().instrumentation();
     byte[] first = new byte[1];
     if (instrumentation == null
+        || thread.process().command() != null
         || isInterpreter(thread.process())
         || thread.tracee.readSome(entryPoint, first) != 1) {
       return null;

@@ -30,6 +30,9 @@ import java.util.List;
  *   <li>It executes the program. The program's file and standard input are therefore opened inside
  *       the confinement, and their links in {@code /proc/self} give no write access to the host.
  * </ol>
+ *
+ * <p>An image may have no shell, and a shell changes the environment. For a container, the tracer
+ * therefore injects the last step too.
  */
 public final class ProgramLauncher {
 
@@ -40,6 +43,11 @@ public final class ProgramLauncher {
     TracingException(String message) {
       super(message);
     }
+  }
+
+  /** A series of system calls that the tracer makes in a new process. */
+  public interface Injection {
+    void apply(InjectedCalls calls) throws IOException;
   }
 
   /**
@@ -72,6 +80,36 @@ public final class ProgramLauncher {
       FileSystemView view,
       List<Path> writableFiles)
       throws IOException {
+    String failureMessage =
+        "cannot start " + command.getFirst() + "; see " + log + " for the reason";
+    Tracee shell = startShell(command, environment, log, failureMessage);
+    injectOrKill(
+        shell,
+        calls -> {
+          view.confinement().apply(calls, view, writableFiles);
+          calls.finish();
+        });
+    resumeUntilStop(Tracee.EXEC_STOP, shell, shell.resume(Tracee.Until.SECCOMP, 0), failureMessage);
+    return shell;
+  }
+
+  /** Makes calls in a new process, and then ends it. */
+  public void runInHelper(Injection injection) throws IOException {
+    kill(startWith(injection));
+  }
+
+  /** Starts a process, makes calls in it, and returns it stopped. */
+  Tracee startWith(Injection injection) throws IOException {
+    Tracee shell =
+        startShell(List.of("/bin/false"), List.of(), Path.of("/dev/null"), "cannot start /bin/sh");
+    injectOrKill(shell, injection);
+    return shell;
+  }
+
+  /** Starts the shell, and stops it at its SIGUSR1. */
+  private Tracee startShell(
+      List<String> command, List<String> environment, Path log, String failureMessage)
+      throws IOException {
     long persona = libc.call(SystemCall.PERSONALITY, ADDR_NO_RANDOMIZE, 0, 0);
     if (persona < 0) {
       throw new TracingException(
@@ -99,12 +137,7 @@ public final class ProgramLauncher {
       MemorySegment line = libc.buffer(1);
       line.set(JAVA_BYTE, 0, (byte) '\n');
       requireSuccess(libc.call(SystemCall.WRITE, output, line.address(), 1), "start a program");
-      String failureMessage =
-          "cannot start " + command.getFirst() + "; see " + log + " for the reason";
       resumeUntilStop(SIGUSR1, tracee, tracee.await(), failureMessage);
-      confineOrKill(tracee, view, writableFiles);
-      resumeUntilStop(
-          Tracee.EXEC_STOP, tracee, tracee.resume(Tracee.Until.SECCOMP, 0), failureMessage);
       return tracee;
     } finally {
       libc.call(SystemCall.CLOSE, input, 0, 0);
@@ -122,17 +155,18 @@ public final class ProgramLauncher {
     }
   }
 
-  private void confineOrKill(Tracee shell, FileSystemView view, List<Path> writableFiles)
-      throws IOException {
+  private void injectOrKill(Tracee shell, Injection injection) throws IOException {
     try {
-      InjectedCalls calls = new InjectedCalls(shell);
-      view.confinement().apply(calls, view, writableFiles);
-      calls.finish();
+      injection.apply(new InjectedCalls(shell));
     } catch (IOException | RuntimeException e) {
-      libc.call(SystemCall.KILL, shell.tid(), SIGKILL, 0);
-      shell.runToExit();
+      kill(shell);
       throw e;
     }
+  }
+
+  private void kill(Tracee shell) {
+    libc.call(SystemCall.KILL, shell.tid(), SIGKILL, 0);
+    shell.runToExit();
   }
 
   private static void requireSuccess(long result, String action) throws IOException {

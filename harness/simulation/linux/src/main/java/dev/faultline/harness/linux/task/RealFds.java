@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class RealFds {
 
   /** The paths of a descriptor, which are valid while it refers to the same file. */
-  private record Paths(long device, long inode, Path link, Path name) {}
+  private record Paths(long device, long inode, Path link, Path name, Path diskPath) {}
 
   private final CLibrary libc = new CLibrary();
   private final MemorySegment statBuffer = libc.arena().allocate(SIZEOF_STAT, Long.BYTES);
@@ -57,6 +57,7 @@ public final class RealFds {
     return new FdInfo(
         file.link,
         file.name,
+        file.diskPath,
         file.inode,
         stat.getInt(ST_MODE) & S_IFMT,
         stat.getLong(ST_SIZE),
@@ -69,7 +70,8 @@ public final class RealFds {
     Paths known = paths.get(key);
     if (known == null || known.device != device || known.inode != inode) {
       Path link = FdInfo.procPath(process, "fd/" + fd);
-      known = new Paths(device, inode, link, linkTargetOrSelf(link));
+      Path name = linkTargetOrSelf(link);
+      known = new Paths(device, inode, link, name, process.node().disk().layout().onHost(name));
       paths.put(key, known);
     }
     return known;

@@ -38,6 +38,7 @@ import static dev.faultline.harness.linux.abi.SystemCall.*;
 import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.linux.fs.Confinement;
 import dev.faultline.harness.linux.fs.FdTable;
+import dev.faultline.harness.linux.fs.FileSystemView;
 import dev.faultline.harness.linux.fs.TrackedCalls;
 import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
@@ -156,17 +157,20 @@ final class SeccompFilter {
    */
   static boolean isUnscheduled(SystemCall call, LinuxNode node) {
     return UNSCHEDULED.contains(call)
-        && isMonitored(call, node.view().confinement())
+        && isMonitored(call, node.view())
         && !(node.disk().tracksWrites()
             && (TrackedCalls.DIRECTORY_CHANGES.contains(call)
                 || TrackedCalls.WRITES.contains(call)));
   }
 
-  private static boolean isMonitored(SystemCall call, Confinement confinement) {
+  private static boolean isMonitored(SystemCall call, FileSystemView view) {
+    if (call == PRCTL) {
+      return view.container() != null; // For ThreadCapabilities.
+    }
     if (call == GETCWD) {
       return true; // For AliasCalls.
     }
-    return confinement == Confinement.LANDLOCK
+    return view.confinement() == Confinement.LANDLOCK
         ? !PathArgument.of(call).isEmpty()
         : PathArgument.mayWrite(call) || ProcPath.UNSCHEDULED.contains(call);
   }
@@ -177,7 +181,7 @@ final class SeccompFilter {
    *
    * @param address where these bytes will be placed in the program's memory
    */
-  static byte[] base(long address, Confinement confinement) {
+  static byte[] base(long address, FileSystemView view) {
     ByteBuffer code = ByteBuffer.allocate(MAX_INSTRUCTIONS * SIZEOF_SOCK_FILTER);
     code.order(ByteOrder.LITTLE_ENDIAN);
     add(code, LOAD, 0, 0, SECCOMP_DATA_ARCH);
@@ -188,10 +192,10 @@ final class SeccompFilter {
       traceOnlyWithFlag(code, each, 2, PROT_EXEC);
     }
     Set<SystemCall> allowed = EnumSet.copyOf(UNSCHEDULED);
-    allowed.removeIf(call -> isMonitored(call, confinement));
+    allowed.removeIf(call -> isMonitored(call, view));
     returnIfOneOf(code, allowed, SECCOMP_RET_ALLOW);
     returnIfOneOf(code, SILENT_ENOSYS_CALLS, SECCOMP_RET_ERRNO | Errno.ENOSYS);
-    if (confinement == Confinement.LANDLOCK) {
+    if (view.confinement() == Confinement.LANDLOCK) {
       traceWritingIoctls(code);
     }
     traceFcntlCommands(code);

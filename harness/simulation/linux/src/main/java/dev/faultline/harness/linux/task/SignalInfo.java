@@ -15,7 +15,6 @@ import static dev.faultline.harness.linux.abi.Signal.SI_UID;
 import static dev.faultline.harness.linux.abi.Signal.SI_USER;
 import static dev.faultline.harness.linux.abi.Signal.SI_VALUE;
 
-import dev.faultline.harness.linux.fs.FileMetadata;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
@@ -57,11 +56,11 @@ public record SignalInfo(int signal, int sender, int code, long value) {
   }
 
   /** Stores these fields in a {@code siginfo_t}. */
-  void writeTo(ByteBuffer info) {
+  private void writeTo(ByteBuffer info, LinuxNode node) {
     info.putInt(SI_CODE, code);
     if (sender != 0) {
       info.putInt(SI_PID, sender);
-      info.putInt(SI_UID, FileMetadata.UID);
+      info.putInt(SI_UID, node.userOf(sender));
       info.putLong(SI_VALUE, value);
     }
   }
@@ -74,10 +73,11 @@ public record SignalInfo(int signal, int sender, int code, long value) {
     int code = info.getInt(SI_CODE);
     if (signal == SIGCHLD && code > 0) {
       info.putInt(SI_PID, process.node().virtualPid(info.getInt(SI_PID)));
+      info.putInt(SI_UID, process.node().userOf(info.getInt(SI_PID)));
     } else if (code <= 0) { // Sent from user space, which means by this JVM.
       SignalInfo sent = process.takeSentSignal(signal);
       if (sent != null) {
-        sent.writeTo(info);
+        sent.writeTo(info, process.node());
       }
     }
   }

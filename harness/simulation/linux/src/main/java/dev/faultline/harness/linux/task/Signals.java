@@ -3,10 +3,16 @@ package dev.faultline.harness.linux.task;
 import static dev.faultline.harness.linux.abi.Signal.SA_FLAGS;
 import static dev.faultline.harness.linux.abi.Signal.SA_HANDLER;
 import static dev.faultline.harness.linux.abi.Signal.SA_RESTART;
+import static dev.faultline.harness.linux.abi.Signal.SIGBUS;
 import static dev.faultline.harness.linux.abi.Signal.SIGCHLD;
 import static dev.faultline.harness.linux.abi.Signal.SIGCONT;
+import static dev.faultline.harness.linux.abi.Signal.SIGFPE;
+import static dev.faultline.harness.linux.abi.Signal.SIGILL;
 import static dev.faultline.harness.linux.abi.Signal.SIGKILL;
+import static dev.faultline.harness.linux.abi.Signal.SIGSEGV;
 import static dev.faultline.harness.linux.abi.Signal.SIGSTOP;
+import static dev.faultline.harness.linux.abi.Signal.SIGSYS;
+import static dev.faultline.harness.linux.abi.Signal.SIGTRAP;
 import static dev.faultline.harness.linux.abi.Signal.SIGTSTP;
 import static dev.faultline.harness.linux.abi.Signal.SIGTTOU;
 import static dev.faultline.harness.linux.abi.Signal.SIGURG;
@@ -15,6 +21,7 @@ import static dev.faultline.harness.linux.abi.Signal.SIG_DFL;
 import static dev.faultline.harness.linux.abi.Signal.SIG_IGN;
 import static dev.faultline.harness.linux.abi.Signal.SIZEOF_SIGACTION;
 import static dev.faultline.harness.linux.abi.Signal.SIZEOF_SIGINFO;
+import static dev.faultline.harness.linux.abi.Signal.SI_CODE;
 
 import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.linux.trace.BadAddressException;
@@ -23,7 +30,6 @@ import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.simulation.kernel.Errno;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -65,6 +71,10 @@ public final class Signals {
           SystemCall.RT_SIGSUSPEND,
           SystemCall.RT_SIGTIMEDWAIT);
 
+  /** The signals that a failed instruction raises. They kill even process 1. */
+  private static final List<Integer> FAULTS =
+      List.of(SIGILL, SIGTRAP, SIGBUS, SIGFPE, SIGSEGV, SIGSYS);
+
   private static final Set<SystemCall> CHILD_WAITS =
       EnumSet.of(SystemCall.WAIT4, SystemCall.WAITID);
 
@@ -82,7 +92,9 @@ public final class Signals {
 
   /** Sends a signal to a process. */
   public void send(LinuxProcess process, SignalInfo info) {
-    if (stopSignals.intercept(process, info.signal())) {
+    if ((!process.threads().isEmpty()
+            && isDiscardedByInit(process.threads().getFirst(), info.signal()))
+        || stopSignals.intercept(process, info.signal())) {
       return;
     }
     process.recordSentSignal(info);
@@ -93,7 +105,7 @@ public final class Signals {
   /** Sends a signal to one thread. */
   public void send(LinuxThread thread, SignalInfo info) {
     LinuxProcess process = thread.process();
-    if (stopSignals.intercept(process, info.signal())) {
+    if (isDiscardedByInit(thread, info.signal()) || stopSignals.intercept(process, info.signal())) {
       return;
     }
     process.recordSentSignal(info);
@@ -134,6 +146,20 @@ public final class Signals {
         return;
       }
     }
+  }
+
+  /**
+   * Returns whether a signal has no effect because process 1 has no handler for it. A blocked
+   * signal stays pending. See pid_namespaces(7).
+   */
+  private static boolean isDiscardedByInit(LinuxThread thread, int signal) {
+    return lacksInitHandler(thread.process(), signal) && !isMasked(thread, signal);
+  }
+
+  private static boolean lacksInitHandler(LinuxProcess process, int signal) {
+    return process.isInit()
+        && !IGNORED_BY_DEFAULT.contains(signal)
+        && !StopSignals.isHandled(process, signal);
   }
 
   // Child state changes and pending signals.
@@ -338,9 +364,10 @@ public final class Signals {
     if (signal == SIGSTOP || stopSignals.intercept(thread.process(), signal)) {
       return 0; // A late SIGSTOP from the watchdog, or a stop signal that was blocked until now.
     }
-    MemorySegment info = thread.tracee.getSiginfo();
-    SignalInfo.virtualize(info.asByteBuffer().order(ByteOrder.LITTLE_ENDIAN), thread.process());
+    ByteBuffer info = thread.tracee.getSiginfo().asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
+    boolean isFault = info.getInt(SI_CODE) > 0 && FAULTS.contains(signal);
+    SignalInfo.virtualize(info, thread.process());
     thread.tracee.setSiginfo();
-    return signal;
+    return !isFault && lacksInitHandler(thread.process(), signal) ? 0 : signal;
   }
 }

@@ -64,7 +64,7 @@ final class StopSignals {
   }
 
   /** Returns whether the process catches or ignores a signal, according to {@code /proc}. */
-  private static boolean isHandled(LinuxProcess process, int signal) {
+  static boolean isHandled(LinuxProcess process, int signal) {
     Path status = Path.of("/proc", "" + process.hostPid(), "status");
     try (Stream<String> lines = Files.lines(status, StandardCharsets.ISO_8859_1)) {
       return lines

@@ -164,7 +164,7 @@ public final class SyscallTable {
   /** Runs the handler for a thread's current call. See {@link SyscallHandler#handle}. */
   long dispatch(LinuxThread call) {
     if (!call.isKnownSyscall()) {
-      call.process().node().reportUnsupported("system call number " + call.callNumber());
+      call.process().reportUnsupported("system call number " + call.callNumber());
       return -Errno.ENOSYS;
     }
     try {

@@ -40,7 +40,7 @@ final class ThreadStacks {
    */
   @Nullable ProgramCode code(LinuxThread thread, MemoryRegion mapping) {
     return unwinder.code(
-        thread.tracee, mapping, thread.process().node().view().onHost(Path.of(mapping.name())));
+        thread.tracee, mapping, thread.process().node().view().codeFile(Path.of(mapping.name())));
   }
 
   private AddressSpace addressSpaceOf(LinuxThread thread) {
@@ -48,6 +48,6 @@ final class ThreadStacks {
     return spaces
         .computeIfAbsent(node, _ -> new HashMap<>())
         .computeIfAbsent(
-            thread.process().addressSpace(), _ -> new AddressSpace(node.view()::onHost));
+            thread.process().addressSpace(), _ -> new AddressSpace(node.view()::codeFile));
   }
 }

@@ -87,9 +87,11 @@ public final class WriteMonitor {
       return SyscallHandler.PASS_THROUGH;
     }
     long[] arguments = thread.arguments();
-    boolean isRefused =
-        writes && needsRefusal(PathArgument.of(call).getFirst().resolve(thread, call, arguments));
-    return observe(thread, isRefused ? -Errno.EROFS : thread.inject(call, arguments));
+    Lookup file = writes ? PathArgument.of(call).getFirst().resolve(thread, call, arguments) : null;
+    if (file != null) {
+      view.beforeChange(file);
+    }
+    return observe(thread, needsRefusal(file) ? -Errno.EROFS : thread.inject(call, arguments));
   }
 
   /**
@@ -97,7 +99,7 @@ public final class WriteMonitor {
    * is true of the shared page, which each exec has to map, and of a FIFO on a read-only mount.
    */
   private boolean needsRefusal(@Nullable Lookup file) {
-    if (file == null || view.writableRoot(file.path()) != null) {
+    if (file == null || !view.isProtected(file.path())) {
       return false;
     }
     try {
@@ -119,7 +121,7 @@ public final class WriteMonitor {
     if (result >= 0 || !ERRORS.contains((int) -result) || !PathArgument.writes(call)) {
       return result;
     }
-    if (removesDirectory(call) && targetsDataDirectory(call)) {
+    if (view.container() == null && removesDirectory(call) && targetsDataDirectory(call)) {
       // The data directory is a mount point, but `rm -rf DATA && mkdir DATA` has to work.
       boolean isEmpty = isEmpty(view.dataDirectory());
       isDataRemoved |= isEmpty;
@@ -133,7 +135,7 @@ public final class WriteMonitor {
 
   /** Logs a failed call, unless its file is in a writable directory. */
   public void logRefusal(SystemCall call, @Nullable Lookup file) {
-    if (file == null || view.writableRoot(file.path()) != null) {
+    if (file == null || !view.isProtected(file.path())) {
       return;
     }
     // Host process ids differ between runs, and control characters could forge log lines.

@@ -59,7 +59,7 @@ public final class WritebackErrors {
         FdInfo file = node.realFds().describe(process, fd);
         if (file != null
             && inodes.contains(file.inode())
-            && node.disk().model().contains(file.name())) {
+            && node.disk().model().contains(file.diskPath())) {
           node.realFds().call(process, FCNTL, fd, F_SETSIG, SIGIO);
         }
       }

@@ -15,6 +15,8 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 
 /**
  * Makes system calls and spawns processes from this JVM, through the host's C library. An instance
@@ -116,6 +118,12 @@ public final class CLibrary {
 
   public long call(SystemCall call, long a, long b, long c) {
     return call(call, a, b, c, 0, 0, 0);
+  }
+
+  /** Makes a system call whose first argument is a path. Overwrites the {@link #buffer}. */
+  public long call(SystemCall call, Path path, long b, long c) {
+    byte[] name = (path + "\0").getBytes(StandardCharsets.UTF_8);
+    return call(call, buffer(name.length).copyFrom(MemorySegment.ofArray(name)).address(), b, c);
   }
 
   /**

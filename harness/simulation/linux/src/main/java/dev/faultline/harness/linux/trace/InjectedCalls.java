@@ -1,11 +1,21 @@
 package dev.faultline.harness.linux.trace;
 
+import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
+import static dev.faultline.harness.linux.abi.Fcntl.O_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Mman.MAP_ANONYMOUS;
+import static dev.faultline.harness.linux.abi.Mman.MAP_PRIVATE;
+import static dev.faultline.harness.linux.abi.Mman.PROT_READ;
+import static dev.faultline.harness.linux.abi.Mman.PROT_WRITE;
 import static dev.faultline.harness.linux.abi.Ptrace.RSP;
+import static dev.faultline.harness.linux.abi.SystemCall.MMAP;
+import static dev.faultline.harness.linux.abi.SystemCall.OPENAT;
 
 import dev.faultline.harness.linux.abi.SystemCall;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
 
 /**
  * Makes system calls in a traced process that is stopped directly after a {@code syscall}
@@ -58,11 +68,55 @@ public final class InjectedCalls {
   public long copyStruct(ByteBuffer data) {
     long address = tracee.get(RSP) - SCRATCH_BYTES + usedScratchBytes;
     usedScratchBytes += data.capacity();
+    write(address, data);
+    return address;
+  }
+
+  private void write(long address, ByteBuffer data) {
     try {
       tracee.write(address, Structs.bytes(data));
     } catch (BadAddressException e) {
-      throw new IllegalStateException("cannot write to the stack of process " + pid(), e);
+      throw new IllegalStateException("cannot write to the memory of process " + pid(), e);
     }
+  }
+
+  /** Opens a file until the next execve(2), and returns its descriptor. */
+  public long open(Path path, int flags) throws IOException {
+    return callOrThrow(path, OPENAT, AT_FDCWD, copyString(path), flags | O_CLOEXEC, 0);
+  }
+
+  /**
+   * Replaces the process's program. Returns 0 with the process at its {@link Tracee#EXEC_STOP}, or
+   * a negated errno.
+   */
+  public long execve(Path file, List<String> arguments, List<String> environment)
+      throws IOException {
+    return tracee.injectExecve(copyString(file), copyStrings(arguments), copyStrings(environment));
+  }
+
+  /** Copies a null-terminated array of strings into a new mapping, and returns its address. */
+  private long copyStrings(List<String> strings) throws IOException {
+    List<byte[]> texts =
+        strings.stream().map(each -> (each + "\0").getBytes(StandardCharsets.UTF_8)).toList();
+    int arrayBytes = (texts.size() + 1) * Long.BYTES;
+    ByteBuffer data =
+        Structs.allocate(arrayBytes + texts.stream().mapToInt(text -> text.length).sum());
+    long address =
+        callOrThrow(
+            "arguments",
+            MMAP,
+            0,
+            data.capacity(),
+            PROT_READ | PROT_WRITE,
+            MAP_PRIVATE | MAP_ANONYMOUS,
+            -1,
+            0);
+    int offset = arrayBytes;
+    for (byte[] text : texts) {
+      data.putLong(address + offset).put(offset, text);
+      offset += text.length;
+    }
+    write(address, data);
     return address;
   }
 

@@ -380,6 +380,26 @@ public final class Tracee {
     return returned;
   }
 
+  /**
+   * Executes an execve(2) in a thread that is directly after a syscall instruction. Returns 0 with
+   * the thread at its {@link #EXEC_STOP}, or a negated errno.
+   */
+  long injectExecve(long path, long argv, long envp) {
+    set(RIP, get(RIP) - SYSCALL_INSTRUCTION_BYTES);
+    set(RAX, SystemCall.EXECVE.number());
+    set(ORIG_RAX, -1);
+    set(RDI, path);
+    set(RSI, argv);
+    set(RDX, envp);
+    writeRegisters();
+    runToSyscallStop(SystemCall.EXECVE);
+    if (resume(Until.SYSCALL, 0) == EXEC_STOP) {
+      return 0;
+    }
+    readRegisters();
+    return get(RAX);
+  }
+
   /** Runs to the next system call entry or exit. Signals are deferred until the program resumes. */
   private void runToSyscallStop(SystemCall call) {
     int stop;
