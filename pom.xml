@@ -89,6 +89,7 @@
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <protobuf.version>3.25.8</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <spring-boot.version>3.5.16</spring-boot.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <toxiproxy-java.version>2.1.11</toxiproxy-java.version>
     <vertx.version>5.1.2</vertx.version>

@@ -15,6 +15,7 @@
 # To inject faults into the same services and check the result (docs/how-to/compose.md):
 #
 #   COMPOSE_PROFILES=raft ./faultline run --system docker/compose.yaml
+#   COMPOSE_PROFILES=etcd ./faultline hunt --system docker/compose.yaml
 #
 # If etcdctl is not installed: docker exec faultline-etcd-1 etcdctl put greeting hello
 # Both clusters can run at the same time. Ports are published on 127.0.0.1 only.

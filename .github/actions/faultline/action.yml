@@ -39,6 +39,14 @@ runs:
         path: ~/.m2
         key: faultline-maven-${{ runner.os }}-${{ hashFiles('**/pom.xml') }}
         restore-keys: faultline-maven-${{ runner.os }}-
+    # Ubuntu restricts the user namespaces that simulated images need. Only a disposable runner's setting is changed.
+    - if: ${{ runner.environment == 'github-hosted' && runner.os == 'Linux' }}
+      shell: bash
+      run: |
+        setting=kernel.apparmor_restrict_unprivileged_userns
+        if [ "$(sysctl -n "$setting" 2>/dev/null)" = 1 ]; then
+          sudo -n sysctl "$setting=0" || echo "::warning::Simulated images require $setting=0."
+        fi
     - id: run
       shell: bash
       env:

@@ -63,6 +63,12 @@ variants: # hunts choose one value of each; small limits make rare code paths co
   --backend-batch-interval: [default, default, 20ms, 1s]
   --watch-progress-notify-interval | --experimental-watch-progress-notify-interval: [default, 100ms]
   --pre-vote: [true, false]
+  --backend-bbolt-freelist-type | --experimental-backend-bbolt-freelist-type: [array, map]
+  --bootstrap-defrag-threshold-megabytes | --experimental-bootstrap-defrag-threshold-megabytes: [default, 1]
+  # The leader compares hashes of the members' old revisions, and stops all writes if they differ.
+  --corrupt-check-time | --experimental-corrupt-check-time: [default, default, default, 2s]
+  --experimental-compact-hash-check-enabled: [default, default, default, true]
+  --experimental-compact-hash-check-time: [1s]
 variant-probe: [--version] # 'etcd FLAG --version' fails if this version lacks the flag
 
 hunt: # tuned on etcd's known bugs; any change gives other runs for a hunt's seed

@@ -27,6 +27,7 @@
         <include>harness/examples/*/pom.xml</include>
         <include>harness/examples/*/*.java</include>
         <include>harness/examples/*/*.yaml</include>
+        <include>harness/examples/*/Dockerfile</include>
         <include>harness/examples/*/src/**</include>
         <include>harness/junit/src/test/resources/api/api.txt</include>
         <include>harness/scenarios/**</include>

@@ -1,6 +1,6 @@
 # build.sh makes a copy for each build, in which it replaces BROKEN.
 name: java-store
-program: ["{java}", -XX:+UseSerialGC, -XX:TieredStopAtLevel=1, -cp, "{here}", Store, "BROKEN"]
+program: ["{java}", -XX:+UseSerialGC, -XX:TieredStopAtLevel=1, -jar, "{here}/store.jar", "BROKEN"]
 image: faultline-test/java:correct
 arguments: ["{client.host}", "{client.port}", "{data}"]
 peers: direct

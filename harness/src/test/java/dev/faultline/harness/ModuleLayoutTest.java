@@ -32,8 +32,8 @@ class ModuleLayoutTest {
 
   @ParameterizedTest
   @CsvSource({
-    "harness/system-model, cluster commands loop system",
-    "harness/clusters, compose disk docker existing ledger process proxy ssh",
+    "harness/system-model, cluster commands compose loop system",
+    "harness/clusters, disk docker existing ledger process proxy ssh",
     "harness/simulation, simulation",
     "harness/simulation/java, unmodified",
     "harness/simulation/linux, linux",

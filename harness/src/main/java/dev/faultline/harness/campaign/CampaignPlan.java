@@ -10,7 +10,7 @@ import dev.faultline.harness.campaign.CampaignFile.MatrixEntry;
 import dev.faultline.harness.campaign.CampaignFile.MatrixEntry.Choice;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.docker.Engine;
-import dev.faultline.harness.docker.ServiceImages;
+import dev.faultline.harness.image.ArchiveReference;
 import dev.faultline.harness.run.setup.BuildFingerprint;
 import dev.faultline.harness.run.setup.IgnoredOptions;
 import dev.faultline.harness.run.setup.RunSetup;
@@ -162,8 +162,7 @@ public final class CampaignPlan {
 
   /** Inspects the images of compose files, now that every part is known to be valid. */
   private void inspectImages() {
-    awaitingImageInspection.replaceAll(
-        (unused, scenario) -> scenario.withInspectedImages(new ServiceImages()));
+    awaitingImageInspection.replaceAll((unused, scenario) -> RunSetup.withFinalNodes(scenario));
     cells.replaceAll(cell -> {
       Scenario inspected = awaitingImageInspection.get(cell.configuration());
       return inspected == null
@@ -329,7 +328,9 @@ public final class CampaignPlan {
     overrides.remove(ClusterSettings.IMAGE);
     Scenario scenario = Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(overrides)));
     String version = target.replaceFirst("^.*:", "");
-    if (Files.exists(Path.of(target))) {
+    if (ArchiveReference.parse(target).isPresent()) {
+      overrides.put(ClusterSettings.IMAGE, target);
+    } else if (Files.exists(Path.of(target))) {
       overrides.put(ClusterSettings.PROGRAM, target);
     } else if (scenario.system() instanceof SystemChoice.BuiltIn builtIn
         && version.matches("\\d.*")

@@ -125,7 +125,7 @@ final class CompareCommand extends FaultlineCommand {
         ComparisonPlan.of(systems.stream().map(ComparedSystem::parse).toList(), given);
     if (plan.needsPatchedJvm()) {
       return PatchedJvmCommand.run(
-          spec); // One JVM for all runs, so classes are loaded and compiled once.
+          spec, plan.scenarios()); // One JVM for all runs, so classes are loaded and compiled once.
     }
     plan.checkOptions(given).forEach(screen::note);
     int rounds =

@@ -2,6 +2,7 @@ package dev.faultline.harness.cli;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.cli.FaultlineCommand.GracefulExit;
 import dev.faultline.harness.confirm.Confirmation;
 import dev.faultline.harness.confirm.FailureRates;
 import dev.faultline.harness.confirm.NearbyRuns;
@@ -69,7 +70,10 @@ final class ConfirmCommand extends FaultlineCommand {
       description = "Executable or jar of the new build.")
   @Nullable String program;
 
-  @Option(names = "--image", paramLabel = "NAME", description = "Image of the new build.")
+  @Option(
+      names = "--image",
+      paramLabel = "NAME",
+      description = "Image of the new build. A simulated run also accepts an archive (*.tar).")
   @Nullable String image;
 
   @Option(
@@ -158,7 +162,9 @@ final class ConfirmCommand extends FaultlineCommand {
       StoredScenario.requireSystemFile(finding.candidate().options());
     }
     GivenOptions recorded = finding.candidate().options();
-    GivenOptions newOptions = recorded.overlaidWith(GivenOptions.ofOptions(changes()));
+    // The old build keeps the recorded images, even if their tags now name the new ones.
+    GivenOptions newOptions =
+        recorded.withNewSystemCache().overlaidWith(GivenOptions.ofOptions(changes()));
 
     NearbyRuns nearby = new NearbyRuns(finding.scenario(), finding.candidate().plan());
     RunOutput output = new RunOutput(err());
@@ -222,13 +228,11 @@ final class ConfirmCommand extends FaultlineCommand {
       throws IOException {
     GivenOptions oldOptions =
         oldProgram == null ? recorded : recorded.with(ClusterSettings.PROGRAM, oldProgram);
-    List<String> changed;
-    Scenario first = Scenario.resolve(oldOptions.overlaidWith(nearby.options(0)));
-    try (RunSetup setup = RunSetup.of(first)) {
-      changed =
-          ProgramChecksums.read(originalRun).missingFrom(ProgramChecksums.of(setup.request()));
-    }
-    if (changed.isEmpty() && changes().isEmpty() && oldProgram == null) {
+    List<String> changed = changedPrograms(oldOptions, nearby, originalRun);
+    if (changed.isEmpty()
+        && changes().isEmpty()
+        && oldProgram == null
+        && changedPrograms(recorded.withNewSystemCache(), nearby, originalRun).isEmpty()) {
       throw usageError(
           "the run's programs have not changed; name the new build with --program, --image, --system, --plugin or --arguments");
     }
@@ -239,6 +243,13 @@ final class ConfirmCommand extends FaultlineCommand {
               : "the run was recorded with a different " + changed.getFirst());
     }
     return changed.isEmpty() || oldProgram != null ? Optional.of(oldOptions) : Optional.empty();
+  }
+
+  private static List<String> changedPrograms(
+      GivenOptions build, NearbyRuns nearby, RunDirectory originalRun) throws IOException {
+    try (RunSetup setup = RunSetup.of(Scenario.resolve(build.overlaidWith(nearby.options(0))))) {
+      return ProgramChecksums.read(originalRun).missingFrom(ProgramChecksums.of(setup.request()));
+    }
   }
 
   private void showProgress(FailureRates rates, RunOutput output) {

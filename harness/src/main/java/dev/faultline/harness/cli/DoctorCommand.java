@@ -7,6 +7,7 @@ import dev.faultline.harness.docker.Engine;
 import dev.faultline.harness.doctor.ControlRun;
 import dev.faultline.harness.doctor.Diagnosis;
 import dev.faultline.harness.doctor.Omissions;
+import dev.faultline.harness.hunt.ScenarioGenerator;
 import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.harness.process.ProcessTree;
 import dev.faultline.harness.run.Run;
@@ -101,7 +102,7 @@ final class DoctorCommand extends FaultlineCommand {
     for (ControlRun control : ControlRun.values()) {
       if (control == ControlRun.DATA_LOSS && isExisting) {
         printLine("skipped", "Faultline never erases the data of an existing cluster.");
-        printOmissions(scenario);
+        printOmissions(scenario, given);
         return ExitCode.VALID.status();
       }
       ExitCode code = runControl(control, given);
@@ -109,13 +110,24 @@ final class DoctorCommand extends FaultlineCommand {
         return code.status();
       }
     }
-    printOmissions(scenario);
+    printOmissions(scenario, given);
     out().println("Both controls passed.");
     return ExitCode.VALID.status();
   }
 
-  private void printOmissions(Scenario scenario) {
-    Omissions.of(scenario).lines().forEach(line -> out().println(RunOutput.wrapListLine(line)));
+  private void printOmissions(Scenario scenario, GivenOptions given) {
+    List<String> onlyInHunts =
+        scenario.system().file().isEmpty() || scenario.cluster().kind() == ClusterKind.EXISTING
+            ? List.of()
+            : ScenarioGenerator.addedFaultKinds(given);
+    List<String> injected = new ArrayList<>(onlyInHunts);
+    scenario.faults().kinds().forEach(fault -> injected.add(fault.kind().label()));
+    List<String> lines = new ArrayList<>(Omissions.of(scenario, injected, onlyInHunts).lines());
+    if (!onlyInHunts.isEmpty()) {
+      lines.add("injected only by hunts:");
+      lines.add("  " + String.join(", ", onlyInHunts) + ": for a single run, add to --faults");
+    }
+    lines.forEach(line -> out().println(RunOutput.wrapListLine(line)));
   }
 
   private ExitCode runControl(ControlRun control, GivenOptions given)
@@ -179,6 +191,7 @@ final class DoctorCommand extends FaultlineCommand {
     findings.add(checkContainerEngine());
     findings.add(checkDiskFaults());
     findings.add(checkLinuxSimulator());
+    findings.add(checkSimulatedImages());
     int width = RunOutput.columns();
     for (RequirementStatus finding : findings) {
       printLine(finding.level().name().toLowerCase(Locale.ROOT), finding.description());
@@ -291,6 +304,17 @@ final class DoctorCommand extends FaultlineCommand {
           Level.OPTIONAL,
           "Linux programs such as etcd cannot be simulated: " + e.what(),
           e.remedy());
+    }
+  }
+
+  private static RequirementStatus checkSimulatedImages() {
+    try {
+      NodePrograms.require().checkContainers();
+      return new RequirementStatus(
+          Level.OK, "images and Compose files can be simulated (--cluster simulated)", "");
+    } catch (EnvironmentException e) {
+      return new RequirementStatus(
+          Level.OPTIONAL, "images and Compose files cannot be simulated: " + e.what(), e.remedy());
     }
   }
 

@@ -5,6 +5,7 @@ import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.nemeses.plan.HumanDuration;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,6 +58,9 @@ final class EventOptions {
       throw command.usageError("--events requires --cluster simulated");
     }
     List<String> known = new ArrayList<>(scenario.cluster().nodeNames());
+    if (scenario.system() instanceof SystemChoice.Composed(var compose)) {
+      known = new ArrayList<>(compose.services().keySet());
+    }
     if (scenario.load().commands().isPresent()) {
       known.add(CommandFiles.NAME);
     }

@@ -14,6 +14,7 @@ import dev.faultline.results.explain.ExplanationScreen;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -75,7 +76,7 @@ final class ExplainCommand extends FaultlineCommand {
       StoredScenario.requireSystemFile(finding.candidate().options());
     }
     if (finding.isSimulated() && PatchedJvmCommand.isNeededFor(finding.scenario())) {
-      return PatchedJvmCommand.run(spec);
+      return PatchedJvmCommand.run(spec, List.of(finding.scenario()));
     }
     RunOutput output = new RunOutput(err());
     Workers workers = Workers.perCore(output::note);

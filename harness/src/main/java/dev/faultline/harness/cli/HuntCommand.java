@@ -5,6 +5,7 @@ import dev.faultline.harness.Seed;
 import dev.faultline.harness.TextFile;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.campaign.AcceptedFindings;
+import dev.faultline.harness.cli.FaultlineCommand.GracefulExit;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.hunt.Corpus;
@@ -250,7 +251,10 @@ final class HuntCommand extends FaultlineCommand {
     if (baseline != null) {
       Scenario other =
           Scenario.resolve(
-              given.with(ClusterSettings.SYSTEM, baseline).without(ClusterSettings.PROGRAM));
+              given
+                  .with(ClusterSettings.SYSTEM, baseline)
+                  .without(ClusterSettings.PROGRAM)
+                  .without(ClusterSettings.IMAGE));
 
       if (!RunSetup.querySimulator(other, Simulator::runsPrograms) || !unmodified) {
         throw usageError(
@@ -265,11 +269,12 @@ final class HuntCommand extends FaultlineCommand {
             PatchedJvmCommand.compilers(
                 runs, timeLimit, Objects.requireNonNullElseGet(threads, WorkerCount::byDefault)),
             new RunOutput(err())::note);
+    Set<String> acceptedIds = readAcceptedFindingIds();
     Hunt hunt =
         new Hunt(
             given,
             huntFile.excluded(),
-            readAcceptedFindingIds(),
+            acceptedIds,
             huntFile.seed(),
             new Hunt.Limits(timeLimit, runs, untilFound),
             workers,
@@ -284,6 +289,13 @@ final class HuntCommand extends FaultlineCommand {
       HuntFile restarted = huntFile.restarted();
       save(restarted, out);
       return execute(restarted, timeLimit);
+    }
+    if (huntFile.record().findings().stream()
+        .flatMap(finding -> finding.ids().keySet().stream())
+        .anyMatch(acceptedIds::contains)) {
+      new RunOutput(err())
+          .note(
+              "a finding was accepted after this hunt reported it, and still counts; start a new hunt to omit it");
     }
     huntFile.record().recordRequestedFaults(given);
     boolean isNew = huntFile.record().totals().runs() == 0;
@@ -410,11 +422,7 @@ final class HuntCommand extends FaultlineCommand {
           "hunts always run in simulation; for many runs on --cluster %s, use 'campaign'"
               .formatted(cluster.label()));
     }
-    if (options.containsKey(ClusterSettings.IMAGE)
-        && !scenarioOptions().containsKey(ClusterSettings.PROGRAM)) {
-      throw usageError(
-          "hunts cannot run --image; name the build with --program, or use 'campaign'");
-    }
+
     if (options.keySet().stream().anyMatch(HostSettings.KEYS::contains)) {
       throw usageError(
           "hunts always run in simulation; for many runs on other hosts, use 'campaign'");
@@ -516,7 +524,10 @@ final class HuntCommand extends FaultlineCommand {
               .anyMatch(finding -> finding.storedDirectory() == null);
       GivenOptions given = optionsIfRunnable(merged, needsReruns);
       if (given != null && needsReruns && PatchedJvmCommand.isNeededFor(Scenario.resolve(given))) {
-        return PatchedJvmCommand.run(spec);
+        return PatchedJvmCommand.run(
+            spec,
+            List.of(
+                Scenario.resolve(given.withValue(ClusterSettings.CLUSTER, ClusterKind.SIMULATED))));
       }
       save(merged, out);
       MethodCoverageFile coverage = new MethodCoverageFile(out);

@@ -8,6 +8,7 @@ import dev.faultline.harness.hunt.HuntFinding;
 import dev.faultline.harness.hunt.MethodCoverageFile;
 import dev.faultline.harness.hunt.OtherRun;
 import dev.faultline.harness.hunt.RegressionFile;
+import dev.faultline.harness.hunt.ScenarioGenerator;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.events.RunListener;
 import dev.faultline.harness.run.setup.ProgramChecksums;
@@ -98,7 +99,8 @@ record HuntReport(
             : Omissions.of(
                 Scenario.resolve(
                     commonOptions.withValue(ClusterSettings.CLUSTER, ClusterKind.SIMULATED)),
-                hunt.record().exercised().faults().keySet());
+                hunt.record().exercised().faults().keySet(),
+                ScenarioGenerator.addedFaultKinds(commonOptions));
     HuntSummary summary = new HuntSummary(hunt, points, findings, gap, omissions);
     if (json) {
       command.print(JsonFiles.toJson(summary.toJsonDocument()));

@@ -14,6 +14,7 @@ import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.StoredScenario;
+import dev.faultline.harness.simulation.NodeSnapshot;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.RunDirectory;
@@ -105,7 +106,7 @@ final class InspectCommand extends FaultlineCommand {
     events.check(this, scenario);
     try (RunSetup setup = RunSetup.of(scenario)) {
       if (setup.request().needsPatchedJvm()) {
-        return PatchedJvmCommand.run(spec);
+        return PatchedJvmCommand.run(spec, List.of(scenario));
       }
       ReplayCheck check = new ReplayCheck(directory, setup.request());
       check.changedPrograms().ifPresent(new RunOutput(err())::note);
@@ -163,7 +164,9 @@ final class InspectCommand extends FaultlineCommand {
                     style,
                     "STOPPED",
                     "at " + instant + "; up to then, the replay matches the stored history"));
-    inspection.nodes().forEach(node -> screen.text(node.name(), describeConditionAndFiles(node)));
+    inspection
+        .nodes()
+        .forEach(node -> screen.text(node.name(), describeConditionAndFiles(node, dumpDirectory)));
     inspection.nodes().stream()
         .flatMap(node -> node.snapshot().cores().stream())
         .findFirst()
@@ -179,8 +182,11 @@ final class InspectCommand extends FaultlineCommand {
     return inspection.divergence().isPresent() ? ExitCode.UNKNOWN.status() : 0;
   }
 
-  private static String describeConditionAndFiles(Inspection.Node node) {
+  private static String describeConditionAndFiles(Inspection.Node node, Path dumpDirectory) {
     List<String> files = new ArrayList<>(List.of("data/"));
+    if (Files.exists(dumpDirectory.resolve(node.name()).resolve(NodeSnapshot.CONTAINER))) {
+      files.add(NodeSnapshot.CONTAINER + "/");
+    }
     if (!node.snapshot().threads().isEmpty()) {
       files.add(
           "stacks.txt (" + NumberText.count(node.snapshot().threads().size(), "thread") + ")");

@@ -4,6 +4,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cli.FaultlineCommand.GracefulExit;
 import dev.faultline.harness.process.ParentDeathSignal;
 import dev.faultline.harness.run.setup.RunSetup;
+import dev.faultline.harness.run.setup.ScenarioImages;
 import dev.faultline.harness.run.worker.WorkerCount;
 import dev.faultline.harness.run.worker.WorkerPool;
 import dev.faultline.harness.scenario.Scenario;
@@ -64,8 +65,13 @@ final class PatchedJvmCommand {
     return status == ExitCode.INVALID.status() && isChild() ? INVALID_IN_CHILD : status;
   }
 
-  /** Re-executes the command in a patched JVM with C1 only, and returns its exit status. */
-  static int run(CommandSpec command) throws EnvironmentException, IOException {
+  /**
+   * Re-executes the command in a patched JVM with C1 only, and returns its exit status.
+   *
+   * @param scenarios one for each system that the command simulates
+   */
+  static int run(CommandSpec command, List<Scenario> scenarios)
+      throws EnvironmentException, IOException {
     List<String> arguments = command.root().commandLine().getParseResult().originalArgs();
     ProcessBuilder child =
         new ProcessBuilder(
@@ -73,6 +79,7 @@ final class PatchedJvmCommand {
                 PatchedJvm.find().orElseThrow().command(Main.class.getName(), arguments)));
     // A patched JVM always reports two cores.
     child.environment().put(WorkerCount.VARIABLE, Integer.toString(WorkerCount.byDefault()));
+    child.environment().putAll(ScenarioImages.prepareForChild(scenarios));
     Process jvm = child.inheritIO().start();
     // On shutdown, let the child print its findings so far. It receives Ctrl-C too.
     try (GracefulExit unused = new GracefulExit(jvm::destroy)) {

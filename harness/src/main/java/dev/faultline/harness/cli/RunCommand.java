@@ -81,7 +81,7 @@ final class RunCommand extends FaultlineCommand {
       RunRequest request = setup.request().keepingData(keepData);
       List<String> warnings = new ArrayList<>(IgnoredOptions.check(all, request));
       if (request.needsPatchedJvm()) {
-        return PatchedJvmCommand.run(spec);
+        return PatchedJvmCommand.run(spec, List.of(scenario));
       }
 
       warnings.addAll(setup.warnings());

@@ -60,6 +60,7 @@ final class ScenarioOptions {
                   FaultSettings.PLAN,
                   FaultSettings.FINAL_RESTART,
                   FaultSettings.AWAIT_CATCH_UP,
+                  FaultSettings.REQUIRE_PROGRESS,
                   FaultSettings.WIPE_ON_RESTART,
                   FaultSettings.CORRUPT_FILES,
                   FaultSettings.FAILPOINT,
@@ -76,8 +77,7 @@ final class ScenarioOptions {
       Stream.of(
               HostSettings.KEYS,
               ChaosSettings.KEYS,
-              List.<ScenarioKey<?>>of(
-                  ClusterSettings.CLUSTER, ClusterSettings.IMAGE, ClusterSettings.SERVICES))
+              List.<ScenarioKey<?>>of(ClusterSettings.CLUSTER, ClusterSettings.SERVICES))
           .flatMap(List::stream)
           .toList();
 

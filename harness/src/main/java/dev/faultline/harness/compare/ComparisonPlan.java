@@ -100,11 +100,17 @@ public record ComparisonPlan(
     return Optional.of(generator);
   }
 
+  /** Returns the scenario of each system, before a round varies it. */
+  public List<Scenario> scenarios() {
+    return systems.values().stream()
+        .map(system -> Scenario.resolve(system.applyTo(options)))
+        .toList();
+  }
+
   /** Returns whether any system requires a patched JVM, and this JVM is not one. */
   public boolean needsPatchedJvm() {
     return variesScenarios()
-        && systems.values().stream()
-            .map(system -> Scenario.resolve(system.applyTo(options)))
+        && scenarios().stream()
             .anyMatch(scenario -> RunSetup.querySimulator(scenario, Simulator::needsPatchedJvm));
   }
 

@@ -271,7 +271,9 @@ public final class ComparisonRunner {
     settings.put("known bug", options.deviation().orElse("none"));
     settings.put(
         "program",
-        (cluster.kind() == ClusterKind.DOCKER ? options.image() : options.program())
+        (cluster.kind() == ClusterKind.DOCKER
+                ? options.image()
+                : options.program().or(options::image))
             .orElse("the system's own choice"));
     settings.put(
         "arguments",

@@ -34,6 +34,11 @@ public record NearbyRuns(Scenario scenario, FaultPlan plan) {
   private static final List<Duration> SHIFTS =
       List.of(Duration.ZERO, Duration.ofMillis(30), Duration.ofMillis(300));
 
+  /** Omits faults that the run ends before, which would make every passing variation UNKNOWN. */
+  public NearbyRuns {
+    plan = plan.withoutSteps(plan.stepsDueAfter(scenario.load().duration()));
+  }
+
   /**
    * Returns the options that turn the original into the variation {@code number}. Even numbers keep
    * the seed, and with it the client operations and the rates of background faults.

@@ -21,8 +21,13 @@ import java.util.Map;
  * Lists the faults that a system does not get, and how to enable each.
  *
  * @param injected the kinds of fault that its runs have
+ * @param addedByHunt the kinds that a hunt adds to those of the scenario
  */
-record MissingFaults(Scenario scenario, SystemDescription system, Collection<String> injected) {
+record MissingFaults(
+    Scenario scenario,
+    SystemDescription system,
+    Collection<String> injected,
+    Collection<String> addedByHunt) {
 
   List<Omission> list() {
     List<Omission> all = new ArrayList<>();
@@ -86,7 +91,8 @@ record MissingFaults(Scenario scenario, SystemDescription system, Collection<Str
           ? "use 'peers: addresses' or --cluster simulated"
           : "not possible on this cluster; 'run --faults NAME' says why";
     }
-    return scenario.faults().kinds().stream().anyMatch(fault -> fault.kind() == kind)
+    return addedByHunt.contains(kind.label())
+            || scenario.faults().kinds().stream().anyMatch(fault -> fault.kind() == kind)
         ? "enabled, but in no run so far"
         : "add to --faults, or to 'run: {faults: [...]}'";
   }

@@ -13,18 +13,14 @@ public record Omissions(List<Omission> notChecked, List<Omission> notInjected) {
   /** Nothing is known to be left out. */
   public static final Omissions NONE = new Omissions(List.of(), List.of());
 
-  /** Returns what a run of {@code scenario} would leave out. */
-  public static Omissions of(Scenario scenario) {
-    return of(
-        scenario, scenario.faults().kinds().stream().map(fault -> fault.kind().label()).toList());
-  }
-
   /**
    * Returns what runs of {@code scenario} have left out; nothing for a system without a file.
    *
    * @param injected the kinds of fault that they had
+   * @param addedByHunt the kinds that a hunt adds to those of the scenario
    */
-  public static Omissions of(Scenario scenario, Collection<String> injected) {
+  public static Omissions of(
+      Scenario scenario, Collection<String> injected, Collection<String> addedByHunt) {
     if (scenario.system().file().isEmpty()) {
       return NONE;
     }
@@ -38,7 +34,7 @@ public record Omissions(List<Omission> notChecked, List<Omission> notInjected) {
         system ->
             new Omissions(
                 MissingChecks.of(scenario, system),
-                new MissingFaults(scenario, system, injected).list()));
+                new MissingFaults(scenario, system, injected, addedByHunt).list()));
   }
 
   /** Returns the lines for a terminal: each list under its heading. */

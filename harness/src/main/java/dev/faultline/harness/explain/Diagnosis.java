@@ -42,6 +42,7 @@ final class Diagnosis {
   List<String> nodes() {
     return path.map(OperationPath::callers)
         .or(() -> damaged.map(DamagedOperation::nodes))
+        .or(() -> trace.map(TraceAnalysis::nodes))
         .orElseGet(violation::nodes);
   }
 

@@ -13,7 +13,6 @@ import dev.faultline.harness.explain.wire.MessageDecoders;
 import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.replay.Divergence;
 import dev.faultline.harness.run.report.RunReport;
-import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.shrink.FindingMatcher;
 import dev.faultline.harness.shrink.FindingShrinker;
 import dev.faultline.harness.shrink.FindingShrinker.MinimizedFinding;
@@ -138,9 +137,7 @@ public final class Explainer {
     List<Explanation.Stack> callTrees = List.of();
     List<String> exported = new ArrayList<>();
     if (replay.isPresent()) {
-      trace =
-          Optional.of(
-              export(replay.get(), files, summary.deployment().nodes(), clock, exported, logs));
+      trace = Optional.of(export(replay.get(), files, report, clock, exported, logs));
       callTrees = recordCallTrees(replay.get(), trace.get());
       experiments = Optional.of(runExperiments(replay.get(), trace.get(), matcher, logs));
     }
@@ -168,7 +165,8 @@ public final class Explainer {
             violation.nanos(),
             notes,
             story.stream().map(step -> new Explanation.Step(step.nanos(), step.text())).toList(),
-            explainEvidenceOperations(violation, diagnosis.damagedOperation(), trace),
+            explainEvidenceOperations(
+                violation, diagnosis.damagedOperation(), trace, report.hasClientProgram()),
             experiments.map(Experiments::causes).orElse(List.of()),
             points,
             Onset.describe(points),
@@ -231,10 +229,7 @@ public final class Explainer {
       notes.add(
           "A run of real processes cannot be replayed, "
               + missing
-              + " To get them, find the violation with --cluster simulated"
-              + (finding.scenario().system() instanceof SystemChoice.Composed
-                  ? ", which needs a system file with 'roles' instead of a Compose file."
-                  : "."));
+              + " To get them, find the violation with --cluster simulated.");
       return Optional.empty();
     }
     progress.accept("replaying with message, disk and stack capture");
@@ -262,7 +257,7 @@ public final class Explainer {
   private TraceAnalysis export(
       Replay replay,
       ExplanationFiles files,
-      List<String> nodes,
+      RunReport report,
       WallClockAnchor clock,
       List<String> names,
       LogAnalysis logs)
@@ -278,14 +273,21 @@ public final class Explainer {
     try (URLClassLoader plugins =
         Plugins.loader(replay.candidate().scenario().cluster().plugins())) {
       MessageDecoders decoders = MessageDecoders.load(plugins);
-      messages = new MessageLog(capture.entries(), connections, replay.history(), decoders);
+      messages =
+          new MessageLog(
+              capture.entries(),
+              connections,
+              replay.history(),
+              report.hasClientProgram(),
+              decoders);
       notes.addAll(decoders.failures());
     }
     DiskLog disk = new DiskLog(capture.entries());
     JsonFiles.write(files.messages(), new Message.File(Explanation.VERSION, messages.messages()));
     names.add(files.messages().getFileName().toString());
     if (!connections.isEmpty()) {
-      PcapWriter.write(files.pcap(), connections, nodes, clock::wallAt);
+      PcapWriter.write(
+          files.pcap(), connections, report.summary().deployment().nodes(), clock::wallAt);
       names.add(files.pcap().getFileName().toString());
     }
     PerfettoWriter.write(files.perfetto(), replay.violation(), messages.messages(), disk);
@@ -348,7 +350,10 @@ public final class Explainer {
   }
 
   private static List<Explanation.Operation> explainEvidenceOperations(
-      Violation violation, Optional<DamagedOperation> damaged, Optional<TraceAnalysis> trace) {
+      Violation violation,
+      Optional<DamagedOperation> damaged,
+      Optional<TraceAnalysis> trace,
+      boolean hasClientProgram) {
     History history = violation.history();
     OperationText text = new OperationText(history, MAX_VALUE_LENGTH);
     List<Explanation.Operation> operations = new ArrayList<>();
@@ -357,11 +362,15 @@ public final class Explainer {
       int completion = history.counterpart(invocation);
       Json.Obj metadata = completion < 0 ? null : history.meta(completion);
       int index = history.place(invocation);
+      String route =
+          hasClientProgram && !OperationText.isRerouted(history, invocation)
+              ? trace.flatMap(analysis -> analysis.responder(index)).orElse("")
+              : OperationText.route(history, invocation);
       operations.add(
           new Explanation.Operation(
               index,
               history.timeNanos(invocation),
-              summarize(text, invocation),
+              summarize(text, invocation, route),
               metadata == null ? "" : ByteText.shorten(JsonWriter.toString(metadata)),
               violation.impossibleInvocation().equals(Optional.of(invocation)),
               trace.map(analysis -> analysis.observations(index)).orElse(List.of())));
@@ -371,8 +380,11 @@ public final class Explainer {
 
   /** Describes an operation: {@code client 1 to n2: read k1 7: ok}. */
   static String summarize(OperationText text, int invocation) {
+    return summarize(text, invocation, OperationText.route(text.history(), invocation));
+  }
+
+  private static String summarize(OperationText text, int invocation, String route) {
     History history = text.history();
-    String route = OperationText.route(history, invocation);
     String call =
         String.join(
             " ",

@@ -73,6 +73,7 @@ final class MessageLog {
       List<Capture.Entry> entries,
       List<CapturedConnection> connections,
       History history,
+      boolean hasClientProgram,
       MessageDecoders decoders) {
     for (CapturedConnection connection : connections) {
       Direction requests = connection.fromClient();
@@ -90,7 +91,7 @@ final class MessageLog {
     items.sort(
         Comparator.<Item>comparingLong(item -> item.message.sentNanos())
             .thenComparingInt(Item::order));
-    Integer[] operations = new OperationLinker(items, history).link();
+    Integer[] operations = new OperationLinker(items, history, hasClientProgram).link();
     for (int id = 0; id < items.size(); id++) {
       Item item = items.get(id);
       Integer known = item.message.operation();

@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * <p>If some of the candidates mention the operation's key, the others are ignored. In a database
  * session or an unknown protocol, a request such as a commit need not repeat the key, so it is
  * enough that another request on its connection does.
+ *
+ * <p>A client program may use its node only to discover the others, so its exchanges with all nodes
+ * are candidates.
  */
 final class OperationLinker {
 
@@ -73,6 +76,7 @@ final class OperationLinker {
   }
 
   private final History history;
+  private final boolean hasClientProgram;
 
   /** The exchanges, by the time at which their requests were sent. */
   private final NavigableMap<Long, List<Exchange>> exchanges = new TreeMap<>();
@@ -87,7 +91,8 @@ final class OperationLinker {
   private final Integer[] operationByMessage;
 
   /** Prepares to link {@code items}, which must be sorted by the time at which they were sent. */
-  OperationLinker(List<MessageLog.Item> items, History history) {
+  OperationLinker(List<MessageLog.Item> items, History history, boolean hasClientProgram) {
+    this.hasClientProgram = hasClientProgram;
     this.history = history;
     this.operationByMessage = new Integer[items.size()];
     Map<Long, Exchange> open = new LinkedHashMap<>();
@@ -203,9 +208,10 @@ final class OperationLinker {
 
   /** Returns the unassigned exchanges with {@code node} that began during an operation. */
   private List<Exchange> candidates(int invocation, @Nullable String node) {
+    boolean allowsAnyNode = hasClientProgram && !OperationText.isRerouted(history, invocation);
     List<Exchange> all =
         unassignedDuring(invocation).stream()
-            .filter(exchange -> exchange.request.to().equals(node))
+            .filter(exchange -> allowsAnyNode || exchange.request.to().equals(node))
             .toList();
     Predicate<Exchange> mentionsKey = mentionsKey(invocation);
     List<Integer> connections =

@@ -192,7 +192,10 @@ record SuspectedFault(String description, Branches without) {
     } else {
       faults.retainAll(replay.platform() == Platform.LINUX_SIMULATOR ? List.of() : THREAD_FAULTS);
     }
-    Stream.of(SimulatorFault.WRITE_REORDERING, SimulatorFault.HALF_OPEN_CONNECTIONS)
+    Stream.of(
+            SimulatorFault.WRITE_REORDERING,
+            SimulatorFault.LOST_RENAMES,
+            SimulatorFault.HALF_OPEN_CONNECTIONS)
         .filter(replay.capture().enabledFaults()::contains)
         .forEach(faults::add);
     return faults.stream()

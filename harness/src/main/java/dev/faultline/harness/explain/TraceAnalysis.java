@@ -139,6 +139,27 @@ final class TraceAnalysis {
         .findFirst();
   }
 
+  /**
+   * Returns the node that sent the last response to the operation invoked at history position
+   * {@code index}.
+   */
+  Optional<String> responder(int index) {
+    return Optional.ofNullable(operations.get(index)).map(OperationTrace::node);
+  }
+
+  /** Returns the node that sent the impossible result, then the nodes of the violation. */
+  List<String> nodes() {
+    return Stream.concat(
+            violation
+                .impossibleInvocation()
+                .map(violation.history()::place)
+                .flatMap(this::responder)
+                .stream(),
+            violation.nodes().stream())
+        .distinct()
+        .toList();
+  }
+
   /** Describes what the node did for the operation invoked at history position {@code index}. */
   List<String> observations(int index) {
     OperationTrace trace = operations.get(index);
@@ -236,7 +257,7 @@ final class TraceAnalysis {
   /** Selects messages in order of importance, and returns them in time order. */
   private List<Message> selectMessages(List<Message> messagesInInterval) {
     List<Integer> evidence = invocations.stream().map(violation.history()::place).toList();
-    List<String> nodes = path.map(OperationPath::callers).orElseGet(violation::nodes);
+    List<String> nodes = path.map(OperationPath::callers).orElseGet(this::nodes);
     List<Message> latestFirst =
         messagesInInterval.reversed().stream().filter(Message::connectsNodes).toList();
     List<Message> ranked = new ArrayList<>();

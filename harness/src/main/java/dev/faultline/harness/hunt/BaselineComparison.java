@@ -38,10 +38,11 @@ record BaselineComparison(String baseline, Workers workers, CompletableFuture<?>
    */
   HuntedRun compare(HuntedRun run, GivenOptions hunted) throws IOException, EnvironmentException {
     FindingKind kind = FindingKind.parse(run.kind());
-    // --program names the hunted build.
+    // --program and --image name the hunted build.
     GivenOptions other =
         hunted
             .with(ClusterSettings.SYSTEM, baseline)
+            .without(ClusterSettings.IMAGE)
             .withValue(ClusterSettings.PROGRAM, Optional.empty());
     SimulationResult sameSeed;
     try (RunSetup setup = RunSetup.of(Scenario.resolve(other))) {

@@ -5,6 +5,7 @@ import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.harness.system.model.CumulativeWorkloads;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -18,6 +19,9 @@ record CumulativeWorkloadMix(List<String> workloads) implements Strategy {
   private static final List<String> ALL =
       List.of("write-once", "ordered-list", "counter", "unique-ids");
   private static final int REGISTER_ONE_IN = 3;
+
+  /** Retiring a key early preserves no evidence here, and each key costs a final read per node. */
+  private static final int REPLICATED_OPS_PER_KEY = 150;
 
   static CumulativeWorkloadMix of(SearchSpace space) {
     return new CumulativeWorkloadMix(
@@ -44,8 +48,32 @@ record CumulativeWorkloadMix(List<String> workloads) implements Strategy {
             .map("register"::equals)
             .orElse(true);
     RandomGenerator random = run.random("cumulative workloads");
-    if (usesRegister && random.nextInt(REGISTER_ONE_IN) > 0) {
-      run.chooseWorkload(random, workloads);
+    if (!usesRegister || random.nextInt(REGISTER_ONE_IN) == 0) {
+      return;
     }
+    if (run.hasOneNode() || run.space().sequences().isEmpty()) {
+      run.chooseWorkload(random, workloads);
+    } else if (!workloads.isEmpty()) {
+      run.chooseWorkload(
+          random,
+          workloads.stream()
+              .flatMap(name -> Collections.nCopies(weightIfReplicated(name), name).stream())
+              .toList());
+      run.set(CommonOptions.OPS_PER_KEY, REPLICATED_OPS_PER_KEY);
+    }
+  }
+
+  /**
+   * Replication treats all requests alike, so the best workload is the one that notices the most. A
+   * list shows every lost, repeated or reordered write, and stale reads. A write with an unknown
+   * outcome can hide a loss from a counter, and {@code unique-ids} notices neither repeated writes
+   * nor stale reads.
+   */
+  private static int weightIfReplicated(String workload) {
+    return switch (workload) {
+      case "ordered-list" -> 8;
+      case "write-once", "counter" -> 2;
+      default -> 1;
+    };
   }
 }

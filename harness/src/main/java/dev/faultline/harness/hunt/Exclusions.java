@@ -65,6 +65,7 @@ record Exclusions(List<String> names) implements Strategy {
         space.sequences().stream()
             .filter(each -> permits(each.label()) && permits(FaultSettings.SEQUENCES.word()))
             .toList(),
+        space.checksProgress(),
         workloads);
   }
 

@@ -5,6 +5,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.compose.ComposeProject;
 import dev.faultline.harness.run.RunSeries;
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.run.SimulationResult;
@@ -26,6 +27,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -227,17 +229,24 @@ public final class Hunt {
 
   /**
    * Checks that each of the user's options takes effect in some runs; see {@link
-   * IgnoredOptions#check()}.
+   * IgnoredOptions#check()}. Also returns the warnings about a Compose file.
    */
   public List<String> checkOptions() {
     IgnoredOptions ignored = new IgnoredOptions();
+    Set<String> warnings = new LinkedHashSet<>();
     int number = 1;
     do {
       try (RunSetup setup = RunSetup.of(generateScenario(number++))) {
         ignored.add(commonOptions.with(ClusterSettings.CLUSTER, "simulated"), setup.request());
+        setup
+            .request()
+            .system()
+            .ability(ComposeProject.class)
+            .ifPresent(project -> warnings.addAll(project.warnings()));
       }
     } while (!ignored.isEmpty() && number <= OPTION_SAMPLES);
-    return ignored.check();
+    warnings.addAll(ignored.check());
+    return List.copyOf(warnings);
   }
 
   private Scenario generateScenario(int runNumber) {
@@ -342,6 +351,8 @@ public final class Hunt {
           : executeRun(
               run.number(),
               run.guidedOptions()
+                  // With a new seed, the sequences of an earlier run have other lengths.
+                  .map(guided -> SequenceMix.fit(generator.space().given(), guided))
                   .orElseGet(() -> generator.generate(run.seed()).withoutAll(ignored::contains)),
               commonOptions);
     }

@@ -3,6 +3,7 @@ package dev.faultline.harness.hunt;
 import static dev.faultline.nemeses.fault.StandardFault.KILL;
 
 import dev.faultline.nemeses.fault.FaultSpec;
+import dev.faultline.nemeses.plan.FaultSequence;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -18,6 +19,14 @@ record MaintenanceMix(List<FaultSpec> operations) implements Strategy {
   @Override
   public void apply(RunDraft run) {
     RandomGenerator random = run.random("maintenance");
+    if (run.hasSequence(FaultSequence.FAILED_MAINTENANCE)) {
+      random
+          .ints(0, operations.size())
+          .distinct()
+          .limit(Math.min(2, operations.size()))
+          .forEach(index -> run.addFault(operations.get(index)));
+      return;
+    }
     List<FaultSpec> faults = run.faults();
     boolean mayCoincide =
         run.hasOneNode()

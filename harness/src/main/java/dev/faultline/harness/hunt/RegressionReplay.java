@@ -3,11 +3,13 @@ package dev.faultline.harness.hunt;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.confirm.NearbyRuns;
+import dev.faultline.harness.image.ArchiveReference;
 import dev.faultline.harness.run.setup.ProgramChecksums;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.PinnedImages;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.UpgradeSettings;
@@ -40,6 +42,7 @@ public final class RegressionReplay {
   /** The cluster settings that are common to the hunt's runs. */
   private final ClusterSettings hunted;
 
+  private final PinnedImages huntedImages;
   private final Optional<String> upgradeTarget;
   private final boolean isUnmodifiedServer;
 
@@ -57,6 +60,7 @@ public final class RegressionReplay {
   public RegressionReplay(Hunt hunt, Scenario hunted, boolean isUnmodifiedServer) {
     this.hunt = hunt;
     this.hunted = hunted.cluster();
+    this.huntedImages = hunted.systemCache().images();
     this.upgradeTarget = hunted.upgrade().target();
     this.isUnmodifiedServer = isUnmodifiedServer;
   }
@@ -100,6 +104,7 @@ public final class RegressionReplay {
   /** Repeats one run, tries variations if it passes with a changed build, and counts the result. */
   private void replay(GivenOptions options, Optional<String> recordedBuildId)
       throws IOException, EnvironmentException {
+    options.systemCache().images().prefer(huntedImages.digests());
     Optional<HuntedRun> run = hunt.repeat(options);
     if (run.isEmpty()) {
       return;
@@ -132,8 +137,9 @@ public final class RegressionReplay {
 
   /**
    * Returns the options with which {@code run} is replayed; empty if it does not apply. A run of
-   * any version of the hunted system uses the hunted version, program and arguments. Unmodified
-   * servers may need a separate JVM, so their runs are replayed only by a hunt of the same server.
+   * any version of the hunted system uses the hunted version, program, image and arguments.
+   * Unmodified servers may need a separate JVM, so their runs are replayed only by a hunt of the
+   * same server.
    */
   private Optional<SequencedMap<ScenarioKey<?>, String>> forHuntedSystem(
       SequencedMap<ScenarioKey<?>, String> run) {
@@ -144,10 +150,13 @@ public final class RegressionReplay {
       options.replace(ClusterSettings.SYSTEM, hunted.system());
       options.compute(
           ClusterSettings.PROGRAM, (key, old) -> hunted.options().program().orElse(null));
+      options.compute(ClusterSettings.IMAGE, (key, old) -> hunted.options().image().orElse(null));
       // In a hunt of an upgrade, it is the new version that must pass.
       upgradeTarget.ifPresent(target ->
           options.put(
-              recorded.upgrade().target().isEmpty() && Files.exists(Path.of(target))
+              recorded.upgrade().target().isEmpty()
+                      && Files.exists(Path.of(target))
+                      && ArchiveReference.parse(target).isEmpty()
                   ? ClusterSettings.PROGRAM
                   : UpgradeSettings.UPGRADE_TO,
               target));

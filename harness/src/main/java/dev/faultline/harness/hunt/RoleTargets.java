@@ -8,7 +8,9 @@ import static dev.faultline.nemeses.fault.StandardFault.SLOW;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
+import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.run.setup.RunSetup;
+import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.nemeses.Role;
@@ -36,8 +38,11 @@ record RoleTargets(List<FaultSpec> faults) implements Strategy {
 
   /** Returns the roles of the system that {@code space} is for. */
   static Roles rolesOf(SearchSpace space) {
-    Scenario scenario = Scenario.resolve(space.given());
-    return scenario.system().roles().isEmpty()
+    Scenario scenario =
+        RunSetup.withFinalNodes(
+            Scenario.resolve(
+                space.given().withValue(ClusterSettings.CLUSTER, ClusterKind.SIMULATED)));
+    return !scenario.system().declaresRoles()
         ? Roles.single(List.of())
         : RunSetup.querySystem(scenario, system -> system.layoutOf(scenario.cluster().nodeNames()));
   }

@@ -9,6 +9,7 @@ import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultSpec;
+import dev.faultline.nemeses.plan.FaultSequence;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -182,6 +183,10 @@ final class RunDraft {
 
   boolean hasSequences() {
     return !get(FaultSettings.SEQUENCES).orElse(List.of()).isEmpty();
+  }
+
+  boolean hasSequence(FaultSequence sequence) {
+    return get(FaultSettings.SEQUENCES).orElse(List.of()).contains(sequence);
   }
 
   boolean hasOneNode() {

@@ -6,6 +6,7 @@ import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
 import static java.time.Duration.ofMillis;
 
 import dev.faultline.harness.Seed;
+import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
@@ -18,6 +19,7 @@ import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.nemeses.Roles;
+import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultSpec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -96,8 +98,14 @@ public final class ScenarioGenerator {
     if (space.isLinuxProgram()) {
       all.add(new ThreadRaces());
     }
+    if (FailoverTuning.appliesTo(space)) {
+      all.add(new FailoverTuning());
+    }
     if (space.isLinuxProgram() && space.allows(KILL)) {
       all.add(ScenarioGenerator::enableFinalRestartIfFilesRewritten);
+    }
+    if (space.checksProgress()) {
+      all.add(new ProgressChecks());
     }
     return all;
   }
@@ -143,6 +151,7 @@ public final class ScenarioGenerator {
             FaultSettings.UNTIL,
             FaultSettings.FINAL_RESTART,
             FaultSettings.AWAIT_CATCH_UP,
+            FaultSettings.REQUIRE_PROGRESS,
             FaultSettings.SEQUENCES,
             Workloads.WORKLOAD,
             SimulatorFaultOptions.WITH,
@@ -154,6 +163,38 @@ public final class ScenarioGenerator {
             WatchOptions.TRAFFIC,
             CommonOptions.USE_LOCK_SERVICE)
         .contains(key);
+  }
+
+  /**
+   * Returns the kinds of fault that a hunt adds although the options and the system file do not
+   * name them. The list is empty if the system cannot be simulated.
+   */
+  public static List<String> addedFaultKinds(GivenOptions requested) {
+    if (requested.text(FaultSettings.FAULTS).isPresent()
+        || requested.text(FaultSettings.PLAN).isPresent()) {
+      return List.of();
+    }
+    GivenOptions simulated = requested.overlaidWith(SIMULATED);
+    SearchSpace space;
+    try {
+      space = SearchSpace.of(simulated);
+    } catch (UserError unused) {
+      return List.of(); // A hunt would refuse these options.
+    }
+    Scenario scenario = Scenario.resolve(simulated);
+    List<FaultKind> kinds = new ArrayList<>();
+    if (space.variants().usesThemes(space.isLinuxProgram())
+        || !SequenceMix.usable(space).isEmpty()) {
+      space.diskFaults().forEach(fault -> kinds.add(fault.kind()));
+    }
+    if (!space.faultsDisabled() && scenario.cluster().nodes() > 1) {
+      space.occasionalFaults().forEach(fault -> kinds.add(fault.kind()));
+    }
+    return kinds.stream()
+        .map(FaultKind::label)
+        .distinct()
+        .filter(kind -> !scenario.faults().requestedKinds().contains(kind))
+        .toList();
   }
 
   SearchSpace space() {
@@ -212,7 +253,9 @@ public final class ScenarioGenerator {
       generatedOptions = withPowerLossEffects(run, generatedOptions);
     }
     GivenOptions all = SIMULATED.overlaidWith(generatedOptions.without(ClusterSettings.CLUSTER));
-    return all.withoutAll(key -> all.text(key).isEmpty()).withValue(Scenario.SEED, seed);
+    GivenOptions seeded =
+        all.withoutAll(key -> all.text(key).isEmpty()).withValue(Scenario.SEED, seed);
+    return SequenceMix.fit(given, seeded);
   }
 
   /**
@@ -227,6 +270,9 @@ public final class ScenarioGenerator {
     }
     if (random.nextBoolean()) {
       faults.add(SimulatorFault.HALF_OPEN_CONNECTIONS);
+    }
+    if (random.nextBoolean()) {
+      faults.add(SimulatorFault.LOST_RENAMES);
     }
     return options.withValue(SimulatorFaultOptions.WITH, faults);
   }

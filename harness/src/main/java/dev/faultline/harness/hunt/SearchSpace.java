@@ -57,6 +57,7 @@ import java.util.stream.Stream;
  * @param maintenance its maintenance operations that work in simulation
  * @param isLinuxProgram whether the nodes run in the simulator for Linux programs
  * @param sequences the fault sequences that its simulator can run; see {@link SequenceMix#usable}
+ * @param checksProgress whether runs may get {@link ProgressChecks}
  * @param workloads the usable workloads: the option names of each, by workload name
  */
 record SearchSpace(
@@ -71,6 +72,7 @@ record SearchSpace(
     boolean isLinuxProgram,
     List<OccasionalFault> occasionalFaults,
     List<FaultSequence> sequences,
+    boolean checksProgress,
     Map<String, Set<String>> workloads) {
 
   static final List<FaultSpec> DEFAULT_FAULTS =
@@ -108,6 +110,7 @@ record SearchSpace(
     GivenOptions given = systemDefaults.overlaidWith(requested);
     boolean isLinuxProgram =
         RunSetup.hasSimulator(scenario, each -> each.platform() == Platform.LINUX_SIMULATOR);
+    List<FaultSequence> sequences = sequences(requested);
     // Both themes and fault sequences cut the power.
     boolean usesDiskFaults =
         variants.usesThemes(isLinuxProgram)
@@ -127,7 +130,11 @@ record SearchSpace(
         maintenance(requested, scenario),
         isLinuxProgram,
         occasionalFaults(requested, scenario),
-        sequences(requested),
+        sequences,
+        !sequences.isEmpty()
+            && !faults.isEmpty()
+            && RunSetup.querySystem(
+                scenario, system -> ProgressChecks.usesConsensus(system.clientRole())),
         workloads(requested, scenario, given));
   }
 
@@ -140,7 +147,7 @@ record SearchSpace(
     Map<FaultKind, List<FaultSpec>> faults = new LinkedHashMap<>();
     if (!systemDefaults.options().containsKey(FaultSettings.FAULTS)) {
       DEFAULT_FAULTS.forEach(fault -> faults.put(fault.kind(), List.of(fault)));
-      if (scenario.system().roles().isPresent()) {
+      if (scenario.system().declaresRoles()) {
         CallFaults.KINDS.forEach(fault -> faults.put(fault.kind(), List.of(fault)));
       }
       return faults;
@@ -149,7 +156,7 @@ record SearchSpace(
       faults.computeIfAbsent(fault.kind(), unused -> new ArrayList<>()).add(fault);
     }
     if (!faults.isEmpty()
-        && scenario.system().roles().isEmpty()
+        && !scenario.system().declaresRoles()
         && RunSetup.querySystem(
             scenario,
             system -> system.clientRole().network().peerRouting() == PeerRouting.DIRECT)) {
@@ -310,6 +317,7 @@ record SearchSpace(
         isLinuxProgram && other.isLinuxProgram,
         occasionalFaults.stream().filter(other.occasionalFaults::contains).toList(),
         SequenceMix.usable(other).stream().filter(sequences::contains).toList(),
+        checksProgress && other.checksProgress,
         workloads);
   }
 

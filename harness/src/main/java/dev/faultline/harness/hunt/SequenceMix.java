@@ -3,7 +3,10 @@ package dev.faultline.harness.hunt;
 import com.google.common.collect.Comparators;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.ScenarioSequences;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.system.HuntProfile;
@@ -20,12 +23,17 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** Replaces the randomly timed faults of half of the runs with {@link FaultSequence}s. */
+/** Replaces the randomly timed faults of many runs with {@link FaultSequence}s. */
 final class SequenceMix implements Strategy {
   private static final int SEQUENCES_PER_RUN = 3;
 
-  /** The duration of a run in election timeouts, which is enough for its sequences. */
+  /** The duration of a run in election timeouts, which is usually enough for its sequences. */
   private static final int RUN_TIMEOUTS = 26;
+
+  /**
+   * The extra election timeouts for replacing a member, which takes as long as two other sequences.
+   */
+  private static final int MEMBERSHIP_TIMEOUTS = 8;
 
   /** A shorter run would end during the first election of a sequence. */
   private static final Duration MIN_DURATION = Duration.ofSeconds(3);
@@ -41,6 +49,7 @@ final class SequenceMix implements Strategy {
     }
     return space.sequences().stream()
         .filter(each -> each != FaultSequence.MEMBERSHIP || space.allowsMembershipChanges())
+        .filter(each -> each != FaultSequence.FAILED_MAINTENANCE || !space.maintenance().isEmpty())
         .filter(each -> each != FaultSequence.SNAPSHOT || cheapSnapshots(space).isPresent())
         .toList();
   }
@@ -57,9 +66,10 @@ final class SequenceMix implements Strategy {
   /** Sequences with more variants need more runs. */
   private static int weight(FaultSequence sequence) {
     return switch (sequence) {
+      case CRASH_AFTER_REPAIR, FULL_OUTAGE -> 2;
       case LEADER_CHURN, SNAPSHOT -> 3;
-      case LATE_REPLY, RECOVERY, MEMBERSHIP -> 2;
-      case SLOW_TAKEOVER, VOTER_CRASH, SPLIT_VOTE, MINIMAL_QUORUM -> 1;
+      case QUORUM_SWAP, LATE_REPLY, RECOVERY, MEMBERSHIP -> 2;
+      case FAILED_MAINTENANCE, SLOW_TAKEOVER, VOTER_CRASH, SPLIT_VOTE, MINIMAL_QUORUM -> 1;
     };
   }
 
@@ -77,7 +87,7 @@ final class SequenceMix implements Strategy {
             .flatMap(each -> Collections.nCopies(weight(each), each).stream())
             .toList();
     if (weighted.isEmpty()
-        || random.nextBoolean()
+        || keepsRandomFaults(run, random)
         || !run.choosesFaults()
         || isTooShort(run)
         || run.hasEndCondition()
@@ -85,18 +95,66 @@ final class SequenceMix implements Strategy {
         || run.get(ClusterSettings.NODES).orElse(0) < FaultSequence.MIN_NODES) {
       return;
     }
+    List<FaultSequence> drawn =
+        Stream.generate(() -> RunDraft.pickOne(weighted, random)).limit(SEQUENCES_PER_RUN).toList();
     run.set(
         FaultSettings.SEQUENCES,
-        Stream.generate(() -> RunDraft.pickOne(weighted, random))
-            .limit(SEQUENCES_PER_RUN)
+        drawn.stream()
+            .filter(each -> !(mayOverrun(each) && drawn.contains(FaultSequence.MEMBERSHIP)))
             .sorted(Comparator.comparing(SequenceMix::testsCatchingUp))
             .toList());
     configure(run, random);
   }
 
+  /**
+   * Such a sequence could keep a node from learning of a removal before the removed node's data is
+   * erased. That can break a correct system.
+   */
+  private static boolean mayOverrun(FaultSequence sequence) {
+    return sequence == FaultSequence.QUORUM_SWAP || sequence == FaultSequence.CRASH_AFTER_REPAIR;
+  }
+
+  /**
+   * Adjusts a run's final options so that all its sequences start, since it would otherwise be
+   * UNKNOWN. Drawn sequences that do not fit are dropped. For the user's sequences the run is
+   * extended, unless the user has also set its duration.
+   */
+  static GivenOptions fit(GivenOptions given, GivenOptions generated) {
+    if (given.overlaidWith(generated).value(FaultSettings.SEQUENCES).isEmpty()) {
+      return generated;
+    }
+    Scenario scenario = Scenario.resolve(given.overlaidWith(generated));
+    int omitted = new ScenarioSequences(scenario).omitted().size();
+    if (omitted == 0) {
+      return generated;
+    }
+    if (given.text(FaultSettings.SEQUENCES).isPresent()) {
+      Duration longer =
+          scenario
+              .load()
+              .duration()
+              .plus(MIN_DURATION)
+              .plus(scenario.cluster().options().electionTimeout());
+      return given.text(LoadSettings.DURATION).isPresent()
+          ? generated
+          : fit(given, generated.withValue(LoadSettings.DURATION, longer));
+    }
+    List<FaultSequence> drawn = scenario.faults().sequences();
+    GivenOptions trimmed =
+        generated.withValue(FaultSettings.SEQUENCES, drawn.subList(0, drawn.size() - omitted));
+    Scenario remaining = Scenario.resolve(given.overlaidWith(trimmed));
+    return trimmed.withoutAll(key ->
+        (key.equals(FaultSettings.UNTIL) || key.equals(FaultSettings.FAULT_DURATION))
+            && !remaining.unusedWarnings(List.of(key)).isEmpty());
+  }
+
   /** These come last in a run, because a later election would free a follower that is stuck. */
   private static boolean testsCatchingUp(FaultSequence sequence) {
     return sequence == FaultSequence.RECOVERY || sequence == FaultSequence.SNAPSHOT;
+  }
+
+  private static boolean keepsRandomFaults(RunDraft run, RandomGenerator random) {
+    return FailoverTuning.appliesTo(run.space()) ? random.nextInt(3) == 0 : random.nextBoolean();
   }
 
   private static boolean isTooShort(RunDraft run) {
@@ -113,8 +171,10 @@ final class SequenceMix implements Strategy {
     run.set(ClusterSettings.ELECTION, Collections.min(Themes.electionTimeouts(profile)));
     run.heartbeatsPerTimeout = 5;
     Duration election = run.get(ClusterSettings.ELECTION).orElseThrow();
-    run.set(
-        LoadSettings.DURATION, Comparators.min(election.multipliedBy(RUN_TIMEOUTS), MAX_DURATION));
+    boolean replacesMember =
+        run.get(FaultSettings.SEQUENCES).orElseThrow().contains(FaultSequence.MEMBERSHIP);
+    int timeouts = RUN_TIMEOUTS + (replacesMember ? MEMBERSHIP_TIMEOUTS : 0);
+    run.set(LoadSettings.DURATION, Comparators.min(election.multipliedBy(timeouts), MAX_DURATION));
     if (profile.rates().isEmpty()) {
       run.set(LoadSettings.RATE, 100.0);
     }
@@ -137,7 +197,10 @@ final class SequenceMix implements Strategy {
     Optional<SnapshotRule> rule =
         needsSnapshots
             ? space.variants().snapshotRule()
-            : cheapSnapshots(space).filter(unused -> random.nextInt(3) == 0);
+            : cheapSnapshots(space)
+                .filter(unused ->
+                    random.nextInt(3) < (replacesMember ? 2 : 1)
+                        || run.hasSequence(FaultSequence.QUORUM_SWAP));
     if (rule.isPresent()) {
       rule.get().arguments().forEach(run::addArgument);
       run.set(FaultSettings.UNTIL, Optional.of(new EndCondition.Writes(rule.get().writes())));

@@ -95,6 +95,9 @@ public final class SiteCoverage {
         new Example(run.run().foundNothing(), new LinkedHashMap<>(run.generatedOptions()));
     examples.put(run.number(), example);
     for (SiteCount count : run.run().sites()) {
+      if (count.site().name().call().isInstruction()) {
+        continue; // These are counted only while a failpoint waits for one.
+      }
       long maxCalls = Collections.max(count.calls().values());
       merge(
           count.site().name().toString(),

@@ -172,9 +172,11 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
     for (Action action : actionsAt(name.call())) {
       for (Timing timing : Timing.values()) {
         // A sync that fails midway drops data, which hardly any program can recover from.
-        if (action == Action.ERROR
-            ? timing == Timing.BEFORE
-            : timing != Timing.DURING || takesTime) {
+        boolean isUseful =
+            action == Action.ERROR ? timing == Timing.BEFORE : timing != Timing.DURING || takesTime;
+        // A site may never make a write that can be torn.
+        boolean isLikelyToMiss = timing == Timing.INSIDE && wasMissed;
+        if (isUseful && !isLikelyToMiss && Failpoint.isPossible(action, timing, name.call())) {
           kinds.add(new Failpoint(action, timing, name, call, /* isOptional= */ true));
         }
       }

@@ -5,10 +5,13 @@ import dev.faultline.harness.ExternalCommand;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.cluster.Upgrade;
+import dev.faultline.harness.image.ImageResolver;
 import dev.faultline.harness.run.setup.RunSetup;
+import dev.faultline.harness.run.setup.ScenarioImages;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.simulation.programs.RoleContainers;
 import dev.faultline.harness.system.HuntProfile;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.Variants;
@@ -59,13 +62,14 @@ record SystemVariants(
     return RunSetup.querySystem(
         scenario,
         system -> {
+          ImageResolver images = ScenarioImages.of(scenario);
           Map<String, Boolean> probed = new HashMap<>();
           SystemOptions options = scenario.cluster().options();
           Predicate<String> isAccepted =
               flag ->
-                  accepts(system, options, flag)
+                  accepts(system, options, images, flag)
                       && upgrade.stream()
-                          .allMatch(next -> accepts(next.system(), next.options(), flag));
+                          .allMatch(next -> accepts(next.system(), next.options(), images, flag));
           return of(
               system.huntVariants(),
               options.arguments(),
@@ -139,22 +143,32 @@ record SystemVariants(
   }
 
   /** Runs the program with {@code argument} and the system's probe, if that is a flag. */
-  private static boolean accepts(SystemDescription system, SystemOptions options, String argument) {
+  private static boolean accepts(
+      SystemDescription system, SystemOptions options, ImageResolver images, String argument) {
     List<String> probe = system.huntVariants().probe();
     if (probe.isEmpty() || !argument.startsWith("-")) {
       return true;
     }
+    List<String> command = new ArrayList<>(List.of(argument));
+    command.addAll(probe);
+    String node = system.exampleLayout().clientNodes().getFirst();
+    boolean usesImage = system.simulatedImageOf(node, options).isPresent();
     try {
-      List<String> command = new ArrayList<>();
-      command.add(
+      if (usesImage) {
+        return new RoleContainers(system, options, images)
+            .succeedsWith(node, command, PROBE_TIMEOUT);
+      }
+      command.addFirst(
           system
               .process(NodeProvisioning.placeholderAddresses(system, List.of("n1")), options)
               .words()
               .getFirst());
-      command.add(argument);
-      command.addAll(probe);
+
       return new ExternalCommand(command, PROBE_TIMEOUT).run().exitCode() == 0;
-    } catch (EnvironmentException unused) {
+    } catch (EnvironmentException e) {
+      if (usesImage) {
+        throw new UserError(e);
+      }
       return false; // The program is missing, which preparing the first run reports.
     } catch (IOException e) {
       throw new UserError(

@@ -4,8 +4,11 @@ import static dev.faultline.nemeses.fault.StandardFault.KILL;
 import static dev.faultline.nemeses.fault.StandardFault.PARTITION;
 import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
 
+import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.nemeses.plan.EndCondition;
+import dev.faultline.nemeses.plan.FaultSequence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -29,7 +32,8 @@ final class ThreadRaces implements Strategy {
     boolean isTolerated =
         run.hasOneNode() || Stream.of(PAUSE, PARTITION, KILL).anyMatch(run.space()::allows);
     if (!isTolerated
-        || run.hasEndCondition() // Such a run needs thousands of writes in a short time.
+        || needsManyWrites(run)
+        || replacesMember(run)
         || run.space().given().text(SimulatorFaultOptions.WITH).isPresent()
         || random.nextInt(run.hasOneNode() ? SINGLE_NODE_ONE_IN : ONE_IN) != 0) {
       return;
@@ -46,5 +50,19 @@ final class ThreadRaces implements Strategy {
       run.setClientsPerNode(SINGLE_NODE_CLIENTS);
       run.choose(CommonOptions.READERS, random, 0, 50);
     }
+  }
+
+  /** Stalls would keep a lagging node from missing thousands of writes in time. */
+  private static boolean needsManyWrites(RunDraft run) {
+    return run.get(FaultSettings.UNTIL)
+        .flatMap(until -> until)
+        .filter(until ->
+            until instanceof EndCondition.Writes(int count) && count >= LaggingNode.MANY_WRITES)
+        .isPresent();
+  }
+
+  /** Stalls would make the faults miss the log entry of the change. */
+  private static boolean replacesMember(RunDraft run) {
+    return run.get(FaultSettings.SEQUENCES).orElse(List.of()).contains(FaultSequence.MEMBERSHIP);
   }
 }

@@ -49,7 +49,10 @@ final class FailpointInjector extends Injector {
   void abortTargeting() {
     context.access.cluster.disarm(definition.id());
     step.endWithoutTarget(
-        failpoint.isOptional() ? Effect.SKIPPED : Effect.INEFFECTIVE, "no node made the call");
+        failpoint.isOptional() ? Effect.SKIPPED : Effect.INEFFECTIVE,
+        failpoint.timing() == Failpoint.Timing.INSIDE
+            ? "no node made the call with a write that crosses a block boundary"
+            : "no node made the call");
   }
 
   @Override

@@ -98,6 +98,11 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
           if (observed != null) {
             states.lastObserved.put(node, observed);
           }
+          // After the leader's removal, the other members may be unable to answer in time.
+          if (observed == NodeCondition.ABSENT
+              || (observed == null && cachedCondition == NodeCondition.ABSENT)) {
+            states.lastAbsentNanos.put(node, access.loop.nowNanos());
+          }
           performInSequence(planTransitionActions(observed, desired), desired, onDone);
         });
   }

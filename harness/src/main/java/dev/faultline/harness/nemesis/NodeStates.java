@@ -26,6 +26,9 @@ final class NodeStates {
   /** The state in which each node was last observed before an action changed it. */
   final Map<String, NodeCondition> lastObserved = new HashMap<>();
 
+  /** When each node was last known to be out of the cluster. Later faults do not clear this. */
+  final Map<String, Long> lastAbsentNanos = new HashMap<>();
+
   private final Set<String> upgraded = new LinkedHashSet<>();
 
   private final Set<String> damaged = new LinkedHashSet<>();

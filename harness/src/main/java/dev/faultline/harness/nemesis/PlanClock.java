@@ -4,11 +4,13 @@ import dev.faultline.harness.loop.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 
 /**
  * The timers of a fault plan. If the system does not serve yet when the first fault is due, the
- * whole plan is postponed, because the faults would prove nothing. Confined to the event loop.
+ * whole plan is postponed, because the faults would prove nothing. The plan can also be paused
+ * later. Confined to the event loop.
  */
 final class PlanClock {
   private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
@@ -20,6 +22,9 @@ final class PlanClock {
   private long postponedNanos;
   private boolean hasInjected;
   private boolean stopped;
+  private final List<Runnable> dueDuringPause = new ArrayList<>();
+  private OptionalLong pauseStartNanos = OptionalLong.empty();
+  private long endedPausesNanos;
 
   PlanClock(Scheduler loop) {
     this.loop = loop;
@@ -42,13 +47,49 @@ final class PlanClock {
     timers.add(
         loop.after(
             nanos,
-            () -> {
+            delayedByPauses(() -> {
               if (postponedNanos > delayBefore) {
                 after(postponedNanos - delayBefore, task);
               } else {
                 task.run();
               }
-            }));
+            })));
+  }
+
+  /** Wraps the task of a timer that starts now, so that pauses do not count towards its delay. */
+  Runnable delayedByPauses(Runnable task) {
+    long pausedBeforeNanos = pausedNanos();
+    return () -> runAfterPauses(pausedBeforeNanos, task);
+  }
+
+  private void runAfterPauses(long pausedBeforeNanos, Runnable task) {
+    long remainingNanos = pausedNanos() - pausedBeforeNanos;
+    if (remainingNanos == 0) {
+      task.run();
+    } else if (pauseStartNanos.isPresent()) {
+      dueDuringPause.add(() -> after(remainingNanos, task));
+    } else {
+      after(remainingNanos, task);
+    }
+  }
+
+  private long pausedNanos() {
+    return endedPausesNanos
+        + (pauseStartNanos.isPresent() ? loop.nowNanos() - pauseStartNanos.getAsLong() : 0);
+  }
+
+  /** Stops the plan's time until {@link #resume}. Idempotent. */
+  void pause() {
+    if (pauseStartNanos.isEmpty()) {
+      pauseStartNanos = OptionalLong.of(loop.nowNanos());
+    }
+  }
+
+  void resume() {
+    endedPausesNanos = pausedNanos();
+    pauseStartNanos = OptionalLong.empty();
+    dueDuringPause.forEach(Runnable::run);
+    dueDuringPause.clear();
   }
 
   /** Runs {@code fault} now, or postpones it with the rest of the plan. */

@@ -6,12 +6,15 @@ import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.Link;
+import dev.faultline.nemeses.MemberRequest;
 import dev.faultline.nemeses.fault.ActiveFaults;
 import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.FaultAction.ArmFailpoint;
 import dev.faultline.nemeses.fault.FaultAction.ChangeAndRestart;
 import dev.faultline.nemeses.fault.FaultAction.Custom;
 import dev.faultline.nemeses.fault.FaultAction.HitCall;
+import dev.faultline.nemeses.fault.HealthyMajority;
+import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
@@ -118,6 +121,9 @@ public final class PlanRunner {
               ? new Step(step, context, restarts::createInjector)
               : createStep(step));
     }
+    if (plan.steps().stream().anyMatch(FaultStep::waitsForMemberRequest)) {
+      cluster.observeMemberRequests(this::onMemberRequest);
+    }
     if (plan.waitsForLeaderChange()) {
       leaderWatcher.pollLeader();
     }
@@ -177,6 +183,14 @@ public final class PlanRunner {
     }
   }
 
+  private void onMemberRequest(String node, MemberRequest request) {
+    for (Step step : stepsById.values()) {
+      if (!step.ended() && step.record().targets().contains(node)) {
+        context.triggers.onEvent(new Trigger.MemberRequested(request, step.definition().id()));
+      }
+    }
+  }
+
   private Step createStep(FaultStep definition) {
     return new Step(definition, context, this::createInjector);
   }
@@ -204,6 +218,48 @@ public final class PlanRunner {
   /** Returns the faults that are active. Must be called on the loop. */
   public ActiveFaults activeFaults() {
     return context.reconciler.faults();
+  }
+
+  /** Returns the majority that the active faults spare, if any. Must be called on the loop. */
+  public Optional<HealthyMajority> healthyMajority() {
+    return isChangingMembers()
+            || stepsById.values().stream()
+                .filter(Step::isActive)
+                .anyMatch(PlanRunner::hasUnknownReach)
+        ? Optional.empty()
+        : HealthyMajority.of(cluster.nodes(), activeFaults());
+  }
+
+  /** Returns whether {@link #activeFaults} may not describe every effect of {@code step}. */
+  private static boolean hasUnknownReach(Step step) {
+    return step.injector() instanceof StateInjector
+        ? step.definition().fault().kind() instanceof CustomFault
+        : !step.definition().fault().action().killsTargets();
+  }
+
+  /** Returns whether a node is leaving, absent or joining. Must be called on the loop. */
+  public boolean isChangingMembers() {
+    return stepsById.values().stream()
+        .anyMatch(step ->
+            (step.isActive() || step.isHealing())
+                && step.definition().fault().kind() == StandardFault.MEMBER);
+  }
+
+  /** Returns when a fault last started or stopped. Must be called on the loop. */
+  public long lastChangeNanos() {
+    return context.lastChangeNanos;
+  }
+
+  /**
+   * Stops or restarts the plan's time. A fault that an event starts or stops also restarts it. Must
+   * be called on the loop.
+   */
+  public void setPaused(boolean isPaused) {
+    if (isPaused) {
+      context.clock.pause();
+    } else {
+      context.clock.resume();
+    }
   }
 
   /** Counts a client write that the system has acknowledged. Must be called on the loop. */

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * observed proves nothing.
  */
 final class StateInjector extends Injector {
+  private long injectedNanos;
   private boolean isDurationExtended;
 
   /** Whether the extension expired before the fault had been applied. */
@@ -39,8 +40,15 @@ final class StateInjector extends Injector {
 
   @Override
   void inject(ActiveFault fault) {
+    injectedNanos = context.access.loop.nowNanos();
     fault.targets().forEach(context.nodes.lastObserved::remove);
-    step.setTimer(definition.duration(), this::onDurationElapsed);
+    step.setTimer(
+        definition.duration(),
+        context.clock.delayedByPauses(() -> {
+          if (!isDurationExtended) { // The end condition may have been met during a pause.
+            onDurationElapsed();
+          }
+        }));
     context.reconciler.add(
         fault,
         result -> {
@@ -178,9 +186,24 @@ final class StateInjector extends Injector {
           if (step.record().effect() != Effect.EFFECTIVE && wasInExpectedCondition(fault)) {
             step.setOutcome(
                 fault.targets(), Effect.EFFECTIVE, "confirmed when its nodes were restored");
+          } else if (isMembershipChange() && step.record().effect() == Effect.SKIPPED) {
+            recordLateRemovals(fault);
           }
           onRemoved.accept(result);
         });
+  }
+
+  /** A removal cannot be withdrawn, so it may take effect after the fault's duration. */
+  private void recordLateRemovals(ActiveFault fault) {
+    List<String> removed =
+        fault.targets().stream()
+            .filter(node ->
+                context.nodes.lastAbsentNanos.getOrDefault(node, Long.MIN_VALUE) > injectedNanos)
+            .toList();
+    if (!removed.isEmpty()) {
+      step.recordUnconfirmedEffect(
+          Effect.EFFECTIVE, String.join(", ", removed) + " left the cluster nonetheless");
+    }
   }
 
   @Override

@@ -75,6 +75,10 @@ final class Step {
     return state == State.ACTIVE;
   }
 
+  boolean isHealing() {
+    return state == State.HEALING;
+  }
+
   boolean ended() {
     return state == State.ENDED;
   }
@@ -139,6 +143,7 @@ final class Step {
   void start(ActiveFault resolved, String detail) {
     if (state == State.TARGETING) {
       state = State.ACTIVE;
+      context.faultsChanged();
       fault = resolved;
       resolved.targets().stream()
           .findFirst()
@@ -163,6 +168,7 @@ final class Step {
       return;
     }
     state = State.HEALING;
+    context.faultsChanged();
     ActiveFault active = Objects.requireNonNull(fault);
     context.log.removing(definition.id());
     injector.remove(

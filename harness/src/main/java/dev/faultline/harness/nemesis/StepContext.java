@@ -34,6 +34,9 @@ final class StepContext {
   /** The number of client writes that the system has acknowledged so far. */
   long acknowledgedWrites;
 
+  /** When a fault last started or stopped. */
+  long lastChangeNanos;
+
   /** Called with each node that is about to restart. */
   Consumer<String> onRestart = node -> {};
 
@@ -77,5 +80,11 @@ final class StepContext {
   /** Runs {@code task} after {@code delay}, unless all faults are healed first. */
   void schedule(Duration delay, Runnable task) {
     clock.after(delay.toNanos(), task);
+  }
+
+  /** Ends any pause of the plan, because the steps that wait for this change must not be late. */
+  void faultsChanged() {
+    lastChangeNanos = access.loop.nowNanos();
+    clock.resume();
   }
 }

@@ -203,20 +203,19 @@ final class LocalEnvironment implements RunEnvironment {
 
   @Override
   public List<CommandRunner> commandRunners(ManagedCluster cluster) {
-    List<CommandRunner> runners = new ArrayList<>(cluster.commandRunners());
     Optional<Path> folder = request.scenario().load().commands();
-    if (folder.isPresent()) {
-      localCommandRunner =
-          new LocalCommandRunner(
-              folder.get(),
-              CommandFiles.addressVariables(cluster.workloadEndpoints()),
-              directory.logs(),
-              ledger);
-      runners.add(localCommandRunner);
-    } else if (!runners.isEmpty()) {
-      runners.add(
-          new HealthCommandRunner(cluster.nodes(), cluster::checkHealth, List.copyOf(runners)));
+    if (folder.isEmpty()) {
+      return HealthCommandRunner.withRunnersOf(cluster);
     }
+    List<CommandRunner> runners = new ArrayList<>(cluster.commandRunners());
+    localCommandRunner =
+        new LocalCommandRunner(
+            folder.get(),
+            CommandFiles.addressVariables(cluster.workloadEndpoints()),
+            directory.logs(),
+            ledger);
+    runners.add(localCommandRunner);
+
     return runners;
   }
 

@@ -75,7 +75,8 @@ final class RunStore {
         SimulationWarnings.add(
             new RunReport(metadata, directory, run.history(), run.results(), verdict, code),
             run.cluster().nondeterminism(),
-            run.cluster().ignoredFeatures());
+            run.cluster().ignoredFeatures(),
+            run.cluster().lostRenames());
     try {
       ProgramChecksums.of(request).write(directory);
       if (request.simulator().isPresent()) {

@@ -11,6 +11,7 @@ import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.run.events.NemesisEvents;
 import dev.faultline.harness.run.health.LogTail;
 import dev.faultline.harness.run.lifecycle.RunEnvironment;
+import dev.faultline.harness.run.load.HealthCommandRunner;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
@@ -80,6 +81,7 @@ final class SimulatedEnvironment implements RunEnvironment {
     this.logs = logs;
     this.cancellation = cancellation;
     this.simulator = request.simulator().orElseThrow();
+    request.resolveImages(); // On the event loop, unpacking would look like a hang.
   }
 
   /** Makes {@code holder} retain the nodes' files when the cluster is closed. Returns this. */
@@ -223,7 +225,9 @@ final class SimulatedEnvironment implements RunEnvironment {
 
   @Override
   public List<CommandRunner> commandRunners(ManagedCluster cluster) {
-    return runners;
+    return runners.isEmpty()
+        ? HealthCommandRunner.withRunnersOf(cluster)
+        : Stream.concat(cluster.commandRunners().stream(), runners.stream()).toList();
   }
 
   @Override
@@ -250,6 +254,11 @@ final class SimulatedEnvironment implements RunEnvironment {
   @Override
   public void beforeClientsStart() {
     cluster.orElseThrow().startBackgroundFaults();
+  }
+
+  @Override
+  public void stopBackgroundFaults() {
+    cluster.orElseThrow().stopBackgroundFaults();
   }
 
   @Override

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param options the value of every key, so that the worker applies no defaults of its own
  * @param plan the fault plan as JSON
+ * @param imageDigests the coordinator's images by name, which it keeps in the cache
  * @param logs see {@link SimulationTask#logs}
  */
 record WorkerJob(
@@ -28,6 +29,7 @@ record WorkerJob(
     Storage storage,
     Map<ScenarioKey<?>, String> options,
     String plan,
+    Map<String, String> imageDigests,
     String runsDirectory,
     List<String> reproduceCommands,
     boolean keepData,
@@ -48,6 +50,7 @@ record WorkerJob(
         storage,
         request.scenario().texts(),
         new PlanJson().write(request.plan()),
+        request.resolveImages(),
         request.runsDirectory().toString(),
         request.reproduceCommands(),
         request.keepData(),
@@ -58,10 +61,9 @@ record WorkerJob(
   }
 
   RunSetup prepare() {
-    return RunSetup.of(
-        Scenario.resolve(GivenOptions.ofOptions(options)),
-        Path.of(runsDirectory),
-        reproduceCommands);
+    Scenario scenario = Scenario.resolve(GivenOptions.ofOptions(options));
+    scenario.systemCache().images().prefer(imageDigests);
+    return RunSetup.of(scenario, Path.of(runsDirectory), reproduceCommands);
   }
 
   /** Returns the coordinator's request, given the result of {@link #prepare}. */

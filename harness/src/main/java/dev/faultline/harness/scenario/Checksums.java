@@ -17,6 +17,9 @@ import java.util.regex.Pattern;
 
 /** SHA-256 checksums of files, as sha256sum(1) prints them. */
 public final class Checksums {
+  /** Precedes the name of a container image in a list of checksums. */
+  public static final String IMAGE_PREFIX = "image ";
+
   private static final Pattern LINE = Pattern.compile("(?:# )?(\\p{XDigit}{64})  (.+)");
 
   /** File times are coarse, so a file that has just changed may change again unnoticed. */

@@ -112,13 +112,15 @@ public record ClusterSettings(
 
   public static final ScenarioKey<Optional<String>> IMAGE =
       ScenarioKey.text(
-              "image", "NAME", "Container image for --cluster docker. Default: the system's image.")
+              "image",
+              "NAME",
+              "Container image for Docker or a simulated cluster. A simulation also accepts an image archive (*.tar). Default: the system's image.")
           .unusedWhen(scenario ->
               Scenario.reasonIf(
                   scenario.cluster().kind() == ClusterKind.PROCESS
                       || scenario.cluster().kind() == ClusterKind.SSH
                       || scenario.cluster().kind() == ClusterKind.EXISTING,
-                  "it requires --cluster docker"));
+                  "it requires --cluster docker or simulated"));
 
   public static final ScenarioKey<List<String>> ARGUMENTS =
       new ScenarioKey<>(

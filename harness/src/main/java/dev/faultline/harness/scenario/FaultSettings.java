@@ -15,6 +15,7 @@ import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.plan.EndCondition;
 import dev.faultline.nemeses.plan.FailpointText;
 import dev.faultline.nemeses.plan.FaultSequence;
+import dev.faultline.workloads.commands.CommandsWorkload;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
@@ -38,6 +39,7 @@ public record FaultSettings(
     Optional<PlanSource> plan,
     boolean finalRestart,
     boolean awaitCatchUp,
+    boolean requireProgress,
     boolean wipeOnRestart,
     List<String> corruptFiles,
     List<FailpointText> failpoints,
@@ -157,6 +159,24 @@ public record FaultSettings(
                   !scenario.faults().finalRestart() && scenario.faults().plan().isEmpty(),
                   "there is no final restart (--final-restart)"));
 
+  public static final ScenarioKey<Boolean> REQUIRE_PROGRESS =
+      ScenarioKey.flag(
+              "require-progress",
+              "Require a healthy majority of simulated programs to accept writes while faults are active. The fault plan waits for it, so that it cannot repair a stuck cluster.")
+          .unusedWhen(scenario ->
+              Scenario.reasonIf(
+                      scenario.cluster().kind() != ClusterKind.SIMULATED,
+                      "it requires --cluster simulated")
+                  .or(() ->
+                      Scenario.reasonIf(
+                          scenario.faults().wipeOnRestart()
+                              || scenario.upgrade().target().isPresent(),
+                          "a majority may be unavailable after a wipe or during an upgrade"))
+                  .or(() ->
+                      Scenario.reasonIf(
+                          scenario.workload().equals(CommandsWorkload.NAME),
+                          "test commands generate the load")));
+
   public static final ScenarioKey<Boolean> WIPE_ON_RESTART =
       ScenarioKey.flag(
           "wipe-on-restart",
@@ -211,6 +231,7 @@ public record FaultSettings(
           PLAN,
           FINAL_RESTART,
           AWAIT_CATCH_UP,
+          REQUIRE_PROGRESS,
           WIPE_ON_RESTART,
           CORRUPT_FILES,
           FAILPOINT,

@@ -282,6 +282,11 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
         : new GivenOptions(changed);
   }
 
+  /** Returns a copy for which the system's file is read, and its images are looked up, again. */
+  public GivenOptions withNewSystemCache() {
+    return new GivenOptions(options);
+  }
+
   public GivenOptions without(ScenarioKey<?> key) {
     return withoutAll(key::equals);
   }

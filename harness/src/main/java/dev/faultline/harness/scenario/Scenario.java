@@ -229,7 +229,8 @@ public record Scenario(
       return this;
     }
     GivenOptions given = provisionalOptions.get().with(SEED, seed().toString());
-    return parseAllKeys(withServices(given, compose.nodes(images)), system, Optional.empty());
+    return parseAllKeys(
+        withServices(given, compose.nodes(images, cluster().options())), system, Optional.empty());
   }
 
   /** Returns this scenario with exactly the faults of {@code plan}. */
@@ -391,6 +392,7 @@ public record Scenario(
         get(FaultSettings.PLAN),
         get(FaultSettings.FINAL_RESTART),
         get(FaultSettings.AWAIT_CATCH_UP),
+        get(FaultSettings.REQUIRE_PROGRESS),
         get(FaultSettings.WIPE_ON_RESTART),
         get(FaultSettings.CORRUPT_FILES),
         get(FaultSettings.FAILPOINT),

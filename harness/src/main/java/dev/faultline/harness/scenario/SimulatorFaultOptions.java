@@ -64,7 +64,7 @@ public record SimulatorFaultOptions(
               "simulated-as",
               "KIND",
               "",
-              "Simulator for an unmodified server: java (in this JVM) or linux (ptrace). Default: detected from its program.",
+              "Simulator for an unmodified server: java (in this JVM), linux (ptrace) or image (linux, inside its container image). Default: detected from its program.",
               (given, unused) ->
                   given
                       .nonEmptyText()

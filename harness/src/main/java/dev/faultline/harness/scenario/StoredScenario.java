@@ -2,6 +2,7 @@ package dev.faultline.harness.scenario;
 
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.image.ArchiveReference;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.results.RunDirectory;
 import java.io.IOException;
@@ -78,7 +79,14 @@ public final class StoredScenario {
           text ->
               text.contains("/") && !isInWorkingDirectory(Path.of(text)) ? find.apply(text) : text);
     }
-    if (cluster == ClusterKind.SIMULATED) { // A real process might write to what an argument names.
+    if (cluster == ClusterKind.SIMULATED) {
+      UnaryOperator<Path> findArchive =
+          archive -> isInWorkingDirectory(archive) ? archive : files.find(archive).orElse(archive);
+      rewriteValuesOfKeys(
+          values,
+          List.of(ClusterSettings.IMAGE, UpgradeSettings.UPGRADE_TO),
+          text -> ArchiveReference.relocate(text, findArchive));
+      // Only here, because a real process might write to what an argument names.
       rewriteValuesOfKeys(
           values,
           List.of(ClusterSettings.ARGUMENTS),
@@ -112,13 +120,23 @@ public final class StoredScenario {
   }
 
   /**
-   * Returns the options with which {@code run} is repeated.
+   * Returns the options with which {@code run} is repeated. A simulation uses the images that the
+   * run recorded, if they are still cached.
    *
    * @param system the value of {@code --system}, which replaces the run's; null if it was not given
    */
   public static GivenOptions read(RunDirectory run, @Nullable String system) throws IOException {
-    GivenOptions options = GivenOptions.read(run.scenarioYaml());
-    return system == null ? options : options.with(ClusterSettings.SYSTEM, system);
+    GivenOptions stored = GivenOptions.read(run.scenarioYaml());
+    GivenOptions options = system == null ? stored : stored.with(ClusterSettings.SYSTEM, system);
+    Map<String, String> digests = new LinkedHashMap<>();
+    Checksums.read(run.checksums())
+        .forEach((name, checksum) -> {
+          if (name.startsWith(Checksums.IMAGE_PREFIX)) {
+            digests.put(name.substring(Checksums.IMAGE_PREFIX.length()), "sha256:" + checksum);
+          }
+        });
+    options.systemCache().images().prefer(digests);
+    return options;
   }
 
   /** Returns whether {@code options} name a system file that does not exist. */
@@ -152,7 +170,10 @@ public final class StoredScenario {
 
   private static Map<String, Object> settingsWithoutNamePlanAndFiles(Scenario scenario) {
     Map<String, Object> settings = new LinkedHashMap<>(scenario.values());
-    Stream.of(FILE_KEYS, PROGRAM_KEYS, List.of(Scenario.NAME, FaultSettings.PLAN))
+    Stream.of(
+            FILE_KEYS,
+            PROGRAM_KEYS,
+            List.of(Scenario.NAME, ClusterSettings.IMAGE, FaultSettings.PLAN))
         .flatMap(List::stream)
         .forEach(key -> settings.remove(key.word()));
     return settings;

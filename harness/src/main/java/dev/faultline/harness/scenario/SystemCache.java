@@ -31,10 +31,16 @@ public final class SystemCache {
   public record Settings(List<Path> plugins, List<String> arguments, List<String> nodes) {}
 
   private final SequencedMap<Settings, Instance> instances = new LinkedHashMap<>();
+  private final PinnedImages images = new PinnedImages();
   private @Nullable SystemChoice resolvedSystem;
   private Optional<String> argumentsWhenResolved = Optional.empty();
 
   SystemCache() {}
+
+  /** Returns the images in which simulated nodes run. */
+  public PinnedImages images() {
+    return images;
+  }
 
   /** Resolves {@code --system}. A Compose file is read again if its variables have changed. */
   synchronized SystemChoice choose(GivenOptions options) {

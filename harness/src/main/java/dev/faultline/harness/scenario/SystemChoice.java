@@ -35,6 +35,11 @@ public sealed interface SystemChoice {
     return Optional.empty();
   }
 
+  /** Returns whether the system's file declares roles or services. */
+  default boolean declaresRoles() {
+    return this instanceof Composed || roles().isPresent();
+  }
+
   /** Returns those of the cluster's {@code nodes} that the workload's clients connect to. */
   default List<String> clientNodes(List<String> nodes) {
     return this instanceof Composed(ComposeFile compose)

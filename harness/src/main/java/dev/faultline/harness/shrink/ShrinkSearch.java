@@ -218,7 +218,10 @@ final class ShrinkSearch {
   }
 
   private Candidate withDuration(Duration duration) {
-    return smallestReproduction.candidate().with(LoadSettings.DURATION, duration);
+    Candidate current = smallestReproduction.candidate();
+    List<String> late = current.plan().stepsDueAfter(duration);
+    return (isSimulated() ? current.withoutStepsInSameSetup(late) : current.withoutSteps(late))
+        .with(LoadSettings.DURATION, duration);
   }
 
   private static Duration roundedUp(Duration duration) {

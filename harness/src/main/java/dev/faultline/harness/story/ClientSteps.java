@@ -19,19 +19,24 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** Produces the client steps of a story (an annotated trace): the operations of the finding. */
-record ClientSteps(History history, StorySubject subject, ListAbbreviator listAbbreviator) {
+record ClientSteps(
+    History history,
+    StorySubject subject,
+    ListAbbreviator listAbbreviator,
+    boolean hasClientProgram) {
 
   /** The number of ranges of consecutive revisions shown on each side of a watch's anomaly. */
   private static final int CONTEXT_RANGES = 3;
 
-  static List<StoryStep> of(StorySubject subject) {
+  static List<StoryStep> of(StorySubject subject, boolean hasClientProgram) {
     History history = subject.history();
     List<Json> responses =
         subject.invocations().stream()
             .filter(invocation -> RecordedOperations.hasKnownOutcome(history, invocation))
             .map(invocation -> history.value(history.counterpart(invocation)))
             .toList();
-    ClientSteps steps = new ClientSteps(history, subject, new ListAbbreviator(responses));
+    ClientSteps steps =
+        new ClientSteps(history, subject, new ListAbbreviator(responses), hasClientProgram);
     return subject.invocations().stream().map(steps::step).toList();
   }
 
@@ -47,20 +52,24 @@ record ClientSteps(History history, StorySubject subject, ListAbbreviator listAb
           Importance.ESSENTIAL,
           "%s asks %s to %s, and never learns the outcome"
               .formatted(
-                  clientName(invocation),
-                  OperationText.route(history, invocation),
-                  describeRequest(invocation)));
+                  clientName(invocation), responder(invocation), describeRequest(invocation)));
     }
     return new StoryStep(
         history.timeNanos(completion),
         Importance.ESSENTIAL,
         "%s tells %s, which asked at %s s to %s: %s"
             .formatted(
-                OperationText.route(history, invocation),
+                responder(invocation),
                 clientName(invocation),
                 NumberText.seconds(history.timeNanos(invocation)),
                 describeRequest(invocation),
                 describeResponse(invocation, completion)));
+  }
+
+  private String responder(int invocation) {
+    return hasClientProgram && !OperationText.isRerouted(history, invocation)
+        ? "the client program"
+        : OperationText.route(history, invocation);
   }
 
   private String clientName(int invocation) {

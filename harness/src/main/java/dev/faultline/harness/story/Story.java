@@ -69,7 +69,7 @@ public final class Story {
    */
   public static List<StoryStep> of(
       History history, List<CheckResult> results, NodeEventCollector nodes) {
-    return of(history, results, nodes, List.of(), List.of());
+    return of(history, results, nodes, List.of(), List.of(), false);
   }
 
   /**
@@ -79,7 +79,13 @@ public final class Story {
    */
   public static List<StoryStep> of(
       RunReport run, NodeEventCollector nodes, List<Integer> suspects) {
-    return of(run.history(), run.results(), nodes, suspects, StallsFile.read(run.directory()));
+    return of(
+        run.history(),
+        run.results(),
+        nodes,
+        suspects,
+        StallsFile.read(run.directory()),
+        run.hasClientProgram());
   }
 
   private static List<StoryStep> of(
@@ -87,11 +93,12 @@ public final class Story {
       List<CheckResult> results,
       NodeEventCollector nodes,
       List<Integer> suspects,
-      List<StallsFile.Stall> stalls) {
+      List<StallsFile.Stall> stalls,
+      boolean hasClientProgram) {
     StorySubject subject = subjectOfFirstViolation(history, results, suspects);
     long endNanos = subject.endNanos() + subject.offsetNanos();
     FaultWindows nemesis = FaultWindows.of(history);
-    List<StoryStep> steps = new ArrayList<>(ClientSteps.of(subject));
+    List<StoryStep> steps = new ArrayList<>(ClientSteps.of(subject, hasClientProgram));
     steps.addAll(nodes.steps(subject));
     steps.addAll(new NearbyStalls(history, subject.invocations(), endNanos).steps(stalls));
     IdentityHashMap<StoryStep, StoryStep> faultStarts = new IdentityHashMap<>();

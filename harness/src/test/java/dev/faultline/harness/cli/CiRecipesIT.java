@@ -57,6 +57,7 @@ class CiRecipesIT {
   }
 
   @Test
+  @Tag("scheduled")
   void gitHubMergesAHuntWithoutTheSystem() throws Exception {
     buildTheStore("-DMAX_REQUESTS=20");
     uploadShards("\nhunt --system kv.yaml --seed 1 --runs 1 --recovery 1s");

@@ -216,6 +216,12 @@ final class CommandLinePage {
             List.of("`JAVA_HOME`", "The JDK to use."),
             List.of("`FAULTLINE_HEAP`", "Maximum heap size of Faultline's JVM. Default: `2g`."),
             List.of(
+                "`FAULTLINE_IMAGE_ARCHIVES`",
+                "Image archives that simulations search before the container engine, separated by colons."),
+            List.of(
+                "`FAULTLINE_IMAGE_CACHE_SIZE`",
+                "Size limit of the cache of unpacked images. Default: `10g`."),
+            List.of(
                 "`FAULTLINE_WORKERS`",
                 "Maximum number of simulated runs in parallel, unless `--threads` is given. Default: the number of cores."),
             List.of(

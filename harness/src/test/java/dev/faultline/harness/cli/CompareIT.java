@@ -26,6 +26,7 @@ class CompareIT {
   @TempDir Path directory;
 
   @Test
+  @Tag("scheduled")
   void theBundledServerAndEtcdGetTheSamePlanAndOneTable() throws IOException {
     assumeThat(EtcdSystem.PROGRAM.onPath())
         .as("etcd is not on the path: nothing to compare with")

@@ -59,6 +59,7 @@ class DockerRunIT {
   /** Each build breaks etcd in containers as it is described in a file. */
   @Tag("nightly")
   @Test
+  @Tag("scheduled")
   void etcdIsValidUnderFaults() throws Exception {
     keepsItsPromises("etcd");
   }

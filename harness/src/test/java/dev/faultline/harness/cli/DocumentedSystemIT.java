@@ -16,6 +16,7 @@ class DocumentedSystemIT {
   @TempDir Path project;
 
   @Test
+  @Tag("scheduled")
   void aServiceThatSpeaksHttpNeedsNoJava() throws Exception {
     DocumentedProject page = DocumentedProject.of("how-to/http.md", "web", project);
     assertThat(page.files())
@@ -32,6 +33,7 @@ class DocumentedSystemIT {
   }
 
   @Test
+  @Tag("scheduled")
   void testCommandsTakeThePlaceOfClients() throws Exception {
     var unused = DocumentedProject.of("how-to/http.md", "web", project);
     DocumentedProject page = DocumentedProject.of("how-to/test-commands.md", "tests", project);

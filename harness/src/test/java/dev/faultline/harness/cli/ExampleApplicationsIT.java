@@ -38,6 +38,7 @@ class ExampleApplicationsIT {
   }
 
   @Test
+  @Tag("scheduled")
   void aDelayedWriteOutlivesItsLock() throws Exception {
     assumeInstalled("/usr/bin/redis-server", "/usr/lib/python3/dist-packages/redis");
     assertOnlyTheFixIsValid(
@@ -47,6 +48,7 @@ class ExampleApplicationsIT {
   }
 
   @Test
+  @Tag("scheduled")
   void aCrashBeforePublishingLosesAMessage() throws Exception {
     assumeInstalled(POSTGRESQL, PSYCOPG, "/usr/sbin/nats-server");
     assertOnlyTheFixIsValid(

@@ -127,6 +127,7 @@ class ExplainIT {
   }
 
   @Test
+  @Tag("scheduled")
   void aCrashWithALoggedErrorRecursWhenTheRunIsMinimizedAndVaried() throws Exception {
     assertThat(
             faultline(

@@ -112,6 +112,7 @@ class GalleryIT {
 
   /** The example to copy: a source file and a description, and nothing to build. */
   @Test
+  @Tag("scheduled")
   void aServerWithADatabaseIsSimulatedFromItsSource() {
     assertValid(
         directory,

@@ -77,14 +77,8 @@ class HelpTest {
   @Test
   void huntShowsOnlyOptionsThatItUses() {
     assertThat(CommandLineFixture.run("hunt", "--help").out())
-        .contains("--time-limit", "--baseline", "--json")
+        .contains("--time-limit", "--baseline", "--image", "--json")
         .doesNotContain(
-            "--hosts",
-            "--ssh-config",
-            "--endpoints",
-            "--image",
-            "--chaos-file",
-            "--beside",
-            "--cluster");
+            "--hosts", "--ssh-config", "--endpoints", "--chaos-file", "--beside", "--cluster");
   }
 }

@@ -103,6 +103,17 @@ class LauncherTest {
   }
 
   @Test
+  void theTrainingRunPullsNoCleanupImage() throws Exception {
+    Path seen = directory.resolve("seen");
+    script(
+        jdk.resolve("bin/java"),
+        JAVA
+            + "case $* in *AOTCacheOutput*) echo $TESTCONTAINERS_RYUK_DISABLED >\"$SEEN\";; esac\n");
+    start(launcher, Map.of("FAULTLINE_NO_AOT", "", "SEEN", seen.toString()));
+    assertThat(seen).hasContent("true");
+  }
+
+  @Test
   void checkCreatesItsOwnCacheOnce() throws Exception {
     script(
         jdk.resolve("bin/java"),

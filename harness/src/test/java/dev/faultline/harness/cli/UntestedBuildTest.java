@@ -51,7 +51,7 @@ class UntestedBuildTest {
     "run --image=store:2, name the build with --program",
     "run --cluster=existing --endpoints=127.0.0.1:1 --program=/bin/true, already running",
     "hunt --program=/bin/true, cannot run another build",
-    "hunt --image=store:2, hunts cannot run --image",
+    "hunt --image=store:2, or --system raft-server",
     "'compare --systems=raft,paxos --cluster=simulated --program=/bin/true', cannot run another build",
     "campaign nightly --cluster=simulated --program=/bin/true, cannot run another build"
   })

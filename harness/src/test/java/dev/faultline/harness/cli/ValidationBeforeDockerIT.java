@@ -23,14 +23,14 @@ class ValidationBeforeDockerIT {
   private static final List<String> INVALID =
       List.of(
           "run --system compose.yaml --cluster process",
-          "run --system compose.yaml --cluster simulated",
+          "run --system compose.yaml --cluster simulated --services nobody",
           "run --system compose.yaml --duration soon",
           "run --system compose.yaml --faults member",
           "run --system compose.yaml --faults kill:c",
           "run --system compose.yaml --workload nonsense",
           "run --system compose.yaml --plan missing.json",
           "run --system compose.yaml --events events.txt",
-          "hunt --system compose.yaml",
+          "hunt --system compose.yaml --cluster docker",
           "compare --systems compose.yaml,nonsense",
           "campaign second-part-is-invalid.yaml",
           "campaign valid.yaml --time-limit soon",

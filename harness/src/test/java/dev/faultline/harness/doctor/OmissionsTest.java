@@ -19,7 +19,7 @@ class OmissionsTest {
 
   @TempDir Path directory;
 
-  private Omissions of(String keys) throws IOException {
+  private Omissions of(String keys, String... addedByHunt) throws IOException {
     Path file =
         Files.writeString(
             Files.createTempFile(directory, "kv", ".yaml"),
@@ -32,8 +32,9 @@ class OmissionsTest {
               write: PUT /{key} {value}
             """
                 + keys);
-    return Omissions.of(
-        Scenario.resolve(GivenOptions.NONE.with(ClusterSettings.SYSTEM, file.toString())));
+    Scenario scenario =
+        Scenario.resolve(GivenOptions.NONE.with(ClusterSettings.SYSTEM, file.toString()));
+    return Omissions.of(scenario, scenario.faults().requestedKinds(), List.of(addedByHunt));
   }
 
   @Test
@@ -87,5 +88,11 @@ class OmissionsTest {
     assertThat(String.join("\n", of("run: {nodes: 1, faults: [kill]}").lines()))
         .contains("pause")
         .doesNotContain("leader", "member", "kill");
+  }
+
+  @Test
+  void aFaultThatTheHuntAddsNeedsNoOption() throws IOException {
+    assertThat(of("", "corrupt").notInjected())
+        .contains(new Omission("corrupt", "enabled, but in no run so far"));
   }
 }

@@ -24,6 +24,7 @@ class OperationLinkerTest {
   @TempDir Path directory;
   private final TreeMap<Long, String> events = new TreeMap<>();
   private final List<MessageLog.Item> items = new ArrayList<>();
+  private boolean hasClientProgram;
 
   private void operation(int process, String key, long from, long to) {
     String event =
@@ -59,7 +60,8 @@ class OperationLinkerTest {
     events.values().forEach(event -> lines.add("{\"index\":" + lines.size() + "," + event));
     Path file = Files.write(directory.resolve("history.ndjson"), lines);
     items.sort(Comparator.comparingLong(item -> item.message().sentNanos()));
-    Integer[] operations = new OperationLinker(items, HistoryReader.read(file)).link();
+    Integer[] operations =
+        new OperationLinker(items, HistoryReader.read(file), hasClientProgram).link();
     List<String> requests = new ArrayList<>();
     for (int i = 0; i < items.size(); i++) {
       Message message = items.get(i).message();
@@ -123,5 +125,17 @@ class OperationLinkerTest {
 
     assertThat(requestsOf(0)).containsExactly("create a", "pay a", "get a");
     assertThat(requestsOf(1)).containsExactly("create b", "pay b", "get b");
+  }
+
+  @Test
+  void onlyAClientProgramMayBeAnsweredByAnotherNode() throws IOException {
+    operation(0, "k0", 0, 6);
+    add(http(1, 0), 1, Message.CLIENT, "n2", "PUT /k0");
+    add(http(1, 0), 2, "n2", Message.CLIENT, "OK");
+    assertThat(requestsOf(0)).isEmpty();
+
+    hasClientProgram = true;
+    roundTrip(http(2, 0), 3, "GET /primary");
+    assertThat(requestsOf(0)).containsExactly("PUT /k0");
   }
 }

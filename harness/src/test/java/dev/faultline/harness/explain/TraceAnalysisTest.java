@@ -139,6 +139,7 @@ class TraceAnalysisTest {
             entries,
             CapturedConnection.allIn(entries),
             violation.history(),
+            false,
             MessageDecoders.load(getClass().getClassLoader()));
     return new TraceAnalysis(violation, log, new DiskLog(entries), new SourceLines(), "");
   }

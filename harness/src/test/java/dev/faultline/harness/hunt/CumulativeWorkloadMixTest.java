@@ -51,4 +51,18 @@ class CumulativeWorkloadMixTest {
   void theWeightsOfTheFileTakePrecedence() throws IOException {
     assertThat(workloads("hunt: {workloads: {register: 1}}")).containsOnly("register");
   }
+
+  @Test
+  void aStoreWithALeaderMostlyGetsLists() throws IOException {
+    List<String> workloads =
+        workloads(
+            """
+              append: POST /{key} {value}
+              increment: {send: "POST /add/{key} {value}", capture: {sum: /sum}}
+              leads: GET /leader
+            run: {nodes: 3}
+            """);
+    assertThat(workloads).filteredOn("ordered-list"::equals).hasSizeGreaterThan(11);
+    assertThat(workloads).filteredOn("unique-ids"::equals).hasSizeLessThan(5);
+  }
 }

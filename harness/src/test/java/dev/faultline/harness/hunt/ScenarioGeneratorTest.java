@@ -124,6 +124,7 @@ class ScenarioGeneratorTest {
                   SimulatorFault.THREAD_STALLS,
                   SimulatorFault.CRASH_AFTER_WRITE,
                   SimulatorFault.WRITE_REORDERING,
+                  SimulatorFault.LOST_RENAMES,
                   SimulatorFault.HALF_OPEN_CONNECTIONS)) {
             assertThat(runs.stream().map(enabled -> enabled.contains(fault))).contains(true, false);
           }

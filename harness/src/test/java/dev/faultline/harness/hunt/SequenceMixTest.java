@@ -8,6 +8,7 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.ScenarioSequences;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.nemeses.plan.FaultSequence;
@@ -58,6 +59,7 @@ class SequenceMixTest {
           Scenario.resolve(
               given.overlaidWith(
                   GivenOptions.ofOptions(generator.generate(new Seed(seed)).texts())));
+      assertThat(new ScenarioSequences(scenario).omitted()).isEmpty();
       if (all.addAll(scenario.faults().sequences())) {
         RunSetup.of(scenario).close();
       }
@@ -70,7 +72,7 @@ class SequenceMixTest {
     assertThat(
             sequences(
                 LEADS,
-                "snapshot-after: {writes: 50}\nmembers: {list: [echo], listed: '{node}', remove: [echo], promote: [echo]}"))
+                "maintenance: {transfer: POST /transfer}\nsnapshot-after: {writes: 50}\nmembers: {list: [echo], listed: '{node}', remove: [echo], promote: [echo]}"))
         .containsExactly(FaultSequence.values());
   }
 
@@ -106,5 +108,41 @@ class SequenceMixTest {
   @Test
   void aGivenFaultDurationRulesOutSequences() throws IOException {
     assertThat(disabledFaults(store(LEADS, "").with(FaultSettings.FAULT_DURATION, "2s"))).isEmpty();
+  }
+
+  @Test
+  void runsAreExtendedForTheUsersSequences() throws IOException {
+    GivenOptions given =
+        store(LEADS, "").with(FaultSettings.SEQUENCES, "leader-churn,".repeat(6) + "recovery");
+    Scenario run =
+        Scenario.resolve(given.overlaidWith(ScenarioGenerator.of(given).generate(new Seed(1))));
+
+    assertThat(run.faults().sequences()).hasSize(7);
+    assertThat(new ScenarioSequences(run).omitted()).isEmpty();
+  }
+
+  @Test
+  void namesTheFaultsThatOnlyAHuntAdds() throws IOException {
+    GivenOptions given =
+        store(LEADS, "members: {list: [echo], listed: '{node}', remove: [echo], promote: [echo]}");
+
+    assertThat(ScenarioGenerator.addedFaultKinds(given)).containsExactly("disk", "member");
+    assertThat(ScenarioGenerator.addedFaultKinds(given.with(FaultSettings.FAULTS, "kill")))
+        .isEmpty();
+  }
+
+  @Test
+  void onlyAConsensusSystemMustMakeProgress() throws IOException {
+    assertThat(requiresProgress("replication: consensus")).isTrue();
+    assertThat(requiresProgress("replication: consensus\nrun: {require-progress: false}"))
+        .isFalse();
+    assertThat(requiresProgress("replication: asynchronous")).isFalse();
+    assertThat(requiresProgress("")).isFalse();
+  }
+
+  private boolean requiresProgress(String keys) throws IOException {
+    ScenarioGenerator generator = ScenarioGenerator.of(store(LEADS, keys));
+    return IntStream.range(0, 6)
+        .anyMatch(seed -> generator.generate(new Seed(seed)).value(FaultSettings.REQUIRE_PROGRESS));
   }
 }

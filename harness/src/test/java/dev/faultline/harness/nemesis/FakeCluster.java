@@ -13,6 +13,7 @@ import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.FailpointHit;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
+import dev.faultline.nemeses.MemberRequest;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.NodeStatus;
 import java.net.ConnectException;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +69,7 @@ final class FakeCluster implements Cluster {
   boolean refusesWhileItBoots;
 
   final Set<Capability> capabilities = EnumSet.allOf(Capability.class);
+  BiConsumer<String, MemberRequest> memberRequests = (node, request) -> {};
   private final Map<Link, Integer> openProbes = new HashMap<>();
 
   /** How many probes of one link were under way at once, at most. */
@@ -187,6 +190,11 @@ final class FakeCluster implements Cluster {
         .thenApply(unused ->
             Optional.of(Damage.ofFlippedBits("log", List.of(7L)))
                 .filter(damage -> !pretending.contains("corrupt")));
+  }
+
+  @Override
+  public void observeMemberRequests(BiConsumer<String, MemberRequest> listener) {
+    memberRequests = listener;
   }
 
   @Override

@@ -72,6 +72,15 @@ class FaultedNodesTest extends PlansOnACluster {
   }
 
   @Test
+  void aRemovalThatIsAgreedAfterItsDurationIsEffective() {
+    cluster.actTime = Duration.ofSeconds(3);
+    cluster.hanging.add("condition");
+    assertThat(run(at("f1", 2, 1, replace("n2"))))
+        .extracting(FaultRecord::effect)
+        .containsExactly(Effect.EFFECTIVE);
+  }
+
+  @Test
   void aNodeThatTheOthersDoNotTakeInIsNoFaultOfTheHarness() {
     cluster.hanging.add("join");
     PlanRunner runner = runner(at("f1", 2, 5, replace("n2")));

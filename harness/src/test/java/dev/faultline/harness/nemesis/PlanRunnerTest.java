@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
+import dev.faultline.nemeses.MemberRequest;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.nemeses.PlanException;
@@ -135,6 +136,22 @@ class PlanRunnerTest extends PlansOnACluster {
     cluster.boot = Duration.ofSeconds(2);
     run(at("k", 1, 4, kill("n1")), after("s", new Trigger.NodeRestarted("n1"), 3, slow()));
     assertThat(story).anyMatch(line -> line.startsWith("5003 start s "));
+  }
+
+  @Test
+  void aStepFollowsARequestForTheNodeThatItsPredecessorReplaces() {
+    requestAt(2, "n4", MemberRequest.ADD);
+    requestAt(3, "n3", MemberRequest.REMOVE);
+    requestAt(4, "n3", MemberRequest.ADD);
+    run(
+        at("m", 1, 5, replace("n3")),
+        after("p", new Trigger.MemberRequested(MemberRequest.ADD, "m"), 1, pause("n2")));
+    assertThat(story).contains("4002 start p [n2] pending");
+  }
+
+  private void requestAt(int seconds, String node, MemberRequest request) {
+    loop.after(
+        Duration.ofSeconds(seconds).toNanos(), () -> cluster.memberRequests.accept(node, request));
   }
 
   @Test

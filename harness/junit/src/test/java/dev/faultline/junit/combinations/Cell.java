@@ -73,13 +73,17 @@ record Cell(Row row, Column column, ClusterKind cluster) {
         && !(row == Row.COMPOSE && cluster == ClusterKind.PROCESS)) {
       return Optional.of(new Remedy("campaign", new Cell(row, Column.CAMPAIGN, cluster)));
     }
-    if (row == Row.COMPOSE && cluster != ClusterKind.DOCKER) {
+    if (row == Row.COMPOSE && cluster == ClusterKind.PROCESS) {
       return Optional.of(
           column == Column.HUNT
               ? new Remedy("campaign", new Cell(row, Column.CAMPAIGN, ClusterKind.DOCKER))
               : new Remedy("--cluster docker", new Cell(row, column, ClusterKind.DOCKER)));
     }
     return Optional.empty();
+  }
+
+  boolean needsImages() {
+    return isSupported() && row.usesImage(cluster);
   }
 
   boolean isSupported() {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.boot.loader.launch.JarLauncher;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -51,13 +52,15 @@ class CombinationsIT {
 
   @BeforeAll
   static void buildTheSystems() throws Exception {
-    boolean images = cells().stream().anyMatch(cell -> cell.cluster() == ClusterKind.DOCKER);
+    boolean images = cells().stream().anyMatch(Cell::needsImages);
     List<String> command =
         List.of(
             "bash",
             "src/test/resources/combinations/build.sh",
             fixtures.toString(),
             System.getProperty("java.home"),
+            Path.of(JarLauncher.class.getProtectionDomain().getCodeSource().getLocation().toURI())
+                .toString(),
             images ? "images" : "");
     Result.ofProcess(command, fixtures.resolve("correct")).assertStatus(0);
   }

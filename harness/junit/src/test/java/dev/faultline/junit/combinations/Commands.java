@@ -63,8 +63,10 @@ final class Commands {
   }
 
   Result hunt(Setup setup) throws Exception {
+    Map<String, String> options = options(setup);
+    options.put("cluster", cluster.label()); // By default, a hunt simulates a Compose file too.
     return execute(
-        options(setup),
+        options,
         "hunt",
         seed(),
         "--runs=1",
@@ -176,8 +178,7 @@ final class Commands {
     if (!options.containsKey("commands")) {
       options.putAll(parse("rate=50 concurrency=4 keys=1"));
     }
-    if (cluster == ClusterKind.SIMULATED
-        && row != Row.COMPOSE) { // Only the plan may restart a node.
+    if (cluster == ClusterKind.SIMULATED) { // Only the plan may restart a node.
       options.put("without", "power-loss,disk-errors,bit-rot,targeted-faults,crash-after-write");
     }
     options.putAll(build(setup));
@@ -211,7 +212,7 @@ final class Commands {
 
   /** Such a JVM inherits standard output, which only a separate process lets us capture. */
   private boolean startsSimulatorJvm() {
-    return cluster == ClusterKind.SIMULATED && row != Row.BUNDLED && row != Row.COMPOSE;
+    return cluster == ClusterKind.SIMULATED && row != Row.BUNDLED;
   }
 
   private Result execute(Map<String, String> options, String... command) throws Exception {

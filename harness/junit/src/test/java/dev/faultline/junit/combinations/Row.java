@@ -35,7 +35,7 @@ enum Row {
   LOGIN("Application with a login", "system=~/login.yaml nodes=1", "program=~/%s/shop", "shop"),
   ROLES("Roles", "system=~/roles.yaml", "program=~/%s/store", "store"),
   JAVA(
-      "Java server",
+      "Java server, in a Spring Boot jar",
       "system=~/correct/java.yaml nodes=1 duration=3s",
       "system=~/%s/java.yaml",
       "java"),
@@ -70,9 +70,13 @@ enum Row {
     return true;
   }
 
+  boolean usesImage(ClusterKind cluster) {
+    return cluster == ClusterKind.DOCKER || (this == COMPOSE && cluster == ClusterKind.SIMULATED);
+  }
+
   /** Returns the option that selects the build. */
   String build(ClusterKind cluster, Setup setup) {
-    return cluster == ClusterKind.DOCKER
+    return usesImage(cluster)
         ? "image=faultline-test/" + image + ":" + setup.build()
         : localBuild.formatted(setup.build());
   }

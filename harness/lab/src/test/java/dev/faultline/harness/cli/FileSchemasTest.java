@@ -144,6 +144,9 @@ class FileSchemasTest {
     assertThat(files).hasSizeGreaterThan(40);
     for (Path file : files) {
       String text = Files.readString(file);
+      if (text.contains("\nservices:\n")) {
+        continue; // A Compose file follows the Compose Specification.
+      }
       String kind =
           text.contains("\npeers:") || text.contains("\nroles:")
               ? "system"

@@ -128,7 +128,12 @@ public final class FaultReporter implements FaultLog {
     }
     haltedNodeCheck.onFaultStarted(fault);
     activeLabelsById.put(fault.id(), label(fault));
-    recordNemesisEvent("start", toEventValue(fault));
+    Json.Obj value = toEventValue(fault);
+    recordNemesisEvent(
+        "start",
+        maintenanceStepIds.contains(fault.id())
+            ? value.with(FaultWindows.MAINTENANCE, Json.of(true))
+            : value);
     console.accept(
         maintenanceStepIds.contains(fault.id())
             ? "maintenance started: " + describeMaintenance(fault)

@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import dev.faultline.harness.cluster.ManagedCluster;
+import dev.faultline.harness.cluster.NotMemberException;
 import dev.faultline.harness.loop.Defects;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.StageFailure;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -55,6 +57,7 @@ public final class ClusterWatch {
   private final List<String> clientNodes;
   private final Map<String, NodeStatus> leadershipClaimsByNode = new HashMap<>();
   private Optional<NodeStatus> leader = Optional.empty();
+  private Consumer<ClusterView> viewListener = view -> {};
   private boolean watching;
   private boolean lacksTerms;
   private @Nullable String abandonReason;
@@ -83,7 +86,20 @@ public final class ClusterWatch {
                     .filter(response -> response.state() == Future.State.FAILED)
                     .map(response -> StageFailure.cause(response.exceptionNow()))
                     .filter(Defects::isProgrammingError)
-                    .findFirst()));
+                    .findFirst(),
+                nonMembers(responses)));
+  }
+
+  private static Map<String, String> nonMembers(
+      Map<String, CompletableFuture<NodeStatus>> responses) {
+    Map<String, String> reasons = new LinkedHashMap<>();
+    responses.forEach((node, response) -> {
+      if (response.state() == Future.State.FAILED
+          && StageFailure.cause(response.exceptionNow()) instanceof NotMemberException e) {
+        reasons.put(node, StageFailure.message(e));
+      }
+    });
+    return reasons;
   }
 
   /**
@@ -222,6 +238,11 @@ public final class ClusterWatch {
     pollLeaderAndReschedule(onNewLeader, onStepDown);
   }
 
+  /** Sets the listener that receives the result of each poll of {@link #watchLeader}. */
+  public void onView(Consumer<ClusterView> listener) {
+    viewListener = listener;
+  }
+
   private void pollLeaderAndReschedule(
       Consumer<NodeStatus> onNewLeader, Consumer<NodeStatus> onStepDown) {
     if (!watching) {
@@ -229,6 +250,7 @@ public final class ClusterWatch {
     }
     pollStatus()
         .whenComplete((view, unused) -> {
+          viewListener.accept(view);
           view.statuses().forEach(status -> detectStepDown(status, onStepDown));
           view.leader()
               .ifPresent(observedLeader -> detectLeaderChange(observedLeader, view, onNewLeader));
@@ -297,8 +319,11 @@ public final class ClusterWatch {
    *
    * @param statuses one status for each node that responded
    * @param defect a programming error that one of the queries threw
+   * @param nonMembers the nodes that were not queried because they are being replaced, each with a
+   *     sentence that says so
    */
-  public record ClusterView(List<NodeStatus> statuses, Optional<Throwable> defect) {
+  public record ClusterView(
+      List<NodeStatus> statuses, Optional<Throwable> defect, Map<String, String> nonMembers) {
 
     public ClusterView {
       statuses = List.copyOf(statuses);
@@ -321,7 +346,8 @@ public final class ClusterWatch {
                   !damaged.contains(status.node())
                       || (status.claimsLeadership() && !hasOtherLeader))
               .toList(),
-          defect);
+          defect,
+          nonMembers);
     }
 
     long highestCommit() {
@@ -344,9 +370,10 @@ public final class ClusterWatch {
     public String unmetCondition(long index, List<String> nodes) {
       List<String> silent =
           nodes.stream()
+              .filter(node -> !nonMembers.containsKey(node))
               .filter(node -> statuses.stream().noneMatch(status -> status.node().equals(node)))
               .toList();
-      List<String> missing = new ArrayList<>();
+      List<String> missing = new ArrayList<>(Maps.filterKeys(nonMembers, nodes::contains).values());
       if (!silent.isEmpty()) {
         missing.add("no answer from " + String.join(", ", silent));
       }

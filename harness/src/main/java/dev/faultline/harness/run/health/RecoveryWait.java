@@ -48,7 +48,7 @@ public final class RecoveryWait {
    * The key for probe operations. No workload uses it, so the probes need not appear in the
    * history.
    */
-  private static final String PROBE_KEY = "faultline-recovery";
+  static final String PROBE_KEY = "faultline-recovery";
 
   private static final Operation READ = new Operation.Read(PROBE_KEY);
 

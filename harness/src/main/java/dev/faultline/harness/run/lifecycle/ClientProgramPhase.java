@@ -67,6 +67,13 @@ record ClientProgramPhase(
             ClientLauncher::close);
   }
 
+  /** Gives each client a new process, if {@link #execute} has started any for {@code system}. */
+  static CompletionStage<?> restart(RunRequest request, SystemDescription system) {
+    return system.driver() instanceof ProgramDriver driver && !request.workload().needs().isEmpty()
+        ? driver.restartProcesses(request.scenario().load().concurrency())
+        : CompletableFuture.completedFuture(null);
+  }
+
   private ProgramPool createPool(
       ClientProgram program, ManagedCluster cluster, ClientLauncher launcher) {
     Map<String, InetSocketAddress> addresses =

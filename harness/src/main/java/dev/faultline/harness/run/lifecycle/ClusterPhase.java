@@ -14,6 +14,7 @@ import dev.faultline.harness.run.events.AssertionPoller;
 import dev.faultline.harness.run.events.NemesisEvents;
 import dev.faultline.harness.run.events.RunListener;
 import dev.faultline.harness.run.health.LogTail;
+import dev.faultline.harness.run.health.ProgressMonitor;
 import dev.faultline.harness.run.load.ClientLoad;
 import dev.faultline.harness.run.load.HealthClients;
 import dev.faultline.harness.run.report.RunReport;
@@ -80,6 +81,7 @@ public record ClusterPhase(
    * @param nondeterminism the reasons why the seed may not reproduce a simulated run
    * @param hostFiles the files of the host that simulated programs used
    * @param ignoredFeatures what a simulator accepted without implementing it
+   * @param lostRenames see {@link ClusterEvents#renameLost}
    */
   public record Result(
       List<String> clientDefects,
@@ -88,7 +90,8 @@ public record ClusterPhase(
       HarnessHealth health,
       List<String> nondeterminism,
       List<Path> hostFiles,
-      List<String> ignoredFeatures) {
+      List<String> ignoredFeatures,
+      List<Path> lostRenames) {
 
     private Result withSimulatorObservations(ClusterEventHandler events) {
       return new Result(
@@ -98,7 +101,8 @@ public record ClusterPhase(
           health,
           List.copyOf(events.nondeterminism),
           List.copyOf(events.hostFiles),
-          List.copyOf(events.ignoredFeatures));
+          List.copyOf(events.ignoredFeatures),
+          List.copyOf(events.lostRenames));
     }
   }
 
@@ -161,7 +165,8 @@ public record ClusterPhase(
                     blocking.using(
                         this::openHistory,
                         recorder ->
-                            runLifecycle(cluster, version, clients, longTimeoutClients, recorder),
+                            runLifecycle(
+                                cluster, system, version, clients, longTimeoutClients, recorder),
                         this::close),
                 ClientFactory::close),
         ClientFactory::close);
@@ -209,6 +214,7 @@ public record ClusterPhase(
 
   private CompletionStage<Result> runLifecycle(
       ManagedCluster cluster,
+      SystemDescription system,
       Optional<String> version,
       ClientFactory clients,
       ClientFactory longTimeoutClients,
@@ -234,6 +240,7 @@ public record ClusterPhase(
             request.customFaults(clock, cluster, environment::recordInLedger),
             clients,
             longTimeoutClients,
+            () -> ClientProgramPhase.restart(request, system),
             recorder,
             environment,
             listener,
@@ -260,6 +267,7 @@ public record ClusterPhase(
                 environment.health(),
                 List.of(),
                 List.of(),
+                List.of(),
                 List.of()));
   }
 
@@ -275,6 +283,10 @@ public record ClusterPhase(
         .plus(scenario.recoveryTimeout().multipliedBy(3))
         .plus(scenario.startTimeout())
         .plus(ClientLoad.maxBackgroundWait(request))
+        .plus(
+            request.checksProgress()
+                ? ProgressMonitor.maxDelay(scenario.recoveryTimeout())
+                : Duration.ZERO)
         .plus(RUN_TIMEOUT_MARGIN);
   }
 
@@ -296,6 +308,12 @@ public record ClusterPhase(
     private final Set<String> nondeterminism = new LinkedHashSet<>();
     private final Set<Path> hostFiles = new LinkedHashSet<>();
     private final Set<String> ignoredFeatures = new TreeSet<>();
+    private final Set<Path> lostRenames = new LinkedHashSet<>();
+
+    @Override
+    public void renameLost(Path name) {
+      lostRenames.add(name);
+    }
 
     @Override
     public void featureIgnored(String feature) {

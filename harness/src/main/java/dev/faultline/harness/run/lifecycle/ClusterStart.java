@@ -264,6 +264,11 @@ public record ClusterStart(
     }
 
     @Override
+    public void renameLost(Path name) {
+      delegate.renameLost(name);
+    }
+
+    @Override
     public synchronized void lost(String reason) {
       if (isForwarding) {
         delegate.lost(reason);

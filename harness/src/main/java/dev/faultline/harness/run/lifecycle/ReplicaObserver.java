@@ -4,6 +4,7 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.replicas.ReplicaLag;
 import dev.faultline.checkers.replicas.ReplicaReport;
 import dev.faultline.checkers.replicas.SampledGroup;
+import dev.faultline.checkers.replicas.StaleMemberList;
 import dev.faultline.checkers.replicas.StateCheck;
 import dev.faultline.checkers.replicas.StateSample;
 import dev.faultline.harness.interpreter.Recorder;
@@ -11,6 +12,7 @@ import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.run.events.NemesisEvents;
 import dev.faultline.harness.run.health.CatchUpWait;
 import dev.faultline.harness.run.health.ClusterWatch;
+import dev.faultline.harness.run.health.MemberListComparison;
 import dev.faultline.harness.run.health.Positions;
 import dev.faultline.harness.run.health.RecoveryWait;
 import dev.faultline.harness.run.health.ReplicaComparison;
@@ -19,11 +21,14 @@ import dev.faultline.harness.run.load.ClientLoad;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.ChaosSettings;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.system.model.MembershipChanges;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.workloads.client.ClientFactory;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -55,6 +60,7 @@ final class ReplicaObserver {
 
   private final Scenario scenario;
   private final Scheduler scheduler;
+  private final Cluster cluster;
   private final ClusterWatch watch;
   private final RecoveryWait recovery;
   private final ClientFactory clients;
@@ -63,6 +69,7 @@ final class ReplicaObserver {
   private final List<ReplicaGroup> groups;
   private final List<ReplicaGroup> sampledGroups;
   private final StateSampler sampler;
+  private final Set<String> caughtUpNodes = new LinkedHashSet<>();
 
   ReplicaObserver(
       RunRequest request,
@@ -75,6 +82,7 @@ final class ReplicaObserver {
       RunState run) {
     this.scenario = request.scenario();
     this.scheduler = scheduler;
+    this.cluster = cluster;
     this.watch = watch;
     this.recovery = recovery;
     this.clients = clients;
@@ -148,6 +156,32 @@ final class ReplicaObserver {
 
   /** Records the final state of each replica. The cluster must have recovered, and be idle. */
   CompletionStage<?> compare() {
+    return inTurn(groups, this::compareMemberLists).thenCompose(unused -> compareData());
+  }
+
+  /** A node that has not caught up is excused, since it may not have received the last change. */
+  private CompletionStage<?> compareMemberLists(ReplicaGroup group) {
+    if (!cluster.canCompareMembers()
+        || !group.role().has(MembershipChanges.class)
+        || group.nodes().stream().noneMatch(caughtUpNodes::contains)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    MemberListComparison lists =
+        new MemberListComparison(
+            scheduler,
+            group.nodes(),
+            cluster::listMembers,
+            scenario.recoveryTimeout(),
+            watch::isAbandoned);
+    return lists
+        .findStale()
+        .thenAccept(stale ->
+            stale.stream()
+                .filter(each -> caughtUpNodes.contains(each.node()))
+                .forEach(each -> record(StaleMemberList.FUNCTION, each.json())));
+  }
+
+  private CompletionStage<?> compareData() {
     CompletableFuture<@Nullable Void> sampled = new CompletableFuture<>();
     if (sampledGroups.stream().anyMatch(group -> group.checksState(StateCheck.HASHES))) {
       scheduler.after(IDLE_SAMPLING.toNanos(), () -> sampled.complete(null));
@@ -185,6 +219,7 @@ final class ReplicaObserver {
 
   private CompletionStage<Void> recordLags(
       Positions initial, Supplier<CompletionStage<Positions>> poll) {
+    caughtUpNodes.addAll(initial.applied().keySet());
     if (initial.behind(initial.target()).isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
@@ -193,6 +228,7 @@ final class ReplicaObserver {
         .await(initial)
         .thenAccept(lags -> {
           String reason = run.inconclusiveReason(delayMeter.stop()).orElse("");
+          lags.forEach(lag -> caughtUpNodes.remove(lag.node()));
           lags.forEach(lag -> record(ReplicaLag.FUNCTION, lag.inconclusiveBecause(reason).json()));
         });
   }

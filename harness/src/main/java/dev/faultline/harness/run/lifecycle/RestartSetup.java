@@ -55,6 +55,10 @@ public final class RestartSetup {
     this.runner = runner;
   }
 
+  boolean isRunning() {
+    return pending.values().stream().anyMatch(result -> !result.isDone());
+  }
+
   /** Gives up the setup of {@code node}, which has exited. */
   void cancel(String node) {
     Optional.ofNullable(pending.get(node)).ifPresent(result -> result.complete(Optional.empty()));

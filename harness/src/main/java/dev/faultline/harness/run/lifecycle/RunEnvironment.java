@@ -113,6 +113,9 @@ public interface RunEnvironment extends AutoCloseable {
   /** Called when the cluster is ready, just before the clients start. */
   void beforeClientsStart() throws IOException;
 
+  /** Stops the background faults of simulated programs for the rest of the run. Idempotent. */
+  default void stopBackgroundFaults() {}
+
   /** Called just before all faults are healed. */
   default void beforeHealing() {}
 

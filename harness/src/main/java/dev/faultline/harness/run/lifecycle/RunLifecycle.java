@@ -23,6 +23,7 @@ import dev.faultline.harness.run.events.FaultReporter;
 import dev.faultline.harness.run.events.NemesisEvents;
 import dev.faultline.harness.run.events.RunListener;
 import dev.faultline.harness.run.health.ClusterWatch;
+import dev.faultline.harness.run.health.ProgressMonitor;
 import dev.faultline.harness.run.health.RecoveryWait;
 import dev.faultline.harness.run.health.SetupRunner;
 import dev.faultline.harness.run.health.Supervisor;
@@ -31,7 +32,9 @@ import dev.faultline.harness.run.load.CommandLoad;
 import dev.faultline.harness.run.load.FillerWrites;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.LoadSettings;
+import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.system.model.Replication;
+import dev.faultline.harness.system.model.RoleDescription;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.NodeStatus;
@@ -50,6 +53,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,10 +104,12 @@ final class RunLifecycle {
   private final ClusterWatch watch;
   private final RecoveryWait recovery;
   private final ClientLoad load;
+  private final Supplier<CompletionStage<?>> clientProgramRestart;
   private final ReplicaObserver replicas;
   private final FaultReporter faults;
   private final PlanRunner nemesis;
   private final FillerWrites filler;
+  private final ProgressMonitor progress;
   private final RestartSetup setup;
   private final Supervisor supervisor;
 
@@ -138,6 +144,7 @@ final class RunLifecycle {
       CustomFaults customFaults,
       ClientFactory clients,
       ClientFactory longTimeoutClients,
+      Supplier<CompletionStage<?>> clientProgramRestart,
       Recorder recorder,
       RunEnvironment environment,
       RunListener listener,
@@ -145,6 +152,7 @@ final class RunLifecycle {
     this.request = request;
     this.scheduler = scheduler;
     this.cluster = cluster;
+    this.clientProgramRestart = clientProgramRestart;
     this.recorder =
         event -> {
           if (!event.isNemesis()) {
@@ -187,6 +195,14 @@ final class RunLifecycle {
             nemesis,
             cluster.roles().clientNodes(),
             () -> watch.leader().map(NodeStatus::node));
+    this.progress =
+        new ProgressMonitor(
+            progressSettings(request, cluster),
+            scheduler,
+            nemesis,
+            longTimeoutClients,
+            new ObservedRun());
+    watch.onView(progress::observe);
     this.load =
         new ClientLoad(
             request,
@@ -202,6 +218,7 @@ final class RunLifecycle {
               }
               if (finished.outcome() instanceof Outcome.Ok && !finished.operation().isReadOnly()) {
                 nemesis.writeAcknowledged();
+                progress.writeAcknowledged();
               } else if (finished.outcome() instanceof Outcome.Ok read
                   && !Json.NULL.equals(read.value())) {
                 nemesis.restarts().valueRead();
@@ -246,7 +263,44 @@ final class RunLifecycle {
             : null;
   }
 
-  private final class ObservedRun implements ReplicaObserver.RunState {
+  private static ProgressMonitor.Settings progressSettings(RunRequest request, Cluster cluster) {
+    Scenario scenario = request.scenario();
+    RoleDescription role = request.system().clientRole();
+    return new ProgressMonitor.Settings(
+        cluster.nodes(),
+        scenario.cluster().options().electionTimeout(),
+        ClientLoad.longTimeout(scenario),
+        scenario.recoveryTimeout(),
+        Replication.of(role).requires(StateCheck.CATCH_UP)
+            && Replication.missingFields(role, StateCheck.CATCH_UP).isEmpty());
+  }
+
+  private final class ObservedRun implements ReplicaObserver.RunState, ProgressMonitor.Host {
+    @Override
+    public boolean excusesStall() {
+      return stopped
+          || !exited.isEmpty()
+          || !nemesis.restarts().damagedNodes().isEmpty()
+          || faults.failedAction().isPresent()
+          || setup.isRunning();
+    }
+
+    @Override
+    public void stopBackgroundFaults() {
+      environment.stopBackgroundFaults();
+    }
+
+    @Override
+    public void setLoadSuspended(boolean isSuspended) {
+      load.setSuspended(isSuspended);
+      filler.setSuspended(isSuspended);
+    }
+
+    @Override
+    public void record(String function, Json value) {
+      recorder.record(NemesisEvents.event(scheduler.nowNanos(), function, value));
+    }
+
     @Override
     public boolean hasExited(String node) {
       return exited.contains(node) || exitedOnCorruption.contains(node);
@@ -311,6 +365,7 @@ final class RunLifecycle {
         .thenCompose(unused -> finishSetup())
         .thenCompose(unused -> recover())
         .thenCompose(unused -> endLoad())
+        .thenCompose(unused -> restartClientProgram())
         .thenCompose(unused -> finalPhase())
         .thenCompose(unused -> compareReplicas())
         .thenCompose(unused -> end())
@@ -463,6 +518,9 @@ final class RunLifecycle {
     if (request.plan().waitsForWrites()) {
       filler.start();
     }
+    if (request.checksProgress()) {
+      progress.start();
+    }
     nemesis.schedule(duration, () -> durationElapsed.complete(null));
   }
 
@@ -504,6 +562,7 @@ final class RunLifecycle {
   }
 
   private CompletionStage<?> performFinalRestart() {
+    progress.stop(); // It could prolong a fault that the restart waits for.
     return finalRestart.isEmpty() || stopped || !exited.isEmpty()
         ? CompletableFuture.completedFuture(null)
         : finalRestart.get().perform(cluster.roles().all(), watch, replicas);
@@ -512,6 +571,7 @@ final class RunLifecycle {
   private CompletionStage<?> heal() {
     inMainPhase = false;
     filler.stop();
+    progress.stop();
     listener.phase("healing all faults");
     healStartNanos = scheduler.nowNanos();
     recorder.record(NemesisEvents.phase(healStartNanos, Phase.HEAL));
@@ -591,6 +651,13 @@ final class RunLifecycle {
             commands == null || stopped
                 ? CompletableFuture.completedFuture(null)
                 : commands.end(request.scenario().recoveryTimeout()));
+  }
+
+  /** The final reads need new connections, which a client program makes only in a new process. */
+  private CompletionStage<?> restartClientProgram() {
+    return stopped
+        ? CompletableFuture.completedFuture(null)
+        : CompletableFuture.anyOf(clientProgramRestart.get().toCompletableFuture(), stopping);
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.compose.ComposeProject;
 import dev.faultline.harness.compose.SetupSignal;
+import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.run.events.RunListener;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,8 +15,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Delays a run of a Compose file until one of its services reports {@code setup_complete}, if the
@@ -36,12 +38,19 @@ record SetupWait(
   CompletionStage<?> await(ComposeProject project, ManagedCluster cluster) {
     return environment
         .blocking()
-        .call(() -> {
-          SetupSignal signal = project.setupSignal(servicesWithCommands(cluster));
-          if (signal != SetupSignal.UNLIKELY && !awaitReport(cluster.assertions())) {
-            failOrWarnOnTimeout(signal);
+        .call(() -> project.setupSignal(servicesWithCommands(cluster)))
+        .thenCompose(signal -> {
+          if (signal == SetupSignal.UNLIKELY) {
+            return CompletableFuture.completedFuture(null);
           }
-          return signal;
+          listener.phase("waiting for setup_complete");
+          long deadlineNanos = environment.scheduler().nowNanos() + timeout.toNanos();
+          return awaitReport(new AssertionReader(), cluster.assertions(), deadlineNanos)
+              .thenAccept(isInTime -> {
+                if (!isInTime) {
+                  failOrWarnOnTimeout(signal);
+                }
+              });
         });
   }
 
@@ -55,30 +64,41 @@ record SetupWait(
     return services;
   }
 
-  /** Blocks until the report arrives or the run is stopped. Returns false after the timeout. */
-  private boolean awaitReport(Map<String, Path> assertionFilesByProgram) throws IOException {
-    listener.phase("waiting for setup_complete");
-    AssertionReader reader = new AssertionReader();
-    long deadline = System.nanoTime() + timeout.toNanos();
-    while (!interruptions.isInterrupted()
-        && interruptions.infrastructureFailure().isEmpty()
-        && reader.readRemaining(assertionFilesByProgram).stream()
-            .noneMatch(report -> report.outcome() == Assertion.Outcome.SETUP_COMPLETE)) {
-      if (System.nanoTime() - deadline > 0) {
-        return false;
-      }
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-    }
-    return true;
+  /**
+   * Completes with true when the report arrives or the run is stopped, and with false at the
+   * deadline.
+   */
+  private CompletionStage<Boolean> awaitReport(
+      AssertionReader reader, Map<String, Path> assertionFiles, long deadlineNanos) {
+    Scheduler scheduler = environment.scheduler();
+    return environment
+        .blocking()
+        .call(() -> isOver(reader, assertionFiles))
+        .thenCompose(isOver -> {
+          if (isOver || scheduler.nowNanos() > deadlineNanos) {
+            return CompletableFuture.completedFuture(isOver);
+          }
+          CompletableFuture<Boolean> delay = new CompletableFuture<>();
+          scheduler.after(POLL_INTERVAL.toNanos(), () -> delay.complete(true));
+          return delay.thenCompose(unused -> awaitReport(reader, assertionFiles, deadlineNanos));
+        });
   }
 
-  private void failOrWarnOnTimeout(SetupSignal signal) throws EnvironmentException {
+  private boolean isOver(AssertionReader reader, Map<String, Path> assertionFiles)
+      throws IOException {
+    return interruptions.isInterrupted()
+        || interruptions.infrastructureFailure().isPresent()
+        || reader.readRemaining(assertionFiles).stream()
+            .anyMatch(report -> report.outcome() == Assertion.Outcome.SETUP_COMPLETE);
+  }
+
+  private void failOrWarnOnTimeout(SetupSignal signal) {
     String message = "no service reported setup_complete within " + timeout.toSeconds() + " s";
     String remedy =
         "If the setup needs more time, raise --start-timeout. If no service reports it, add"
             + " 'x-faultline: {setup-complete: false}' to the Compose file.";
     if (signal == SetupSignal.REQUIRED) {
-      throw new EnvironmentException(message, remedy);
+      throw new CompletionException(new EnvironmentException(message, remedy));
     }
     listener.phase("warning: " + message + ". " + remedy);
   }

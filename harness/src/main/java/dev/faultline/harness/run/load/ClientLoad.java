@@ -14,6 +14,7 @@ import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.workloads.FinalReads;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
@@ -31,6 +32,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the client workload: operations at a steady rate until the cluster has recovered, followed
@@ -61,12 +64,21 @@ public final class ClientLoad {
   /** The time limit for the final reads if the cluster did not recover. */
   private static final Duration UNRECOVERED_READ_LIMIT = Duration.ofSeconds(10);
 
+  /** The time from the start of the final reads until which unanswered ones may be repeated. */
+  private static final Duration READ_RETRY_DEADLINE = Duration.ofSeconds(45);
+
   private final RunRequest request;
+  private final Scheduler scheduler;
   private final List<String> nodes;
   private final Interpreter interpreter;
   private final Set<String> usedKeys = new LinkedHashSet<>();
   private final List<String> clientDefects = new ArrayList<>();
   private final RuleMonitor ruleMonitor = new RuleMonitor();
+  private boolean isSuspended;
+
+  /** Null unless the final reads have begun and have not been stopped. */
+  private @Nullable UnansweredReads unansweredReads;
+
   private CompletionStage<?> mainPhase = CompletableFuture.completedFuture(null);
 
   public ClientLoad(
@@ -78,6 +90,7 @@ public final class ClientLoad {
       Recorder recorder,
       Consumer<FinishedOperation> observer) {
     this.request = request;
+    this.scheduler = scheduler;
     this.nodes = nodes;
     Scenario scenario = request.scenario();
     ClientSource shortTimeoutSource = new ClientSource(clients, operationDeadline(scenario));
@@ -93,6 +106,9 @@ public final class ClientLoad {
             recorder,
             scenario.seed().fork("clients").random());
     interpreter.observe(finished -> {
+      if (unansweredReads != null) {
+        unansweredReads.observe(finished.operation(), finished.wasServed());
+      }
       if (finished.operation() instanceof NamedOperation.Change change) {
         switch (finished.outcome()) {
           case Outcome.Ok ok -> ruleMonitor.add(change.f(), EventType.OK, ok.value());
@@ -153,8 +169,15 @@ public final class ClientLoad {
           new WithoutOperations(operations, each -> load.skippedOperations().contains(each.f()));
     }
     mainPhase =
-        interpreter.run(operations.stagger(load.rate())).thenAccept(this::collectKeysAndDefects);
+        interpreter
+            .run(new SuspendableGenerator(operations.stagger(load.rate()), () -> isSuspended))
+            .thenAccept(this::collectKeysAndDefects);
     return mainPhase;
+  }
+
+  /** While suspended, the main phase invokes no further operation. */
+  public void setSuspended(boolean isSuspended) {
+    this.isSuspended = isSuspended;
   }
 
   /** On an existing cluster, operations such as compaction would affect other applications. */
@@ -166,6 +189,7 @@ public final class ClientLoad {
 
   /** Stops invoking operations. The stage completes when those in progress have finished. */
   public CompletionStage<?> end() {
+    unansweredReads = null;
     interpreter.stop();
     return mainPhase;
   }
@@ -178,18 +202,34 @@ public final class ClientLoad {
    */
   public CompletionStage<?> runFinalReads(Set<String> skippedNodes, boolean recovered) {
     interpreter.renewClients();
+    unansweredReads = new UnansweredReads();
+    long retryDeadlineNanos = scheduler.nowNanos() + READ_RETRY_DEADLINE.toNanos();
+    IntPredicate hasNode = thread -> !skippedNodes.contains(nodes.get(thread % nodes.size()));
     Generator finalPhase =
         request.workload() instanceof RulesWorkload rules
             ? rules.finalPhase(nodes, ruleMonitor)
             : request.workload().finalPhase(nodes, usedKeys);
-    Generator reads =
-        withoutClusterWideOperationsIfExisting(finalPhase)
-            .onThreads(thread -> !skippedNodes.contains(nodes.get(thread % nodes.size())));
+    Generator reads = withoutClusterWideOperationsIfExisting(finalPhase).onThreads(hasNode);
     Generator bounded = recovered ? reads : reads.timeLimit(UNRECOVERED_READ_LIMIT);
     return interpreter
         .run(
             new DelayedGenerator(
                 bounded, idlePeriodBeforeFinalReads(request.scenario()).toNanos(), DELAY_NOT_BEGUN))
+        .thenAccept(this::collectKeysAndDefects)
+        .thenCompose(unused ->
+            recovered
+                ? retryUnansweredReads(hasNode, retryDeadlineNanos)
+                : CompletableFuture.completedFuture(null));
+  }
+
+  private CompletionStage<Void> retryUnansweredReads(IntPredicate threads, long deadlineNanos) {
+    List<Operation> reads = unansweredReads == null ? List.of() : unansweredReads.toRetry();
+    Duration remaining = Duration.ofNanos(deadlineNanos - scheduler.nowNanos());
+    if (reads.isEmpty() || !remaining.isPositive()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return interpreter
+        .run(FinalReads.onEachNode(nodes.size(), reads).onThreads(threads).timeLimit(remaining))
         .thenAccept(this::collectKeysAndDefects);
   }
 

@@ -45,6 +45,7 @@ public final class FillerWrites {
   private int openAttempts;
   private long nextValue;
   private boolean isOpening;
+  private boolean isSuspended;
   private boolean isStopped;
 
   public FillerWrites(
@@ -68,6 +69,11 @@ public final class FillerWrites {
     }
   }
 
+  /** While suspended, no further write is sent. */
+  public void setSuspended(boolean isSuspended) {
+    this.isSuspended = isSuspended;
+  }
+
   public void stop() {
     isStopped = true;
     List.copyOf(writers).forEach(Writer::close);
@@ -88,7 +94,7 @@ public final class FillerWrites {
   }
 
   private boolean needsMoreWritesInFlight() {
-    return writesInFlight < Math.min(MAX_IN_FLIGHT, nemesis.missingWrites());
+    return !isSuspended && writesInFlight < Math.min(MAX_IN_FLIGHT, nemesis.missingWrites());
   }
 
   /** Connects to the leader if no fault targets it, and otherwise to the other nodes in turn. */

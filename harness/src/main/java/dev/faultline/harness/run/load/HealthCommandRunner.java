@@ -1,6 +1,7 @@
 package dev.faultline.harness.run.load;
 
 import dev.faultline.checkers.commands.CommandsChecker;
+import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.commands.CommandKind;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.commands.RunningCommand;
@@ -30,6 +31,19 @@ public record HealthCommandRunner(
 
   private static final TestCommand HEALTH_CHECK =
       new TestCommand("", CommandKind.ANYTIME, CommandsChecker.HEALTH_COMMAND);
+
+  /**
+   * Returns the locations of test commands in {@code cluster}, and the default command if it has
+   * any location.
+   */
+  public static List<CommandRunner> withRunnersOf(ManagedCluster cluster) {
+    List<CommandRunner> runners = new ArrayList<>(cluster.commandRunners());
+    if (!runners.isEmpty()) {
+      runners.add(
+          new HealthCommandRunner(cluster.nodes(), cluster::checkHealth, List.copyOf(runners)));
+    }
+    return runners;
+  }
 
   @Override
   public String name() {

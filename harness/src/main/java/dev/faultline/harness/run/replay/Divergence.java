@@ -63,9 +63,15 @@ public record Divergence(int index, @Nullable Event stored, @Nullable Event repl
   }
 
   private static Json valueWithoutNemesisText(Event event) {
-    return event.isNemesis() && event.value() instanceof Json.Obj value
-        ? new Json.Obj(Maps.filterKeys(value.members(), NEMESIS_MEMBERS::contains))
-        : event.value();
+    if (!event.isNemesis() || !(event.value() instanceof Json.Obj value)) {
+      return event.value();
+    }
+    // Earlier releases recorded a late removal as skipped, in an otherwise identical run.
+    boolean isRemoval = Json.of("member").equals(value.members().get("fault"));
+    return new Json.Obj(
+        Maps.filterKeys(
+            value.members(),
+            name -> NEMESIS_MEMBERS.contains(name) && !(isRemoval && name.equals("effect"))));
   }
 
   /** Returns the time of the earlier of the two events. */

@@ -6,6 +6,7 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.run.setup.ProgramChecksums;
 import dev.faultline.harness.run.setup.RunRequest;
+import dev.faultline.harness.scenario.Checksums;
 import dev.faultline.harness.scenario.MovedFiles;
 import dev.faultline.harness.scenario.PlanSource;
 import dev.faultline.harness.scenario.Scenario;
@@ -108,7 +109,7 @@ public final class ReplayCheck {
             "%s was recorded with a different %s%s."
                 .formatted(
                     ShellCommand.portablePath(original.path()),
-                    Path.of(first).getFileName(),
+                    first.startsWith(Checksums.IMAGE_PREFIX) ? first : Path.of(first).getFileName(),
                     changedPrograms.size() > 1
                         ? " and " + NumberText.count(changedPrograms.size() - 1, "more file")
                         : ""));
@@ -169,7 +170,7 @@ public final class ReplayCheck {
         !changes.isEmpty()
             ? "Changed inputs: " + String.join(", ", changes) + "."
             : recorded.isPresent()
-                ? "No recorded input has changed; see 'Determinism' in docs/explanation/simulation.md for other causes."
+                ? "No recorded input has changed. Another build of Faultline can cause this; see 'Determinism' in docs/explanation/simulation.md."
                 : "The run has no record of its host, so it may be from an earlier release of Faultline.";
     return divergence.describe() + " " + cause;
   }

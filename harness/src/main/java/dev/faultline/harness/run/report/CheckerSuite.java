@@ -11,9 +11,12 @@ import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.recovery.RecoveryChecker;
 import dev.faultline.checkers.replicas.ReplicaChecker;
+import dev.faultline.checkers.replicas.StateSample;
 import dev.faultline.harness.run.events.NemesisEvents;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.ScenarioSequences;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,10 +32,13 @@ public record CheckerSuite(
 
   /** Returns the checkers for a run of {@code scenario}, whose workload has {@code checker}. */
   public static CheckerSuite of(Checker checker, Scenario scenario) {
-    return new CheckerSuite(
-        checker,
-        Checkers.generalCheckers(scenario.faults().requestedKinds()),
-        scenario.checkTime());
+    List<String> required = new ArrayList<>(scenario.faults().requestedKinds());
+    // A history lists only the planned kinds of fault, so the stats checker reports these as
+    // missing.
+    new ScenarioSequences(scenario)
+        .omitted()
+        .forEach(each -> required.add("sequence " + each.label()));
+    return new CheckerSuite(checker, Checkers.generalCheckers(required), scenario.checkTime());
   }
 
   /**
@@ -44,18 +50,52 @@ public record CheckerSuite(
     CheckResult main =
         withSymptoms(workloadChecker.checkWithEvidence(recording, budget), recording);
     boolean isInvalid = main.verdict() instanceof Verdict.Invalid;
-    return Stream.concat(
-            Stream.of(main),
-            generalCheckers.stream()
-                .map(checker -> checker.checkWithEvidence(recording, budget))
-                .filter(result -> !ReplicaChecker.isEmpty(result))
-                .filter(result -> !(isInvalid && ReplicaChecker.isOnlyOutOfOrder(result)))
-                .map(result ->
-                    result.checker().equals(ReplicaChecker.NAME)
-                        ? withSymptoms(result, recording)
-                        : result))
-        .filter(result -> !AssertionsChecker.isEmpty(result))
-        .toList();
+    List<CheckResult> results =
+        Stream.concat(
+                Stream.of(main),
+                generalCheckers.stream()
+                    .map(checker -> checker.checkWithEvidence(recording, budget))
+                    .filter(result -> !ReplicaChecker.isEmpty(result))
+                    .filter(result -> !(isInvalid && ReplicaChecker.isOnlyOutOfOrder(result)))
+                    .map(result ->
+                        result.checker().equals(ReplicaChecker.NAME)
+                            ? withSymptoms(result, recording)
+                            : result))
+            .filter(result -> !AssertionsChecker.isEmpty(result))
+            .toList();
+    return withCauseBeforeRecovery(results, recording.history());
+  }
+
+  /**
+   * Moves a violation in the nodes' sampled states ahead of a later failure to recover, which it
+   * may have caused. All other results keep their order, because the first violation identifies a
+   * finding.
+   */
+  private static List<CheckResult> withCauseBeforeRecovery(
+      List<CheckResult> results, History history) {
+    List<String> names = results.stream().map(CheckResult::checker).toList();
+    int recovery = names.indexOf(RecoveryChecker.NAME);
+    int replicas = names.indexOf(ReplicaChecker.NAME);
+    if (recovery < 0 || replicas < recovery) {
+      return results;
+    }
+    int event = provingEvent(results.get(replicas));
+    if (event < 0
+        || event > provingEvent(results.get(recovery))
+        || !history.f(event).equals(StateSample.FUNCTION)) {
+      return results;
+    }
+    List<CheckResult> reordered = new ArrayList<>(results);
+    reordered.add(recovery, reordered.remove(replicas));
+    return List.copyOf(reordered);
+  }
+
+  /** Returns the last event of the first violation in {@code result}, or -1 if there is none. */
+  private static int provingEvent(CheckResult result) {
+    return result.violations().stream()
+        .limit(1)
+        .flatMap(finding -> finding.events().stream())
+        .reduce(-1, Math::max);
   }
 
   /**

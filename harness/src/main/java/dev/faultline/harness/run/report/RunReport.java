@@ -12,6 +12,7 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.harness.run.events.NemesisEvents;
+import dev.faultline.harness.system.client.ClientLauncher;
 import dev.faultline.harness.system.model.ErrorRules;
 import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.fault.FaultKind;
@@ -195,5 +196,13 @@ public record RunReport(
                 rule.definite(),
                 rule.reason()))
         .toList();
+  }
+
+  /**
+   * Returns whether the clients were a program. Its library may talk to any node, so the history
+   * does not show which one answered.
+   */
+  public boolean hasClientProgram() {
+    return Files.exists(ClientLauncher.logIn(directory.logs()));
   }
 }

@@ -13,6 +13,7 @@ public final class SimulationWarnings {
   // The names under which results.json lists the warnings, next to the checkers.
   private static final String DETERMINISM = "determinism";
   private static final String EMULATION = "emulation";
+  private static final String CRASH_MODEL = "crash-model";
 
   private SimulationWarnings() {}
 
@@ -21,14 +22,29 @@ public final class SimulationWarnings {
    *
    * @param nondeterminism the reasons why the seed may not reproduce the run
    * @param ignoredFeatures what had no effect in the simulator, which matters only for a violation
+   * @param lostRenames the names that files lost only because of {@code lost-renames}
    */
   public static RunReport add(
-      RunReport report, List<String> nondeterminism, List<String> ignoredFeatures) {
+      RunReport report,
+      List<String> nondeterminism,
+      List<String> ignoredFeatures,
+      List<Path> lostRenames) {
     RunReport warned = addNondeterminism(report, nondeterminism);
-    return ignoredFeatures.isEmpty() || !(report.verdict() instanceof Verdict.Invalid)
-        ? warned
-        : warned.withWarning(
-            EMULATION, "the simulator ignored " + String.join(", ", ignoredFeatures));
+    if (!(report.verdict() instanceof Verdict.Invalid)) {
+      return warned;
+    }
+    if (!ignoredFeatures.isEmpty()) {
+      warned =
+          warned.withWarning(
+              EMULATION, "the simulator ignored " + String.join(", ", ignoredFeatures));
+    }
+    return lostRenames.isEmpty() ? warned : warned.withWarning(CRASH_MODEL, describe(lostRenames));
+  }
+
+  private static String describe(List<Path> lostRenames) {
+    String others = lostRenames.size() == 1 ? "" : " (and " + (lostRenames.size() - 1) + " more)";
+    return "a power loss undid the rename to '%s'%s: the file was synced, but not its directory. POSIX allows that; ext4 and XFS usually keep it. Compare with --without lost-renames"
+        .formatted(lostRenames.getLast(), others);
   }
 
   private static RunReport addNondeterminism(RunReport report, List<String> reasons) {
@@ -53,7 +69,7 @@ public final class SimulationWarnings {
     }
     RunReport restored = report;
     for (var check : RunResults.read(stored).checks().reversed()) {
-      if (check.checker().equals(DETERMINISM) || check.checker().equals(EMULATION)) {
+      if (List.of(DETERMINISM, EMULATION, CRASH_MODEL).contains(check.checker())) {
         restored = restored.withWarning(check.checker(), check.summary());
       }
     }

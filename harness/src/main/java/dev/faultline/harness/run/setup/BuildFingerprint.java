@@ -3,6 +3,7 @@ package dev.faultline.harness.run.setup;
 import com.google.common.base.Splitter;
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
+import dev.faultline.harness.compose.ComposeProject;
 import dev.faultline.harness.scenario.Checksums;
 import dev.faultline.harness.scenario.PlanSource;
 import dev.faultline.harness.scenario.Scenario;
@@ -20,9 +21,9 @@ import java.util.TreeSet;
 
 /**
  * Identifies the code that a series of runs executes, so that the series is resumed only with the
- * same code. It covers the {@link ProgramChecksums}, {@link ScriptModules}, container images, test
- * commands, the plan file, and Faultline's own jars, which contain the bundled server. Programs on
- * other hosts are not covered.
+ * same code. It covers the {@link ProgramChecksums}, the modules of scripts, the variables and
+ * secrets of Compose services, test commands, the plan file, and Faultline's own jars, which
+ * contain the bundled server. Programs on other hosts are not covered.
  */
 public final class BuildFingerprint {
 
@@ -49,6 +50,12 @@ public final class BuildFingerprint {
       }
       if (seen.add(List.of(scenario.cluster(), scenario.upgrade()))) {
         try (RunSetup setup = RunSetup.of(scenario)) {
+          // An unavailable image is an error, and not a new build that restarts the series.
+          setup.request().resolveImages();
+          setup.request().system().ability(ComposeProject.class).stream()
+              .flatMap(project -> project.services().values().stream())
+              .forEach(
+                  service -> checksums.add(service.name() + service.launch() + service.files()));
           // The first run may build Faultline's own images, from the same sources.
           List<ContainerImage> images =
               setup.request().images().stream().filter(image -> image.recipe().isEmpty()).toList();
@@ -56,7 +63,7 @@ public final class BuildFingerprint {
               .byFile()
               .forEach((file, sum) -> {
                 checksums.add(sum + " " + Path.of(file).getFileName());
-                files.addAll(ScriptModules.of(Path.of(file)));
+                files.addAll(ProgramFiles.modulesOf(Path.of(file)));
               });
         }
       }

@@ -14,6 +14,7 @@ import dev.faultline.harness.run.health.StagedStart;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.ScenarioSequences;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.system.FaultProvider;
@@ -26,6 +27,7 @@ import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.Roles;
+import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.FaultKind;
@@ -33,7 +35,6 @@ import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.fault.Variant.Target;
-import dev.faultline.nemeses.plan.EndCondition;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultSequence;
 import dev.faultline.nemeses.plan.FaultStep;
@@ -111,7 +112,8 @@ record FaultSetup(
                 available.stream()
                     .noneMatch(each ->
                         each instanceof HttpMaintenance && each.name().equals(kind.label())));
-    return SimulatorChoice.of(system, scenario.cluster().options(), hasBlockingFaults);
+    return SimulatorChoice.of(
+        system, scenario.cluster().options(), ScenarioImages.of(scenario), hasBlockingFaults);
   }
 
   private static boolean requestsCustomFaults(Scenario scenario, LoadedSystem loaded) {
@@ -264,14 +266,18 @@ record FaultSetup(
     }
   }
 
+  private static Optional<SitePattern> instructionSite(FaultStep step) {
+    return Optional.ofNullable(step.fault().failpoint())
+        .map(Failpoint::site)
+        .filter(site -> site.call().isInstruction());
+  }
+
   private void checkInstructionSites(FaultPlan plan) {
     for (FaultStep step : plan.steps()) {
-      Failpoint failpoint = step.fault().failpoint();
-      if (failpoint != null
-          && failpoint.site().call().isInstruction()
-          && platform() != Platform.LINUX_SIMULATOR) {
+      Optional<SitePattern> site = instructionSite(step);
+      if (site.isPresent() && platform() != Platform.LINUX_SIMULATOR) {
         throw new PlanException(
-            "only Linux programs have sites such as " + failpoint.site(),
+            "only Linux programs have sites such as " + site.get(),
             "For a Java server, use --with thread-stalls.");
       }
     }
@@ -378,7 +384,7 @@ record FaultSetup(
       steps.add(faultSettings.failpoints().get(i).toStep("p" + (i + 1), supported.roles()));
     }
     if (!faultSettings.sequences().isEmpty()) {
-      steps.addAll(sequenceSteps(supported, warnings));
+      steps.addAll(sequenceSteps(supported, maintenance, warnings));
     }
     if (faultSettings.finalRestart()) {
       steps.add(finalRestartStep());
@@ -386,32 +392,33 @@ record FaultSetup(
     return new FaultPlan(steps);
   }
 
-  private List<FaultStep> sequenceSteps(SupportedFaults supported, List<String> warnings) {
+  private List<FaultStep> sequenceSteps(
+      SupportedFaults supported, List<FaultSpec> maintenance, List<String> warnings) {
     Optional<String> reason = FaultSequence.unsupportedReason(supported);
     if (reason.isPresent()) {
       throw new UserError("sequences", "fault sequences " + reason.get());
     }
-    FaultSettings settings = scenario.faults();
+    if (maintenance.isEmpty()
+        && scenario.faults().sequences().contains(FaultSequence.FAILED_MAINTENANCE)) {
+      throw new UserError(
+          "sequences",
+          "failed-maintenance needs an operation; add one from the system's 'maintenance' to --faults");
+    }
     SequencePlan.Generated generated =
-        SequencePlan.generate(
-            settings.sequences(),
-            new SequencePlan.Settings(
-                supported.nodes(),
-                scenario.cluster().options().electionTimeout(),
-                scenario.load().duration(),
-                !scenario.simulatorFaults().disabled().contains(SimulatorFault.POWER_LOSS),
-                settings
-                    .until()
-                    .filter(EndCondition.Writes.class::isInstance)
-                    .map(EndCondition.Writes.class::cast),
-                settings.duration()),
-            scenario.seed().fork("sequences").random());
+        new ScenarioSequences(scenario)
+            .generate(
+                maintenance.stream().map(spec -> (CustomFault) spec.kind()).distinct().toList());
     if (!generated.omitted().isEmpty()) {
       warnings.add(
           "these sequences do not fit into --duration and are skipped: "
               + generated.omitted().stream().map(FaultSequence::label).toList());
     }
-    return generated.steps();
+    boolean stallsAtLocks =
+        platform() == Platform.LINUX_SIMULATOR
+            && !scenario.simulatorFaults().disabled().contains(SimulatorFault.LOCK_STALLS);
+    return generated.steps().stream()
+        .filter(step -> stallsAtLocks || instructionSite(step).isEmpty())
+        .toList();
   }
 
   private FaultStep finalRestartStep() {

@@ -10,6 +10,7 @@ import dev.faultline.harness.scenario.ScenarioKey;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +34,7 @@ public final class IgnoredOptions {
 
   private final Map<Occurrence, Problem> ignored = new LinkedHashMap<>();
   private final Set<Occurrence> used = new HashSet<>();
+  private final Set<String> misspellings = new LinkedHashSet<>();
 
   /** Checks the options of a single run; see {@link #check()}. */
   public static List<String> check(GivenOptions given, RunRequest run) {
@@ -42,12 +44,12 @@ public final class IgnoredOptions {
   }
 
   /**
-   * Returns a warning for each option that no run uses.
+   * Returns a warning for each option that no run uses, and for each misspelled argument.
    *
    * @throws UserError if such an option asks for something to be tested
    */
   public List<String> check() {
-    List<String> warnings = new ArrayList<>();
+    List<String> warnings = new ArrayList<>(misspellings);
     ignored.forEach((option, problem) -> {
       String name = option.key().word();
       if (problem.isError()) {
@@ -65,6 +67,9 @@ public final class IgnoredOptions {
 
   /** Records which of the user's options take effect in {@code run}. */
   public void add(GivenOptions given, RunRequest run) {
+    misspellings.addAll(
+        MisspelledArguments.warnings(
+            run.scenario().system(), run.scenario().cluster().options().arguments()));
     boolean overridesFile =
         OVERRIDES.stream()
             .anyMatch(key -> given.text(key).isPresent() && given.filePosition(key).isEmpty());

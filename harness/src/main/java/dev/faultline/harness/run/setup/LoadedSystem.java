@@ -270,8 +270,12 @@ record LoadedSystem(
       throw new UserError(
           "services", "no service under 'clients' is a node; add one to --services");
     }
-    if (!known.isEmpty() && cluster.kind() != ClusterKind.DOCKER) {
-      throw ComposeProject.requiresDocker();
+    if (!known.isEmpty()
+        && cluster.kind() != ClusterKind.DOCKER
+        && cluster.kind() != ClusterKind.SIMULATED) {
+      throw new UserError(
+          "cluster",
+          "Compose services run in containers; use --cluster docker or --cluster simulated");
     }
   }
 

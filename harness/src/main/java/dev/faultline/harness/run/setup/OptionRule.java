@@ -80,8 +80,6 @@ record OptionRule(Reason refusal, Reason warning) {
   private static final List<String> WARNED_IF_UNUSED =
       List.of(
           "await-catch-up",
-          "program",
-          "image",
           "user",
           "ssh-config",
           "set-clocks",
@@ -106,6 +104,20 @@ record OptionRule(Reason refusal, Reason warning) {
       case "arguments" ->
           warning(run ->
               alreadyRunningReason(run).filter(unused -> run.scenario().system().file().isEmpty()));
+      case "program" ->
+          warning(run ->
+              declared
+                  .evaluate(run)
+                  .or(() ->
+                      reasonIf(simulatesClientImage(run), "the simulation uses --image instead")));
+      case "image" ->
+          warning(run ->
+              declared
+                  .evaluate(run)
+                  .or(() ->
+                      reasonIf(
+                          run.simulatesPrograms() && !simulatesClientImage(run),
+                          "the simulation uses --program instead")));
       case "heartbeat" ->
           warning(run -> alreadyRunningReason(run).or(() -> noHeartbeatReason(run.scenario())));
       case "concurrency", "clients", "rate" -> warning(run -> noClientsReason(run.scenario()));
@@ -118,6 +130,7 @@ record OptionRule(Reason refusal, Reason warning) {
                           !run.scenario().faults().kinds().stream()
                               .allMatch(fault -> planContainsFault(run, fault.kind()))),
               declared);
+      case "require-progress" -> refusalOnlyRule(RunRequest::progressUnsupportedReason);
       case "upgrade-to" ->
           refusalOnlyRule(run ->
               reasonIf(
@@ -175,6 +188,12 @@ record OptionRule(Reason refusal, Reason warning) {
     return run.plan().kinds().stream().anyMatch(kind -> kind.label().equals(fault.label()));
   }
 
+  private static boolean simulatesClientImage(RunRequest run) {
+    String node = run.system().exampleLayout().clientNodes().getFirst();
+    return run.simulatesPrograms()
+        && run.system().simulatedImageOf(node, run.scenario().cluster().options()).isPresent();
+  }
+
   private static Optional<String> alreadyRunningReason(RunRequest run) {
     return reasonIf(
         run.scenario().cluster().kind() == ClusterKind.EXISTING,
@@ -216,7 +235,7 @@ record OptionRule(Reason refusal, Reason warning) {
                 run.simulator().filter(LinuxSimulator.class::isInstance).isPresent();
             case CRASH_AFTER_WRITE -> hasJavaNodes || isInProcess;
             case CONCURRENT_RECONFIGURATION, LEADER_CHURN -> isInProcess;
-            case WRITE_REORDERING, HALF_OPEN_CONNECTIONS -> !isInProcess;
+            case WRITE_REORDERING, HALF_OPEN_CONNECTIONS, LOST_RENAMES -> !isInProcess;
             default -> true;
           };
       if (!isSupported) {

@@ -1,5 +1,7 @@
 package dev.faultline.harness.run.setup;
 
+import static dev.faultline.harness.scenario.Checksums.IMAGE_PREFIX;
+
 import com.google.common.collect.Maps;
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
@@ -7,7 +9,10 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Loopback;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.NodeProvisioning;
+import dev.faultline.harness.compose.ComposeProject;
+import dev.faultline.harness.compose.ServiceMount;
 import dev.faultline.harness.docker.Engine;
+import dev.faultline.harness.image.ImageReference;
 import dev.faultline.harness.scenario.Checksums;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.system.ContainerImage;
@@ -37,8 +42,8 @@ import java.util.stream.Stream;
 /**
  * The SHA-256 checksums of the files that make up the system under test: its system file, the
  * plugins, the executables, scripts and jars on the command lines of the nodes and of a client
- * program, and the container images. Programs that a script starts and shared libraries are not
- * covered.
+ * program, the container images, and the {@linkplain ProgramFiles#mountedFrom mounted files} of
+ * Compose services. Programs that a script starts and shared libraries are not covered.
  *
  * <p>A seed reproduces a run only with the same programs, so a run stores their checksums, in the
  * format of sha256sum(1). An image's line is a comment for that program.
@@ -48,7 +53,7 @@ import java.util.stream.Stream;
 public record ProgramChecksums(SortedMap<String, String> byFile) {
 
   private static final Pattern PATH_DELIMITER = Pattern.compile("[=" + File.pathSeparator + "]");
-  private static final String IMAGE_PREFIX = "image ";
+
   private static final int ID_DIGITS = 12;
 
   public ProgramChecksums {
@@ -60,13 +65,20 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
     return of(request, request.images());
   }
 
-  /** Like {@link #of(RunRequest)}, but covers only those of its images that are given. */
+  /** Like {@link #of(RunRequest)}, but covers only those of its Docker images that are given. */
   static ProgramChecksums of(RunRequest request, List<ContainerImage> images) {
     ClusterSettings cluster = request.scenario().cluster();
     NavigableSet<Path> files = new TreeSet<>(cluster.plugins());
     request.scenario().system().file().ifPresent(files::add);
     ClientProgram.of(request.system())
         .ifPresent(client -> files.addAll(filesOf(client, cluster.nodeNames())));
+    request.system().ability(ComposeProject.class).stream()
+        .flatMap(project -> project.services().values().stream())
+        .flatMap(service -> service.mounts().stream())
+        .filter(ServiceMount::isHostData)
+        .map(mount -> Path.of(mount.source()))
+        .distinct()
+        .forEach(source -> files.addAll(ProgramFiles.mountedFrom(source)));
     boolean isLocal =
         cluster.kind() == ClusterKind.PROCESS || cluster.kind() == ClusterKind.SIMULATED;
     // Such a system is part of Faultline or of a plugin, which a run records anyway.
@@ -113,6 +125,14 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
     } catch (EnvironmentException | RuntimeException unused) {
       // The run reports a missing or lost engine. Its client wraps I/O errors in plain exceptions.
     }
+    for (ImageReference image : request.simulatedImages()) {
+      try {
+        String digest = ScenarioImages.of(request.scenario()).resolve(image).digest();
+        checksums.put(IMAGE_PREFIX + image.name(), digest.replace("sha256:", ""));
+      } catch (EnvironmentException unused) {
+        // Like a missing program, it counts as changed, and starting the run reports it.
+      }
+    }
     return new ProgramChecksums(checksums);
   }
 
@@ -131,8 +151,14 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
     List<String> nodes = new ArrayList<>(cluster.nodeNames());
     for (int i = 0; i < nodes.size(); i++) {
       try {
-        arguments.addAll(
-            system.process(NodeProvisioning.placeholderAddresses(system, nodes), options).words());
+        // The paths in a container's command are not those of the host.
+        if (cluster.kind() != ClusterKind.SIMULATED
+            || system.simulatedImageOf(nodes.getFirst(), options).isEmpty()) {
+          arguments.addAll(
+              system
+                  .process(NodeProvisioning.placeholderAddresses(system, nodes), options)
+                  .words());
+        }
       } catch (EnvironmentException unused) {
         // The program is missing, which starting the run reports.
       }

@@ -1,14 +1,18 @@
 package dev.faultline.harness.run.setup;
 
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.LinkBackend;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.cluster.Upgrade;
+import dev.faultline.harness.image.ImageReference;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.nemesis.ClusterFaults;
 import dev.faultline.harness.nemesis.CustomFaults;
 import dev.faultline.harness.nemesis.RestartSettings;
+import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.system.ContainerImage;
@@ -21,10 +25,13 @@ import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.plan.FaultPlan;
+import dev.faultline.nemeses.plan.FaultSequence;
 import dev.faultline.workloads.Workload;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -86,6 +93,20 @@ public record RunRequest(
     return scenario.cluster().kind() == ClusterKind.EXISTING
         ? List.of()
         : system.startPlan().restartStages(scenario.cluster().nodeNames());
+  }
+
+  /** Returns whether {@code --require-progress} is set, and applies to this run. */
+  public boolean checksProgress() {
+    return scenario.faults().requireProgress() && progressUnsupportedReason().isEmpty();
+  }
+
+  Optional<String> progressUnsupportedReason() {
+    return FaultSettings.REQUIRE_PROGRESS
+        .unused()
+        .apply(scenario)
+        .or(() ->
+            FaultSequence.unsupportedReason(supportedFaults(links))
+                .map(reason -> "progress checks " + reason));
   }
 
   private FaultSetup faultSetup() {
@@ -177,10 +198,47 @@ public record RunRequest(
   }
 
   private Stream<ContainerImage> images(SystemDescription versionedSystem, SystemOptions options) {
-    List<String> containers =
-        versionedSystem.hasNamedRoles()
-            ? versionedSystem.layout().nodes()
-            : scenario.cluster().nodeNames();
-    return containers.stream().flatMap(node -> versionedSystem.imageOf(node, options).stream());
+    return containerNames().flatMap(node -> versionedSystem.imageOf(node, options).stream());
+  }
+
+  /** Includes the services of a Compose file that are not nodes. */
+  private Stream<String> containerNames() {
+    return (system.hasNamedRoles() ? system.layout().nodes() : scenario.cluster().nodeNames())
+        .stream();
+  }
+
+  /** Returns the images that a simulated run uses, before and after an upgrade. */
+  public List<ImageReference> simulatedImages() {
+    if (!simulatesPrograms()) {
+      return List.of();
+    }
+    SystemOptions options = scenario.cluster().options();
+    return Stream.concat(
+            containerNames().map(node -> system.simulatedImageOf(node, options)),
+            upgrade.stream()
+                .flatMap(next ->
+                    next.nodes().stream()
+                        .map(node -> next.system().simulatedImageOf(node, next.options()))))
+        .flatMap(Optional::stream)
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * Unpacks the {@link #simulatedImages} unless they are cached, and returns their digests by name.
+   * May contact Docker.
+   *
+   * @throws UserError if an image is unavailable; it reports a problem of the environment
+   */
+  public Map<String, String> resolveImages() {
+    Map<String, String> digests = new LinkedHashMap<>();
+    try {
+      for (ImageReference image : simulatedImages()) {
+        digests.put(image.name(), ScenarioImages.of(scenario).resolve(image).digest());
+      }
+    } catch (EnvironmentException e) {
+      throw new UserError(e);
+    }
+    return digests;
   }
 }

@@ -6,6 +6,7 @@ import dev.faultline.harness.cluster.LinkBackend;
 import dev.faultline.harness.cluster.Upgrade;
 import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.commands.CommandKind;
+import dev.faultline.harness.compose.UnpackedServiceImages;
 import dev.faultline.harness.docker.ServiceImages;
 import dev.faultline.harness.run.events.ChaosSource;
 import dev.faultline.harness.scenario.Scenario;
@@ -53,8 +54,8 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
     implements AutoCloseable {
 
   /**
-   * Prepares a run of {@code scenario}. The images of a compose file are inspected, and pulled if
-   * necessary, only after the scenario has been validated.
+   * Prepares a run of {@code scenario}. Images are inspected, pulled and unpacked only after the
+   * scenario has been validated.
    *
    * @throws UserError if the scenario refers to something that does not exist or requests something
    *     unsupported
@@ -64,8 +65,8 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
   }
 
   /**
-   * Validates {@code scenario}, or prepares a simulated run that is not stored. Never contacts
-   * Docker.
+   * Validates {@code scenario}, or prepares a simulated run that is not stored. Contacts Docker
+   * only to choose the nodes of a simulated Compose file.
    */
   public static RunSetup of(Scenario scenario) {
     return of(scenario, Path.of(""), List.of(), true, false);
@@ -91,18 +92,32 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
       loaded.check(requested);
       RunSetup validated =
           resolve(requested, loaded, runsDirectory, reproduceCommands, runsWorkload);
-      return inspectsImages && requested.provisionalOptions().isPresent()
-          ? resolve(
-              requested.withInspectedImages(new ServiceImages()),
-              loaded,
-              runsDirectory,
-              reproduceCommands,
-              runsWorkload)
-          : validated;
+      // A simulated run must have the same nodes whether or not it is stored.
+      boolean needsFinalNodes =
+          requested.provisionalOptions().isPresent()
+              && requested.cluster().kind() == ClusterKind.SIMULATED;
+      if (!inspectsImages && !needsFinalNodes) {
+        return validated;
+      }
+      RunSetup setup =
+          requested.provisionalOptions().isPresent()
+              ? resolve(
+                  withFinalNodes(requested), loaded, runsDirectory, reproduceCommands, runsWorkload)
+              : validated;
+      setup.request().resolveImages();
+      return setup;
     } catch (RuntimeException e) {
       loaded.close();
       throw e instanceof UserError error ? requested.withFilePosition(error) : e;
     }
+  }
+
+  /** Inspects the images of a Compose file; see {@link Scenario#withInspectedImages}. */
+  public static Scenario withFinalNodes(Scenario scenario) {
+    return scenario.withInspectedImages(
+        scenario.cluster().kind() == ClusterKind.SIMULATED
+            ? new UnpackedServiceImages(ScenarioImages.of(scenario))
+            : new ServiceImages());
   }
 
   private static RunSetup resolve(
@@ -120,7 +135,7 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
     }
     FaultSetup cluster = FaultSetup.of(scenario, system, loaded, !runsWorkload);
     LinkBackend links = cluster.selectLinkBackend();
-    UnusedBuildError.throwIfUnused(cluster.platform(), scenario.cluster().options());
+    UnusedBuildError.throwIfUnused(cluster.platform(), system, scenario.cluster().options());
     List<String> warnings = new ArrayList<>();
     UpgradeSetup upgrades = new UpgradeSetup(cluster);
     Optional<Upgrade> upgrade =

@@ -4,6 +4,9 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.compose.ComposeProject;
+import dev.faultline.harness.compose.SimulationLimits;
+import dev.faultline.harness.image.ImageReference;
+import dev.faultline.harness.image.ImageResolver;
 import dev.faultline.harness.simulation.InProcessSimulator;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.programs.ClientHost;
@@ -20,18 +23,22 @@ import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.file.HttpMaintenance;
 import dev.faultline.harness.system.machine.Program;
 import dev.faultline.harness.system.model.InProcessNodes;
+import dev.faultline.harness.system.model.ProgramCounterpart;
 import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.Role;
 import dev.faultline.nemeses.Roles;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Chooses the simulator for a system. A {@link SimulatedSystem} runs in process. For any other,
  * {@code --simulated-as} takes precedence over the system's preference. Without either, the nodes
  * run as Java programs if their command allows it, and otherwise as Linux programs. This is decided
- * for each role.
+ * for each role. A role that runs in its image is always a Linux program.
  */
 final class SimulatorChoice {
 
@@ -44,20 +51,32 @@ final class SimulatorChoice {
    * @throws UserError if it cannot be simulated, as far as that is known without running its nodes
    */
   static Simulator of(
-      SystemDescription system, SystemOptions options, boolean hasBlockingCustomFaults) {
+      SystemDescription system,
+      SystemOptions options,
+      ImageResolver images,
+      boolean hasBlockingCustomFaults) {
+    if (options.simulatedAs().equals(Optional.of(ProgramKind.IMAGE))
+        && system.exampleLayout().nodes().stream()
+            .allMatch(node -> system.simulatedImageOf(node, options).isEmpty())) {
+      throw new UserError(
+          "simulated-as",
+          options.program().isPresent()
+              ? "containers cannot run --program; name the build with --image"
+              : system.name()
+                  + " has no image to simulate; remove --simulated-as"
+                  + ProgramCounterpart.suggestionFor(system));
+    }
     Optional<SimulatedSystem> inProcess = inProcess(system);
     if (inProcess.isPresent()) {
       return new InProcessSimulator(inProcess.get(), options);
     }
-    if (system.has(ComposeProject.class)) {
-      throw ComposeProject.requiresDocker();
-    }
+    system.ability(ComposeProject.class).ifPresent(SimulationLimits::check);
     PatchedJvm jvm =
         PatchedJvm.find()
             .orElseThrow(
                 () -> cannotSimulateError(system, "faultline-unmodified is not on the class path"));
     try {
-      return chooseJavaOrLinuxSimulator(system, options, hasBlockingCustomFaults, jvm);
+      return chooseJavaOrLinuxSimulator(system, options, images, hasBlockingCustomFaults, jvm);
     } catch (Program.NotInstalledException e) {
       throw new UserError(e);
     } catch (EnvironmentException e) {
@@ -73,6 +92,7 @@ final class SimulatorChoice {
   private static Simulator chooseJavaOrLinuxSimulator(
       SystemDescription system,
       SystemOptions options,
+      ImageResolver images,
       boolean hasBlockingCustomFaults,
       PatchedJvm jvm)
       throws EnvironmentException {
@@ -80,13 +100,23 @@ final class SimulatorChoice {
     List<String> javaNodes = new ArrayList<>();
     Optional<Simulator> javaSimulator = Optional.empty();
     String notJavaReason = "";
+    Set<String> imageNames = new LinkedHashSet<>();
     for (Role role : roles.all()) {
       String node = role.nodes().getFirst();
+      Optional<ImageReference> image = system.simulatedImageOf(node, options);
+      if (image.isPresent()) {
+        requireContainers(image.get(), options);
+        imageNames.add(image.get().name());
+        continue;
+      }
       Launch launch =
           system.process(
               NodeProvisioning.placeholderAddresses(system, roles.nodes(), node), options);
       Optional<ProgramKind> requested =
-          options.simulatedAs().or(system.roleOf(node).launcher()::simulatedAs);
+          Stream.of(options.simulatedAs(), system.roleOf(node).launcher().simulatedAs())
+              .flatMap(Optional::stream)
+              .filter(kind -> kind != ProgramKind.IMAGE)
+              .findFirst();
       if (requested.orElse(ProgramKind.JAVA) == ProgramKind.JAVA) {
         try {
           javaSimulator = Optional.of(jvm.simulator(system, options, launch));
@@ -119,7 +149,25 @@ final class SimulatorChoice {
             ? notJavaReason + "nodes run as Linux programs"
             : "in Faultline's JVM: %s; the other nodes run as Linux programs"
                 .formatted(String.join(", ", javaNodes));
-    return new LinuxSimulator(system, options, clients, javaNodes, description, 0);
+    if (!imageNames.isEmpty()) {
+      description += "; images: " + String.join(", ", imageNames);
+    }
+    return new LinuxSimulator(system, options, images, clients, javaNodes, description, 0);
+  }
+
+  private static void requireContainers(ImageReference image, SystemOptions options) {
+    if (options.simulatedAs().equals(Optional.of(ProgramKind.JAVA))) {
+      throw new UserError(
+          "simulated-as",
+          "the image "
+              + image.name()
+              + " can run only in the Linux simulator; remove --simulated-as");
+    }
+    try {
+      linuxPrograms().checkContainers();
+    } catch (EnvironmentException e) {
+      throw new UserError(e);
+    }
   }
 
   /**

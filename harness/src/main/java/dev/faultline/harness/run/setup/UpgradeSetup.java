@@ -5,6 +5,7 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.cluster.Upgrade;
+import dev.faultline.harness.image.ArchiveReference;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.UpgradeSettings;
 import dev.faultline.harness.system.Launch;
@@ -75,16 +76,23 @@ final class UpgradeSetup {
     Upgrade upgrade;
     if (declared.isPresent()
         && version.matches()
-        && (version.group(1) == null
-            || (version.group(1).equals(system.name()) && faultSetup.platform() != Platform.DOCKER))
+        && (version.group(1) == null || (version.group(1).equals(system.name()) && !usesImages()))
         && !Files.exists(Path.of(target))) {
       String number = version.group(2);
       upgrade =
           new Upgrade(versions.apply(number), options, declared.get(), number, upgradableNodes);
       requireDifferentLaunch(upgrade);
-    } else if (faultSetup.platform() == Platform.DOCKER) {
+    } else if (usesImages()) {
       upgrade = upgradeToImage(target);
     } else {
+      boolean namesImage =
+          ArchiveReference.parse(target).isPresent()
+              || (target.contains(":") && !Files.exists(Path.of(target)));
+      if (namesImage && faultSetup.simulator().isPresent() && system.image(options).isPresent()) {
+        throw new UserError(
+            UPGRADE_TO_OPTION,
+            "nodes can be upgraded to an image only from another image; name the old version with --image, and not with --program");
+      }
       String from = options.program().or(() -> declared).orElse(system.name());
       upgrade =
           new Upgrade(
@@ -94,10 +102,18 @@ final class UpgradeSetup {
               target,
               upgradableNodes);
     }
-    if (faultSetup.platform() != Platform.DOCKER) {
+    if (!usesImages()) {
       requireRunnableNewProgram(upgrade);
     }
     return Optional.of(upgrade);
+  }
+
+  /** Returns whether the nodes that can be upgraded run in containers, real or simulated. */
+  private boolean usesImages() {
+    return faultSetup.platform() == Platform.DOCKER
+        || (faultSetup.simulator().isPresent()
+            && upgradableNodes.stream()
+                .anyMatch(node -> system.simulatedImageOf(node, options).isPresent()));
   }
 
   private void requirePlatformSupportsUpgrades() {
@@ -118,7 +134,7 @@ final class UpgradeSetup {
   private void requireDifferentLaunch(Upgrade upgrade) {
     try {
       boolean isSame =
-          faultSetup.platform() == Platform.DOCKER
+          usesImages()
               ? upgrade.system().image(options).equals(system.image(options))
               : launchOfFirstUpgradableNode(upgrade.system(), options)
                   .equals(launchOfFirstUpgradableNode(system, options));
@@ -142,10 +158,12 @@ final class UpgradeSetup {
   }
 
   private Upgrade upgradeToImage(String image) {
-    if (!IMAGE.matcher(image).matches()) {
+    boolean isArchive =
+        faultSetup.simulator().isPresent() && ArchiveReference.parse(image).isPresent();
+    if (!isArchive && !IMAGE.matcher(image).matches()) {
       throw new UserError(
           UPGRADE_TO_OPTION,
-          "'" + image + "' is not an image name, which --cluster docker requires");
+          "'" + image + "' is not an image name, which nodes in containers require");
     }
     SystemOptions next = optionsWith(options.program(), Optional.of(image));
 
@@ -198,7 +216,9 @@ final class UpgradeSetup {
           e.what() + ". " + e.remedy().replace("--program", "--" + UPGRADE_TO_OPTION));
     }
     if (faultSetup.simulator().isPresent()
-        && SimulatorChoice.of(upgrade.system(), upgrade.options(), false).platform()
+        && SimulatorChoice.of(
+                    upgrade.system(), upgrade.options(), ScenarioImages.of(scenario), false)
+                .platform()
             != faultSetup.platform()) {
       throw new UserError(
           UPGRADE_TO_OPTION,

@@ -129,6 +129,7 @@ class ReplicaObserverTest {
                   CustomFaults.NONE,
                   new Clients(),
                   new Clients(),
+                  () -> CompletableFuture.completedFuture(null),
                   history::append,
                   environment,
                   RunListener.SILENT,

@@ -470,6 +470,7 @@ class RunLifecycleTest {
         CustomFaults.NONE,
         clients,
         clients,
+        () -> CompletableFuture.completedFuture(null),
         history::append,
         environment,
         RunListener.SILENT,

@@ -7,7 +7,6 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.driver.HttpDriver;
 import dev.faultline.harness.system.model.RoleQueries;
@@ -82,12 +81,9 @@ class ComposeRulesTest {
   }
 
   @Test
-  void aRequestForASimulatorNamesTheAlternatives() throws IOException {
-    try (RunSetup setup = prepare(FILE)) {
-      assertThatThrownBy(
-              () -> RunSetup.querySimulator(setup.request().scenario(), Simulator::platform))
-          .hasMessageContainingAll("campaign", "'roles'");
-    }
+  void aRequestForProcessesNamesTheAlternatives() {
+    assertThatThrownBy(() -> prepare(FILE + "  run: {cluster: process}"))
+        .hasMessageContainingAll("--cluster docker", "--cluster simulated");
   }
 
   @Test

@@ -4,9 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import com.google.common.base.Splitter;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.Platform;
+import dev.faultline.harness.image.ImageReference;
+import dev.faultline.harness.image.ImageResolver;
+import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.bundled.RaftSystem;
 import dev.faultline.harness.simulation.programs.NodePrograms;
@@ -25,6 +31,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SimulatorChoiceTest {
 
@@ -33,7 +41,11 @@ class SimulatorChoiceTest {
   @Test
   void aSystemThatIsWrittenForSimulationRunsInProcess() {
     Simulator simulator =
-        SimulatorChoice.of(SystemAdapter.describe(new RaftSystem()), SystemOptions.STANDARD, false);
+        SimulatorChoice.of(
+            SystemAdapter.describe(new RaftSystem()),
+            SystemOptions.STANDARD,
+            ImageResolver.NONE,
+            false);
 
     assertThat(simulator.platform()).isEqualTo(Platform.IN_PROCESS_SIMULATOR);
     assertThat(simulator.needsPatchedJvm()).isFalse();
@@ -68,7 +80,10 @@ class SimulatorChoiceTest {
         .isTrue();
     assertThat(
             SimulatorChoice.of(
-                    system("sh"), SystemOptions.STANDARD, /* hasBlockingCustomFaults= */ true)
+                    system("sh"),
+                    SystemOptions.STANDARD,
+                    ImageResolver.NONE,
+                    /* hasBlockingCustomFaults= */ true)
                 .needsPatchedJvm())
         .isTrue();
   }
@@ -108,7 +123,7 @@ class SimulatorChoiceTest {
   }
 
   private Simulator simulator(String program) throws Exception {
-    return SimulatorChoice.of(system(program), SystemOptions.STANDARD, false);
+    return SimulatorChoice.of(system(program), SystemOptions.STANDARD, ImageResolver.NONE, false);
   }
 
   private SystemDescription system(String program) throws Exception {
@@ -124,5 +139,69 @@ class SimulatorChoiceTest {
             """
                 .formatted(program));
     return SystemFile.parse(file).load(Optional.empty(), List.of(), getClass().getClassLoader());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', only:1",
+    "image=app:2, app:2 only:1",
+    "image=app:2 program=/bin/sh, only:1",
+    "image=app:2 upgrade-to=app:3, app:2 only:1 app:3",
+    "simulated-as=image, app:1 both:1 only:1"
+  })
+  void aRoleWithAProgramUsesItsImageOnlyOnRequest(String options, String images) throws Exception {
+    assumeContainers();
+    try (RunSetup setup = RunSetup.of(withRoles(options))) {
+      assertThat(setup.request().simulatedImages())
+          .extracting(ImageReference::name)
+          .containsExactly(images.split(" "));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "image=app:2 simulated-as=java, only in the Linux simulator",
+    "upgrade-to=app:3, name the old version with --image",
+    "image=app:2 upgrade-to=/bin/sh, is not an image name",
+    "system=raft simulated-as=image, has no image to simulate"
+  })
+  void anImageThatWouldNotRunIsRefused(String options, String message) {
+    assumeContainers();
+    assertThatThrownBy(() -> RunSetup.of(withRoles(options)))
+        .isInstanceOf(UserError.class)
+        .hasMessageContaining(message);
+  }
+
+  private Scenario withRoles(String options) throws Exception {
+    Path file =
+        Files.writeString(
+            directory.resolve("roles.yaml"),
+            """
+            name: shop
+            clients: app
+            roles:
+              app: {program: sh, image: 'app:1', arguments: ['{client.port}'], api: etcd-v3}
+              both: {program: sh, image: 'both:1'}
+              only: {image: 'only:1'}
+              host: {program: sh}
+            run: {cluster: simulated, faults: none}
+            """);
+    GivenOptions given =
+        GivenOptions.NONE
+            .with(ClusterSettings.SYSTEM, file.toString())
+            .with(ClusterSettings.CLUSTER, "simulated");
+    for (Map.Entry<String, String> option :
+        Splitter.on(' ').omitEmptyStrings().withKeyValueSeparator('=').split(options).entrySet()) {
+      given = given.with(Scenario.keyNamed(option.getKey()), option.getValue());
+    }
+    return Scenario.resolve(given);
+  }
+
+  private static void assumeContainers() {
+    try {
+      NodePrograms.require().checkContainers();
+    } catch (EnvironmentException e) {
+      abort(e.what());
+    }
   }
 }
