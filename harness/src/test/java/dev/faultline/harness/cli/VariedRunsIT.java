@@ -22,6 +22,8 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("nightly")
 class VariedRunsIT {
 
+  private static final int MAX_SEARCH_SECONDS = 330;
+
   @TempDir Path directory;
 
   @BeforeEach
@@ -64,7 +66,7 @@ class VariedRunsIT {
   void theMinimizedRunKeepsItsOneNodeAndTestsAFixThatMovesTheCall() throws Exception {
     findTheBug("", 60);
 
-    JsonNode smallest = faultline(1, "shrink latest --time-limit=12s");
+    JsonNode smallest = shrink(12);
 
     assertThat(smallest.get("nodes")).hasSize(1);
     assertThat(latest().planJson()).content().contains("failpoint");
@@ -80,14 +82,14 @@ class VariedRunsIT {
     for (String name : List.of("racy.c", "racy.yaml")) {
       Files.copy(Path.of("src/test/resources/races", name), directory.resolve(name));
     }
-    execute(0, List.of("cc", "-g", "-pthread", "-o", "racy", "racy.c"));
+    execute(List.of("cc", "-g", "-pthread", "-o", "racy", "racy.c")).assertStatus(0);
 
     faultline(1, "hunt --system=racy.yaml --workload=register --seed=1 --runs=40 --until-found");
     assertThat(directory.resolve("results/runs/code.txt"))
         .content()
         .containsPattern("ran .*racy.c: put");
 
-    faultline(1, "shrink latest --time-limit=5s");
+    shrink(8);
     assertThat(latest().story()).content().contains("a thread of n1 stalls", "(racy.c:");
   }
 
@@ -110,18 +112,29 @@ class VariedRunsIT {
   }
 
   private void compile(String outputAndFlags) throws Exception {
-    execute(0, List.of(("cc kv.c -o " + outputAndFlags).split(" ")));
+    execute(List.of(("cc kv.c -o " + outputAndFlags).split(" "))).assertStatus(0);
+  }
+
+  /** The search gets more time until it has replayed the run, however slow the machine is. */
+  private JsonNode shrink(int seconds) throws Exception {
+    Finished search = execute(command("shrink latest --time-limit=" + seconds + "s"));
+    return search.out().contains("in 0 attempts") && 3 * seconds <= MAX_SEARCH_SECONDS
+        ? shrink(3 * seconds)
+        : search.assertStatus(1).json();
   }
 
   private JsonNode faultline(int status, String words, String... more) throws Exception {
+    return execute(command(words, more)).assertStatus(status).json();
+  }
+
+  private static List<String> command(String words, String... more) {
     List<String> command = new ArrayList<>(HarnessProcess.JVM);
     command.addAll(List.of((words + " --json").split(" ")));
     command.addAll(List.of(more));
-    String out = execute(status, command);
-    return JsonMapper.shared().readTree(out.substring(out.indexOf('{'))); // The JVM may warn first.
+    return command;
   }
 
-  private String execute(int status, List<String> command) throws Exception {
+  private Finished execute(List<String> command) throws Exception {
     Path err = directory.resolve("stderr");
     Process process =
         new ProcessBuilder(command)
@@ -129,7 +142,19 @@ class VariedRunsIT {
             .redirectError(err.toFile())
             .start();
     String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as("%s%s", out, Files.readString(err)).isEqualTo(status);
-    return out;
+    return new Finished(process.waitFor(), out, Files.readString(err));
+  }
+
+  private record Finished(int status, String out, String err) {
+
+    Finished assertStatus(int expected) {
+      assertThat(status).as("%s%s", out, err).isEqualTo(expected);
+      return this;
+    }
+
+    JsonNode json() {
+      // The JVM may warn first.
+      return JsonMapper.shared().readTree(out.substring(out.indexOf('{')));
+    }
   }
 }

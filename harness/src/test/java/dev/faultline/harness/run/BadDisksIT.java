@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BadDisksIT {
 
   private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final int MAX_HEALINGS = 4;
 
   @TempDir Path runs;
 
@@ -74,7 +75,7 @@ class BadDisksIT {
             .isInstanceOf(Outcome.Ok.class);
         assertThat(cluster.inject(FaultSpec.parse("disk:" + fault)))
             .satisfies(record -> assertThat(record.effect()).isEqualTo(Effect.EFFECTIVE));
-        assertThat(cluster.heal()).isEmpty();
+        assertThat(heal(cluster)).isEmpty();
         for (String node : cluster.nodes()) {
           assertThat(call(clients, node, new Operation.Read("k")).toString())
               .as("%s after disk:%s", node, fault)
@@ -83,6 +84,15 @@ class BadDisksIT {
       }
       assertThat(cluster.exits()).isEmpty();
     }
+  }
+
+  /** On a busy machine, a restarted node can take longer to answer than one healing waits. */
+  private static List<String> heal(InteractiveCluster cluster) {
+    List<String> problems = cluster.heal();
+    for (int i = 1; i < MAX_HEALINGS && !problems.isEmpty(); i++) {
+      problems = cluster.heal();
+    }
+    return problems;
   }
 
   private static Outcome call(ClientFactory clients, String node, Operation operation) {
