@@ -157,15 +157,9 @@ final class SimulatedEnvironment implements RunEnvironment {
     SimulatorFaultRates generated = randomFaultRates();
     SimulatorFaultOptions options = request.scenario().simulatorFaults();
     boolean disablesBackgroundFaults =
-        simulator.runsPrograms() && !isEnabled(SimulatorFeature.BACKGROUND_FAULTS);
+        simulator.runsPrograms() && !request.simulates(SimulatorFeature.BACKGROUND_FAULTS);
     SimulatorFaultRates settings = disablesBackgroundFaults ? generated.withDriftOnly() : generated;
     return settings.with(options.enabled()).without(options.disabled());
-  }
-
-  private boolean isEnabled(SimulatorFeature feature) {
-    Scenario scenario = request.scenario();
-    return scenario.simulatorFaults().forcedFeatures().contains(feature)
-        || feature.isNeededBy(request.plan(), scenario.cluster().nodes());
   }
 
   /** Returns the directories of the system files and of the test commands. */
@@ -205,7 +199,7 @@ final class SimulatedEnvironment implements RunEnvironment {
                 request.watch(),
                 logs,
                 simulator.runsPrograms() ? inputDirectories(scenario) : List.of(),
-                isEnabled(SimulatorFeature.WRITE_TRACKING),
+                request.simulates(SimulatorFeature.WRITE_TRACKING),
                 request.certificates()));
     cluster = Optional.of(created);
     if (dataRetainer != null) {

@@ -6,11 +6,16 @@ import dev.faultline.harness.TextFile;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.harness.scenario.SimulatorFeature;
 import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.scenario.WorkloadCatalog;
 import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.programs.LinuxSimulator;
+import dev.faultline.harness.system.file.RoleLayout;
+import dev.faultline.nemeses.Failpoint;
+import dev.faultline.nemeses.fault.FaultAction;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.workloads.commands.CommandsWorkload;
@@ -89,6 +94,12 @@ record OptionRule(Reason refusal, Reason warning) {
           "without",
           "always");
 
+  private static final List<SimulatorFault> POWER_LOSS_EFFECTS =
+      List.of(
+          SimulatorFault.WRITE_REORDERING,
+          SimulatorFault.HALF_OPEN_CONNECTIONS,
+          SimulatorFault.LOST_RENAMES);
+
   private static final Map<ScenarioKey<?>, OptionRule> BUILT_IN =
       Maps.toMap(Scenario.keys(), OptionRule::create);
 
@@ -146,7 +157,9 @@ record OptionRule(Reason refusal, Reason warning) {
                       .noneMatch(step -> step.fault().action().mayRestartTargets()),
                   "no fault kills a node"));
       // Released hunts gave the faults of Java servers to every simulator.
-      case "with" -> new OptionRule(declared, OptionRule::unsupportedFaultReason);
+      case "with" ->
+          new OptionRule(
+              declared, run -> unsupportedFaultReason(run).or(() -> noPowerLossReason(run)));
       case String name when ALWAYS_USED.contains(name) -> warning(OptionRule::noReason);
       case String name when REFUSED_IF_UNUSED.contains(name) -> refusalOnlyRule(declared);
       case String name when WARNED_IF_UNUSED.contains(name) -> warning(declared);
@@ -207,6 +220,9 @@ record OptionRule(Reason refusal, Reason warning) {
 
   static Optional<String> noHeartbeatReason(Scenario scenario) {
     SystemChoice system = scenario.system();
+    if (system.roles().filter(RoleLayout::includesJavaDefinition).isPresent()) {
+      return Optional.empty();
+    }
     List<Path> files = new ArrayList<>(system.file().stream().toList());
     system.roles().ifPresent(roles -> files.addAll(roles.includedFiles()));
     try {
@@ -219,6 +235,25 @@ record OptionRule(Reason refusal, Reason warning) {
       return Optional.empty(); // The file was a pipe, and has been read already.
     }
     return reasonIf(!files.isEmpty(), "the system file does not use {heartbeat.ms}");
+  }
+
+  private static Optional<String> noPowerLossReason(RunRequest run) {
+    SimulatorFaultOptions options = run.scenario().simulatorFaults();
+    boolean mayLosePower =
+        (run.simulates(SimulatorFeature.BACKGROUND_FAULTS)
+                && !options.disabled().contains(SimulatorFault.POWER_LOSS))
+            || run.plan().steps().stream().anyMatch(step -> mayCutPower(step.fault().action()));
+    return reasonIf(
+        !options.enabled().isEmpty()
+            && POWER_LOSS_EFFECTS.containsAll(options.enabled())
+            && !mayLosePower,
+        "no node loses power; add disk:lost-writes to --faults");
+  }
+
+  private static boolean mayCutPower(FaultAction action) {
+    return action instanceof FaultAction.ArmFailpoint(Failpoint failpoint)
+        ? failpoint.action() == Failpoint.Action.POWER_LOSS
+        : action instanceof FaultAction.DegradeDisk && action.killsTargets();
   }
 
   private static Optional<String> unsupportedFaultReason(RunRequest run) {

@@ -14,6 +14,7 @@ import dev.faultline.harness.nemesis.CustomFaults;
 import dev.faultline.harness.nemesis.RestartSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.SimulatorFeature;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.FaultProvider;
@@ -98,6 +99,12 @@ public record RunRequest(
   /** Returns whether {@code --require-progress} is set, and applies to this run. */
   public boolean checksProgress() {
     return scenario.faults().requireProgress() && progressUnsupportedReason().isEmpty();
+  }
+
+  /** Returns whether the plan needs {@code feature} of the simulator, or the scenario forces it. */
+  public boolean simulates(SimulatorFeature feature) {
+    return scenario.simulatorFaults().forcedFeatures().contains(feature)
+        || feature.isNeededBy(plan, scenario.cluster().nodes());
   }
 
   Optional<String> progressUnsupportedReason() {

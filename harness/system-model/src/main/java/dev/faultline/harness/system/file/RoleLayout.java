@@ -257,6 +257,13 @@ public final class RoleLayout {
     return roles.values().stream().flatMap(role -> role.file().stream()).toList();
   }
 
+  /**
+   * Returns whether a role is a system that is defined in Java, such as etcd, and not by a file.
+   */
+  public boolean includesJavaDefinition() {
+    return roles.values().stream().anyMatch(role -> !role.isInline() && role.file().isEmpty());
+  }
+
   RoleNames referableNames() {
     List<String> names = new ArrayList<>();
     Map<String, String> variables = new LinkedHashMap<>();
