@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Checks liveness during the main phase. The next fault, or the end of the current one, often
@@ -137,6 +138,24 @@ public final class ProgressMonitor {
     isStopped = true;
     nemesis.setPaused(false);
     host.setLoadSuspended(false);
+  }
+
+  /**
+   * Suspends the load in the middle half of the recovery timeout, unless {@code recovery} has
+   * completed, so that an overloaded cluster can drain its queues. The last quarter has load again,
+   * because followers may need new entries to catch up.
+   */
+  public void drainDuring(CompletionStage<?> recovery) {
+    long quarterNanos = settings.recoveryTimeout().toNanos() / 4;
+    Scheduler.Timer suspension = scheduler.after(quarterNanos, () -> host.setLoadSuspended(true));
+    Scheduler.Timer resumption =
+        scheduler.after(3 * quarterNanos, () -> host.setLoadSuspended(false));
+    var unused =
+        recovery.whenComplete((unused2, unused3) -> {
+          suspension.cancel();
+          resumption.cancel();
+          host.setLoadSuspended(false);
+        });
   }
 
   /** Takes a poll of the nodes' statuses into account. */

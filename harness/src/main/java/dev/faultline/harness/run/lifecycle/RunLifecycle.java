@@ -602,36 +602,38 @@ final class RunLifecycle {
     }
     listener.phase("waiting for recovery");
     SchedulingDelayMeter delayMeter = new SchedulingDelayMeter(scheduler);
-    return recovery
-        .await(
+    CompletionStage<?> wait =
+        recovery.await(
             scheduler.nowNanos(),
             request.scenario().recoveryTimeout(),
-            nemesis.restarts().damagedNodes())
-        .handle((unused, failure) -> {
-          long now = scheduler.nowNanos();
-          long schedulingDelayNanos = delayMeter.stop();
-          if (failure == null) {
-            recovered = true;
-            // Healing waits for restarted nodes to respond, which is part of the recovery.
-            recorder.record(
-                NemesisEvents.recovered(now, now - healStartNanos, recovery.notServing()));
-          } else if (!stopped) {
-            String unmetCondition = StageFailure.message(failure);
-            Optional<String> inconclusiveReason =
-                StageFailure.cause(failure) instanceof TimeoutException
-                    ? faults.failedAction().or(recovery::inconclusiveReason)
-                    : Optional.of("the recovery check threw " + StageFailure.cause(failure));
-            recorder.record(
-                NemesisEvents.unrecovered(
-                    now,
-                    unmetCondition,
-                    inconclusiveReason,
-                    schedulingDelayNanos,
-                    environment.loadPerProcessor()));
-            announce("the cluster did not recover: " + unmetCondition);
-          }
-          return null;
-        });
+            nemesis.restarts().damagedNodes());
+    if (request.checksProgress()) {
+      progress.drainDuring(wait);
+    }
+    return wait.handle((unused, failure) -> {
+      long now = scheduler.nowNanos();
+      long schedulingDelayNanos = delayMeter.stop();
+      if (failure == null) {
+        recovered = true;
+        // Healing waits for restarted nodes to respond, which is part of the recovery.
+        recorder.record(NemesisEvents.recovered(now, now - healStartNanos, recovery.notServing()));
+      } else if (!stopped) {
+        String unmetCondition = StageFailure.message(failure);
+        Optional<String> inconclusiveReason =
+            StageFailure.cause(failure) instanceof TimeoutException
+                ? faults.failedAction().or(recovery::inconclusiveReason)
+                : Optional.of("the recovery check threw " + StageFailure.cause(failure));
+        recorder.record(
+            NemesisEvents.unrecovered(
+                now,
+                unmetCondition,
+                inconclusiveReason,
+                schedulingDelayNanos,
+                environment.loadPerProcessor()));
+        announce("the cluster did not recover: " + unmetCondition);
+      }
+      return null;
+    });
   }
 
   /**
@@ -681,7 +683,7 @@ final class RunLifecycle {
             timeout.toNanos(),
             () -> stopNow("the " + phaseName + " took longer than " + timeout.toSeconds() + " s"));
     return (commands == null
-            ? load.runFinalReads(Sets.union(exited, exitedOnCorruption), recovered)
+            ? load.runFinalReads(Sets.union(exited, exitedOnCorruption), recovered, timeout)
             : commands.runFinalCommands())
         .thenRun(timeoutTimer::cancel);
   }

@@ -12,15 +12,10 @@ import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.scenario.SimulatorFaultOptions;
-import dev.faultline.harness.simulation.SimulatorFault;
-import dev.faultline.workloads.FinalReads;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
-import dev.faultline.workloads.generator.Context;
 import dev.faultline.workloads.generator.Generator;
-import dev.faultline.workloads.generator.Step;
 import dev.faultline.workloads.generator.WithoutOperations;
 import dev.faultline.workloads.rules.NamedOperation;
 import dev.faultline.workloads.rules.RulesWorkload;
@@ -32,7 +27,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,11 +41,6 @@ public final class ClientLoad {
 
   private static final int LONG_TIMEOUT_ONE_IN = 4;
 
-  /** The length of the idle period before the final reads, in election timeouts. */
-  private static final int IDLE_ELECTION_TIMEOUTS = 10;
-
-  private static final long DELAY_NOT_BEGUN = Long.MIN_VALUE;
-
   /**
    * The margin by which the interpreter's deadline for an operation exceeds the client's timeout.
    */
@@ -60,12 +49,6 @@ public final class ClientLoad {
   private static final Duration SERVER_REQUEST_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
-
-  /** The time limit for the final reads if the cluster did not recover. */
-  private static final Duration UNRECOVERED_READ_LIMIT = Duration.ofSeconds(10);
-
-  /** The time from the start of the final reads until which unanswered ones may be repeated. */
-  private static final Duration READ_RETRY_DEADLINE = Duration.ofSeconds(45);
 
   private final RunRequest request;
   private final Scheduler scheduler;
@@ -76,8 +59,8 @@ public final class ClientLoad {
   private final RuleMonitor ruleMonitor = new RuleMonitor();
   private boolean isSuspended;
 
-  /** Null unless the final reads have begun and have not been stopped. */
-  private @Nullable UnansweredReads unansweredReads;
+  /** Null until the final reads have begun. */
+  private @Nullable FinalReadPhase finalReads;
 
   private CompletionStage<?> mainPhase = CompletableFuture.completedFuture(null);
 
@@ -106,8 +89,8 @@ public final class ClientLoad {
             recorder,
             scenario.seed().fork("clients").random());
     interpreter.observe(finished -> {
-      if (unansweredReads != null) {
-        unansweredReads.observe(finished.operation(), finished.wasServed());
+      if (finalReads != null) {
+        finalReads.observe(finished);
       }
       if (finished.operation() instanceof NamedOperation.Change change) {
         switch (finished.outcome()) {
@@ -189,7 +172,9 @@ public final class ClientLoad {
 
   /** Stops invoking operations. The stage completes when those in progress have finished. */
   public CompletionStage<?> end() {
-    unansweredReads = null;
+    if (finalReads != null) {
+      finalReads.cancelRetries();
+    }
     interpreter.stop();
     return mainPhase;
   }
@@ -199,67 +184,28 @@ public final class ClientLoad {
    *
    * @param skippedNodes nodes to skip because they no longer exist
    * @param recovered whether all other nodes are expected to respond
+   * @param timeout the time after which the caller gives up
    */
-  public CompletionStage<?> runFinalReads(Set<String> skippedNodes, boolean recovered) {
+  public CompletionStage<?> runFinalReads(
+      Set<String> skippedNodes, boolean recovered, Duration timeout) {
     interpreter.renewClients();
-    unansweredReads = new UnansweredReads();
-    long retryDeadlineNanos = scheduler.nowNanos() + READ_RETRY_DEADLINE.toNanos();
-    IntPredicate hasNode = thread -> !skippedNodes.contains(nodes.get(thread % nodes.size()));
-    Generator finalPhase =
+    Generator reads =
         request.workload() instanceof RulesWorkload rules
             ? rules.finalPhase(nodes, ruleMonitor)
             : request.workload().finalPhase(nodes, usedKeys);
-    Generator reads = withoutClusterWideOperationsIfExisting(finalPhase).onThreads(hasNode);
-    Generator bounded = recovered ? reads : reads.timeLimit(UNRECOVERED_READ_LIMIT);
-    return interpreter
-        .run(
-            new DelayedGenerator(
-                bounded, idlePeriodBeforeFinalReads(request.scenario()).toNanos(), DELAY_NOT_BEGUN))
-        .thenAccept(this::collectKeysAndDefects)
-        .thenCompose(unused ->
-            recovered
-                ? retryUnansweredReads(hasNode, retryDeadlineNanos)
-                : CompletableFuture.completedFuture(null));
-  }
-
-  private CompletionStage<Void> retryUnansweredReads(IntPredicate threads, long deadlineNanos) {
-    List<Operation> reads = unansweredReads == null ? List.of() : unansweredReads.toRetry();
-    Duration remaining = Duration.ofNanos(deadlineNanos - scheduler.nowNanos());
-    if (reads.isEmpty() || !remaining.isPositive()) {
-      return CompletableFuture.completedFuture(null);
-    }
-    return interpreter
-        .run(FinalReads.onEachNode(nodes.size(), reads).onThreads(threads).timeLimit(remaining))
-        .thenAccept(this::collectKeysAndDefects);
+    finalReads =
+        new FinalReadPhase(
+            request.scenario(),
+            scheduler,
+            nodes,
+            skippedNodes,
+            round -> interpreter.run(round).thenAccept(this::collectKeysAndDefects));
+    return finalReads.run(withoutClusterWideOperationsIfExisting(reads), recovered, timeout);
   }
 
   /** Returns how long the final reads may wait for the system's background work. */
   public static Duration maxBackgroundWait(RunRequest request) {
     return request.workload() instanceof RulesWorkload rules ? rules.maxWait() : Duration.ZERO;
-  }
-
-  private static Duration idlePeriodBeforeFinalReads(Scenario scenario) {
-    SimulatorFaultOptions simulatorFaults = scenario.simulatorFaults();
-    return simulatorFaults.enabled().contains(SimulatorFault.IDLE_CLIENTS)
-            && !simulatorFaults.disabled().contains(SimulatorFault.IDLE_CLIENTS)
-        ? scenario.cluster().options().electionTimeout().multipliedBy(IDLE_ELECTION_TIMEOUTS)
-        : Duration.ZERO;
-  }
-
-  /**
-   * Delays a generator by an idle period. Without it, client requests could mask a bug in which a
-   * node fails to make progress on its own.
-   */
-  private record DelayedGenerator(Generator inner, long delayNanos, long endNanos)
-      implements Generator {
-
-    @Override
-    public Step next(Context context) {
-      long end = endNanos == DELAY_NOT_BEGUN ? context.nowNanos() + delayNanos : endNanos;
-      return context.nowNanos() < end
-          ? new Step.Pending(new DelayedGenerator(inner, delayNanos, end), end)
-          : inner.next(context);
-    }
   }
 
   private void collectKeysAndDefects(Interpreter.Result result) {

@@ -19,6 +19,7 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.checkers.linearizability.Models;
+import dev.faultline.checkers.linearizability.WriteOnceChecker;
 import dev.faultline.checkers.recovery.RecoveryChecker;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.loop.VirtualScheduler;
@@ -34,6 +35,7 @@ import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.StandardFault;
@@ -55,6 +57,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -83,6 +86,7 @@ class RunLifecycleTest {
   private final HealthyCluster cluster = new HealthyCluster();
   private final HistoryBuilder history = new HistoryBuilder();
   private final Memory clients = new Memory();
+  private GivenOptions options = GivenOptions.NONE;
 
   @Test
   void leadsFromTheMainPhaseToTheEnd() throws Exception {
@@ -102,6 +106,48 @@ class RunLifecycleTest {
     assertThat(result).isCompleted();
     assertThat(readsAfter("heal")).isGreaterThan(readsAfter("recovered"));
     assertThat(readsAfter("recovered")).isGreaterThan(readsAfter("final"));
+  }
+
+  @Test
+  void aNodeThatCatchesUpOnlyAfterAPauseOfTheClientsRecovers() throws Exception {
+    options =
+        options
+            .with(FaultSettings.REQUIRE_PROGRESS, "true")
+            .with(ClusterSettings.SYSTEM, "raft-server")
+            .with(ClusterSettings.CLUSTER, "simulated");
+    cluster.appliedByThird = 3;
+    AtomicLong lastRequestNanos = new AtomicLong();
+    clients.rejects =
+        unused -> {
+          long now = scheduler.nowNanos();
+          if (now - lastRequestNanos.getAndSet(now) > Duration.ofSeconds(10).toNanos()) {
+            cluster.appliedByThird = Long.MAX_VALUE;
+          }
+          return false;
+        };
+
+    lead(KILL_ONE);
+
+    assertThat(verdict()).isEqualTo(Verdict.valid());
+    assertThat(readsAfter("recovered")).isGreaterThan(readsAfter("final"));
+  }
+
+  @Test
+  void aFinalReadThatFailsThroughEveryNodeIsRepeated() {
+    options = options.with(Workloads.WORKLOAD, "write-once");
+    AtomicLong attempts = new AtomicLong();
+    int firstRound = 3 * 5;
+    clients.rejects =
+        operation ->
+            "k0".equals(operation.key())
+                && phases().contains("final")
+                && attempts.incrementAndGet() <= firstRound;
+
+    lead(FaultPlan.EMPTY);
+
+    assertThat(attempts).hasValue(firstRound + 3);
+    assertThat(new WriteOnceChecker().check(history.build(), Budget.standard()).verdict())
+        .isEqualTo(Verdict.valid());
   }
 
   @Test
@@ -451,7 +497,7 @@ class RunLifecycleTest {
   private RunLifecycle life(FaultPlan plan) {
     Scenario scenario =
         Scenario.resolve(
-            GivenOptions.NONE
+            options
                 .with(ClusterSettings.NODES, "3")
                 .with(LoadSettings.CONCURRENCY, "6")
                 .with(LoadSettings.RATE, "50")
@@ -536,6 +582,7 @@ class RunLifecycleTest {
     private String behavior = "WWW";
 
     private boolean rejectsProbes;
+    private Predicate<Operation> rejects = unused -> false;
     private boolean dependsOnNode;
     private Predicate<String> isDown = unused -> false;
     private Optional<String> redirectsTo = Optional.empty();
@@ -561,7 +608,8 @@ class RunLifecycleTest {
               if (letter == '!') {
                 throw new NullPointerException("read");
               }
-              if (letter == 'E'
+              if (rejects.test(operation)
+                  || letter == 'E'
                   || (letter == 'R' && !operation.isReadOnly())
                   || (rejectsProbes && "faultline-recovery".equals(operation.key()))) {
                 return CompletableFuture.completedFuture(
