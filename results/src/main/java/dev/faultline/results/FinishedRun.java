@@ -179,8 +179,8 @@ public record FinishedRun(
     if (results.stream()
         .anyMatch(result -> result.details().members().containsKey(CheckResult.MISSING_EVIDENCE))) {
       advice.add(
-          "The clients could not read the data back. Check the errors in the report, and the read"
-              + " request in the system file.");
+          "The clients could not read the data back. Check the errors in the report. If no read ever"
+              + " succeeded, check the read request in the system file.");
     } else if (hasUndecidedRule()) {
       advice.add("Check the 'rules' in the system file; see docs/how-to/http-applications.md.");
     } else if (isUnknownOnlyDueToCheckers()) {

@@ -21,7 +21,6 @@ import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.logs.ExitCause;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,7 +30,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that the phase {@code heal} is followed by {@code recovered}. A failure to recover is a
@@ -173,8 +171,7 @@ public final class RecoveryChecker implements Checker {
         .findFirst()
         .map(waitEndingPhase ->
             unknownIfExternalFaultActive(history, faults, heal, waitEndingPhase)
-                .orElseGet(
-                    () -> recoveryTimeoutOutcome(heal, waitEndingPhase, recording.logDirectory())))
+                .orElseGet(() -> recoveryTimeoutOutcome(heal, waitEndingPhase, recording)))
         .orElseGet(() -> unknownOutcome("the history ends before the wait for recovery was over"));
   }
 
@@ -196,7 +193,7 @@ public final class RecoveryChecker implements Checker {
   }
 
   private static CheckOutcome recoveryTimeoutOutcome(
-      Phase heal, Phase waitEndingPhase, @Nullable Path logDirectory) {
+      Phase heal, Phase waitEndingPhase, Recording recording) {
     String unmetCondition = text(waitEndingPhase.value(), Phase.UNMET_CONDITION);
     String claim =
         "the cluster did not recover within %s after all faults were healed at %s%s"
@@ -216,7 +213,7 @@ public final class RecoveryChecker implements Checker {
       return unknownOutcome(claim + "; this is inconclusive because " + overload.get());
     }
     About about = About.NOTHING;
-    HiddenCrash crash = HiddenCrash.find(logDirectory, unmetCondition).orElse(null);
+    HiddenCrash crash = HiddenCrash.find(recording.logDirectory(), unmetCondition).orElse(null);
     if (crash != null) {
       about = about.withWhich(ExitCause.MESSAGE.symptom(crash.message())).withNodes(crash.node());
       claim += "; " + crash.node() + " " + about.which();
@@ -231,8 +228,20 @@ public final class RecoveryChecker implements Checker {
                 events,
                 List.of())
             .with(about)
+            .withLines(
+                crash == null
+                    ? slownessAdvice(recording.history(), heal, waitEndingPhase)
+                    : List.of())
             .withImpossibleEvent(waitEndingPhase.event());
     return new CheckOutcome(List.of(finding), "", null);
+  }
+
+  /** From outside, a cluster that is too slow for its load looks like one that is stuck. */
+  private static List<String> slownessAdvice(History history, Phase heal, Phase waitEndingPhase) {
+    OutcomeCounts writes = OutcomeCounts.ofWrites(history, heal.event(), waitEndingPhase.event());
+    return 2 * writes.info() > writes.total()
+        ? List.of("To rule out mere slowness, raise --timeout or lower --rate.")
+        : List.of();
   }
 
   /** Describes the overload that makes a timeout inconclusive; empty if there was none. */

@@ -1,12 +1,10 @@
 package dev.faultline.checkers.stats;
 
-import dev.faultline.checkers.About;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.OutcomeCounts;
-import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Times;
 import dev.faultline.checkers.Verdict;
@@ -30,9 +28,11 @@ import java.util.stream.IntStream;
 /** Counts operations, and returns UNKNOWN if the run tested nothing. It never returns INVALID. */
 public final class StatsChecker implements Checker {
 
-  /** The only kind of finding of this checker. */
+  /** The kinds of finding of this checker. */
   public enum Warning implements Finding.Kind {
-    NEVER_OK("Operation never succeeded");
+    NEVER_OK("Operation never succeeded"),
+    NO_LONGER_OK("Operation stopped succeeding"),
+    INCOMPLETE_CHECK("Incomplete check");
 
     private final String title;
 
@@ -47,6 +47,9 @@ public final class StatsChecker implements Checker {
   }
 
   public static final String NAME = "stats";
+
+  /** The function name of a nemesis event whose text says what the run could not check. */
+  public static final String INCOMPLETE_CHECK_FUNCTION = "incomplete-check";
 
   /** Precedes the requested faults that are missing from the plan, in the reason for UNKNOWN. */
   public static final String TOO_SHORT = "--duration is too short for these faults: ";
@@ -77,35 +80,20 @@ public final class StatsChecker implements Checker {
     Map<String, OutcomeCounts> byFunction = OutcomeCounts.byFunction(history);
     OutcomeCounts all =
         byFunction.values().stream().reduce(OutcomeCounts.NONE, OutcomeCounts::plus);
-    VacuousRunCheck vacuousRunCheck = new VacuousRunCheck(history, FaultWindows.of(history));
+    FaultWindows faults = FaultWindows.of(history);
+    VacuousRunCheck vacuousRunCheck = new VacuousRunCheck(history, faults);
     List<String> reasons = vacuousRunCheck.findReasonsNothingWasTested(requestedFaults);
     String reason = String.join("; ", reasons);
     return new CheckResult(
         name(),
         reasons.isEmpty() ? Verdict.valid() : Verdict.unknown(reason),
         "operations " + all.format() + (reasons.isEmpty() ? "" : "; " + reason),
-        vacuousRunCheck.usesTestCommands() ? List.of() : neverSucceededWarnings(byFunction),
+        vacuousRunCheck.usesTestCommands()
+            ? List.of()
+            : RunWarnings.of(history, faults, byFunction),
         details(byFunction, all),
         System.nanoTime() - startNanos,
         0);
-  }
-
-  private static List<Finding> neverSucceededWarnings(Map<String, OutcomeCounts> byFunction) {
-    return byFunction.entrySet().stream()
-        .filter(entry -> entry.getValue().ok() == 0)
-        .map(entry ->
-            new Finding(
-                    Finding.Severity.WARNING,
-                    Warning.NEVER_OK,
-                    Warning.NEVER_OK.headline(
-                        "%s was attempted %s without success"
-                            .formatted(
-                                entry.getKey(), Plurals.of(entry.getValue().total(), "time"))),
-                    null,
-                    List.of(),
-                    List.of())
-                .with(About.NOTHING.withWhich(entry.getKey())))
-        .toList();
   }
 
   private static Json.Obj details(

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,6 +67,19 @@ class RecoveryCheckerTest {
           Sentences.check(RecoveryChecker.Failure.NOT_RECOVERED, finding);
           assertThat(finding.events()).containsExactly(2, 3);
         });
+  }
+
+  @Test
+  void onlyUnansweredWritesSuggestSlowness() {
+    Supplier<Script> pending =
+        () -> new Script().did(0, "write", "1").phase("heal").invoke(0, "write", "2");
+
+    assertThat(check(pending.get().info(0).phase("end")).findings().getFirst().lines())
+        .singleElement()
+        .asString()
+        .contains("--rate");
+    assertThat(check(pending.get().fail(0, "no-leader").phase("end")).findings().getFirst().lines())
+        .isEmpty();
   }
 
   @Test

@@ -44,6 +44,29 @@ class StatsCheckerTest {
   }
 
   @Test
+  void writesThatFailEverSinceTheFaultsGetAWarning() {
+    Script script = run("effective");
+    for (int i = 0; i < 10; i++) {
+      assertThat(check(script).findings()).isEmpty();
+      script.invoke(0, "write", "2").fail(0, "http-503");
+    }
+
+    Sentences.check(StatsChecker.Warning.NO_LONGER_OK, check(script).findings().getFirst());
+    assertThat(check(script.did(0, "write", "3")).findings()).isEmpty();
+  }
+
+  @Test
+  void anIncompleteCheckGetsAWarning() {
+    CheckResult result =
+        check(
+            run("effective")
+                .nemesis(StatsChecker.INCOMPLETE_CHECK_FUNCTION, "\"progress was not required\""));
+
+    assertThat(result.verdict()).isEqualTo(Verdict.valid());
+    Sentences.check(StatsChecker.Warning.INCOMPLETE_CHECK, result.findings().getFirst());
+  }
+
+  @Test
   void testCommandsMayGoOnFromBeforeTheFaultsUntilTheEnd() {
     Script script =
         new Script()

@@ -3,6 +3,7 @@ package dev.faultline.harness.run.health;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.recovery.StalledMajority;
 import dev.faultline.checkers.replicas.ReplicaLag;
+import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.harness.nemesis.PlanRunner;
@@ -100,6 +101,7 @@ public final class ProgressMonitor {
   private boolean hasProbeSucceeded;
 
   private boolean isStopped;
+  private boolean hasWarned;
 
   public ProgressMonitor(
       Settings settings,
@@ -182,15 +184,46 @@ public final class ProgressMonitor {
       waits = check(majority.get());
     } else {
       lastExcusedNanos = scheduler.nowNanos();
+      if (majority.isPresent() && !host.excusesStall()) {
+        warnOfUncheckedStall(majority.get());
+      }
     }
     if (!waits.equals(Waits.NONE) || !hasProbeSucceeded) {
       majority.ifPresent(healthy -> healthy.nodes().forEach(this::probe));
     }
     boolean pausesForStall = stallPauses.tryPause(waits.stallNanos());
     boolean pausesForLag = lagPauses.tryPause(waits.lagNanos());
+    if (!isStopped && isSuspicious(waits.stallNanos()) && !pausesForStall) {
+      warnOnce(
+          "the fault plan had used up its time to wait for progress, so a later fault may have repaired a stuck cluster");
+    }
     nemesis.setPaused(!isStopped && (pausesForStall || pausesForLag));
     host.setLoadSuspended(!isStopped && waits.stallNanos() >= BACKGROUND_FAULT_TIME.toNanos());
     scheduler.after(POLL_INTERVAL.toNanos(), this::poll);
+  }
+
+  /** Warns if writes pause during a fault while a precondition of the check is unmet. */
+  private void warnOfUncheckedStall(HealthyMajority majority) {
+    long stalledNanos = scheduler.nowNanos() - Math.max(nemesis.lastChangeNanos(), lastWriteNanos);
+    if (!majority.unreachable().isEmpty() && isSuspicious(stalledNanos)) {
+      warnOnce(
+          "writes had stopped, but progress was not required yet: "
+              + (hasProbeSucceeded
+                  ? "some node had not applied new entries since the start or a membership change"
+                  : "no write to the key " + RecoveryWait.PROBE_KEY + " had succeeded"));
+    }
+  }
+
+  /** Returns whether a time without writes is longer than two failovers. */
+  private boolean isSuspicious(long stalledNanos) {
+    return stalledNanos > 2 * FAILOVER_TIMEOUTS * settings.electionTimeout().toNanos();
+  }
+
+  private void warnOnce(String text) {
+    if (!hasWarned) {
+      hasWarned = true;
+      host.record(StatsChecker.INCOMPLETE_CHECK_FUNCTION, Json.of(text));
+    }
   }
 
   /** A probe that has never worked proves nothing. */

@@ -11,7 +11,6 @@ import dev.faultline.harness.run.health.ClusterWatch.ClusterView;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.NodeStatus;
-import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.log.LogOperation;
@@ -57,9 +56,8 @@ public final class RecoveryWait {
   /** The nodes that get clients. */
   private final List<String> nodes;
 
-  private final ClientFactory clients;
+  private final ProbeClients clients;
   private final ClusterWatch watch;
-  private final Duration probeTimeout;
   private final Operation fallbackProbe;
   private final ServiceBaseline baseline;
 
@@ -92,16 +90,14 @@ public final class RecoveryWait {
    */
   public RecoveryWait(
       Cluster cluster,
-      ClientFactory clients,
+      ProbeClients clients,
       ClusterWatch watch,
-      Duration probeTimeout,
       Optional<Operation> fallbackProbe) {
     this.fallbackProbe = fallbackProbe.orElse(READ);
     this.cluster = cluster;
     this.nodes = cluster.roles().clientNodes();
     this.clients = clients;
     this.watch = watch;
-    this.probeTimeout = probeTimeout;
     this.baseline = new ServiceBaseline(nodes.size());
   }
 
@@ -126,6 +122,9 @@ public final class RecoveryWait {
 
   /** Takes an operation of the workload into account. */
   public void observe(FinishedOperation finished) {
+    if (finished.invokedNanos() >= healedNanos) {
+      clients.observe(finished);
+    }
     if (reportsStatus()) {
       return;
     }
@@ -149,7 +148,7 @@ public final class RecoveryWait {
   }
 
   private boolean probesByHealthCheckOnly() {
-    return clients.supports().isEmpty();
+    return clients.current().factory().supports().isEmpty();
   }
 
   /**
@@ -358,7 +357,7 @@ public final class RecoveryWait {
     return watch
         .queryAll(
             nodes,
-            probeTimeout,
+            clients.current().operationDeadline(),
             "an operation through ",
             node -> invokeOnNewClient(node, operation))
         .thenApply(outcomes -> {
@@ -395,6 +394,8 @@ public final class RecoveryWait {
 
   private CompletionStage<Outcome> invokeOnNewClient(String node, Operation operation) {
     return clients
+        .current()
+        .factory()
         .open(node)
         .thenCompose(
             client -> client.invoke(operation).whenComplete((unused, unused2) -> client.close()));
@@ -420,6 +421,7 @@ public final class RecoveryWait {
   }
 
   private boolean isSupported(Operation operation) {
-    return clients.supports().stream().anyMatch(type -> type.isInstance(operation));
+    return clients.current().factory().supports().stream()
+        .anyMatch(type -> type.isInstance(operation));
   }
 }

@@ -13,6 +13,7 @@ import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.cluster.Upgrade;
 import dev.faultline.harness.commands.CommandRunner;
+import dev.faultline.harness.interpreter.InterpreterSettings.ClientSource;
 import dev.faultline.harness.interpreter.Recorder;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.StageFailure;
@@ -23,6 +24,7 @@ import dev.faultline.harness.run.events.FaultReporter;
 import dev.faultline.harness.run.events.NemesisEvents;
 import dev.faultline.harness.run.events.RunListener;
 import dev.faultline.harness.run.health.ClusterWatch;
+import dev.faultline.harness.run.health.ProbeClients;
 import dev.faultline.harness.run.health.ProgressMonitor;
 import dev.faultline.harness.run.health.RecoveryWait;
 import dev.faultline.harness.run.health.SetupRunner;
@@ -170,12 +172,15 @@ final class RunLifecycle {
     this.listener = listener;
 
     this.watch = new ClusterWatch(scheduler, cluster);
+    Duration timeout = request.scenario().load().timeout();
+    ClientSource shortSource = ClientLoad.source(clients, timeout);
+    ClientSource longSource =
+        ClientLoad.source(longTimeoutClients, ClientLoad.longTimeout(request.scenario()));
     this.recovery =
         new RecoveryWait(
             cluster,
-            clients,
+            new ProbeClients(shortSource, longSource, timeout),
             watch,
-            ClientLoad.operationDeadline(request.scenario()),
             request.workload().probe());
     this.faults =
         new FaultReporter(
@@ -208,8 +213,8 @@ final class RunLifecycle {
             request,
             cluster.roles().clientNodes(),
             scheduler,
-            clients,
-            longTimeoutClients,
+            shortSource,
+            longSource,
             this.recorder,
             finished -> {
               recovery.observe(finished);

@@ -68,17 +68,15 @@ public final class ClientLoad {
       RunRequest request,
       List<String> nodes,
       Scheduler scheduler,
-      ClientFactory clients,
-      ClientFactory longTimeoutClients,
+      ClientSource shortTimeoutSource,
+      ClientSource longTimeoutSource,
       Recorder recorder,
       Consumer<FinishedOperation> observer) {
     this.request = request;
     this.scheduler = scheduler;
     this.nodes = nodes;
     Scenario scenario = request.scenario();
-    ClientSource shortTimeoutSource = new ClientSource(clients, operationDeadline(scenario));
-    ClientSource longTimeoutSource =
-        new ClientSource(longTimeoutClients, longTimeout(scenario).plus(DEADLINE_MARGIN));
+
     this.interpreter =
         new Interpreter(
             new InterpreterSettings(
@@ -107,12 +105,9 @@ public final class ClientLoad {
     });
   }
 
-  /**
-   * Returns the time after which the interpreter abandons an operation that its client has not
-   * completed.
-   */
-  public static Duration operationDeadline(Scenario scenario) {
-    return scenario.load().timeout().plus(DEADLINE_MARGIN);
+  /** Returns a source of {@code clients}, whose own timeout is {@code timeout}. */
+  public static ClientSource source(ClientFactory clients, Duration timeout) {
+    return new ClientSource(clients, timeout.plus(DEADLINE_MARGIN));
   }
 
   /**

@@ -3,10 +3,12 @@ package dev.faultline.harness.run.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.recovery.RecoveryChecker;
 import dev.faultline.checkers.replicas.ReplicaChecker;
+import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.nemesis.FaultLog;
 import dev.faultline.harness.nemesis.FaultRecord;
@@ -32,6 +34,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongPredicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -48,6 +51,7 @@ class ProgressMonitorTest {
   private long outageEndSeconds = Long.MAX_VALUE;
   private long maxPositionOfN2 = Long.MAX_VALUE;
   private long batchSizeOfN2 = 1;
+  private LongPredicate interruptsOutage = unused -> false;
   private boolean hasCrashedNode;
   private boolean isCausedByBackgroundFaults;
   private boolean isCausedByOverload;
@@ -71,6 +75,7 @@ class ProgressMonitorTest {
     assertThat(hasViolation).isFalse();
     assertThat(faultChangeSeconds).hasSize(4);
     assertThat(faultChangeSeconds.get(1)).isBetween(15L, 16L);
+    assertThat(warnings()).isEmpty();
   }
 
   @Test
@@ -115,6 +120,7 @@ class ProgressMonitorTest {
   void aProbeThatNeverWorkedProvesNothing() {
     outageStartSeconds = 0;
     assertUndisturbedPlan();
+    assertThat(warnings()).singleElement().asString().contains(RecoveryWait.PROBE_KEY);
   }
 
   @Test
@@ -127,6 +133,7 @@ class ProgressMonitorTest {
   void aNodeThatNeverAppliedAnythingMayNotBeAMember() {
     maxPositionOfN2 = 0;
     assertUndisturbedPlan();
+    assertThat(warnings()).singleElement().asString().contains("not applied new entries");
   }
 
   @Test
@@ -137,6 +144,21 @@ class ProgressMonitorTest {
     assertThat(new ReplicaChecker().check(history.build(), Budget.standard()).summary())
         .startsWith("Stuck replica: n2 stayed at position 30");
     assertThat(faultChangeSeconds.get(2)).isGreaterThan(30);
+  }
+
+  @Test
+  void aPlanThatNoLongerWaitsGetsAWarning() {
+    interruptsOutage = second -> second % 6 < 2;
+
+    run();
+
+    assertThat(hasViolation).isFalse();
+    assertThat(warnings()).singleElement().asString().contains("used up its time");
+  }
+
+  private List<String> warnings() {
+    return new StatsChecker()
+        .check(history.build(), Budget.standard()).findings().stream().map(Finding::claim).toList();
   }
 
   private void assertUndisturbedPlan() {
@@ -225,7 +247,7 @@ class ProgressMonitorTest {
 
     @Override
     public void record(String function, Json value) {
-      hasViolation = true;
+      hasViolation |= !function.equals(StatsChecker.INCOMPLETE_CHECK_FUNCTION);
       history.append(NemesisEvents.event(loop.nowNanos(), function, value));
     }
 
@@ -262,7 +284,9 @@ class ProgressMonitorTest {
           new Client() {
             @Override
             public CompletionStage<Outcome> invoke(Operation operation) {
-              return seconds() >= outageStartSeconds && seconds() < outageEndSeconds
+              return seconds() >= outageStartSeconds
+                      && seconds() < outageEndSeconds
+                      && !interruptsOutage.test(seconds())
                   ? new CompletableFuture<>()
                   : CompletableFuture.completedFuture(new Outcome.Ok(Json.NULL, null));
             }

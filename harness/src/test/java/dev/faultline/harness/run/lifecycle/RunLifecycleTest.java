@@ -57,6 +57,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -148,6 +149,20 @@ class RunLifecycleTest {
     assertThat(attempts).hasValue(firstRound + 3);
     assertThat(new WriteOnceChecker().check(history.build(), Budget.standard()).verdict())
         .isEqualTo(Verdict.valid());
+  }
+
+  @Test
+  void aClusterThatAnswersOnlyAfterTheShortTimeoutRecovers() {
+    scheduler.after(
+        Duration.ofSeconds(5).toNanos(),
+        () ->
+            clients.responder =
+                response -> scheduler.after(Duration.ofSeconds(3).toNanos(), response));
+    cluster.tellsStatus = false;
+
+    lead(KILL_ONE);
+
+    assertThat(recovery().verdict()).isEqualTo(Verdict.valid());
   }
 
   @Test
@@ -582,6 +597,7 @@ class RunLifecycleTest {
     private String behavior = "WWW";
 
     private boolean rejectsProbes;
+    private Executor responder = Runnable::run;
     private Predicate<Operation> rejects = unused -> false;
     private boolean dependsOnNode;
     private Predicate<String> isDown = unused -> false;
@@ -617,7 +633,8 @@ class RunLifecycleTest {
               }
               return letter == '-' || isDown.test(node)
                   ? new CompletableFuture<>()
-                  : CompletableFuture.completedFuture(registers.perform(operation));
+                  : CompletableFuture.completedFuture(registers.perform(operation))
+                      .thenApplyAsync(outcome -> outcome, responder);
             }
 
             @Override
