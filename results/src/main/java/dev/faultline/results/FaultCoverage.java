@@ -1,13 +1,17 @@
 package dev.faultline.results;
 
+import dev.faultline.checkers.compat.StoredObservations;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
+import dev.faultline.results.text.NumberText;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Finds the nodes and services that no fault hit, about whose failure a run shows nothing. */
 public final class FaultCoverage {
@@ -43,7 +47,37 @@ public final class FaultCoverage {
     if (!services.isEmpty()) {
       parts.add("services that are not nodes (see --services): " + String.join(", ", services));
     }
+    List<Json> steps = unstartedSteps(history);
+    if (!steps.isEmpty()) {
+      parts.add(
+          "%s did not start (%s: %s)"
+              .formatted(
+                  NumberText.count(steps.size(), "fault"),
+                  Members.text(steps.getFirst(), "id"),
+                  StoredObservations.fromStored(
+                      Members.text(steps.getFirst(), StoredObservations.MEMBER))));
+    }
     return parts.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", parts));
+  }
+
+  /**
+   * Returns the stop events of steps that never started, as when an awaited event does not occur.
+   */
+  private static List<Json> unstartedSteps(History history) {
+    Set<String> started = new HashSet<>();
+    List<Json> steps = new ArrayList<>();
+    for (int i = 0; i < history.size(); i++) {
+      if (history.process(i) >= 0) {
+        continue;
+      }
+      String id = Members.text(history.value(i), "id");
+      if (history.f(i).equals("start")) {
+        started.add(id);
+      } else if (history.f(i).equals("stop") && !id.isEmpty() && !started.contains(id)) {
+        steps.add(history.value(i));
+      }
+    }
+    return steps;
   }
 
   /** Returns the services that are not nodes, from an event that precedes all operations. */

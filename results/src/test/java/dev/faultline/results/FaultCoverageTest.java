@@ -33,6 +33,19 @@ class FaultCoverageTest {
   }
 
   @Test
+  void aStepWhoseEventNeverOccurredIsNamed() {
+    String skipped =
+        """
+        {"time":0,"process":"nemesis","type":"info","f":"stop","value":{"id":"s2","fault":"kill","targets":[],"effect":"skipped","seen":"the event 'elected' did not occur"}}
+        """;
+
+    assertThat(
+            FaultCoverage.describeGaps(
+                List.of("n4"), Runs.history(scratch, skipped + Runs.STALE_READ)))
+        .contains("1 fault did not start (s2: the event 'elected' did not occur)");
+  }
+
+  @Test
   void aBackgroundPowerLossHitsItsNode() {
     String powerLoss =
         """

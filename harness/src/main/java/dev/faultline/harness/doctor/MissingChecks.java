@@ -11,6 +11,7 @@ import dev.faultline.harness.system.model.RoleDescription;
 import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.NodeState.Field;
 import dev.faultline.nemeses.Role;
+import dev.faultline.nemeses.plan.FaultSequence;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,8 +46,24 @@ record MissingChecks(RoleDescription role) {
                         remedy)));
       }
     }
+    all.addAll(missingProgressCheck(scenario, system));
     all.addAll(missingWorkloads(system));
     return all;
+  }
+
+  private static List<Omission> missingProgressCheck(Scenario scenario, SystemDescription system) {
+    RoleDescription role = system.clientRole();
+    boolean couldApply =
+        scenario.cluster().nodes() >= FaultSequence.MIN_NODES
+            && system.layoutOf(scenario.cluster().nodeNames()).supporting().isEmpty()
+            && !Replication.of(role).isAsynchronous()
+            && new MissingChecks(role).isDefinedInFile();
+    return couldApply && !scenario.faults().requireProgress() && !Replication.usesConsensus(role)
+        ? List.of(
+            new Omission(
+                "a healthy majority accepts writes, in hunts",
+                "if any majority is a quorum, report the leader and add 'replication: consensus'"))
+        : List.of();
   }
 
   /** An overwrite that is applied twice or out of order rarely shows, whereas an append does. */

@@ -2,9 +2,6 @@ package dev.faultline.harness.hunt;
 
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
-import dev.faultline.harness.system.model.Replication;
-import dev.faultline.harness.system.model.RoleDescription;
-import dev.faultline.nemeses.NodeState;
 import dev.faultline.nemeses.plan.FaultSequence;
 
 /**
@@ -12,18 +9,6 @@ import dev.faultline.nemeses.plan.FaultSequence;
  * lack it, so that random faults still hit a cluster that has not recovered from the last one.
  */
 final class ProgressChecks implements Strategy {
-  /**
-   * Returns whether any majority must make progress. A leader alone is no sign of that: it may be a
-   * primary that is never replaced.
-   */
-  static boolean usesConsensus(RoleDescription role) {
-    return Replication.of(role)
-        .mode()
-        .map(mode -> mode == Replication.Mode.CONSENSUS)
-        .orElseGet(() ->
-            role.driver().nodeStateFields().contains(NodeState.Field.TERM)
-                && role.driver().nodeStateFields().contains(NodeState.Field.COMMIT));
-  }
 
   @Override
   public void apply(RunDraft run) {

@@ -28,6 +28,7 @@ import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.HuntProfile;
 import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.PeerRouting;
+import dev.faultline.harness.system.model.Replication;
 import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultSpec;
@@ -134,7 +135,7 @@ record SearchSpace(
         !sequences.isEmpty()
             && !faults.isEmpty()
             && RunSetup.querySystem(
-                scenario, system -> ProgressChecks.usesConsensus(system.clientRole())),
+                scenario, system -> Replication.usesConsensus(system.clientRole())),
         workloads(requested, scenario, given));
   }
 

@@ -73,6 +73,15 @@ class OmissionsTest {
   }
 
   @Test
+  void theProgressCheckIsListedUntilHuntsUseIt() throws IOException {
+    String status = "  status: {request: GET /s, role: /r, leader: leader, term: /t}\n";
+
+    assertThat(of(status).lines()).anyMatch(line -> line.contains("healthy majority"));
+    assertThat(of(status + "replication: consensus").lines())
+        .noneMatch(line -> line.contains("healthy majority"));
+  }
+
+  @Test
   void optingOutIsReported() throws IOException {
     assertThat(
             of("  status: {request: GET /s, applied: /a}\nreplication: asynchronous\nskip-checks: catch-up")

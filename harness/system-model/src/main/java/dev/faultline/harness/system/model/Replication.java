@@ -65,4 +65,17 @@ public record Replication(Optional<Mode> mode, Set<StateCheck> skipped) implemen
         .filter(field -> !role.driver().nodeStateFields().contains(field))
         .toList();
   }
+
+  /**
+   * Returns whether any majority must make progress. A leader alone is no sign of that: it may be a
+   * primary that is never replaced.
+   */
+  public static boolean usesConsensus(RoleDescription role) {
+    return of(role)
+        .mode()
+        .map(mode -> mode == Mode.CONSENSUS)
+        .orElseGet(() ->
+            role.driver().nodeStateFields().contains(NodeState.Field.TERM)
+                && role.driver().nodeStateFields().contains(NodeState.Field.COMMIT));
+  }
 }
