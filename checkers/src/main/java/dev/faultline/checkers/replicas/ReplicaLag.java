@@ -59,7 +59,7 @@ public record ReplicaLag(
           null);
     }
     String claim =
-        "%s stayed at position %d for %s after all faults were healed, while other nodes advanced to %d"
+        "%s stayed at position %d for %s with no fault active, while other nodes advanced to %d"
             .formatted(node, position, Times.duration(stuckNanos), highest);
     if (!inconclusiveReason.isEmpty()) {
       return new CheckOutcome(

@@ -86,7 +86,7 @@ public final class RegressionReplay {
       return Optional.empty();
     }
     String variations =
-        "; %d had passed with changed programs, so %s tried too"
+        "; %d had no violation with changed programs, so %s tried too"
             .formatted(
                 passedWithChangedBuild,
                 NumberText.count(variationsTried, "variation")

@@ -139,7 +139,7 @@ class HuntCommandTest {
     assertThat(hunt.err())
         .containsIgnoringWhitespaces(
             "replayed 2 of 2 runs",
-            "0 failed; 1 had passed with changed programs, so 10 variations");
+            "0 failed; 1 had no violation with changed programs, so 10 variations");
     assertThat(hunt.out()).contains("13 runs in ");
   }
 
