@@ -108,15 +108,21 @@ public final class RecoveryChecker implements Checker {
    */
   private static CheckOutcome withStalls(CheckOutcome outcome, History history) {
     List<Finding> findings = new ArrayList<>(outcome.findings());
+    String unknownReason = outcome.unknownReason();
     for (int event = 0; event < history.size(); event++) {
       if (history.process(event) == Event.NEMESIS
           && history.f(event).equals(StalledMajority.FUNCTION)) {
-        findings.add(
-            StalledMajority.of(history.value(event)).toFinding(event, history.timeNanos(event)));
+        StalledMajority stall = StalledMajority.of(history.value(event));
+        Finding finding = stall.toFinding(event, history.timeNanos(event));
+        if (stall.inconclusiveReason().isEmpty()) {
+          findings.add(finding);
+        } else {
+          unknownReason =
+              finding.claim() + "; this is inconclusive because " + stall.inconclusiveReason();
+        }
       }
     }
-    return new CheckOutcome(
-        findings, outcome.validSummary(), outcome.unknownReason(), outcome.details());
+    return new CheckOutcome(findings, outcome.validSummary(), unknownReason, outcome.details());
   }
 
   private static CheckOutcome recoveredOutcome(

@@ -14,9 +14,14 @@ import java.util.Map;
  *
  * @param unreachable the other nodes, which were stopped or cut off
  * @param states what the majority's nodes reported at the end, one line for each
+ * @param inconclusiveReason why the system may not be to blame; empty if there is no such reason
  */
 public record StalledMajority(
-    List<String> nodes, List<String> unreachable, long sinceNanos, List<String> states) {
+    List<String> nodes,
+    List<String> unreachable,
+    long sinceNanos,
+    List<String> states,
+    String inconclusiveReason) {
   /** The function name of the nemesis event that holds a stall. */
   public static final String FUNCTION = "stalled-majority";
 
@@ -25,7 +30,8 @@ public record StalledMajority(
     return new Json.Obj(Map.of("nodes", array(nodes)))
         .with("unreachable", array(unreachable))
         .with("sinceNanos", Json.of(sinceNanos))
-        .with("states", array(states));
+        .with("states", array(states))
+        .with("inconclusive", Json.of(inconclusiveReason));
   }
 
   private static Json array(List<String> texts) {
@@ -37,7 +43,8 @@ public record StalledMajority(
         Members.texts(stored, "nodes"),
         Members.texts(stored, "unreachable"),
         Members.number(stored, "sinceNanos"),
-        Members.texts(stored, "states"));
+        Members.texts(stored, "states"),
+        Members.text(stored, "inconclusive"));
   }
 
   /** Returns the violation for this stall, which {@code event} recorded at {@code endNanos}. */

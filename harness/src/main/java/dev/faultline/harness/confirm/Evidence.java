@@ -1,8 +1,12 @@
 package dev.faultline.harness.confirm;
 
+import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
+import dev.faultline.checkers.recovery.RecoveryChecker;
+import dev.faultline.checkers.replicas.ReplicaAnomaly;
+import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.harness.shrink.Violation;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.harness.vary.RunOutcome;
@@ -69,9 +73,26 @@ final class Evidence {
     (isNewBuild ? newRuns : oldRuns)
         .add(
             new ObservedRun(
-                run.verdict(),
+                verdictAbout(finding, run.verdict(), run.results()),
                 FindingKind.allIn(run.results()),
                 effectiveSteps(run, run.history().size())));
+  }
+
+  /** A run in which progress was not fully checked does not show that a liveness bug is gone. */
+  static Verdict verdictAbout(FindingKind finding, Verdict verdict, List<CheckResult> results) {
+    if (!(verdict instanceof Verdict.Valid)
+        || !List.of(
+                RecoveryChecker.Failure.STALLED_MAJORITY.word(),
+                ReplicaAnomaly.STUCK_REPLICA.word())
+            .contains(finding.violation())) {
+      return verdict;
+    }
+    return results.stream()
+        .flatMap(result -> result.findings().stream())
+        .filter(warning -> warning.kind().equals(StatsChecker.Warning.INCOMPLETE_CHECK.word()))
+        .findFirst()
+        .map(warning -> Verdict.unknown(warning.claim()))
+        .orElse(verdict);
   }
 
   void addInconclusive(String reason, boolean isNewBuild) {

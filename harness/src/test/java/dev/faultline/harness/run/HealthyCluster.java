@@ -8,6 +8,7 @@ import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.NodeCondition;
+import dev.faultline.nemeses.NodeState;
 import dev.faultline.nemeses.NodeStatus;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +44,9 @@ public class HealthyCluster implements ManagedCluster {
   public String leader = "n1";
 
   public long term = 1;
+
+  /** If set, gives the applied position that each node reports, as with a system file. */
+  public @Nullable LongSupplier position;
 
   /** Whether healthy links answer probes. */
   public boolean linksAnswer = true;
@@ -145,6 +150,14 @@ public class HealthyCluster implements ManagedCluster {
     }
     if (!tellsStatus || now(node) != NodeCondition.RUNNING) {
       return CompletableFuture.failedFuture(new IOException(node + " does not answer"));
+    }
+    if (position != null) {
+      return CompletableFuture.completedFuture(
+          NodeStatus.of(
+              node,
+              NodeState.UNKNOWN
+                  .withLeadership(node.equals(leader))
+                  .withApplied(position.getAsLong())));
     }
     if (!namesLeader) {
       return CompletableFuture.completedFuture(NodeStatus.of(node, node.equals(leader)));

@@ -97,11 +97,17 @@ public final class ProgressMonitor {
   /** When progress was last not required. */
   private long lastExcusedNanos;
 
+  /** The entries that were applied since the load was suspended. */
+  private Backlog backlog = new Backlog();
+
+  private long probesBeforeSuspension;
+  private boolean isStarted;
   private long probeValue;
   private boolean hasProbeSucceeded;
 
   private boolean isStopped;
   private boolean hasWarned;
+  private boolean hasChecked;
 
   public ProgressMonitor(
       Settings settings,
@@ -132,8 +138,14 @@ public final class ProgressMonitor {
   public void start() {
     if (clients.supports().stream()
         .anyMatch(type -> type.isAssignableFrom(Operation.Write.class))) {
+      isStarted = true;
       poll();
     }
+  }
+
+  /** Returns whether a fault that began now could keep the check from ever taking effect. */
+  public boolean awaitsPreconditions() {
+    return isStarted && !(hasProbeSucceeded && membership.isReached());
   }
 
   public void stop() {
@@ -164,6 +176,7 @@ public final class ProgressMonitor {
   public void observe(ClusterView view) {
     statuses = view.statuses();
     membership.observe(view);
+    backlog.observe(statuses);
     lags.observe(Positions.of(statuses), scheduler.nowNanos());
   }
 
@@ -181,6 +194,7 @@ public final class ProgressMonitor {
     Optional<HealthyMajority> majority = nemesis.healthyMajority();
     Waits waits = Waits.NONE;
     if (majority.isPresent() && mustMakeProgress()) {
+      hasChecked = true;
       waits = check(majority.get());
     } else {
       lastExcusedNanos = scheduler.nowNanos();
@@ -198,16 +212,21 @@ public final class ProgressMonitor {
           "the fault plan had used up its time to wait for progress, so a later fault may have repaired a stuck cluster");
     }
     nemesis.setPaused(!isStopped && (pausesForStall || pausesForLag));
-    host.setLoadSuspended(!isStopped && waits.stallNanos() >= BACKGROUND_FAULT_TIME.toNanos());
+    boolean suspendsLoad = !isStopped && waits.stallNanos() >= BACKGROUND_FAULT_TIME.toNanos();
+    host.setLoadSuspended(suspendsLoad);
+    if (!suspendsLoad) {
+      backlog = new Backlog();
+      probesBeforeSuspension = probeValue;
+    }
     scheduler.after(POLL_INTERVAL.toNanos(), this::poll);
   }
 
-  /** Warns if writes pause during a fault while a precondition of the check is unmet. */
+  /** Warns of a fault that precedes the first check, or during which writes stop unchecked. */
   private void warnOfUncheckedStall(HealthyMajority majority) {
     long stalledNanos = scheduler.nowNanos() - Math.max(nemesis.lastChangeNanos(), lastWriteNanos);
-    if (!majority.unreachable().isEmpty() && isSuspicious(stalledNanos)) {
+    if (!majority.unreachable().isEmpty() && (!hasChecked || isSuspicious(stalledNanos))) {
       warnOnce(
-          "writes had stopped, but progress was not required yet: "
+          "a fault was active, but progress was not required yet: "
               + (hasProbeSucceeded
                   ? "some node had not applied new entries since the start or a membership change"
                   : "no write to the key " + RecoveryWait.PROBE_KEY + " had succeeded"));
@@ -228,7 +247,7 @@ public final class ProgressMonitor {
 
   /** A probe that has never worked proves nothing. */
   private boolean mustMakeProgress() {
-    return hasProbeSucceeded && membership.isReached() && !host.excusesStall();
+    return !awaitsPreconditions() && !host.excusesStall();
   }
 
   private Waits check(HealthyMajority majority) {
@@ -280,7 +299,13 @@ public final class ProgressMonitor {
     if (majority.unreachable().isEmpty() || states.size() == majority.nodes().size()) {
       host.record(
           StalledMajority.FUNCTION,
-          new StalledMajority(majority.nodes(), majority.unreachable(), sinceNanos, states).json());
+          new StalledMajority(
+                  majority.nodes(),
+                  majority.unreachable(),
+                  sinceNanos,
+                  states,
+                  backlog.evidence(probeValue - probesBeforeSuspension).orElse(""))
+              .json());
     }
   }
 

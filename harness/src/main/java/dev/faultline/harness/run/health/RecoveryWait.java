@@ -60,6 +60,7 @@ public final class RecoveryWait {
   private final ClusterWatch watch;
   private final Operation fallbackProbe;
   private final ServiceBaseline baseline;
+  private final Backlog backlog = new Backlog();
 
   /** The nodes on which the probe succeeded when the run began. */
   private final Set<String> probeWorksOn = new LinkedHashSet<>();
@@ -70,6 +71,7 @@ public final class RecoveryWait {
   private long healedNanos = Long.MAX_VALUE;
   private long probeValue;
   private boolean allowsLag;
+  private boolean wasLastWriteUnanswered;
   private Set<String> damaged = ImmutableSet.of();
   private Optional<String> inconclusiveReason = Optional.empty();
   private List<String> notServing = List.of();
@@ -124,6 +126,9 @@ public final class RecoveryWait {
   public void observe(FinishedOperation finished) {
     if (finished.invokedNanos() >= healedNanos) {
       clients.observe(finished);
+      if (!finished.operation().isReadOnly() && !(finished.outcome() instanceof Outcome.Fail)) {
+        wasLastWriteUnanswered = finished.outcome() instanceof Outcome.Info;
+      }
     }
     if (reportsStatus()) {
       return;
@@ -221,10 +226,7 @@ public final class RecoveryWait {
             hasShownProgress(view.leader().orElseThrow())
                     || !(probesByHealthCheckOnly() || isSupported(probeOperation()))
                 ? CompletableFuture.<Map<String, ProbeResult>>completedFuture(null)
-                : watch.until(
-                    this::probeLeader,
-                    timeout,
-                    results -> describe(nodesWithFailedProbe(results), results)));
+                : watch.until(this::probeLeader, timeout, this::describeLeaderProbe));
   }
 
   /** Returns whether {@link ClusterView#unmetCondition} has awaited the leader's applied index. */
@@ -238,8 +240,22 @@ public final class RecoveryWait {
    */
   private CompletionStage<Map<String, ProbeResult>> probeLeader() {
     return pollUndamagedStatus()
-        .thenCompose(view ->
-            probe(view.leader().map(NodeStatus::node).map(List::of).orElse(nodes), nextProbe()));
+        .thenCompose(view -> {
+          backlog.observe(view.statuses());
+          return probe(
+              view.leader().map(NodeStatus::node).map(List::of).orElse(nodes), nextProbe());
+        });
+  }
+
+  private String describeLeaderProbe(Map<String, ProbeResult> results) {
+    String unmet = describe(nodesWithFailedProbe(results), results);
+    // If clients with an open connection still get answers, the probe fails for another reason.
+    if (inconclusiveReason.isEmpty()
+        && wasLastWriteUnanswered
+        && !nodesServingBelow(ServiceLevel.RESPONDS, results).isEmpty()) {
+      inconclusiveReason = backlog.evidence(0);
+    }
+    return unmet;
   }
 
   /** Attempts a write on every node. If enough accept it, attempts a read on the others. */

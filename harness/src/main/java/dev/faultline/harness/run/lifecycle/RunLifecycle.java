@@ -9,6 +9,7 @@ import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.recovery.RecoveryChecker;
 import dev.faultline.checkers.replicas.StateCheck;
+import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.cluster.Upgrade;
@@ -518,7 +519,10 @@ final class RunLifecycle {
     }
     Duration duration = request.scenario().load().duration();
     nemesis.postponeWhile(
-        () -> servesOnlyReads() || isWarmingUp(), Comparators.min(FIRST_SUCCESS_TIMEOUT, duration));
+        () -> servesOnlyReads() || isWarmingUp() || progress.awaitsPreconditions(),
+        request.checksProgress()
+            ? FIRST_SUCCESS_TIMEOUT
+            : Comparators.min(FIRST_SUCCESS_TIMEOUT, duration));
     var unused = nemesis.begin();
     if (request.plan().waitsForWrites()) {
       filler.start();
@@ -589,6 +593,17 @@ final class RunLifecycle {
           if (failure != null || !nemesis.failedActions().isEmpty()) {
             // The system is not to blame if it cannot recover from a fault that is still active.
             stopNow("not everything could be healed: " + problems.getFirst());
+          } else if (!problems.isEmpty()
+              && request.plan().steps().isEmpty()
+              && request.simulator().isEmpty()) {
+            String warning =
+                problems.getFirst()
+                    + " although no fault was injected, which inflates the recovery time; check 'peer-health' in the system file";
+            recorder.record(
+                NemesisEvents.event(
+                    scheduler.nowNanos(),
+                    StatsChecker.INCOMPLETE_CHECK_FUNCTION,
+                    Json.of(warning)));
           }
           return null;
         });

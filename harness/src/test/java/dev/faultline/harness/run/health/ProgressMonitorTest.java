@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.recovery.RecoveryChecker;
@@ -53,6 +54,8 @@ class ProgressMonitorTest {
   private long batchSizeOfN2 = 1;
   private LongPredicate interruptsOutage = unused -> false;
   private boolean hasCrashedNode;
+  private boolean hasBacklog;
+  private long appliedPosition;
   private boolean isCausedByBackgroundFaults;
   private boolean isCausedByOverload;
   private boolean isLoadSuspended;
@@ -94,6 +97,17 @@ class ProgressMonitorTest {
     assertThat(hasViolation).isFalse();
     assertThat(faultChangeSeconds).hasSize(4);
     assertThat(isLoadSuspended).isFalse();
+  }
+
+  @Test
+  void aClusterThatIsStillDrainingItsQueueIsInconclusive() {
+    hasBacklog = true;
+
+    run();
+
+    assertThat(new RecoveryChecker().check(history.build(), Budget.standard()).verdict())
+        .isInstanceOfSatisfying(
+            Verdict.Unknown.class, unknown -> assertThat(unknown.reason()).contains("overloaded"));
   }
 
   @Test
@@ -214,10 +228,11 @@ class ProgressMonitorTest {
 
     @Override
     public CompletionStage<NodeStatus> status(String node) {
+      if (!isLoadSuspended || hasBacklog) {
+        appliedPosition = Duration.ofNanos(loop.nowNanos()).toMillis() / 100;
+      }
       long position =
-          Math.min(
-              Duration.ofNanos(loop.nowNanos()).toMillis() / 100,
-              node.equals("n2") ? maxPositionOfN2 : Long.MAX_VALUE);
+          Math.min(appliedPosition, node.equals("n2") ? maxPositionOfN2 : Long.MAX_VALUE);
       position -= node.equals("n2") ? position % batchSizeOfN2 : 0;
       return CompletableFuture.completedFuture(
           NodeStatus.of(node, NodeState.UNKNOWN.withApplied(position)));

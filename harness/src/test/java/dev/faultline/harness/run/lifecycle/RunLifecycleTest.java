@@ -21,6 +21,7 @@ import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.checkers.linearizability.Models;
 import dev.faultline.checkers.linearizability.WriteOnceChecker;
 import dev.faultline.checkers.recovery.RecoveryChecker;
+import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.nemesis.CustomFaults;
@@ -111,11 +112,7 @@ class RunLifecycleTest {
 
   @Test
   void aNodeThatCatchesUpOnlyAfterAPauseOfTheClientsRecovers() throws Exception {
-    options =
-        options
-            .with(FaultSettings.REQUIRE_PROGRESS, "true")
-            .with(ClusterSettings.SYSTEM, "raft-server")
-            .with(ClusterSettings.CLUSTER, "simulated");
+    requireProgress();
     cluster.appliedByThird = 3;
     AtomicLong lastRequestNanos = new AtomicLong();
     clients.rejects =
@@ -163,6 +160,42 @@ class RunLifecycleTest {
     lead(KILL_ONE);
 
     assertThat(recovery().verdict()).isEqualTo(Verdict.valid());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, false", "5, true"})
+  void aSilentLeaderThatKeepsApplyingEntriesMayBeOverloaded(
+      int entriesPerSecond, boolean isUnknown) {
+    cluster.position =
+        () -> 1 + entriesPerSecond * Duration.ofNanos(scheduler.nowNanos()).toSeconds();
+    scheduler.after(Duration.ofSeconds(5).toNanos(), () -> clients.behavior = "---");
+
+    lead(KILL_ONE);
+
+    assertThat(recovery().verdict())
+        .isInstanceOf(isUnknown ? Verdict.Unknown.class : Verdict.Invalid.class);
+  }
+
+  @Test
+  void theFirstFaultWaitsUntilProgressCanBeRequired() {
+    requireProgress();
+    Duration applyInterval = Duration.ofSeconds(11); // The wait exceeds the run's duration.
+    cluster.position = () -> 1 + scheduler.nowNanos() / applyInterval.toNanos();
+
+    lead(KILL_ONE);
+
+    assertThat(FaultWindows.of(history.build()).windows().getFirst().startNanos())
+        .isBetween(applyInterval.toNanos(), applyInterval.plusSeconds(1).toNanos());
+  }
+
+  @Test
+  void aLinkProbeThatFailsWithoutFaultsGetsAWarning() {
+    cluster.linksAnswer = false;
+
+    lead(FaultPlan.EMPTY);
+
+    assertThat(new StatsChecker().check(history.build(), Budget.standard()).findings())
+        .anyMatch(warning -> warning.claim().contains("peer-health"));
   }
 
   @Test
@@ -365,6 +398,14 @@ class RunLifecycleTest {
     assertThat(recovery().summary()).matches("recovered 6\\.\\d s after healing");
     assertThat(said(Phase.RECOVERED, "nanos"))
         .isEqualTo(recovery().details().members().get("recoveryNanos"));
+  }
+
+  private void requireProgress() {
+    options =
+        options
+            .with(FaultSettings.REQUIRE_PROGRESS, "true")
+            .with(ClusterSettings.SYSTEM, "raft-server")
+            .with(ClusterSettings.CLUSTER, "simulated");
   }
 
   private CheckResult recovery() {
