@@ -100,7 +100,9 @@ public final class ProgressMonitor {
   /** The entries that were applied since the load was suspended. */
   private Backlog backlog = new Backlog();
 
-  private long probesBeforeSuspension;
+  /** The probes in that time that may have added an entry, because no node refused them. */
+  private long unansweredProbes;
+
   private boolean isStarted;
   private long probeValue;
   private boolean hasProbeSucceeded;
@@ -216,7 +218,7 @@ public final class ProgressMonitor {
     host.setLoadSuspended(suspendsLoad);
     if (!suspendsLoad) {
       backlog = new Backlog();
-      probesBeforeSuspension = probeValue;
+      unansweredProbes = 0;
     }
     scheduler.after(POLL_INTERVAL.toNanos(), this::poll);
   }
@@ -304,7 +306,7 @@ public final class ProgressMonitor {
                   majority.unreachable(),
                   sinceNanos,
                   states,
-                  backlog.evidence(probeValue - probesBeforeSuspension).orElse(""))
+                  backlog.evidence(unansweredProbes).orElse(""))
               .json());
     }
   }
@@ -342,6 +344,8 @@ public final class ProgressMonitor {
           if (outcome instanceof Outcome.Ok) {
             hasProbeSucceeded = true;
             writeAcknowledged();
+          } else if (!(outcome instanceof Outcome.Fail)) {
+            unansweredProbes++;
           }
           scheduler.after(PROBE_INTERVAL.toNanos(), () -> nodesBeingProbed.remove(node));
         });

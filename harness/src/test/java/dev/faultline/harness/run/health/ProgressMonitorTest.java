@@ -6,6 +6,7 @@ import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.HistoryBuilder;
+import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.recovery.RecoveryChecker;
 import dev.faultline.checkers.replicas.ReplicaChecker;
@@ -229,7 +230,7 @@ class ProgressMonitorTest {
     @Override
     public CompletionStage<NodeStatus> status(String node) {
       if (!isLoadSuspended || hasBacklog) {
-        appliedPosition = Duration.ofNanos(loop.nowNanos()).toMillis() / 100;
+        appliedPosition = Duration.ofNanos(loop.nowNanos()).toMillis() / (hasBacklog ? 250 : 100);
       }
       long position =
           Math.min(appliedPosition, node.equals("n2") ? maxPositionOfN2 : Long.MAX_VALUE);
@@ -299,6 +300,10 @@ class ProgressMonitorTest {
           new Client() {
             @Override
             public CompletionStage<Outcome> invoke(Operation operation) {
+              if (hasBacklog && !node.equals("n1")) {
+                return CompletableFuture.completedFuture(
+                    new Outcome.Fail(new OperationError("follower", "not the leader", true)));
+              }
               return seconds() >= outageStartSeconds
                       && seconds() < outageEndSeconds
                       && !interruptsOutage.test(seconds())
