@@ -1,0 +1,56 @@
+package dev.faultline.junit.generated;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Notices the wrong answers in one run that are plain from what the clients sent and received.
+ * Written values must be unique. Times are positions in the order of events.
+ */
+final class AnswerLog {
+  private static final AtomicLong CLOCK = new AtomicLong();
+
+  private record Acknowledged(long sent, long received) {}
+
+  private final Map<String, Map<Long, Acknowledged>> writesByKey = new LinkedHashMap<>();
+  private final Truth truth;
+
+  AnswerLog(Truth truth) {
+    this.truth = truth;
+  }
+
+  static long now() {
+    return CLOCK.incrementAndGet();
+  }
+
+  /** Notes the success of a request that was sent at the time {@code sent}. */
+  void succeeded(Store.Request request, long sent, List<Long> values, boolean isList) {
+    Map<Long, Acknowledged> writes =
+        writesByKey.computeIfAbsent(request.key(), unused -> new LinkedHashMap<>());
+    if (request.verb() != Store.Verb.READ) {
+      writes.put(request.value(), new Acknowledged(sent, now()));
+    } else if (request.isOfWorkload()
+        && (isList ? isWrongList(writes, sent, values) : isWrongValue(writes, sent, values))) {
+      truth.met("a wrong answer to " + request);
+    }
+  }
+
+  private static boolean isWrongList(Map<Long, Acknowledged> writes, long sent, List<Long> values) {
+    return values.contains(Store.CORRUPT_VALUE)
+        || values.stream().distinct().count() < values.size()
+        || writes.entrySet().stream()
+            .anyMatch(
+                write -> write.getValue().received() < sent && !values.contains(write.getKey()));
+  }
+
+  private static boolean isWrongValue(
+      Map<Long, Acknowledged> writes, long sent, List<Long> values) {
+    Acknowledged seen = values.isEmpty() ? new Acknowledged(0, 0) : writes.get(values.getLast());
+    return seen == null
+        ? values.getLast() == Store.CORRUPT_VALUE
+        : writes.values().stream()
+            .anyMatch(later -> later.sent() > seen.received() && later.received() < sent);
+  }
+}

@@ -1,0 +1,79 @@
+package dev.faultline.junit.generated;
+
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+
+/**
+ * How a generated store behaves.
+ *
+ * @param variant selects the kind of operation, the key or the node that {@code where} refers to
+ */
+record Behavior(What what, Where where, When when, int variant, Set<Oddity> oddities) {
+  enum What {
+    NOTHING,
+    LOSES,
+    REPEATS,
+    CORRUPTS,
+    REFUSES,
+    /** Answers with an error that leaves the outcome unknown, as HTTP 500 does. */
+    FAILS,
+    HANGS,
+    EXITS,
+    STOPS_REPLICATING,
+    /** The store is correct, but its driver has a bug. */
+    DRIVER_THROWS
+  }
+
+  enum Where {
+    ONE_OPERATION,
+    ONE_KEY,
+    WRITES_OF_ONE_KEY,
+    NEW_KEYS,
+    ONE_NODE,
+    EVERYTHING
+  }
+
+  enum When {
+    FROM_THE_START,
+    AFTER_A_FAULT,
+    AFTER_RECOVERY,
+    ONE_RUN_OF_FIVE,
+    AFTER_A_FAULT_IN_ONE_RUN_OF_FIVE,
+    /** Needs real processes, because the in-process simulator has no upgrades. */
+    AFTER_AN_UPGRADE
+  }
+
+  /** Something unusual that a correct store may do. */
+  enum Oddity {
+    SLOW_START,
+    SLOW_ANSWERS,
+    LOAD_SHEDDING,
+    FOLLOWERS_REFUSE,
+    WITNESS,
+    /** Only real processes have logs. */
+    ALARMING_LOGS
+  }
+
+  /** Returns the behavior that {@code seed} chooses. About a third of the stores are harmless. */
+  static Behavior of(long seed, boolean isUpgrade) {
+    RandomGenerator random = new SplittableRandom(seed);
+    Set<Oddity> oddities = EnumSet.allOf(Oddity.class);
+    oddities.removeIf(unused -> random.nextInt(4) > 0);
+    return new Behavior(
+        random.nextInt(4) == 0 ? What.NOTHING : pick(What.values(), random),
+        pick(Where.values(), random),
+        isUpgrade ? When.AFTER_AN_UPGRADE : When.values()[random.nextInt(When.values().length - 1)],
+        random.nextInt(6),
+        oddities);
+  }
+
+  static <T> T pick(T[] choices, RandomGenerator random) {
+    return choices[random.nextInt(choices.length)];
+  }
+
+  boolean has(Oddity oddity) {
+    return oddities.contains(oddity);
+  }
+}

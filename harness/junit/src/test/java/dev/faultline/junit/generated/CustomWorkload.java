@@ -1,0 +1,88 @@
+package dev.faultline.junit.generated;
+
+import dev.faultline.checkers.json.Json;
+import dev.faultline.workloads.Workload;
+import dev.faultline.workloads.WorkloadFactory;
+import dev.faultline.workloads.WorkloadProvider;
+import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.generator.Context;
+import dev.faultline.workloads.generator.Generator;
+import dev.faultline.workloads.generator.GeneratorDecorator;
+import dev.faultline.workloads.generator.Invocation;
+import dev.faultline.workloads.generator.Step;
+import dev.faultline.workloads.register.RegisterWorkload;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+
+/** The register workload with operations that Faultline does not know, like an application's. */
+public final class CustomWorkload implements Workload, WorkloadProvider {
+  private final Workload register =
+      new RegisterWorkload(2, 60, RegisterWorkload.Values.UNIQUE, 0, 2);
+
+  record Custom(Operation inner) implements Operation.Other {
+    @Override
+    public String f() {
+      return inner.f();
+    }
+
+    @Override
+    public String key() {
+      return inner.key();
+    }
+
+    @Override
+    public Json value() {
+      return inner.value();
+    }
+
+    @Override
+    public boolean isReadOnly() {
+      return inner.isReadOnly();
+    }
+  }
+
+  private record Wrapper(Generator inner) implements GeneratorDecorator {
+    @Override
+    public Generator withInner(Generator next) {
+      return new Wrapper(next);
+    }
+
+    @Override
+    public Step emit(Context context, Invocation invocation, Generator rest) {
+      return new Step.Emit(
+          GeneratorDecorator.withOperation(new Custom(invocation.operation()), invocation),
+          withInner(rest));
+    }
+  }
+
+  @Override
+  public String name() {
+    return "custom";
+  }
+
+  @Override
+  public Set<Class<? extends Operation>> needs() {
+    return Set.of(Custom.class);
+  }
+
+  @Override
+  public String model() {
+    return register.model();
+  }
+
+  @Override
+  public Generator mainPhase(List<String> nodes, int concurrency) {
+    return new Wrapper(register.mainPhase(nodes, concurrency));
+  }
+
+  @Override
+  public Generator finalPhase(List<String> nodes, Collection<String> keys) {
+    return register.finalPhase(nodes, keys);
+  }
+
+  @Override
+  public List<WorkloadFactory> workloads() {
+    return List.of(new WorkloadFactory(name(), "registers", List.of(), unused -> this));
+  }
+}

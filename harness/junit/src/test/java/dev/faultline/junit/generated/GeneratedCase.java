@@ -1,0 +1,205 @@
+package dev.faultline.junit.generated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import dev.faultline.harness.FileTree;
+import dev.faultline.harness.cli.EmbeddedCommandLine;
+import dev.faultline.junit.Report;
+import dev.faultline.junit.SeededSeries;
+import dev.faultline.junit.generated.Behavior.What;
+import dev.faultline.junit.generated.Behavior.When;
+import dev.faultline.junit.generated.Behavior.Where;
+import dev.faultline.junit.generated.GeneratedSystem.Build;
+import dev.faultline.results.RunDirectory;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import tools.jackson.databind.json.JsonMapper;
+
+/** A store, a scenario and a command, all chosen by one seed. */
+final class GeneratedCase {
+  enum Command {
+    RUN,
+    ANALYZE,
+    HUNT,
+    HUNT_MERGE,
+    CAMPAIGN,
+    CAMPAIGN_MERGE,
+    COMPARE,
+    CONFIRM,
+    JUNIT
+  }
+
+  private final long seed;
+  private final Path directory;
+  private final RandomGenerator random;
+  private final Command command;
+  private final Build build;
+  private final Map<String, String> options = new LinkedHashMap<>();
+  private final StringWriter output = new StringWriter();
+
+  GeneratedCase(long seed, Path directory) {
+    this.seed = seed;
+    this.directory = directory;
+    this.random = new SplittableRandom(seed).split();
+    this.command = Behavior.pick(Command.values(), random);
+    this.build = new Build(Behavior.of(seed, false));
+    options.put("system", "generated");
+    options.put("arguments", build.argument);
+    options.put("cluster", "simulated");
+    options.put("seed", Long.toString(seed));
+    options.put("nodes", random.nextInt(3) == 0 ? "1" : "3");
+    options.put("rate", random.nextBoolean() ? "15" : "40");
+    options.put("duration", GeneratedSystem.RUN_DURATION.toSeconds() + "s");
+    options.put("faults", "kill");
+    options.put("every", "3s");
+    options.put("fault-duration", "500ms");
+    // Faultline cannot repeat a custom operation, so it does not judge such operations key by key.
+    boolean isByKey =
+        List.of(Where.ONE_KEY, Where.WRITES_OF_ONE_KEY, Where.NEW_KEYS)
+            .contains(build.behavior.where());
+    switch (random.nextInt(isByKey ? 2 : 3)) {
+      case 0 -> {
+        options.put("workload", "register");
+        options.put("values", "unique");
+        options.put("ops-per-key", "40");
+      }
+      case 1 -> {
+        options.put("workload", "append");
+        options.put("txn-length", "1");
+      }
+      default -> options.put("workload", "custom");
+    }
+  }
+
+  Truth truth() {
+    return build.truth;
+  }
+
+  /** Returns everything that the commands printed. */
+  String output() {
+    return output.toString();
+  }
+
+  /** Executes the command, and returns its exit code. */
+  int execute() throws IOException {
+    return switch (command) {
+      case RUN -> withOptions("run", out("run"));
+      case ANALYZE -> {
+        int original = withOptions("run", out("run"));
+        int again = faultline("analyze", directory.resolve("run/latest").toString());
+        assertThat(again == 0 ? original : again).as("%s", this).isEqualTo(original);
+        yield again;
+      }
+      case HUNT -> hunt(out("hunt"));
+      case HUNT_MERGE -> {
+        hunt("--shard=1/2", out("a"));
+        String second = maybeKillSecondShard();
+        hunt("--shard=2/2", out("b"));
+        yield faultline("hunt", "merge", path("a"), second, out("merged"), regressions());
+      }
+      case CAMPAIGN -> campaign(out("campaign"));
+      case CAMPAIGN_MERGE -> {
+        campaign("--shard=1/2", out("a"));
+        String second = maybeKillSecondShard();
+        campaign("--shard=2/2", out("b"));
+        yield faultline("campaign", "merge", path("a"), second, out("merged"));
+      }
+      case COMPARE -> {
+        options.keySet().removeAll(List.of("system", "arguments"));
+        yield withOptions(
+            "compare",
+            "--systems=a=generated %s,b=generated %s"
+                .formatted(control(What.NOTHING).argument, build.argument),
+            "--runs=2",
+            out("compare"));
+      }
+      case CONFIRM -> {
+        options.put("arguments", control(What.CORRUPTS).argument);
+        assertThat(withOptions("run", out("run"))).as("%s", output).isEqualTo(1);
+        yield faultline(
+            "confirm", "latest", "--arguments=" + build.argument, "--runs=150", out("run"));
+      }
+      case JUNIT -> {
+        Report report = SeededSeries.run(options);
+        output.append(report.text());
+        FileTree.delete(report.directory());
+        yield catchThrowable(report::assertValid) == null ? 0 : 1;
+      }
+    };
+  }
+
+  private static Build control(What what) {
+    return new Build(new Behavior(what, Where.EVERYTHING, When.AFTER_A_FAULT, 0, Set.of()));
+  }
+
+  /** Returns the directory of shard b or, at times, of what a kill in its first run would leave. */
+  private String maybeKillSecondShard() {
+    if (random.nextInt(6) > 0) {
+      return path("b");
+    }
+    build.onRunStart =
+        () -> {
+          build.onRunStart = () -> {};
+          build.truth.met("a shard was killed");
+          try {
+            new RunDirectory(directory.resolve("b")).copyTo(directory.resolve("killed"));
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        };
+    return path("killed");
+  }
+
+  private int hunt(String... more) {
+    List<String> words = new ArrayList<>(List.of("hunt", "--runs=6", "--threads=1", regressions()));
+    words.addAll(List.of(more));
+    return withOptions(words.toArray(String[]::new));
+  }
+
+  private int campaign(String... more) throws IOException {
+    Path file = directory.resolve("generated.yaml");
+    Files.writeString(file, JsonMapper.shared().writeValueAsString(options));
+    List<String> words = new ArrayList<>(List.of("campaign", file.toString(), "--runs=4"));
+    words.addAll(List.of(more));
+    return faultline(words.toArray(String[]::new));
+  }
+
+  private String regressions() {
+    return "--regressions=" + path("regressions.txt");
+  }
+
+  private String out(String name) {
+    return "--out=" + path(name);
+  }
+
+  private String path(String name) {
+    return directory.resolve(name).toString();
+  }
+
+  private int withOptions(String... command) {
+    List<String> words = new ArrayList<>(List.of(command));
+    options.forEach((key, value) -> words.add("--" + key + "=" + value));
+    return faultline(words.toArray(String[]::new));
+  }
+
+  private int faultline(String... words) {
+    return EmbeddedCommandLine.execute(List.of(words), output, output);
+  }
+
+  @Override
+  public String toString() {
+    return "case %d: %s of %s on %s nodes, %s"
+        .formatted(seed, command, options.get("workload"), options.get("nodes"), build.behavior);
+  }
+}

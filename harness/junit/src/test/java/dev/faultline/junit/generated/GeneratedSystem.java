@@ -1,0 +1,166 @@
+package dev.faultline.junit.generated;
+
+import dev.faultline.harness.system.SimulatedConnection;
+import dev.faultline.harness.system.SimulatedMachine;
+import dev.faultline.harness.system.SimulatedNode;
+import dev.faultline.harness.system.SimulatedSystem;
+import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.junit.generated.Behavior.Oddity;
+import dev.faultline.nemeses.NodeState;
+import dev.faultline.nemeses.NodeStatus;
+import dev.faultline.workloads.client.ClientFactory;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.random.RandomGenerator;
+
+/** Runs a {@link Store} in the in-process simulator. Its only argument names a {@link Build}. */
+public final class GeneratedSystem implements SimulatedSystem {
+  static final Duration RUN_DURATION = Duration.ofSeconds(8);
+
+  /** Commands load this class by name, so a test cannot pass a build to it in another way. */
+  private static final Map<String, Build> BUILDS = new ConcurrentHashMap<>();
+
+  private static final AtomicInteger SERIAL = new AtomicInteger();
+
+  /** A version of the store, with what happened in its runs. */
+  static final class Build {
+    final String argument = "--build=" + SERIAL.incrementAndGet();
+    final Behavior behavior;
+    final Truth truth = new Truth();
+    volatile Runnable onRunStart = () -> {};
+
+    Build(Behavior behavior) {
+      this.behavior = behavior;
+      BUILDS.put(argument, this);
+    }
+  }
+
+  /** What the nodes of one run share. */
+  static final class SharedState {
+    final Build build;
+    final Store store;
+    final AnswerLog answers;
+    private final boolean isOneOfFive;
+    private final Set<String> startedNodes = new LinkedHashSet<>();
+    private long restarts;
+    private long term = 1;
+    private long lastHeartbeatNanos;
+    private long firstSuccessNanos = Long.MAX_VALUE;
+
+    SharedState(Build build, RandomGenerator random) {
+      this.build = build;
+      this.store = new Store(build.behavior, random, build.truth);
+      this.answers = new AnswerLog(build.truth);
+      this.isOneOfFive = random.nextInt(5) == 0;
+      build.onRunStart.run();
+    }
+
+    private boolean isDue(long nowNanos) {
+      return switch (build.behavior.when()) {
+        case FROM_THE_START -> true;
+        case AFTER_A_FAULT -> restarts > 0;
+        case AFTER_RECOVERY ->
+            nowNanos - firstSuccessNanos > RUN_DURATION.plusMillis(600).toNanos();
+        case ONE_RUN_OF_FIVE -> isOneOfFive;
+        case AFTER_A_FAULT_IN_ONE_RUN_OF_FIVE -> isOneOfFive && restarts > 0;
+        case AFTER_AN_UPGRADE -> false;
+      };
+    }
+  }
+
+  record Node(SimulatedMachine machine, SharedState shared, int index, long startNanos)
+      implements SimulatedNode {
+    @Override
+    public void receive(String peer, Object message) {}
+
+    @Override
+    public NodeStatus status() {
+      return NodeStatus.of(
+          machine.node(),
+          NodeState.UNKNOWN
+              .withLeadership(shared.store.leader == index)
+              .withTerm(shared.term)
+              .withApplied(shared.store.appliedPosition(index)));
+    }
+
+    /** Sends the leader's heartbeat, or takes over from a silent leader. */
+    void tick() {
+      long now = machine.trueTimeNanos();
+      if (now - shared.lastHeartbeatNanos > 600_000_000 && !shared.store.isWitness(index)) {
+        shared.store.leader = index;
+        shared.term++;
+      }
+      if (shared.store.leader == index) {
+        shared.lastHeartbeatNanos = now;
+      }
+      machine.at(machine.nowNanos() + 250_000_000, this::tick);
+    }
+
+    CompletionStage<List<Store.Reply>> handle(List<Store.Request> requests) {
+      long now = machine.trueTimeNanos();
+      shared.store.isMisbehaving = shared.isDue(now);
+      List<Store.Reply> replies =
+          shared.store.handle(index, Duration.ofNanos(now - startNanos), requests);
+      Store.Reply reply = replies.getLast();
+      if (reply.status() == Store.Status.EXIT) {
+        throw new IllegalStateException("the store gave up");
+      }
+      if (reply.status() == Store.Status.OK) {
+        shared.firstSuccessNanos = Math.min(shared.firstSuccessNanos, now);
+      }
+      CompletableFuture<List<Store.Reply>> answer = new CompletableFuture<>();
+      if (reply.status() != Store.Status.SILENCE) {
+        boolean isSlow = shared.build.behavior.has(Oddity.SLOW_ANSWERS);
+        long delayNanos = isSlow ? machine.random().nextLong(400_000_000) : 0;
+        machine.at(machine.nowNanos() + delayNanos, () -> answer.complete(replies));
+      }
+      return answer;
+    }
+  }
+
+  @Override
+  public String name() {
+    return "generated";
+  }
+
+  @Override
+  public String description() {
+    return "a store whose misbehavior a seed chooses";
+  }
+
+  @Override
+  public Set<NodeState.Field> nodeStateFields() {
+    return EnumSet.of(NodeState.Field.ROLE, NodeState.Field.TERM, NodeState.Field.APPLIED);
+  }
+
+  @Override
+  public SimulatedNode simulate(SimulatedMachine machine, SystemOptions options) {
+    Build build = BUILDS.get(options.arguments().getFirst());
+    SharedState shared =
+        machine.shared(
+            SharedState.class,
+            () -> new SharedState(build, new SplittableRandom(machine.random().nextLong())));
+    if (!shared.startedNodes.add(machine.node())) {
+      shared.restarts++;
+    }
+    Node node =
+        new Node(machine, shared, machine.nodes().indexOf(machine.node()), machine.trueTimeNanos());
+    node.tick();
+    return node;
+  }
+
+  @Override
+  public ClientFactory simulatedClients(
+      Map<String, SimulatedConnection> connections, Duration timeout) {
+    return new StoreClients(connections, timeout);
+  }
+}

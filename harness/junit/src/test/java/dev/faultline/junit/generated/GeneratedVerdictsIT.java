@@ -1,0 +1,72 @@
+package dev.faultline.junit.generated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.faultline.harness.FileTree;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Compares the exit codes of all commands with what generated stores really did. A command must not
+ * pass if a client met a lasting failure or a provably wrong answer, and must pass if the store did
+ * not misbehave.
+ *
+ * <p>The system properties {@code verdicts.seed}, {@code verdicts.cases} and {@code
+ * verdicts.upgrades} set the first seed and the numbers of cases.
+ */
+@Tag("nightly")
+class GeneratedVerdictsIT {
+  private static final long FIRST_SEED = Long.getLong("verdicts.seed", 1);
+
+  private final List<String> wrongAnswers = new ArrayList<>();
+  private final Map<String, Integer> counts = new TreeMap<>();
+
+  @TempDir Path directory;
+
+  @Test
+  void simulatedStoresGetTheRightVerdict() throws IOException {
+    int cases = Integer.getInteger("verdicts.cases", 120);
+    for (long seed = FIRST_SEED; seed < FIRST_SEED + cases; seed++) {
+      Path files = Files.createDirectory(directory.resolve("case"));
+      GeneratedCase generated = new GeneratedCase(seed, files);
+      count(generated, generated.execute(), generated.truth(), generated.output());
+
+      FileTree.delete(files);
+    }
+    assertAllRight();
+  }
+
+  @Test
+  void upgradedStoresGetTheRightVerdict() throws IOException {
+    int cases = Integer.getInteger("verdicts.upgrades", 2);
+    for (long seed = FIRST_SEED; seed < FIRST_SEED + cases; seed++) {
+      UpgradeCase upgrade = new UpgradeCase(seed, Files.createTempDirectory(directory, "case"));
+      count(upgrade, upgrade.execute(), upgrade.truth(), upgrade.output());
+    }
+    assertAllRight();
+  }
+
+  private void count(Object generated, int exitCode, Truth truth, String output) {
+    String expected = truth.failure().isEmpty() ? "may pass or fail" : "must fail";
+    counts.merge(truth.hasMisbehaved() ? expected : "must pass", 1, Integer::sum);
+    truth
+        .objection(exitCode)
+        .ifPresent(objection -> {
+          wrongAnswers.add(generated + ": " + objection);
+          System.out.println(wrongAnswers.getLast() + "\n" + output.indent(4));
+        });
+  }
+
+  private void assertAllRight() {
+    System.out.println(wrongAnswers.size() + " wrong answers; cases: " + counts);
+    assertThat(wrongAnswers).isEmpty();
+  }
+}

@@ -1,0 +1,139 @@
+package dev.faultline.junit.generated;
+
+import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.harness.system.SimulatedConnection;
+import dev.faultline.junit.generated.Store.Request;
+import dev.faultline.junit.generated.Store.Verb;
+import dev.faultline.workloads.client.Client;
+import dev.faultline.workloads.client.ClientFactory;
+import dev.faultline.workloads.client.MicroOperation;
+import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.client.Outcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The clients of a {@link GeneratedSystem}. A transaction that writes must have a single step. */
+record StoreClients(Map<String, SimulatedConnection> connections, Duration timeout)
+    implements ClientFactory {
+  @Override
+  public Set<Class<? extends Operation>> supports() {
+    return new LinkedHashSet<>(
+        List.of(
+            Operation.Read.class,
+            Operation.Write.class,
+            Operation.CompareAndSet.class,
+            Operation.Transaction.class,
+            CustomWorkload.Custom.class));
+  }
+
+  @Override
+  public CompletionStage<Client> open(String node) {
+    return CompletableFuture.completedStage(new StoreClient(connections.get(node), timeout));
+  }
+
+  @Override
+  public void close() {}
+
+  private static final class StoreClient implements Client {
+    private final SimulatedConnection connection;
+    private final Duration timeout;
+
+    /** Null until a request of this client has reached a node. */
+    private GeneratedSystem.SharedState shared;
+
+    StoreClient(SimulatedConnection connection, Duration timeout) {
+      this.connection = connection;
+      this.timeout = timeout;
+    }
+
+    @Override
+    public CompletionStage<Outcome> invoke(Operation operation) {
+
+      List<Request> requests = requests(operation);
+      long sent = AnswerLog.now();
+      return connection
+          .call(
+              node -> {
+                shared = ((GeneratedSystem.Node) node).shared();
+                return ((GeneratedSystem.Node) node).handle(requests);
+              },
+              timeout)
+          .handle((replies, failure) ->
+              failure == null
+                  ? outcome(operation, requests, sent, replies)
+                  : error(operation, "timeout", false));
+    }
+
+    private Outcome outcome(
+        Operation operation, List<Request> requests, long sent, List<Store.Reply> replies) {
+      return switch (replies.getLast().status()) {
+        case OK -> {
+          boolean isList = operation instanceof Operation.Transaction;
+          List<Json> results = new ArrayList<>();
+          for (int i = 0; i < requests.size(); i++) {
+            shared.answers.succeeded(requests.get(i), sent, replies.get(i).values(), isList);
+            results.add(result(requests.get(i), replies.get(i).values(), isList));
+          }
+          Json read = isList ? new Json.Array(results) : results.getFirst();
+          yield new Outcome.Ok(operation.isReadOnly() ? read : operation.value(), null);
+        }
+        case MISMATCH -> error(operation, OperationError.COMPARE_FAILED, true);
+        case REFUSED -> error(operation, "http-503", true);
+        case ERROR, SILENCE, EXIT -> error(operation, "http-500", false);
+        case DRIVER_BUG -> {
+          if (requests.getFirst().isOfWorkload()) {
+            shared.build.truth.met("the driver threw");
+          }
+          throw new NullPointerException("a bug in the driver");
+        }
+      };
+    }
+
+    @Override
+    public CompletionStage<Void> close() {
+      return CompletableFuture.completedStage(null);
+    }
+  }
+
+  private static Json result(Request request, List<Long> values, boolean isList) {
+    if (isList) {
+      Json list = new Json.Array(values.stream().<Json>map(Json::of).toList());
+      return MicroOperation.read(request.key(), list);
+    }
+    return values.isEmpty() ? Json.NULL : Json.of(values.getLast());
+  }
+
+  private static Outcome error(Operation operation, String code, boolean isDefinite) {
+    OperationError error = new OperationError(code, code, isDefinite);
+    return isDefinite || operation.isReadOnly() ? new Outcome.Fail(error) : new Outcome.Info(error);
+  }
+
+  private static List<Request> requests(Operation operation) {
+    return operation instanceof Operation.Transaction && operation.isReadOnly()
+        ? operation.keys().stream().map(key -> new Request(Verb.READ, key, 0, 0)).toList()
+        : List.of(request(operation));
+  }
+
+  private static Request request(Operation operation) {
+    return switch (operation) {
+      case Operation.Read read -> new Request(Verb.READ, read.key(), 0, 0);
+      case Operation.Write write -> new Request(Verb.WRITE, write.key(), write.newValue(), 0);
+      case Operation.CompareAndSet cas ->
+          new Request(Verb.CAS, cas.key(), cas.newValue(), cas.expected());
+      case Operation.Transaction transaction ->
+          new Request(
+              Verb.WRITE,
+              transaction.keys().getFirst(),
+              ((MicroOperation.Append) transaction.operations().getFirst()).element(),
+              0);
+      case Operation.Other custom -> request(((CustomWorkload.Custom) custom).inner());
+    };
+  }
+}

@@ -1,0 +1,97 @@
+package dev.faultline.junit.generated;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import dev.faultline.junit.generated.Behavior.Oddity;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/** Serves one node of a {@link Store} over HTTP, for the cases that need a real process. */
+final class StoreServer {
+  private final long startNanos = System.nanoTime();
+  private final Truth truth = new Truth();
+  private final Behavior behavior;
+  private final Store store;
+  private final Path truthFile;
+  private final Path log;
+
+  private StoreServer(long seed, boolean isUpgraded, Path truthFile, Path log) throws IOException {
+    this.behavior = Behavior.of(seed, true);
+    this.store = new Store(behavior, new SplittableRandom(), truth);
+    this.truthFile = truthFile;
+    this.log = log;
+    store.isMisbehaving = isUpgraded;
+    for (String line : Files.exists(log) ? Files.readAllLines(log) : List.<String>of()) {
+      String[] parts = line.split(" ", 2);
+      store.data.computeIfAbsent(parts[0], unused -> new ArrayList<>()).add(Long.valueOf(parts[1]));
+    }
+  }
+
+  /** Takes the seed, "old" or "new", the file for the truth, the port and the data directory. */
+  public static void main(String[] args) throws IOException {
+    StoreServer node =
+        new StoreServer(
+            Long.parseLong(args[0]),
+            args[1].equals("new"),
+            Path.of(args[2]),
+            Path.of(args[4], "log"));
+    HttpServer server =
+        HttpServer.create(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(args[3])),
+            128);
+    server.createContext("/", node::handle);
+    server.start();
+  }
+
+  private void handle(HttpExchange exchange) throws IOException {
+    String[] path = exchange.getRequestURI().getPath().split("/", -1);
+    Store.Request request =
+        new Store.Request(
+            Store.Verb.valueOf(path[1]), path[2], Long.parseLong(path[3]), Long.parseLong(path[4]));
+    Store.Reply reply =
+        store
+            .handle(0, Duration.ofNanos(System.nanoTime() - startNanos), List.of(request))
+            .getFirst();
+    String value = reply.values().isEmpty() ? "" : reply.values().getLast().toString();
+    if (request.verb() != Store.Verb.READ && !value.isEmpty()) {
+      append(log, request.key() + " " + value);
+    } else if (request.isOfWorkload() && value.equals(Long.toString(Store.CORRUPT_VALUE))) {
+      truth.met("a corrupt value");
+    }
+    if (truth.hasMisbehaved()) {
+      append(truthFile, truth.failure());
+    }
+    if (behavior.has(Oddity.ALARMING_LOGS)) {
+      System.err.println(
+          "ERROR fatal: possible data corruption in " + request.key() + "; retrying");
+    }
+    switch (reply.status()) {
+      case OK -> respond(exchange, 200, value);
+      case MISMATCH -> respond(exchange, 412, "");
+      case REFUSED -> respond(exchange, 429, "");
+      case ERROR, DRIVER_BUG -> respond(exchange, 500, "");
+      case EXIT -> Runtime.getRuntime().halt(3);
+      case SILENCE -> {}
+    }
+  }
+
+  private static void append(Path file, String line) throws IOException {
+    Files.writeString(file, line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+  }
+
+  private static void respond(HttpExchange exchange, int status, String body) throws IOException {
+    try (exchange) {
+      exchange.sendResponseHeaders(status, body.isEmpty() ? -1 : body.length());
+      exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
+    }
+  }
+}
