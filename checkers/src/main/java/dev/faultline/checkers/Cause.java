@@ -1,0 +1,57 @@
+package dev.faultline.checkers;
+
+import java.util.Arrays;
+import java.util.Locale;
+
+/**
+ * Why a {@link Property} was not shown to hold. The cause decides whether a series may replace the
+ * run, and which advice the user gets. The {@linkplain #label labels} are stored.
+ */
+public enum Cause {
+  /** The run had too few occasions to test the property. Only a series of runs can judge it. */
+  RARE,
+  /** The plan was too short, or its faults left the system no time to serve. */
+  PLAN,
+  /** A planned fault did not start, or had no observable effect. */
+  FAULT,
+  /** The test machine was overloaded or failed, or a fault could not be injected or removed. */
+  MACHINE,
+  /** The system refused requests or did not answer them, and no fault excuses that. */
+  UNAVAILABLE,
+  /** Acknowledged data could not be read back. */
+  UNREADABLE,
+  /** Acknowledged work was still not done when the wait for it ended. */
+  PENDING,
+  /** A violation of another property prevented the check. */
+  VIOLATION,
+  /** A driver or client program threw an exception, or violated its contract. */
+  CLIENT,
+  /** A test command, or its environment, is broken. */
+  COMMAND,
+  /** The system's assertion reports may be incomplete. */
+  ASSERTIONS,
+  /** The system file is wrong, for example in a rule, a setup step or the status request. */
+  CONFIGURATION,
+  /** The run was interrupted or killed. */
+  UNFINISHED,
+  /** A checker could not decide, for example because it ran out of time. */
+  UNDECIDED;
+
+  /** Returns whether only the plan or the machine is to blame, so that another run may help. */
+  public boolean allowsReplacement() {
+    return this == RARE || this == PLAN || this == FAULT || this == MACHINE;
+  }
+
+  /** Returns the stored name, such as {@code unavailable}. */
+  public String label() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns the cause with the stored name {@code label}; {@link #UNDECIDED} if there is none. */
+  public static Cause ofLabel(String label) {
+    return Arrays.stream(values())
+        .filter(cause -> cause.label().equals(label))
+        .findFirst()
+        .orElse(UNDECIDED);
+  }
+}
