@@ -44,11 +44,13 @@ final class CampaignMergeCommand extends FaultlineCommand {
     RunOutput screen = new RunOutput(err());
     CampaignMerge merge = new CampaignMerge(shards);
     StoredCampaign merged = merge.writeTo(output.out);
-    ShardOptions.reportMixedBuilds(
-        shards.stream()
-            .flatMap(shard -> Stream.ofNullable(shard.campaign().inputs()))
-            .map(Campaign.Inputs::buildChecksum),
-        screen);
+    if (!merged.campaign().hasMixedBuilds()) {
+      ShardOptions.reportMixedBuilds(
+          shards.stream()
+              .flatMap(shard -> Stream.ofNullable(shard.campaign().inputs()))
+              .map(Campaign.Inputs::buildChecksum),
+          screen);
+    }
     ShardOptions.reportMissing(merge.missingShards(), screen);
     CampaignComparison comparison =
         new CampaignComparison(merged, output.earlierCampaigns(merged.campaign(), screen));

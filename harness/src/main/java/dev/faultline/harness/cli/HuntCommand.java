@@ -13,6 +13,7 @@ import dev.faultline.harness.hunt.Hunt;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntFinding;
 import dev.faultline.harness.hunt.HuntRecord;
+import dev.faultline.harness.hunt.Incompleteness;
 import dev.faultline.harness.hunt.MethodCoverageFile;
 import dev.faultline.harness.hunt.RegressionFile;
 import dev.faultline.harness.hunt.RegressionReplay;
@@ -290,17 +291,13 @@ final class HuntCommand extends FaultlineCommand {
       save(restarted, out);
       return execute(restarted, timeLimit);
     }
-    if (huntFile.record().findings().stream()
-        .flatMap(finding -> finding.ids().keySet().stream())
-        .anyMatch(acceptedIds::contains)) {
-      new RunOutput(err())
-          .note(
-              "a finding was accepted after this hunt reported it, and still counts; start a new hunt to omit it");
-    }
+    huntFile.record().accept(acceptedIds).forEach(new RunOutput(err())::note);
+    huntFile.record().recordIncompleteness(Incompleteness.UNFINISHED); // In case it is killed.
     huntFile.record().recordRequestedFaults(given);
     boolean isNew = huntFile.record().totals().runs() == 0;
     if (isNew) {
       huntFile.record().recordFingerprint(fingerprint);
+      huntFile.record().recordBuild(hunt.buildChecksum());
     }
     if (unmodified && hunt.lacksFaults()) {
       screen.printLine(
@@ -325,7 +322,16 @@ final class HuntCommand extends FaultlineCommand {
           "hunting with seed "
               + huntFile.seed()
               + (selectedShard.unsharded() ? "" : ", shard " + selectedShard));
-      if (isNew && selectedShard.number() == 1 && given.text(ClusterSettings.DEVIATION).isEmpty()) {
+      if (this.timeLimit != null) {
+        hunt.startTimer();
+      }
+      if (huntFile.record().totals().lastRunNumber() == 0
+          && selectedShard.number() == 1
+          && given.text(ClusterSettings.DEVIATION).isEmpty()) {
+        if (spec.commandLine().getParseResult().hasMatchedOption("--regressions")
+            && !Files.exists(regressions)) {
+          screen.printLine("note: " + regressions + " does not exist, so no runs are replayed");
+        }
         new RegressionReplay(hunt, common, unmodified)
             .replay(new RegressionFile(regressions))
             .ifPresent(screen::printLine);
@@ -336,9 +342,16 @@ final class HuntCommand extends FaultlineCommand {
           huntFile.record().totals().lastRunNumber(),
           huntFile.corpus());
       hunt.replaceInconclusiveRuns(huntFile);
+      boolean isEmptyShard = runs < selectedShard.number();
+      if (!interruption.isDone()) {
+        boolean hasNewRun = huntFile.record().totals().lastRunNumber() > 0;
+        huntFile
+            .record()
+            .recordIncompleteness(hasNewRun || isEmptyShard ? null : Incompleteness.NO_NEW_RUN);
+      }
       screen.end();
       new MethodCoverageFile(out).add(workers.methodCoverage());
-      if (runs < selectedShard.number()) {
+      if (isEmptyShard) {
         screen.printLine("note: this shard got no runs, because there are more shards than --runs");
       }
       List<String> resumeArguments =
@@ -346,7 +359,7 @@ final class HuntCommand extends FaultlineCommand {
       boolean skipsReruns = interruption.isDone() || (unmodified && hunt.isOutOfTime());
       summary =
           new HuntReport(this, huntFile, given, out, resumeArguments, skipsReruns, json)
-              .show(new RegressionFile(regressions), /* lacksShards= */ false);
+              .show(new RegressionFile(regressions));
       return summary.exitCode().status();
     }
   }
@@ -473,7 +486,7 @@ final class HuntCommand extends FaultlineCommand {
       mixinStandardHelpOptions = true,
       description = {
         "Merge the shards of a hunt that was split with --shard.",
-        "Only the shards' directories are needed. The shortest run of each kind of finding is copied, or else reproduced if the system is on this machine. The exit code is that of the whole hunt, or 2 if it found nothing and a shard is missing."
+        "Only the shards' directories are needed. The shortest run of each kind of finding is copied, or else reproduced if the system is on this machine. The exit code is that of the whole hunt, or 2 if it found nothing and a shard is missing, is unfinished or tested another build."
       },
       footer = {"Examples:", "  faultline hunt merge shard-1 shard-2 --out results/merged"})
   static final class HuntMergeCommand extends FaultlineCommand {
@@ -538,14 +551,15 @@ final class HuntCommand extends FaultlineCommand {
       List<Shard> missing = Shard.missing(shards.values().stream().map(HuntFile::shard).toList());
       ExitCode code =
           new HuntReport(this, merged, given, out, List.of(), false, json)
-              .show(new RegressionFile(regressions), !missing.isEmpty())
+              .show(new RegressionFile(regressions))
               .exitCode();
-      ShardOptions.reportMixedBuilds(
-          shards.values().stream().flatMap(part -> part.record().recordedFingerprint().stream()),
-          new RunOutput(err()));
+      if (code == ExitCode.VALID) {
+        ShardOptions.reportMixedBuilds(
+            shards.values().stream().flatMap(part -> part.record().recordedFingerprint().stream()),
+            new RunOutput(err()));
+      }
       ShardOptions.reportMissing(missing, new RunOutput(err()));
-      return ExitCode.worst(List.of(code, missing.isEmpty() ? ExitCode.VALID : ExitCode.UNKNOWN))
-          .status();
+      return code.status();
     }
 
     /** Returns the options of the hunt, or null if this machine lacks its system. */

@@ -5,6 +5,7 @@ import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.doctor.Omissions;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntFinding;
+import dev.faultline.harness.hunt.Incompleteness;
 import dev.faultline.harness.hunt.MethodCoverageFile;
 import dev.faultline.harness.hunt.OtherRun;
 import dev.faultline.harness.hunt.RegressionFile;
@@ -63,9 +64,8 @@ record HuntReport(
    * Prints the report. A run that was not stored is repeated, which stores it.
    *
    * @param regressions where to add the runs with violations, unless the bug was injected
-   * @param lacksShards whether this is an incomplete merge, which cannot pass
    */
-  HuntSummary show(RegressionFile regressions, boolean lacksShards) throws IOException {
+  HuntSummary show(RegressionFile regressions) throws IOException {
     boolean isInjected =
         commonOptions == null
             ? hunt.options().containsKey(ClusterSettings.DEVIATION)
@@ -87,12 +87,13 @@ record HuntReport(
             ? RunSetup.querySimulator(common, Simulator::coveragePoints)
             : List.of();
     Optional<String> gap =
-        commonOptions == null
-            ? hunt.record().evidenceGap()
-            : hunt.record().evidenceGap(commonOptions);
-    if (lacksShards) {
-      gap = Optional.of("not all shards were merged");
-    }
+        hunt.record()
+            .incompleteness()
+            .map(Incompleteness::description)
+            .or(() ->
+                commonOptions == null
+                    ? hunt.record().evidenceGap()
+                    : hunt.record().evidenceGap(commonOptions));
     Omissions omissions =
         commonOptions == null
             ? Omissions.NONE

@@ -105,7 +105,10 @@ record HuntSummary(
   ExitCode exitCode() {
 
     // A shard may have been assigned no runs, which is not a failure.
-    boolean isEmptyShard = totals().runs() == 0 && !hunt.shard().unsharded();
+    boolean isEmptyShard =
+        totals().runs() == 0
+            && !hunt.shard().unsharded()
+            && hunt.record().incompleteness().isEmpty();
     return SeriesEvidence.verdict(
         List.of(
             totals().invalidRuns() > 0 ? ExitCode.INVALID : ExitCode.VALID,

@@ -46,13 +46,13 @@ final class ShardOptions {
   }
 
   /**
-   * Warns of different builds. It is no error, because each shard may have compiled the same
-   * source.
+   * Warns of different checksums in a merge that passed: its shards have the same label, come from
+   * an earlier release, or differ only in their settings.
    */
   static void reportMixedBuilds(Stream<String> checksums, RunOutput screen) {
     if (checksums.distinct().count() > 1) {
       screen.note(
-          "the shards' builds have different checksums; this result holds only if all were built from the same source");
+          "the shards' builds or settings have different checksums; this result holds only if all come from the same source");
     }
   }
 }

@@ -254,6 +254,11 @@ public final class Hunt {
         commonOptions.overlaidWith(generator.generate(seed.fork("run " + runNumber))));
   }
 
+  /** Returns a checksum of the build alone. */
+  public String buildChecksum() throws IOException {
+    return BuildFingerprint.of(List.of(generateScenario(1)));
+  }
+
   /** Returns a checksum of the build and of the options, which may come from files. */
   public String fingerprint() throws IOException {
     return fingerprint(generateScenario(1));
@@ -296,7 +301,7 @@ public final class Hunt {
             new RunPlanner.Guidance(corpus, sites, SiteSearch.of(generator.space())),
             runsPrograms);
     RunQueue queue = new RunQueue(planner, IgnoredOptions.unusedSettings(common), runsPrograms);
-    stopSignal.completeOnTimeout(null, limits.time().toNanos(), TimeUnit.NANOSECONDS);
+    startTimer();
     try {
       // The spare threads prepare the next runs while the workers are busy.
       series.executeAll(
@@ -379,6 +384,11 @@ public final class Hunt {
     public void abort() {
       stop();
     }
+  }
+
+  /** Makes the time limit count from now at the latest. Otherwise the first new run starts it. */
+  public void startTimer() {
+    stopSignal.completeOnTimeout(null, limits.time().toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** Returns whether the hunt has reached its time limit or was stopped. */

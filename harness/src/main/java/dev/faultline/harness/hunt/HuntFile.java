@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
+import com.google.common.collect.Maps;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.scenario.Scenario;
@@ -94,13 +95,24 @@ public record HuntFile(
    * @throws StoredResultsException if they are not shards of one hunt; the message explains why
    */
   public static HuntFile merge(Map<Path, HuntFile> shards) {
+    HuntRecord any = shards.values().iterator().next().record;
+    boolean isSameBuild =
+        shards.values().stream().allMatch(shard -> shard.record.hasSameBuildAs(any));
     List<HuntFile> inOrder =
         Shard.validateAndSort(
             shards,
             HuntFile::shard,
-            shard -> List.of(shard.seed, shard.scenario, shard.options, shard.excluded));
+            shard ->
+                List.of(
+                    shard.seed,
+                    shard.scenario,
+                    isSameBuild ? shard.portableOptions() : shard.options,
+                    shard.excluded));
     HuntFile first = inOrder.getFirst();
     HuntRecord merged = new HuntRecord();
+    if (inOrder.size() < first.shard.shardCount()) {
+      merged.recordIncompleteness(Incompleteness.MISSING_SHARDS);
+    }
     HuntFile furthest = first;
     for (HuntFile next : inOrder) {
       merged.add(next.record);
@@ -117,6 +129,11 @@ public record HuntFile(
         Shard.UNSHARDED,
         merged,
         furthest.corpus);
+  }
+
+  private Map<ScenarioKey<?>, String> portableOptions() {
+    return Maps.transformEntries(
+        options, (key, text) -> Shard.withoutBuildDirectories(key.word(), text));
   }
 
   /**

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.OptBoolean;
+import com.google.common.collect.Sets;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.GuidanceValue;
 import dev.faultline.harness.FileTree;
@@ -19,12 +20,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -122,6 +125,24 @@ public final class HuntRecord {
   @JsonInclude(JsonInclude.Include.NON_NULL)
   private @Nullable List<String> requestedFaults;
 
+  /** Identifies the build alone, wherever its files are; null in hunts of older releases. */
+  @JsonProperty(isRequired = OptBoolean.FALSE)
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  private @Nullable String build;
+
+  /** Null if the hunt is complete, and in hunts that older releases stored. */
+  @JsonProperty(isRequired = OptBoolean.FALSE)
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  private @Nullable Incompleteness incomplete;
+
+  /**
+   * For each kind of finding, the identifiers of all unaccepted violations in its runs, each with
+   * its number of runs. A kind is absent if an older release executed some of its runs.
+   */
+  @JsonProperty(isRequired = OptBoolean.FALSE)
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  private Map<String, Map<String, Long>> violationsByKind = new TreeMap<>();
+
   private SiteCoverage callSites = new SiteCoverage();
 
   /** Creates an empty record. */
@@ -178,6 +199,9 @@ public final class HuntRecord {
       return false;
     }
     HuntFinding finding = HuntFinding.of(run);
+    Map<String, Long> violations = new TreeMap<>();
+    run.triage().unaccepted().forEach(violation -> violations.put(violation.shortName(), 1L));
+    countViolations(finding.kind(), violations);
     HuntFinding previous = findings.get(finding.kind());
     HuntFinding merged = previous == null ? finding : previous.merge(finding);
     findings.put(finding.kind(), merged);
@@ -202,10 +226,52 @@ public final class HuntRecord {
     return merged.runs() == 1;
   }
 
+  /**
+   * Must precede adding the runs to {@link #findings}. An empty map means that they are unknown.
+   */
+  private void countViolations(String kind, Map<String, Long> runsById) {
+    if (runsById.isEmpty()) {
+      violationsByKind.remove(kind);
+    } else if (violationsByKind.containsKey(kind) || !findings.containsKey(kind)) {
+      Map<String, Long> all = violationsByKind.computeIfAbsent(kind, unused -> new TreeMap<>());
+      runsById.forEach((id, runs) -> all.merge(id, runs, Long::sum));
+    }
+  }
+
+  /**
+   * Removes the findings whose runs have only violations that are accepted by now. Returns a note
+   * for each accepted finding that must stay.
+   */
+  public List<String> accept(Set<String> acceptedIds) {
+    List<String> notes = new ArrayList<>();
+    for (HuntFinding finding : List.copyOf(findings.values())) {
+      Map<String, Long> violations = violationsByKind.get(finding.kind());
+      if (violations != null && acceptedIds.containsAll(violations.keySet())) {
+        findings.remove(finding.kind());
+        violationsByKind.remove(finding.kind());
+        violations.forEach((id, runs) -> accepted.merge(id, runs, Long::sum));
+        totals = totals.merge(new Totals(0, 0, 0, 0, 0, -finding.runs(), 0));
+      } else if (!Collections.disjoint(finding.ids().keySet(), acceptedIds)) {
+        notes.add(
+            "an accepted finding still counts, because its runs "
+                + (violations == null
+                    ? "come from an earlier release; start a new hunt to omit it"
+                    : "also have "
+                        + String.join(", ", Sets.difference(violations.keySet(), acceptedIds))));
+      }
+    }
+    return notes;
+  }
+
   /** Adds the results of another shard of the same hunt. */
   void add(HuntRecord other) {
     totals = totals.merge(other.totals);
     fingerprint = fingerprint == null ? other.fingerprint : fingerprint;
+    build = build == null ? other.build : build;
+    incomplete = incomplete == null ? other.incomplete : incomplete;
+    if (other.build != null && !other.build.equals(build)) {
+      incomplete = Incompleteness.MIXED_BUILDS;
+    }
     requestedFaults = requestedFaults == null ? other.requestedFaults : requestedFaults;
     evidenceOrNull =
         other.evidenceOrNull == null ? evidenceOrNull : evidence().merge(other.evidenceOrNull);
@@ -219,7 +285,10 @@ public final class HuntRecord {
         (coveragePoint, runs) -> coveragePoints.merge(coveragePoint, runs, Long::sum));
     other.closestApproaches.forEach(
         (assertion, closest) -> closestApproaches.merge(assertion, closest, GuidanceValue::closer));
-    other.findings.forEach((kind, finding) -> findings.merge(kind, finding, HuntFinding::merge));
+    other.findings.forEach((kind, finding) -> {
+      countViolations(kind, other.violationsByKind.getOrDefault(kind, Map.of()));
+      findings.merge(kind, finding, HuntFinding::merge);
+    });
   }
 
   /** Records that the hunt has been running for {@code time}. */
@@ -299,7 +368,8 @@ public final class HuntRecord {
 
   /** Returns whether the runs so far are known to have had another fingerprint. */
   public boolean differsFrom(String current) {
-    return fingerprint != null && !fingerprint.equals(current);
+    return incomplete == Incompleteness.MIXED_BUILDS
+        || (fingerprint != null && !fingerprint.equals(current));
   }
 
   /** Returns the fingerprint; empty in hunts that older releases stored. */
@@ -310,6 +380,25 @@ public final class HuntRecord {
   /** Records the fingerprint of the runs that follow. */
   public void recordFingerprint(String current) {
     fingerprint = current;
+  }
+
+  /** Records the checksum of the build, which all shards must share. */
+  public void recordBuild(String checksum) {
+    build = checksum;
+  }
+
+  boolean hasSameBuildAs(HuntRecord other) {
+    return build != null && build.equals(other.build);
+  }
+
+  /** Returns why the hunt is incomplete; empty if it is complete. */
+  public Optional<Incompleteness> incompleteness() {
+    return Optional.ofNullable(incomplete);
+  }
+
+  /** Records why the hunt is incomplete, or with null that it is complete. */
+  public void recordIncompleteness(@Nullable Incompleteness reason) {
+    incomplete = reason;
   }
 
   /** Returns the number of runs that had each accepted finding, by its identifier. */

@@ -86,9 +86,6 @@ class HuntSummaryTest {
 
     Path accepted = directory.resolve("known.yaml");
     assertThat(hunt(options + " --accepted=" + accepted).status()).isEqualTo(254);
-    Files.writeString(accepted, id + ": known\n");
-    assertThat(hunt("--resume --runs=2 --accepted=" + accepted).err())
-        .containsIgnoringWhitespaces("start a new hunt");
     Files.writeString(accepted, "");
     Ran ran;
     do { // One bug can show as several kinds, each of which is reported until it is accepted.

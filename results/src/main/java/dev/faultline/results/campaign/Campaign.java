@@ -21,6 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param accepted the reason for each accepted finding, by its {@linkplain Identity#shortName short
  *     name}; omitted from the file if empty
  * @param skipped describes the configurations of the file that have no cells, and why
- * @param inputs null for a merged campaign, and for one that an earlier release stored
+ * @param inputs null for a campaign that an earlier release stored
  */
 public record Campaign(
     int version,
@@ -68,12 +69,15 @@ public record Campaign(
    *
    * @param configurationChecksum of its configurations and their options, before a time limit
    *     shortened them
-   * @param buildChecksum of the programs and images
+   * @param buildChecksum of the programs and images; {@code mixed} after a merge of shards that
+   *     tested different builds
    */
   public record Inputs(
       @JsonProperty(value = StoredNames.CONFIGURATION_CHECKSUM, required = true)
           String configurationChecksum,
-      @JsonProperty(value = StoredNames.BUILD_CHECKSUM, required = true) String buildChecksum) {}
+      @JsonProperty(value = StoredNames.BUILD_CHECKSUM, required = true) String buildChecksum) {
+    static final Inputs MIXED = new Inputs("", "mixed");
+  }
 
   /** The version of the format that this class reads and writes. */
   public static final int VERSION = 1;
@@ -216,12 +220,26 @@ public record Campaign(
         codes.add(accepts(cell) ? ExitCode.VALID : ExitCode.ofStatus(outcome.exitCode()));
       }
     }
-    return SeriesEvidence.verdict(
-        codes,
-        ended == null
-            || codes.isEmpty()
-            || !untestedConfigurations().isEmpty()
-            || !evidenceGaps().isEmpty());
+    return SeriesEvidence.verdict(codes, describeGap().isPresent());
+  }
+
+  /** Describes what keeps the campaign from passing, apart from the verdicts of its runs. */
+  Optional<String> describeGap() {
+    if (ended == null) {
+      return Optional.of("the campaign is still running, was interrupted, or is missing a shard");
+    }
+    if (hasMixedBuilds()) {
+      return Optional.of("the shards tested different builds: their labels or checksums differ");
+    }
+    if (cells.isEmpty() || !untestedConfigurations().isEmpty()) {
+      return Optional.of("not every configuration has run");
+    }
+    return evidenceGaps().stream().findFirst();
+  }
+
+  /** Reports whether this campaign was merged from shards that tested different builds. */
+  public boolean hasMixedBuilds() {
+    return Inputs.MIXED.equals(inputs);
   }
 
   public void write(Path file) throws IOException {

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,11 +36,15 @@ public record CampaignMerge(List<StoredCampaign> parts) {
   public CampaignMerge {
     Map<Path, StoredCampaign> partsByPath = new LinkedHashMap<>();
     parts.forEach(part -> partsByPath.put(part.directory().path(), part));
+    String build = buildChecksum(parts.getFirst().campaign());
+    boolean isSameBuild =
+        build != null
+            && parts.stream().allMatch(part -> build.equals(buildChecksum(part.campaign())));
     parts =
         Shard.validateAndSort(
             partsByPath,
             part -> part.campaign().shard(),
-            part -> compatibilityKey(part.campaign()));
+            part -> compatibilityKey(part.campaign(), isSameBuild));
   }
 
   /**
@@ -61,7 +67,7 @@ public record CampaignMerge(List<StoredCampaign> parts) {
             IntStream.range(0, first.cells().size()).mapToObj(this::mergedCell).toList(),
             accepted(),
             first.skipped(),
-            null);
+            hasMixedBuilds() ? Campaign.Inputs.MIXED : first.inputs());
     CampaignDirectory directory = CampaignDirectory.create(base, campaign);
     for (StoredCampaign part : parts) {
       for (RunOutcome outcome :
@@ -73,6 +79,23 @@ public record CampaignMerge(List<StoredCampaign> parts) {
     return new StoredCampaign(directory, campaign);
   }
 
+  /**
+   * Reports whether the shards tested different builds. A label that all shards share names their
+   * source, and overrides the checksums: CI jobs compile on each machine, often not reproducibly.
+   */
+  private boolean hasMixedBuilds() {
+    return differIn(Campaign::label)
+        || (commonValue(Campaign::label) == null && differIn(CampaignMerge::buildChecksum));
+  }
+
+  private boolean differIn(Function<Campaign, @Nullable String> property) {
+    return parts.stream()
+            .flatMap(part -> Stream.ofNullable(property.apply(part.campaign())))
+            .distinct()
+            .count()
+        > 1;
+  }
+
   /** Returns the missing shards, such as {@code 4/8}. */
   public List<Shard> missingShards() {
     return Shard.missing(parts.stream().map(part -> part.campaign().shard()).toList());
@@ -82,10 +105,20 @@ public record CampaignMerge(List<StoredCampaign> parts) {
    * Returns what must be equal in all shards. Seeds are excluded, because each shard chooses its
    * own unless one is given.
    */
-  private static Object compatibilityKey(Campaign part) {
-    return List.of(
-        part.name(),
-        part.cells().stream().map(cell -> List.of(cell.name(), cell.options())).toList());
+  private static Object compatibilityKey(Campaign part, boolean isSameBuild) {
+    List<Object> key = new ArrayList<>(List.of(part.name()));
+    for (CampaignCell cell : part.cells()) {
+      Map<String, String> options = new LinkedHashMap<>(cell.options());
+      if (isSameBuild) {
+        options.replaceAll(Shard::withoutBuildDirectories);
+      }
+      key.add(List.of(cell.name(), options));
+    }
+    return key;
+  }
+
+  private static @Nullable String buildChecksum(Campaign part) {
+    return part.inputs() == null ? null : part.inputs().buildChecksum();
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.faultline.results.campaign;
 
+import dev.faultline.results.ExitCode;
 import dev.faultline.results.JunitXml;
 import dev.faultline.results.TestCase;
 import dev.faultline.results.TestCase.Result;
@@ -36,14 +37,11 @@ public final class CampaignReports {
   public static void write(CampaignComparison comparison) throws IOException {
     CampaignDirectory directory = comparison.current().directory();
     Campaign campaign = comparison.current().campaign();
+    List<TestCase> cases = new ArrayList<>();
+    campaign.shardCells().forEach(cell -> cases.add(testCase(comparison.current(), cell)));
+    campaign.describeGap().ifPresent(gap -> cases.add(gapCase(campaign, gap)));
     Files.writeString(
-        directory.junitXml(),
-        JunitXml.render(
-            campaign.name(),
-            campaign.shardCells().stream()
-                .map(cell -> testCase(comparison.current(), cell))
-                .toList()),
-        StandardCharsets.UTF_8);
+        directory.junitXml(), JunitXml.render(campaign.name(), cases), StandardCharsets.UTF_8);
     Files.writeString(directory.summaryMarkdown(), markdown(comparison), StandardCharsets.UTF_8);
     Files.writeString(
         directory.html(), new CampaignPage(comparison).render(), StandardCharsets.UTF_8);
@@ -201,6 +199,20 @@ public final class CampaignReports {
             .lastPassed()
             .map(totals -> CampaignText.describeCampaign(totals.stored()))
             .orElse("–"));
+  }
+
+  /** CI servers count skipped runs as a success, so an incomplete campaign needs its own error. */
+  private static TestCase gapCase(Campaign campaign, String gap) {
+    return new TestCase(
+        "faultline." + campaign.name(),
+        "the campaign is complete",
+        campaign.started(),
+        0,
+        Result.INCONCLUSIVE,
+        ExitCode.UNKNOWN.label(),
+        gap,
+        gap,
+        Map.of());
   }
 
   private static TestCase testCase(CampaignDirectory.StoredCampaign stored, CampaignCell cell) {

@@ -72,8 +72,8 @@ public final class CampaignText {
     if (all.stream().noneMatch(status -> status.isOpen() || status == Status.ACCEPTED)) {
       parts.addFirst(describeRuns(campaign));
     }
-    if (verdict(campaign).equals("UNKNOWN")) {
-      campaign.evidenceGaps().stream().findFirst().ifPresent(gap -> parts.add("but " + gap));
+    if (verdict(campaign).equals("UNKNOWN") && campaign.untestedConfigurations().isEmpty()) {
+      campaign.describeGap().ifPresent(gap -> parts.add("but " + gap));
     }
     return String.join(", ", parts);
   }
@@ -88,6 +88,9 @@ public final class CampaignText {
 
   /** Returns how the runs ended: {@code 27 of 30 runs passed, 3 were inconclusive}. */
   public static String describeRuns(Campaign campaign) {
+    if (!campaign.shard().unsharded() && campaign.shardCells().isEmpty()) {
+      return "this shard got no runs, because there are more shards than runs";
+    }
     Tally tally = Tally.of(campaign.cells());
     List<String> parts = new ArrayList<>();
     parts.add(

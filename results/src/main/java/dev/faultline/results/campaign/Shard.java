@@ -30,6 +30,9 @@ public record Shard(
   private static final int MAX_SHARDS = 10_000;
   private static final Pattern SHARD_PATTERN = Pattern.compile("(\\d{1,5})/(\\d{1,5})");
 
+  private static final List<String> BUILD_OPTIONS =
+      List.of("system", "program", "image", "upgrade-to", "plugin", "commands", "plan");
+
   public Shard {
     if (shardCount < 1 || shardCount > MAX_SHARDS || number < 1 || number > shardCount) {
       throw new IllegalArgumentException("there is no shard " + number + " of " + shardCount);
@@ -72,6 +75,14 @@ public record Shard(
               .formatted(text, numberingHintForError, count - 1 + firstShardNumber, count));
     }
     return new Shard(number, count);
+  }
+
+  /**
+   * Returns the value of an option without the directories of the build's files. Shards whose
+   * builds have the same checksum may keep it in different places.
+   */
+  public static String withoutBuildDirectories(String option, String value) {
+    return BUILD_OPTIONS.contains(option) ? value.replaceAll("[^,]*/", "") : value;
   }
 
   public boolean unsharded() {

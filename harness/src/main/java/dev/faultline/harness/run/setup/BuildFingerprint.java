@@ -1,6 +1,7 @@
 package dev.faultline.harness.run.setup;
 
 import com.google.common.base.Splitter;
+import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
 import dev.faultline.harness.compose.ComposeProject;
@@ -12,12 +13,15 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 
 /**
  * Identifies the code that a series of runs executes, so that the series is resumed only with the
@@ -62,14 +66,38 @@ public final class BuildFingerprint {
           ProgramChecksums.of(setup.request(), images)
               .byFile()
               .forEach((file, sum) -> {
-                checksums.add(sum + " " + Path.of(file).getFileName());
+                checksums.add(ofJar(Path.of(file)).orElse(sum) + " " + Path.of(file).getFileName());
                 files.addAll(ProgramFiles.modulesOf(Path.of(file)));
               });
         }
       }
     }
-    files.forEach(file -> checksums.add(Checksums.of(file)));
+    files.forEach(file -> checksums.add(ofJar(file).orElseGet(() -> Checksums.of(file))));
     checksums.remove(""); // A directory, such as a cache that a test command has created.
     return Hashing.sha256().hashUnencodedChars(checksums.toString()).toString();
+  }
+
+  /**
+   * Returns a checksum of the entries of a jar; empty for other files. It omits their times and
+   * order, which differ between two compilations of the same source.
+   */
+  private static Optional<String> ofJar(Path file) {
+    if (!file.toString().endsWith(".jar")) {
+      return Optional.empty();
+    }
+    try (ZipFile jar = new ZipFile(file.toFile())) {
+      Hasher entries = Hashing.sha256().newHasher();
+      jar.stream()
+          .filter(entry -> !entry.getName().startsWith("META-INF/maven/")) // May contain a date.
+          .sorted(Comparator.comparing(ZipEntry::getName))
+          .forEach(entry ->
+              entries
+                  .putUnencodedChars(entry.getName())
+                  .putLong(entry.getSize())
+                  .putLong(entry.getCrc()));
+      return Optional.of(entries.hash().toString());
+    } catch (IOException unused) {
+      return Optional.empty();
+    }
   }
 }
