@@ -1,16 +1,19 @@
 package dev.faultline.harness.simulation;
 
+import dev.faultline.checkers.recovery.Judgment;
+import dev.faultline.checkers.recovery.LivenessJudge;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.system.SimulatedNode;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.NodeCondition;
+import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import java.time.Duration;
-import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -26,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * of slow nodes, that affects at worst half of the elections, so ten failures in a row indicate a
  * different problem.
  *
- * <p>If slow nodes are overloaded, the write may time out every time. The check still passes if a
- * single leader commits other writes during the second half of the time limit.
+ * <p>If slow nodes are overloaded, the write may time out every time. The check fails only if the
+ * {@link LivenessJudge} finds no such excuse.
  */
 final class QuorumLivenessCheck {
 
@@ -45,35 +48,9 @@ final class QuorumLivenessCheck {
   private final List<SimulatedHost> minority;
   private final Consumer<@Nullable String> onResult;
   private final long timeLimitNanos;
-  private long healthySinceNanos;
-
-  /** The majority's progress at half of the time limit, or null before then. */
-  private @Nullable Progress halfwayProgress;
-
+  private final LivenessJudge judge;
   private int writeAttempts;
   private boolean isFinished;
-
-  /** The highest term among some nodes, and the highest commit index in that term. */
-  private record Progress(long term, long commitIndex) {
-
-    static Progress of(List<SimulatedHost> hosts) {
-      return hosts.stream()
-          .map(SimulatedHost::node)
-          .filter(Objects::nonNull)
-          .map(SimulatedNode::status)
-          .map(status -> new Progress(status.term(), status.commitIndex()))
-          .max(Comparator.comparingLong(Progress::term).thenComparingLong(Progress::commitIndex))
-          .orElse(new Progress(0, 0));
-    }
-
-    /**
-     * Returns whether the same leader has committed client requests since {@code earlier}. One
-     * entry is not enough, because a new leader may commit an entry of its own.
-     */
-    boolean hasCommittedSince(Progress earlier) {
-      return term == earlier.term && commitIndex > earlier.commitIndex + 1;
-    }
-  }
 
   /**
    * Creates the check without starting it.
@@ -99,10 +76,13 @@ final class QuorumLivenessCheck {
         Math.max(
             MIN_TIME_LIMIT.toNanos(),
             electionTimeout.multipliedBy(TIME_LIMIT_ELECTION_TIMEOUTS).toNanos());
+    // The limit must be exceeded, not just reached. A new leader commits one entry of its own.
+    this.judge =
+        new LivenessJudge(
+            scheduler.nowNanos(), Duration.ofNanos(timeLimitNanos + 1), /* ownEntries= */ 1);
   }
 
   void start() {
-    healthySinceNanos = scheduler.nowNanos();
     minority.forEach(host -> host.setSuspended(true));
     pollProgressUntilTimeLimit();
     writeUntilAccepted();
@@ -117,17 +97,30 @@ final class QuorumLivenessCheck {
       return;
     }
     if (!majority.stream().allMatch(SimulatedHost::isUp) || !isMajorityConnected()) {
-      healthySinceNanos = scheduler.nowNanos();
-      halfwayProgress = null;
-    } else if (halfwayProgress == null
-        && scheduler.nowNanos() - healthySinceNanos > timeLimitNanos / 2) {
-      halfwayProgress = Progress.of(majority);
-    } else if (halfwayProgress != null
-        && scheduler.nowNanos() - healthySinceNanos > timeLimitNanos) {
-      finish(Progress.of(majority).hasCommittedSince(halfwayProgress) ? null : describeNodes());
+      judge.disturbed(scheduler.nowNanos());
+    } else {
+      observeMajority();
+    }
+    Judgment judgment = judge.judgeService(scheduler.nowNanos());
+    if (!judgment.isConverging()) {
+      finish(judgment.excuse().isPresent() ? null : describeNodes());
       return;
     }
     scheduler.after(POLL_INTERVAL.toNanos(), this::pollProgressUntilTimeLimit);
+  }
+
+  private void observeMajority() {
+    Map<String, Long> commits = new LinkedHashMap<>();
+    long term = 0;
+    for (SimulatedHost host : majority) {
+      SimulatedNode node = host.node();
+      if (node != null) {
+        NodeStatus status = node.status();
+        commits.put(host.name, status.commitIndex());
+        term = Math.max(term, status.term());
+      }
+    }
+    judge.observe(scheduler.nowNanos(), commits, 0, term);
   }
 
   private boolean isMajorityConnected() {
