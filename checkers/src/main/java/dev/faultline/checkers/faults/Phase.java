@@ -63,7 +63,7 @@ public record Phase(String name, long timeNanos, int event, Json.Obj value) {
   /** The simulator briefly cut the power of the nodes listed in {@link #NODES}. */
   public static final String POWER_FAILED = "power-failed";
 
-  /** The member of {@link #POWER_FAILED} that lists the nodes. */
+  /** The member of {@link #POWER_FAILED} and {@link #UNRECOVERED} that lists the affected nodes. */
   public static final String NODES = "nodes";
 
   /**

@@ -1,5 +1,8 @@
 package dev.faultline.checkers.recovery;
 
+import dev.faultline.checkers.faults.Phase;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.logs.CrashMessage;
 import dev.faultline.checkers.logs.LogFiles;
 import java.io.IOException;
@@ -19,15 +22,18 @@ record HiddenCrash(String node, String message) {
   /**
    * Returns the first node that did not recover and whose log ends with a crash message.
    *
-   * @param unmetCondition what the cluster lacked to recover, such as {@code no answer from n1,
-   *     n3}. A history records the affected nodes only in this text.
+   * @param unrecovered the value of the phase that ended the wait
    */
-  static Optional<HiddenCrash> find(@Nullable Path logDirectory, String unmetCondition) {
-    List<String> words = List.of(unmetCondition.split("[\\s,;:()]+"));
+  static Optional<HiddenCrash> find(@Nullable Path logDirectory, Json.Obj unrecovered) {
+    // Earlier releases named the nodes only in a sentence.
+    List<String> nodes =
+        unrecovered.members().containsKey(Phase.NODES)
+            ? Members.texts(unrecovered, Phase.NODES)
+            : List.of(Members.text(unrecovered, Phase.UNMET_CONDITION).split("[\\s,;:()]+"));
     try {
       for (Path directory : LogFiles.list(logDirectory, "*")) {
         String node = directory.getFileName().toString();
-        if (!words.contains(node)) {
+        if (!nodes.contains(node)) {
           continue;
         }
         for (Path log : LogFiles.list(directory, "*.log").reversed()) {

@@ -11,6 +11,7 @@ import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.OutcomeCounts;
+import dev.faultline.checkers.Property;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Times;
 import dev.faultline.checkers.faults.Availability;
@@ -56,12 +57,6 @@ public final class RecoveryChecker implements Checker {
   }
 
   /**
-   * If the harness was delayed this long, the nodes on the same machine were probably starved of
-   * CPU too.
-   */
-  private static final long OVERLOAD_DELAY_NANOS = 1_000_000_000;
-
-  /**
    * The number of runnable tasks per processor at which the machine counts as overloaded. No test
    * cluster causes this load by itself.
    */
@@ -91,38 +86,48 @@ public final class RecoveryChecker implements Checker {
         .forEach((kind, nanos) -> medians.put(kind, Json.of(nanos)));
     Optional<Phase> heal = faults.phase(Phase.HEAL);
     Optional<Phase> recovered = faults.phase(Phase.RECOVERED);
+    List<Finding> findings = new ArrayList<>();
+    List<Property> properties = new ArrayList<>();
     CheckOutcome outcome =
-        heal.isPresent() && recovered.isPresent()
-            ? recoveredOutcome(heal.get(), recovered.get(), availability)
-            : outcomeWithoutRecovery(recording, faults);
-    return withStalls(outcome, recording.history())
-        .with("medianNanosToFirstOk", new Json.Obj(medians))
-        .with(
-            "windows",
-            new Json.Array(availability.stream().map(RecoveryChecker::windowJson).toList()))
-        .toResult(name(), startNanos);
+        new CheckOutcome(List.of(), "the history records no fault to recover from", null);
+    if (heal.isPresent() && recovered.isPresent()) {
+      outcome = recoveredOutcome(heal.get(), recovered.get(), availability);
+      properties.add(Property.held(NAME, 1));
+    } else if (!faults.windows().isEmpty() || !faults.phases().isEmpty()) {
+      properties.add(checkUnrecovered(recording, faults, findings));
+    }
+    // A failure to recover stays first, so that it has the same identifier with and without a
+    // stall.
+    checkProgress(recording.history(), findings).ifPresent(properties::add);
+    return Property.attach(
+        new CheckOutcome(findings, outcome.validSummary(), null, outcome.details())
+            .with("medianNanosToFirstOk", new Json.Obj(medians))
+            .with(
+                "windows",
+                new Json.Array(availability.stream().map(RecoveryChecker::windowJson).toList()))
+            .toResult(name(), startNanos),
+        properties);
   }
 
-  /**
-   * A failure to recover stays first, so that it has the same identifier with and without a stall.
-   */
-  private static CheckOutcome withStalls(CheckOutcome outcome, History history) {
-    List<Finding> findings = new ArrayList<>(outcome.findings());
-    String unknownReason = outcome.unknownReason();
+  /** Adds any violation to {@code findings}. Returns empty if the run did not require progress. */
+  private static Optional<Property> checkProgress(History history, List<Finding> findings) {
     for (int event = 0; event < history.size(); event++) {
-      if (history.process(event) == Event.NEMESIS
-          && history.f(event).equals(StalledMajority.FUNCTION)) {
+      String function = history.process(event) == Event.NEMESIS ? history.f(event) : "";
+      if (function.equals(ProgressCheck.FUNCTION)) {
+        return Optional.of(ProgressCheck.propertyOf(history.value(event)));
+      }
+      if (function.equals(StalledMajority.FUNCTION)) {
         StalledMajority stall = StalledMajority.of(history.value(event));
         Finding finding = stall.toFinding(event, history.timeNanos(event));
-        if (stall.inconclusiveReason().isEmpty()) {
-          findings.add(finding);
-        } else {
-          unknownReason =
-              finding.claim() + "; this is inconclusive because " + stall.inconclusiveReason();
+        if (stall.excuse().isPresent()) {
+          return Optional.of(
+              stall.excuse().get().excusing(finding.claim()).toProperty(ProgressCheck.PROPERTY));
         }
+        findings.add(finding);
+        return Optional.of(Property.violated(ProgressCheck.PROPERTY, finding.claim()));
       }
     }
-    return new CheckOutcome(findings, outcome.validSummary(), unknownReason, outcome.details());
+    return Optional.empty();
   }
 
   private static CheckOutcome recoveredOutcome(
@@ -151,25 +156,28 @@ public final class RecoveryChecker implements Checker {
         .with("recoveryNanos", nanos);
   }
 
-  private static CheckOutcome outcomeWithoutRecovery(Recording recording, FaultWindows faults) {
+  /** Adds any violation to {@code findings}. */
+  private static Property checkUnrecovered(
+      Recording recording, FaultWindows faults, List<Finding> findings) {
     History history = recording.history();
-    if (faults.windows().isEmpty() && faults.phases().isEmpty()) {
-      return new CheckOutcome(List.of(), "the history records no fault to recover from", null);
-    }
     Phase heal = faults.phase(Phase.HEAL).orElse(null);
     if (heal == null) {
-      return unknownOutcome("the history ends before the faults were healed");
+      return excused(Excuse.Kind.UNFINISHED, "the history ends before the faults were healed");
     }
     if (faults.phase(Phase.EXITED).isPresent()) {
-      return unknownOutcome(
+      return excused(
+          Excuse.Kind.CRASH,
           "recovery was not checked, because a node crashed or an invariant was violated");
     }
     if (OutcomeCounts.of(history).ok() == 0) {
-      return unknownOutcome("recovery cannot be checked, because no operation ever succeeded");
+      return excused(
+          Excuse.Kind.NEVER_SERVED,
+          "recovery cannot be checked, because no operation ever succeeded");
     }
     OutcomeCounts writes = OutcomeCounts.ofWrites(history, 0, heal.event());
     if (writes.ok() == 0 && writes.total() > 0) {
-      return unknownOutcome(
+      return excused(
+          Excuse.Kind.NEVER_SERVED,
           "recovery cannot be checked, because no write succeeded before the faults were healed");
     }
     return faults.phases().stream()
@@ -177,15 +185,17 @@ public final class RecoveryChecker implements Checker {
         .findFirst()
         .map(waitEndingPhase ->
             unknownIfExternalFaultActive(history, faults, heal, waitEndingPhase)
-                .orElseGet(() -> recoveryTimeoutOutcome(heal, waitEndingPhase, recording)))
-        .orElseGet(() -> unknownOutcome("the history ends before the wait for recovery was over"));
+                .orElseGet(() -> checkTimeout(heal, waitEndingPhase, recording, findings)))
+        .orElseGet(() ->
+            excused(
+                Excuse.Kind.UNFINISHED, "the history ends before the wait for recovery was over"));
   }
 
   /**
    * Returns an inconclusive outcome if a fault from another tool was active during the wait,
    * because the system cannot be expected to recover then.
    */
-  private static Optional<CheckOutcome> unknownIfExternalFaultActive(
+  private static Optional<Property> unknownIfExternalFaultActive(
       History history, FaultWindows faults, Phase heal, Phase waitEndingPhase) {
     return faults.windows().stream()
         .filter(fault -> fault.isActiveBetween(heal.event(), waitEndingPhase.event()))
@@ -193,13 +203,14 @@ public final class RecoveryChecker implements Checker {
             fault -> !text(history.value(fault.startEvent()), FaultWindows.REPORTED_BY).isEmpty())
         .findFirst()
         .map(fault ->
-            unknownOutcome(
+            excused(
+                Excuse.Kind.DISTURBED,
                 "the cluster did not recover while another tool's fault (%s) was still active"
                     .formatted(fault.detail())));
   }
 
-  private static CheckOutcome recoveryTimeoutOutcome(
-      Phase heal, Phase waitEndingPhase, Recording recording) {
+  private static Property checkTimeout(
+      Phase heal, Phase waitEndingPhase, Recording recording, List<Finding> findings) {
     String unmetCondition = text(waitEndingPhase.value(), Phase.UNMET_CONDITION);
     String claim =
         "the cluster did not recover within %s after all faults were healed at %s%s"
@@ -207,19 +218,22 @@ public final class RecoveryChecker implements Checker {
                 Times.duration(waitEndingPhase.timeNanos() - heal.timeNanos()),
                 Times.instant(heal.timeNanos()),
                 unmetCondition.isEmpty() ? "" : ": " + unmetCondition);
-    String inconclusiveReason = text(waitEndingPhase.value(), Phase.INCONCLUSIVE_REASON);
-    if (!inconclusiveReason.isEmpty()) {
-      return unknownOutcome(claim + "; this is inconclusive because " + inconclusiveReason);
-    }
-    Optional<String> overload =
-        overloadReason(
-            number(waitEndingPhase.value(), Phase.SCHEDULING_DELAY),
-            number(waitEndingPhase.value(), Phase.TASKS_PER_PROCESSOR));
-    if (overload.isPresent()) {
-      return unknownOutcome(claim + "; this is inconclusive because " + overload.get());
+    Json.Obj value = waitEndingPhase.value();
+    Optional<Excuse> recorded = Excuse.read(value, Phase.INCONCLUSIVE_REASON);
+    // A busy machine explains a backlog, but not a bug in the client.
+    Optional<Excuse> excuse =
+        recorded
+            .filter(each -> each.kind() != Excuse.Kind.BACKLOG)
+            .or(() ->
+                Excuse.ofMachine(
+                    number(value, Phase.SCHEDULING_DELAY),
+                    number(value, Phase.TASKS_PER_PROCESSOR)))
+            .or(() -> recorded);
+    if (excuse.isPresent()) {
+      return excuse.get().excusing(claim).toProperty(NAME);
     }
     About about = About.NOTHING;
-    HiddenCrash crash = HiddenCrash.find(recording.logDirectory(), unmetCondition).orElse(null);
+    HiddenCrash crash = HiddenCrash.find(recording.logDirectory(), value).orElse(null);
     if (crash != null) {
       about = about.withWhich(ExitCause.MESSAGE.symptom(crash.message())).withNodes(crash.node());
       claim += "; " + crash.node() + " " + about.which();
@@ -239,7 +253,8 @@ public final class RecoveryChecker implements Checker {
                     ? slownessAdvice(recording.history(), heal, waitEndingPhase)
                     : List.of())
             .withImpossibleEvent(waitEndingPhase.event());
-    return new CheckOutcome(List.of(finding), "", null);
+    findings.add(finding);
+    return Property.violated(NAME, finding.claim());
   }
 
   /** From outside, a cluster that is too slow for its load looks like one that is stuck. */
@@ -250,20 +265,8 @@ public final class RecoveryChecker implements Checker {
         : List.of();
   }
 
-  /** Describes the overload that makes a timeout inconclusive; empty if there was none. */
-  public static Optional<String> overloadReason(long schedulingDelayNanos, long tasksPerProcessor) {
-    String prefix = "the test machine was overloaded: ";
-    if (schedulingDelayNanos >= OVERLOAD_DELAY_NANOS) {
-      return Optional.of(
-          prefix + "Faultline itself ran " + Times.duration(schedulingDelayNanos) + " late");
-    }
-    return tasksPerProcessor >= OVERLOAD_TASKS_PER_CPU
-        ? Optional.of(prefix + tasksPerProcessor + " runnable tasks per CPU")
-        : Optional.empty();
-  }
-
-  private static CheckOutcome unknownOutcome(String reason) {
-    return new CheckOutcome(List.of(), "", reason);
+  private static Property excused(Excuse.Kind kind, String detail) {
+    return kind.because(detail).toProperty(NAME);
   }
 
   private static Json windowJson(Availability availability) {

@@ -8,30 +8,33 @@ import dev.faultline.checkers.json.Members;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A majority of running, connected nodes that acknowledged no write for the whole recovery timeout.
  *
  * @param unreachable the other nodes, which were stopped or cut off
  * @param states what the majority's nodes reported at the end, one line for each
- * @param inconclusiveReason why the system may not be to blame; empty if there is no such reason
+ * @param excuse why the system may not be to blame; empty if there is no such reason
  */
 public record StalledMajority(
     List<String> nodes,
     List<String> unreachable,
     long sinceNanos,
     List<String> states,
-    String inconclusiveReason) {
+    Optional<Excuse> excuse) {
   /** The function name of the nemesis event that holds a stall. */
   public static final String FUNCTION = "stalled-majority";
 
   /** Returns the form in which a history stores the stall. */
   public Json json() {
-    return new Json.Obj(Map.of("nodes", array(nodes)))
-        .with("unreachable", array(unreachable))
-        .with("sinceNanos", Json.of(sinceNanos))
-        .with("states", array(states))
-        .with("inconclusive", Json.of(inconclusiveReason));
+    Json.Obj stored =
+        new Json.Obj(Map.of("nodes", array(nodes)))
+            .with("unreachable", array(unreachable))
+            .with("sinceNanos", Json.of(sinceNanos))
+            .with("states", array(states))
+            .with("inconclusive", Json.of(""));
+    return excuse.map(each -> each.addTo(stored, "inconclusive")).orElse(stored);
   }
 
   private static Json array(List<String> texts) {
@@ -44,7 +47,7 @@ public record StalledMajority(
         Members.texts(stored, "unreachable"),
         Members.number(stored, "sinceNanos"),
         Members.texts(stored, "states"),
-        Members.text(stored, "inconclusive"));
+        Excuse.read(stored, "inconclusive"));
   }
 
   /** Returns the violation for this stall, which {@code event} recorded at {@code endNanos}. */
@@ -58,8 +61,7 @@ public record StalledMajority(
                 unreachable.isEmpty() ? "" : " without " + String.join(", ", unreachable));
     List<String> lines = new ArrayList<>(states);
     if (!unreachable.isEmpty()) {
-      lines.add(
-          "This assumes that every node votes. If not, set 'run: {require-progress: false}'.");
+      lines.add("If some nodes never vote, list them under 'non-voters' in the system file.");
     }
     RecoveryChecker.Failure kind = RecoveryChecker.Failure.STALLED_MAJORITY;
     return new Finding(

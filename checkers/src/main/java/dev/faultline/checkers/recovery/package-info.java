@@ -8,7 +8,10 @@
  * continued without recovery. It returns UNKNOWN if the history ends before the wait is over, for
  * example because the harness was killed. It also reports the availability around each fault.
  *
- * <p>Tested by {@code RecoveryCheckerTest}.
+ * <p>{@link dev.faultline.checkers.recovery.LivenessJudge} decides when any wait for progress has
+ * failed.
+ *
+ * <p>Tested by {@code RecoveryCheckerTest} and {@code LivenessJudgeTest}.
  */
 @NullMarked
 package dev.faultline.checkers.recovery;

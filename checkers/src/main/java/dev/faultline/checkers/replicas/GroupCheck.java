@@ -1,8 +1,10 @@
 package dev.faultline.checkers.replicas;
 
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.CheckOutcome;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Plurals;
+import dev.faultline.checkers.Property;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
@@ -54,6 +56,9 @@ final class GroupCheck {
   /** The replaced nodes that have not yet followed a leader, and may form a separate cluster. */
   private final Set<String> joining = new HashSet<>();
 
+  private final List<String> missingFields = new ArrayList<>();
+  private int checked;
+
   GroupCheck(History history, SampledGroup group) {
     this.history = history;
     this.faults = FaultWindows.of(history);
@@ -81,8 +86,7 @@ final class GroupCheck {
   }
 
   CheckOutcome check() {
-    List<String> missingFields = new ArrayList<>(group.fields());
-    int checked = 0;
+    missingFields.addAll(group.fields());
     for (int event = 0; event < history.size(); event++) {
       if (history.process(event) == Event.NEMESIS
           && history.f(event).equals(StateSample.FUNCTION)
@@ -97,14 +101,41 @@ final class GroupCheck {
     }
     List<Finding> findings =
         group.checks().stream().flatMap(check -> violationOf(check).stream()).toList();
-    String prefix = group.role().isEmpty() ? "" : group.role() + ": ";
-    return new CheckOutcome(
-        findings,
-        prefix + summary(checked),
+    return new CheckOutcome(findings, prefix() + summary(checked), null);
+  }
+
+  private String prefix() {
+    return group.role().isEmpty() ? "" : group.role() + ": ";
+  }
+
+  /** Returns the evidence for each property, after {@link #check}. Findings override it. */
+  List<Property> properties() {
+    List<Property> properties = new ArrayList<>();
+    properties.add(
         missingFields.isEmpty()
-            ? null
-            : "%sno node ever reported a usable '%s'; correct it under 'status' in the system file, or in the driver"
-                .formatted(prefix, missingFields.getFirst()));
+            ? Property.held(ReplicaChecker.STATES, checked)
+            : Property.notShown(
+                ReplicaChecker.STATES,
+                Cause.CONFIGURATION,
+                "%sno node ever reported a usable '%s'; correct it under 'status' in the system file, or in the driver"
+                    .formatted(prefix(), missingFields.getFirst())));
+    if (group.nodes().size() > 1 && group.checks().contains(StateCheck.HASHES)) {
+      properties.add(
+          hashes.comparedPositions() > 0
+              ? Property.held(ReplicaChecker.AGREE, hashes.comparedPositions())
+              : Property.notShown(
+                  ReplicaChecker.AGREE,
+                  Cause.RARE,
+                  prefix() + "no two nodes reported a hash for the same position"));
+    }
+    // Without recovery there was no wait, which the property "recovery" accounts for.
+    if (group.nodes().size() > 1
+        && group.checks().contains(StateCheck.CATCH_UP)
+        && missingFields.isEmpty()
+        && idleEvent < history.size()) {
+      properties.add(Property.held(ReplicaChecker.CATCH_UP, group.nodes().size()));
+    }
+    return properties;
   }
 
   /**

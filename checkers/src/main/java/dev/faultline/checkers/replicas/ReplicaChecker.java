@@ -2,14 +2,19 @@ package dev.faultline.checkers.replicas;
 
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.CheckOutcome;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.FindingFactory;
 import dev.faultline.checkers.Plurals;
+import dev.faultline.checkers.Property;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Times;
+import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.faults.FaultWindows;
+import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.replicas.ReplicaReport.Conflict;
@@ -17,11 +22,12 @@ import dev.faultline.checkers.replicas.ReplicaReport.Divergence;
 import dev.faultline.checkers.replicas.ReplicaReport.Sample;
 import dev.faultline.checkers.replicas.RevisionOrder.Inversion;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -33,6 +39,11 @@ public final class ReplicaChecker implements Checker {
 
   public static final String NAME = "replicas";
 
+  static final String AGREE = "replicas agree";
+  static final String CATCH_UP = "replicas catch up";
+  static final String STATES = "node states";
+
+  private static final String COMPARED = "compared";
   private static final String NO_REPORT = "the history has no comparison of replicas";
 
   @Override
@@ -42,7 +53,9 @@ public final class ReplicaChecker implements Checker {
 
   /** Returns whether {@code result} is this checker's result for a run without a comparison. */
   public static boolean isEmpty(CheckResult result) {
-    return result.checker().equals(NAME) && result.summary().equals(NO_REPORT);
+    return result.checker().equals(NAME)
+        && result.verdict() instanceof Verdict.Unknown
+        && !result.details().members().containsKey(COMPARED);
   }
 
   /**
@@ -62,6 +75,7 @@ public final class ReplicaChecker implements Checker {
     History history = recording.history();
     Map<String, Integer> eventByRole = new LinkedHashMap<>();
     List<CheckOutcome> stateOutcomes = new ArrayList<>();
+    List<Property> properties = new ArrayList<>();
     List<Finding> warnings = new ArrayList<>();
     for (int event = 0; event < history.size(); event++) {
       if (history.process(event) == Event.NEMESIS) {
@@ -72,9 +86,13 @@ public final class ReplicaChecker implements Checker {
             GroupCheck group = new GroupCheck(history, SampledGroup.of(history.value(event)));
             stateOutcomes.add(group.check());
             warnings.addAll(group.warnings());
+            properties.addAll(group.properties());
           }
-          case ReplicaLag.FUNCTION ->
-              stateOutcomes.add(ReplicaLag.of(history.value(event)).check(history, event));
+          case ReplicaLag.FUNCTION -> {
+            ReplicaLag lag = ReplicaLag.of(history.value(event));
+            stateOutcomes.add(lag.check(history, event));
+            properties.add(lag.property());
+          }
           case StaleMemberList.FUNCTION ->
               stateOutcomes.add(StaleMemberList.of(history.value(event)).check(history, event));
           default -> {}
@@ -92,28 +110,78 @@ public final class ReplicaChecker implements Checker {
       finding(history, role.getValue(), report).ifPresent(findings::add);
       summaries.add((role.getKey().isEmpty() ? "" : role.getKey() + ": ") + summary(report));
       report.failure().ifPresent(summaries::add);
+      properties.addAll(propertiesOf(report, FaultWindows.of(history)));
       compared += report.largestAgreeingGroup();
     }
     findings.addAll(0, stateOutcomes.stream().flatMap(each -> each.findings().stream()).toList());
     stateOutcomes.forEach(each -> summaries.add(each.validSummary()));
-    String unknownReason =
-        stateOutcomes.stream()
-            .map(CheckOutcome::unknownReason)
-            .filter(Objects::nonNull)
-            .findFirst()
-            .orElse(null);
+    findings.forEach(
+        each -> properties.add(Property.violated(propertyViolatedBy(each), each.claim())));
     CheckResult result =
-        new CheckOutcome(findings, String.join("; ", summaries), unknownReason)
-            .with("compared", compared)
+        new CheckOutcome(findings, String.join("; ", summaries), null)
+            .with(COMPARED, compared)
             .toResult(NAME, startNanos);
-    return new CheckResult(
-        NAME,
-        result.verdict(),
-        result.summary(),
-        Stream.concat(findings.stream(), warnings.stream()).toList(),
-        result.details(),
-        result.elapsedNanos(),
-        result.peakBytes());
+    return Property.attach(
+        new CheckResult(
+            NAME,
+            result.verdict(),
+            result.summary(),
+            Stream.concat(findings.stream(), warnings.stream()).toList(),
+            result.details(),
+            result.elapsedNanos(),
+            result.peakBytes()),
+        mergeByName(properties));
+  }
+
+  private static String propertyViolatedBy(Finding finding) {
+    if (finding.is(ReplicaAnomaly.TWO_LEADERS) || finding.is(ReplicaAnomaly.DECREASED_TERM)) {
+      return STATES;
+    }
+    return finding.is(ReplicaAnomaly.STUCK_REPLICA) ? CATCH_UP : AGREE;
+  }
+
+  private static List<Property> propertiesOf(ReplicaReport report, FaultWindows faults) {
+    long agreeing = report.largestAgreeingGroup();
+    if (agreeing > 1) {
+      return agreeing == report.latest().size()
+          ? List.of(Property.held(AGREE, agreeing), Property.held(CATCH_UP, agreeing))
+          : List.of(Property.held(AGREE, agreeing));
+    }
+    if (report.latest().size() > 1) {
+      return List.of(
+          Property.notShown(AGREE, Cause.RARE, "no two replicas answered from the same position"));
+    }
+    Cause unlessCrashed =
+        faults.phase(Phase.CORRUPTED).isPresent() ? Cause.RARE : Cause.UNAVAILABLE;
+    Cause cause = faults.phase(Phase.EXITED).isPresent() ? Cause.VIOLATION : unlessCrashed;
+    return report.failure().stream()
+        .map(failure ->
+            Property.notShown(
+                AGREE, cause, "not compared, because no two replicas answered; " + failure))
+        .toList();
+  }
+
+  /** Keeps the most severe result of each property, and of those the one with the most evidence. */
+  private static List<Property> mergeByName(List<Property> properties) {
+    Comparator<Property> order =
+        Comparator.comparingInt(ReplicaChecker::severity).thenComparingLong(Property::evidence);
+    Map<String, Property> byName = new LinkedHashMap<>();
+    properties.forEach(each -> byName.merge(each.name(), each, BinaryOperator.maxBy(order)));
+    return List.copyOf(byName.values());
+  }
+
+  private static int severity(Property property) {
+    return switch (property.status()) {
+      case VIOLATED -> 4;
+      case HELD -> 1;
+      case NOT_SHOWN -> {
+        if (property.cause() != Cause.RARE) {
+          yield 3;
+        }
+        // Either hashes or data can show agreement, but every node must catch up.
+        yield property.name().equals(AGREE) ? 0 : 2;
+      }
+    };
   }
 
   private static Optional<Finding> finding(History history, int event, ReplicaReport report) {

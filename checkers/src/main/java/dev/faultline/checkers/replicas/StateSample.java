@@ -32,11 +32,11 @@ public record StateSample(
   /** The function name of the nemesis event that holds a sample. */
   public static final String FUNCTION = "node-state";
 
-  boolean isLeader() {
+  public boolean isLeader() {
     return role.equals("leader");
   }
 
-  boolean isCandidate() {
+  public boolean isCandidate() {
     return role.equals("candidate");
   }
 

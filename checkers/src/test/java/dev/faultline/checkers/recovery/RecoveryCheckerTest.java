@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.Property;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Script;
 import dev.faultline.checkers.Sentences;
@@ -103,6 +105,24 @@ class RecoveryCheckerTest {
                     logs, "no answer from n1", "ERROR retrying\njava.io.IOException: refused\n")))
         .map(Finding::about)
         .containsOnly(About.NOTHING);
+  }
+
+  @Test
+  void aStoredExcuseGivesTheCause() {
+    String phase = "{\"phase\":\"unrecovered\",\"doubt\":\"a reason\"";
+    assertThat(List.of(",\"excuse\":\"failed-fault\"", ",\"excuse\":\"client-bug\"", ""))
+        .flatMap(excuse -> Property.allIn(check(unrecovered(phase + excuse + "}"))))
+        .map(Property::cause)
+        .containsExactly(Cause.MACHINE, Cause.CLIENT, Cause.UNDECIDED);
+  }
+
+  @Test
+  void aHiddenCrashIsSoughtInTheStoredNodes(@TempDir Path logs) throws IOException {
+    Files.writeString(Files.createDirectories(logs.resolve("n1")).resolve("node.log"), UNCAUGHT);
+    History history = unrecovered("{\"phase\":\"unrecovered\",\"nodes\":[\"n1\"]}").history();
+    assertThat(
+            new RecoveryChecker().check(new Recording(history, logs), Budget.standard()).summary())
+        .contains("n1 logged");
   }
 
   private static Finding withLog(Path logs, String missing, String logOfN1) throws IOException {

@@ -7,6 +7,7 @@ import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.recovery.Excuse;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.Roles;
@@ -109,25 +110,24 @@ public final class NemesisEvents {
 
   /**
    * Returns the event for a cluster that did not recover in time. {@code unmetCondition} describes
-   * the unmet condition, and {@code inconclusiveReason} any reason why the system is not to blame
-   * for it.
+   * the unmet condition, {@code nodes} are the nodes that it concerns, and {@code excuse} is any
+   * reason why the system is not to blame for it.
    */
   public static Event unrecovered(
       long timeNanos,
       String unmetCondition,
-      Optional<String> inconclusiveReason,
+      List<String> nodes,
+      Optional<Excuse> excuse,
       long schedulingDelayNanos,
       double tasksPerProcessor) {
     Json.Obj value =
         phaseValue(Phase.UNRECOVERED)
             .with(Phase.UNMET_CONDITION, Json.of(unmetCondition))
+            .with(Phase.NODES, new Json.Array(nodes.stream().map(Json::of).toList()))
             .with(Phase.SCHEDULING_DELAY, Json.of(schedulingDelayNanos))
             .with(Phase.TASKS_PER_PROCESSOR, Json.of(Math.round(tasksPerProcessor)));
     return phase(
-        timeNanos,
-        inconclusiveReason
-            .map(reason -> value.with(Phase.INCONCLUSIVE_REASON, Json.of(reason)))
-            .orElse(value));
+        timeNanos, excuse.map(each -> each.addTo(value, Phase.INCONCLUSIVE_REASON)).orElse(value));
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.faultline.harness.run.health;
 import com.google.common.base.Throwables;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
+import dev.faultline.checkers.recovery.LivenessJudge;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NotMemberException;
 import dev.faultline.harness.loop.Defects;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,7 +32,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,12 +39,6 @@ import org.jspecify.annotations.Nullable;
  * wait for recovery. Confined to the scheduler's thread.
  */
 public final class ClusterWatch {
-
-  /**
-   * The minimum number of polls before a timeout. If the harness itself was suspended, it must not
-   * blame the system for the elapsed time.
-   */
-  private static final int MIN_POLLS = 10;
 
   /** Systems without terms report 0 or 1 for every leader. */
   private static final long MAX_PLACEHOLDER_TERM = 1;
@@ -58,6 +53,7 @@ public final class ClusterWatch {
   private final Map<String, NodeStatus> leadershipClaimsByNode = new HashMap<>();
   private Optional<NodeStatus> leader = Optional.empty();
   private Consumer<ClusterView> viewListener = view -> {};
+  private Function<String, CompletionStage<NodeStatus>> statusSource;
   private boolean watching;
   private boolean lacksTerms;
   private @Nullable String abandonReason;
@@ -66,6 +62,12 @@ public final class ClusterWatch {
     this.scheduler = scheduler;
     this.cluster = cluster;
     this.clientNodes = cluster.roles().clientNodes();
+    this.statusSource = cluster::status;
+  }
+
+  /** Takes all further statuses from {@code sampler}, so that no node is polled twice. */
+  public void readFrom(StateSampler sampler) {
+    statusSource = sampler::nextStatus;
   }
 
   /** Queries the status of every client node. Completes when each has responded or timed out. */
@@ -75,7 +77,7 @@ public final class ClusterWatch {
 
   /** Like {@link #pollStatus()}, for the given nodes. */
   public CompletionStage<ClusterView> pollStatus(List<String> nodes) {
-    return queryAll(nodes, STATUS_TIMEOUT, "status of ", cluster::status)
+    return queryAll(nodes, STATUS_TIMEOUT, "status of ", statusSource)
         .thenApply(responses ->
             new ClusterView(
                 responses.values().stream()
@@ -133,16 +135,20 @@ public final class ClusterWatch {
    */
   public <V> CompletionStage<V> until(
       Supplier<CompletionStage<V>> poll, Duration timeout, Function<V, String> unmetCondition) {
+    return until(poll, new LivenessJudge(scheduler.nowNanos(), timeout), unmetCondition);
+  }
+
+  /** Polls until the condition is met, or {@code judge} ends the wait. */
+  <V> CompletionStage<V> until(
+      Supplier<CompletionStage<V>> poll, LivenessJudge judge, Function<V, String> unmetCondition) {
     CompletableFuture<V> satisfied = new CompletableFuture<>();
-    long deadlineNanos = scheduler.nowNanos() + timeout.toNanos();
-    pollUntil(poll, deadlineNanos, 1, unmetCondition, satisfied);
+    pollUntil(poll, judge, unmetCondition, satisfied);
     return satisfied;
   }
 
   private <V> void pollUntil(
       Supplier<CompletionStage<V>> poll,
-      long deadlineNanos,
-      int pollNumber,
+      LivenessJudge judge,
       Function<V, String> unmetCondition,
       CompletableFuture<V> satisfied) {
     poll.get()
@@ -152,12 +158,11 @@ public final class ClusterWatch {
             satisfied.complete(view);
           } else if (abandonReason != null) {
             satisfied.completeExceptionally(new CancellationException(abandonReason));
-          } else if (scheduler.nowNanos() >= deadlineNanos && pollNumber >= MIN_POLLS) {
+          } else if (!judge.judgeService(scheduler.nowNanos()).isConverging()) {
             satisfied.completeExceptionally(new TimeoutException(unmet));
           } else {
             scheduler.after(
-                POLL_INTERVAL.toNanos(),
-                () -> pollUntil(poll, deadlineNanos, pollNumber + 1, unmetCondition, satisfied));
+                POLL_INTERVAL.toNanos(), () -> pollUntil(poll, judge, unmetCondition, satisfied));
           }
         })
         .exceptionally(defect -> {
@@ -172,17 +177,25 @@ public final class ClusterWatch {
    */
   public CompletionStage<String> describeUnhealthy(
       List<String> nodes, Predicate<Throwable> isRelevant) {
+    return describeUnhealthy(nodes, isRelevant, new LinkedHashSet<>());
+  }
 
+  private CompletionStage<String> describeUnhealthy(
+      List<String> nodes, Predicate<Throwable> isRelevant, Set<String> unhealthy) {
     return queryAll(nodes, HEALTH_TIMEOUT, "health of ", cluster::checkHealth)
-        .thenApply(responses ->
-            responses.entrySet().stream()
-                .filter(response -> response.getValue().isCompletedExceptionally())
-                .filter(response -> isRelevant.test(response.getValue().exceptionNow()))
-                .map(response ->
-                    response.getKey()
-                        + " is not healthy: "
-                        + Throwables.getRootCause(response.getValue().exceptionNow()).getMessage())
-                .collect(Collectors.joining("; ")));
+        .thenApply(responses -> {
+          List<String> failures = new ArrayList<>();
+          responses.forEach((node, response) -> {
+            if (response.isCompletedExceptionally() && isRelevant.test(response.exceptionNow())) {
+              unhealthy.add(node);
+              failures.add(
+                  node
+                      + " is not healthy: "
+                      + Throwables.getRootCause(response.exceptionNow()).getMessage());
+            }
+          });
+          return String.join("; ", failures);
+        });
   }
 
   /**
@@ -195,20 +208,28 @@ public final class ClusterWatch {
 
   /** Like {@link #untilReady(List, Duration)}, but does not wait for {@code damaged} nodes. */
   public CompletionStage<?> untilReady(List<Role> roles, Duration timeout, Set<String> damaged) {
-    return until(() -> describeUnready(roles, damaged), timeout, unmet -> unmet);
+    return until(
+        () -> describeUnready(roles, damaged, new LinkedHashSet<>()), timeout, unmet -> unmet);
   }
 
-  private CompletionStage<String> describeUnready(List<Role> roles, Set<String> damaged) {
+  /**
+   * Polls {@code roles} once, and replaces the contents of {@code unready} with the nodes
+   * concerned.
+   */
+  CompletionStage<String> describeUnready(
+      List<Role> roles, Set<String> damaged, Set<String> unready) {
+    unready.clear();
     CompletionStage<String> unmet = CompletableFuture.completedFuture("");
     for (Role role : roles) {
       List<String> expected =
           role.nodes().stream().filter(node -> !damaged.contains(node)).toList();
       CompletionStage<String> roleUnmet =
-          describeUnhealthy(expected, failure -> true)
+          describeUnhealthy(expected, failure -> true, unready)
               .thenCompose(unhealthy ->
                   unhealthy.isEmpty() && role.reportsLeader()
                       ? pollStatus(role.nodes())
-                          .thenApply(view -> view.without(damaged).unmetCondition(1, expected))
+                          .thenApply(
+                              view -> view.without(damaged).unmetCondition(1, expected, unready))
                           .thenApply(missing ->
                               missing.isEmpty() ? "" : "in " + role.name() + ", " + missing)
                       : CompletableFuture.completedFuture(unhealthy));
@@ -368,34 +389,45 @@ public final class ClusterWatch {
      * NodeStatus#state state} is not awaited, because it may start at 0 and skip entries.
      */
     public String unmetCondition(long index, List<String> nodes) {
+      return unmetCondition(index, nodes, new LinkedHashSet<>());
+    }
+
+    /** Also adds the nodes that the description names to {@code named}. */
+    String unmetCondition(long index, List<String> nodes, Set<String> named) {
       List<String> silent =
           nodes.stream()
               .filter(node -> !nonMembers.containsKey(node))
               .filter(node -> statuses.stream().noneMatch(status -> status.node().equals(node)))
               .toList();
       List<String> missing = new ArrayList<>(Maps.filterKeys(nonMembers, nodes::contains).values());
+      named.addAll(silent);
+      nodes.stream().filter(nonMembers::containsKey).forEach(named::add);
       if (!silent.isEmpty()) {
         missing.add("no answer from " + String.join(", ", silent));
       }
       if (leader().isEmpty()) {
         missing.add("no node leads");
       } else if (!statusesNotFollowingLeader().isEmpty()) {
+        named.add(leader().get().node());
+        statusesNotFollowingLeader().forEach(status -> named.add(status.node()));
         missing.add(
             leader().get().node()
                 + " leads, but not for "
                 + String.join(
                     ", ", statusesNotFollowingLeader().stream().map(NodeStatus::node).toList()));
       }
-      statuses.stream()
-          .filter(status -> status.state().applied().isEmpty() && status.appliedIndex() < index)
-          .map(status ->
+      for (NodeStatus status : statuses) {
+        if (status.state().applied().isEmpty() && status.appliedIndex() < index) {
+          named.add(status.node());
+          missing.add(
               String.format(
                   Locale.ROOT,
                   "%s has applied %,d of %,d entries",
                   status.node(),
                   status.appliedIndex(),
-                  index))
-          .forEach(missing::add);
+                  index));
+        }
+      }
       return String.join("; ", missing);
     }
   }

@@ -3,6 +3,7 @@ package dev.faultline.harness.run.health;
 import dev.faultline.harness.run.health.ClusterWatch.ClusterView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Decides when every node must know the current members. Before that, a majority of the nodes need
@@ -16,11 +17,13 @@ final class MembershipAgreement {
   private static final int ROUNDS_AFTER_CHANGE = 3;
 
   private final List<String> nodes;
+  private final Predicate<String> isWitness;
   private final List<String> behind = new ArrayList<>();
   private int remainingRounds = 1;
   private long target;
 
-  MembershipAgreement(List<String> nodes) {
+  MembershipAgreement(List<String> nodes, Predicate<String> isWitness) {
+    this.isWitness = isWitness;
     this.nodes = nodes;
   }
 
@@ -41,7 +44,10 @@ final class MembershipAgreement {
       return;
     }
     Positions positions = Positions.of(view.statuses());
-    if (behind.removeIf(node -> positions.applied().getOrDefault(node, target) > target)
+    if (behind.removeIf(
+            node ->
+                (isWitness.test(node) && positions.applied().containsKey(node))
+                    || positions.applied().getOrDefault(node, target) > target)
         && behind.isEmpty()) {
       remainingRounds--;
     }

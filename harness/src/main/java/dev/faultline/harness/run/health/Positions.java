@@ -2,6 +2,8 @@ package dev.faultline.harness.run.health;
 
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
+import dev.faultline.checkers.recovery.LivenessJudge;
+import dev.faultline.checkers.recovery.MemberKinds;
 import dev.faultline.checkers.replicas.ReplicaReport;
 import dev.faultline.nemeses.NodeStatus;
 import java.util.LinkedHashMap;
@@ -14,8 +16,9 @@ import java.util.Map;
  *
  * @param applied the applied position of each node that reported one
  * @param committed the highest commit position that a node reported; 0 if none did
+ * @param term the highest term that a node reported; 0 if none did
  */
-public record Positions(Map<String, Long> applied, long committed) {
+public record Positions(Map<String, Long> applied, long committed, long term) {
 
   /** Returns the positions among {@code statuses}. */
   public static Positions of(List<NodeStatus> statuses) {
@@ -24,22 +27,37 @@ public record Positions(Map<String, Long> applied, long committed) {
         .filter(NodeStatus::reportsAppliedIndex)
         .forEach(status -> applied.put(status.node(), status.appliedIndex()));
     return new Positions(
-        applied, statuses.stream().mapToLong(NodeStatus::commitIndex).max().orElse(0));
+        applied,
+        statuses.stream().mapToLong(NodeStatus::commitIndex).max().orElse(0),
+        statuses.stream().mapToLong(NodeStatus::term).max().orElse(0));
   }
 
-  /** Returns the positions among {@code samples} that are integers of at least {@code min}. */
-  public static Positions ofReplicas(List<ReplicaReport.Sample> samples, long min) {
+  /** Returns the positions among {@code samples} that are non-negative integers. */
+  public static Positions ofReplicas(List<ReplicaReport.Sample> samples) {
     Map<String, Long> applied = new LinkedHashMap<>();
     for (ReplicaReport.Sample sample : samples) {
       Long position = Longs.tryParse(sample.position());
-      if (position != null && position >= min) {
+      if (position != null && position >= 0) {
         applied.put(sample.node(), position);
       }
     }
-    return new Positions(applied, 0);
+    return new Positions(applied, 0, 0);
   }
 
-  long highestApplied() {
+  /** Tells {@code members} which nodes have applied entries, and leaves out possible witnesses. */
+  public Positions withoutWitnesses(MemberKinds members) {
+    Maps.filterValues(applied, position -> position > 0).keySet().forEach(members::holdsData);
+    return new Positions(
+        new LinkedHashMap<>(Maps.filterKeys(applied, node -> !members.mayBeWitness(node))),
+        committed,
+        term);
+  }
+
+  void reportTo(LivenessJudge judge, long nowNanos) {
+    judge.observe(nowNanos, applied, committed, term);
+  }
+
+  private long highestApplied() {
     return applied.values().stream().mapToLong(Long::longValue).max().orElse(0);
   }
 

@@ -1,13 +1,19 @@
 package dev.faultline.harness.run.health;
 
+import com.google.common.collect.Comparators;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.recovery.Excuse;
+import dev.faultline.checkers.recovery.Judgment;
+import dev.faultline.checkers.recovery.LivenessJudge;
+import dev.faultline.checkers.recovery.MemberKinds;
+import dev.faultline.checkers.recovery.ProgressCheck;
 import dev.faultline.checkers.recovery.StalledMajority;
 import dev.faultline.checkers.replicas.ReplicaLag;
-import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.harness.nemesis.PlanRunner;
 import dev.faultline.harness.run.health.ClusterWatch.ClusterView;
+import dev.faultline.harness.run.load.Trickle;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.nemeses.fault.HealthyMajority;
 import dev.faultline.workloads.client.ClientFactory;
@@ -19,18 +25,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Checks liveness during the main phase. The next fault, or the end of the current one, often
- * causes an election that repairs a stuck cluster. So if a {@link HealthyMajority} acknowledges no
- * write, or a node applies nothing although no fault is active, this class escalates in steps:
+ * Steers the main phase so that the {@link LivenessJudge} can judge it. The next fault, or the end
+ * of the current one, often causes an election that repairs a stuck cluster. So if a {@link
+ * HealthyMajority} acknowledges no write, or a node applies nothing although no fault is active,
+ * this class escalates in steps:
  *
  * <ol>
  *   <li>It pauses the fault plan, and writes through each node of the majority.
- *   <li>It stops the simulator's background faults, which could be the cause. So could overload, so
- *       if no write succeeds, it also suspends all requests but its own.
- *   <li>After the recovery timeout, it records a violation and lets the plan continue.
+ *   <li>It reduces the load to a trickle, and stops the simulator's background faults.
+ *   <li>When the judge ends the wait, it records the result and lets the plan continue.
  * </ol>
  *
  * <p>Any progress resumes the plan at once. Confined to the scheduler's thread.
@@ -47,15 +53,17 @@ public final class ProgressMonitor {
    */
   private static final Duration BACKGROUND_FAULT_TIME = Duration.ofSeconds(15);
 
+  /** At first, every node is at position 0, like a witness. */
+  private static final Duration WITNESS_TIME = Duration.ofSeconds(5);
+
   /** The run that is monitored. */
   public interface Host {
-    /** Returns whether something else explains a lack of progress, such as a crashed node. */
-    boolean excusesStall();
+    /** Returns anything else that explains a lack of progress, such as a crashed node. */
+    Optional<Excuse> excuse();
 
     void stopBackgroundFaults();
 
-    /** Suspends or resumes the requests of the workload and the filler writes. */
-    void setLoadSuspended(boolean isSuspended);
+    void setFillerSuspended(boolean isSuspended);
 
     /** Adds a nemesis event to the history. */
     void record(String function, Json value);
@@ -84,7 +92,10 @@ public final class ProgressMonitor {
   private final ClientFactory clients;
   private final Host host;
   private final MembershipAgreement membership;
-  private final LagTracker lags = new LagTracker();
+  private final MemberKinds members;
+  private final Trickle trickle;
+  private final Duration limit;
+  private final LivenessJudge judge;
   private final Set<String> nodesBeingProbed = new HashSet<>();
 
   // Separate, so that followers that apply lazily do not use up the time for stalls.
@@ -94,28 +105,30 @@ public final class ProgressMonitor {
   private List<NodeStatus> statuses = List.of();
   private long lastWriteNanos;
 
-  /** When progress was last not required. */
-  private long lastExcusedNanos;
+  /** The last change of faults, as of the last poll. */
+  private long lastChangeNanos;
 
-  /** The entries that were applied since the load was suspended. */
-  private Backlog backlog = new Backlog();
+  /** Why the plan does not wait for the current, suspicious stall; empty if there is none. */
+  private Optional<Excuse> unawaitedStall = Optional.empty();
 
-  /** The probes in that time that may have added an entry, because no node refused them. */
-  private long unansweredProbes;
+  /** The first such stall that lasted until the faults changed. */
+  private Optional<Excuse> uncheckedStall = Optional.empty();
 
   private boolean isStarted;
   private long probeValue;
   private boolean hasProbeSucceeded;
 
   private boolean isStopped;
-  private boolean hasWarned;
-  private boolean hasChecked;
+  private boolean isRequired;
+  private long requiredWrites;
 
   public ProgressMonitor(
       Settings settings,
       Scheduler scheduler,
       PlanRunner nemesis,
       ClientFactory clients,
+      MemberKinds members,
+      Trickle trickle,
       Host host) {
     this.settings = settings;
     this.scheduler = scheduler;
@@ -124,7 +137,18 @@ public final class ProgressMonitor {
     this.host = host;
     this.stallPauses = pauseBudget(settings.recoveryTimeout());
     this.lagPauses = pauseBudget(settings.recoveryTimeout());
-    this.membership = new MembershipAgreement(settings.nodes());
+    this.members = members;
+    this.trickle = trickle;
+    this.limit =
+        Comparators.max(
+                BACKGROUND_FAULT_TIME, settings.electionTimeout().multipliedBy(FAILOVER_TIMEOUTS))
+            .plus(settings.recoveryTimeout());
+    this.judge = new LivenessJudge(scheduler.nowNanos(), limit);
+    long witnessNanos = scheduler.nowNanos() + WITNESS_TIME.toNanos();
+    this.membership =
+        new MembershipAgreement(
+            settings.nodes(),
+            node -> scheduler.nowNanos() > witnessNanos && members.mayBeWitness(node));
   }
 
   /** Returns the longest time by which a monitor prolongs a run. */
@@ -150,40 +174,47 @@ public final class ProgressMonitor {
     return isStarted && !(hasProbeSucceeded && membership.isReached());
   }
 
+  /** Ends the check, and records its result. Idempotent. */
   public void stop() {
-    isStopped = true;
-    nemesis.setPaused(false);
-    host.setLoadSuspended(false);
+    finish(
+        ProgressCheck.FUNCTION,
+        new ProgressCheck(requiredWrites, uncheckedStall.or(() -> unawaitedStall)).json());
   }
 
-  /**
-   * Suspends the load in the middle half of the recovery timeout, unless {@code recovery} has
-   * completed, so that an overloaded cluster can drain its queues. The last quarter has load again,
-   * because followers may need new entries to catch up.
-   */
-  public void drainDuring(CompletionStage<?> recovery) {
-    long quarterNanos = settings.recoveryTimeout().toNanos() / 4;
-    Scheduler.Timer suspension = scheduler.after(quarterNanos, () -> host.setLoadSuspended(true));
-    Scheduler.Timer resumption =
-        scheduler.after(3 * quarterNanos, () -> host.setLoadSuspended(false));
-    var unused =
-        recovery.whenComplete((unused2, unused3) -> {
-          suspension.cancel();
-          resumption.cancel();
-          host.setLoadSuspended(false);
-        });
+  private void finish(String function, Json result) {
+    if (isStarted && !isStopped) {
+      host.record(function, result);
+    }
+    isStopped = true;
+    nemesis.setPaused(false);
+    trickle.endWait();
+    host.setFillerSuspended(false);
   }
 
   /** Takes a poll of the nodes' statuses into account. */
   public void observe(ClusterView view) {
     statuses = view.statuses();
+    Positions.of(statuses).withoutWitnesses(members).reportTo(judge, scheduler.nowNanos());
     membership.observe(view);
-    backlog.observe(statuses);
-    lags.observe(Positions.of(statuses), scheduler.nowNanos());
   }
 
-  public void writeAcknowledged() {
-    lastWriteNanos = scheduler.nowNanos();
+  /** Takes a write into account; {@code outcome} is null if it had none in time. */
+  public void writeFinished(@Nullable Outcome outcome) {
+    if (outcome instanceof Outcome.Ok) {
+      lastWriteNanos = scheduler.nowNanos();
+      judge.served(lastWriteNanos);
+      requiredWrites += isRequired ? 1 : 0;
+      endUnawaitedStall();
+    } else if (!(outcome instanceof Outcome.Fail)) {
+      judge.writeUnanswered();
+    }
+  }
+
+  private void endUnawaitedStall() {
+    if (nemesis.lastChangeNanos() != lastChangeNanos && uncheckedStall.isEmpty()) {
+      uncheckedStall = unawaitedStall;
+    }
+    unawaitedStall = Optional.empty();
   }
 
   private void poll() {
@@ -193,45 +224,59 @@ public final class ProgressMonitor {
     if (nemesis.isChangingMembers()) {
       membership.membersChanging();
     }
-    Optional<HealthyMajority> majority = nemesis.healthyMajority();
-    Waits waits = Waits.NONE;
-    if (majority.isPresent() && mustMakeProgress()) {
-      hasChecked = true;
-      waits = check(majority.get());
-    } else {
-      lastExcusedNanos = scheduler.nowNanos();
-      if (majority.isPresent() && !host.excusesStall()) {
-        warnOfUncheckedStall(majority.get());
-      }
+    long now = scheduler.nowNanos();
+    endUnawaitedStall();
+    lastChangeNanos = nemesis.lastChangeNanos();
+    Optional<HealthyMajority> majority =
+        nemesis
+            .healthyMajority()
+            .filter(each -> members.mayBeQuorum(each.nodes(), each.unreachable()));
+    boolean isHealthy = majority.isPresent() && host.excuse().isEmpty();
+    isRequired = isHealthy && !awaitsPreconditions();
+    judge.disturbed(isRequired ? lastChangeNanos : now);
+    Waits waits = isRequired ? consultJudge(majority.orElseThrow(), now) : Waits.NONE;
+    if (isStopped) {
+      return;
     }
-    if (!waits.equals(Waits.NONE) || !hasProbeSucceeded) {
+    if (isHealthy
+        && !isRequired
+        && !majority.orElseThrow().unreachable().isEmpty()
+        && isSuspicious(now - Math.max(lastChangeNanos, lastWriteNanos))) {
+      unawaitedStall =
+          Optional.of(
+              Excuse.Kind.UNSETTLED.because(
+                  "writes stopped during a fault, but progress was not required yet: "
+                      + (hasProbeSucceeded
+                          ? "some node had not applied new entries since the start or a membership change"
+                          : "no write to the key " + RecoveryWait.PROBE_KEY + " had succeeded")));
+    }
+    if (!waits.equals(Waits.NONE) || !hasProbeSucceeded || unawaitedStall.isPresent()) {
       majority.ifPresent(healthy -> healthy.nodes().forEach(this::probe));
     }
-    boolean pausesForStall = stallPauses.tryPause(waits.stallNanos());
-    boolean pausesForLag = lagPauses.tryPause(waits.lagNanos());
-    if (!isStopped && isSuspicious(waits.stallNanos()) && !pausesForStall) {
-      warnOnce(
-          "the fault plan had used up its time to wait for progress, so a later fault may have repaired a stuck cluster");
-    }
-    nemesis.setPaused(!isStopped && (pausesForStall || pausesForLag));
-    boolean suspendsLoad = !isStopped && waits.stallNanos() >= BACKGROUND_FAULT_TIME.toNanos();
-    host.setLoadSuspended(suspendsLoad);
-    if (!suspendsLoad) {
-      backlog = new Backlog();
-      unansweredProbes = 0;
-    }
+    steer(waits, now);
     scheduler.after(POLL_INTERVAL.toNanos(), this::poll);
   }
 
-  /** Warns of a fault that precedes the first check, or during which writes stop unchecked. */
-  private void warnOfUncheckedStall(HealthyMajority majority) {
-    long stalledNanos = scheduler.nowNanos() - Math.max(nemesis.lastChangeNanos(), lastWriteNanos);
-    if (!majority.unreachable().isEmpty() && (!hasChecked || isSuspicious(stalledNanos))) {
-      warnOnce(
-          "a fault was active, but progress was not required yet: "
-              + (hasProbeSucceeded
-                  ? "some node had not applied new entries since the start or a membership change"
-                  : "no write to the key " + RecoveryWait.PROBE_KEY + " had succeeded"));
+  private void steer(Waits waits, long now) {
+    boolean pausesForStall = stallPauses.tryPause(waits.stallNanos());
+    boolean pausesForLag = lagPauses.tryPause(waits.lagNanos());
+    if (isSuspicious(waits.stallNanos()) && !pausesForStall) {
+      unawaitedStall =
+          Optional.of(
+              Excuse.Kind.PLAN_CONTINUED.because(
+                  "the fault plan had used up its time to wait for progress, so a later fault may have repaired a stuck cluster"));
+    }
+    nemesis.setPaused(pausesForStall || pausesForLag);
+    if (waits.stallNanos() > 0) {
+      trickle.awaitService(now - waits.stallNanos(), limit);
+    } else if (waits.lagNanos() > 0) {
+      trickle.awaitReplica(now - waits.lagNanos(), limit);
+    } else {
+      trickle.endWait();
+    }
+    host.setFillerSuspended(trickle.isActive());
+    if (Math.max(waits.stallNanos(), waits.lagNanos()) >= BACKGROUND_FAULT_TIME.toNanos()) {
+      host.stopBackgroundFaults();
     }
   }
 
@@ -240,75 +285,50 @@ public final class ProgressMonitor {
     return stalledNanos > 2 * FAILOVER_TIMEOUTS * settings.electionTimeout().toNanos();
   }
 
-  private void warnOnce(String text) {
-    if (!hasWarned) {
-      hasWarned = true;
-      host.record(StatsChecker.INCOMPLETE_CHECK_FUNCTION, Json.of(text));
+  /** Returns the current waits, and ends the check if one of them has failed. */
+  private Waits consultJudge(HealthyMajority majority, long now) {
+    Judgment service = judge.judgeService(now);
+    if (!service.isConverging()) {
+      finish(StalledMajority.FUNCTION, stallOf(majority, service, now).json());
+      return Waits.NONE;
     }
-  }
-
-  /** A probe that has never worked proves nothing. */
-  private boolean mustMakeProgress() {
-    return !awaitsPreconditions() && !host.excusesStall();
-  }
-
-  private Waits check(HealthyMajority majority) {
-    long now = scheduler.nowNanos();
     boolean isWholeCluster = majority.unreachable().isEmpty();
-    long healthySinceNanos = Math.max(lastExcusedNanos, nemesis.lastChangeNanos());
-    long stalledNanos = now - Math.max(healthySinceNanos, lastWriteNanos);
-    Optional<ReplicaLag> lag =
-        isWholeCluster && settings.checksCatchUp()
-            ? lags.longestLag(healthySinceNanos, now)
-            : Optional.empty();
-    long lagNanos = lag.map(ReplicaLag::stuckNanos).orElse(0L);
-    long waitedNanos = Math.max(stalledNanos, lagNanos);
-
+    long stallNanos = service.waitedNanos();
+    long lagNanos = 0;
+    for (String node :
+        isWholeCluster && settings.checksCatchUp() ? majority.nodes() : List.<String>of()) {
+      Judgment replica = judge.judgeReplica(node, now);
+      if (replica.state() == Judgment.State.STUCK
+          && stallNanos < settings.probeTimeout().toNanos()) {
+        host.record(ReplicaLag.FUNCTION, ReplicaLag.judged(node, judge, replica).json());
+        stop();
+        return Waits.NONE;
+      }
+      lagNanos = Math.max(lagNanos, replica.excuse().isEmpty() ? replica.waitedNanos() : 0);
+    }
     // The time between two faults is often shorter than a failover.
     long ordinaryNanos =
         settings.electionTimeout().toNanos() * (isWholeCluster ? 1 : FAILOVER_TIMEOUTS);
-    Waits waits =
-        new Waits(
-            stalledNanos < ordinaryNanos ? 0 : stalledNanos,
-            lagNanos < ordinaryNanos ? 0 : lagNanos);
-    if (waits.equals(Waits.NONE) || waitedNanos < BACKGROUND_FAULT_TIME.toNanos()) {
-      return waits;
-    }
-    host.stopBackgroundFaults();
-
-    long limitNanos =
-        Math.max(
-                BACKGROUND_FAULT_TIME.toNanos(),
-                settings.electionTimeout().toNanos() * FAILOVER_TIMEOUTS)
-            + settings.recoveryTimeout().toNanos();
-    if (stalledNanos >= limitNanos) {
-      reportStall(majority, now - stalledNanos);
-      stop();
-    } else if (waitedNanos >= limitNanos && stalledNanos < settings.probeTimeout().toNanos()) {
-      host.record(ReplicaLag.FUNCTION, lag.orElseThrow().json());
-      stop();
-    }
-    return waits;
+    return new Waits(
+        stallNanos < ordinaryNanos ? 0 : stallNanos, lagNanos < ordinaryNanos ? 0 : lagNanos);
   }
 
-  private void reportStall(HealthyMajority majority, long sinceNanos) {
+  private StalledMajority stallOf(HealthyMajority majority, Judgment judgment, long now) {
     List<String> states =
         statuses.stream()
             .filter(status -> majority.nodes().contains(status.node()))
             .map(ProgressMonitor::describe)
             .toList();
-    // A node that does not answer may need all of its peers in order to start.
-    if (majority.unreachable().isEmpty() || states.size() == majority.nodes().size()) {
-      host.record(
-          StalledMajority.FUNCTION,
-          new StalledMajority(
-                  majority.nodes(),
-                  majority.unreachable(),
-                  sinceNanos,
-                  states,
-                  backlog.evidence(unansweredProbes).orElse(""))
-              .json());
-    }
+    Optional<Excuse> excuse =
+        majority.unreachable().isEmpty() || states.size() == majority.nodes().size()
+            ? judgment
+                .excuse()
+                .or(() -> members.excuseStall(majority.nodes(), majority.unreachable()))
+            : Optional.of(
+                Excuse.Kind.UNSETTLED.because(
+                    "a node did not report its status, and may need all of its peers in order to start"));
+    return new StalledMajority(
+        majority.nodes(), majority.unreachable(), now - judgment.waitedNanos(), states, excuse);
   }
 
   private static String describe(NodeStatus status) {
@@ -341,12 +361,8 @@ public final class ProgressMonitor {
                 .thenCompose(client ->
                     client.invoke(write).whenComplete((unused, unused2) -> client.close())),
         (outcome, unused) -> {
-          if (outcome instanceof Outcome.Ok) {
-            hasProbeSucceeded = true;
-            writeAcknowledged();
-          } else if (!(outcome instanceof Outcome.Fail)) {
-            unansweredProbes++;
-          }
+          hasProbeSucceeded |= outcome instanceof Outcome.Ok;
+          writeFinished(outcome);
           scheduler.after(PROBE_INTERVAL.toNanos(), () -> nodesBeingProbed.remove(node));
         });
   }

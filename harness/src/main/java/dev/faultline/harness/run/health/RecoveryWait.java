@@ -5,9 +5,13 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.recovery.Excuse;
+import dev.faultline.checkers.recovery.LivenessJudge;
 import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.harness.loop.Defects;
+import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.run.health.ClusterWatch.ClusterView;
+import dev.faultline.harness.run.load.Trickle;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.NodeStatus;
@@ -28,6 +32,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Waits until the cluster has observably recovered after all faults were healed: there is one
@@ -39,7 +44,8 @@ import java.util.stream.Stream;
  * faults} must accept a write, serve a read, and respond.
  *
  * <p>All this applies to the nodes that get clients. Any other role must first be as ready as it
- * was at the start. Confined to the scheduler's thread.
+ * was at the start. The {@link LivenessJudge} decides when to give up. Confined to the scheduler's
+ * thread.
  */
 public final class RecoveryWait {
 
@@ -48,6 +54,11 @@ public final class RecoveryWait {
    * history.
    */
   static final String PROBE_KEY = "faultline-recovery";
+
+  private static final Duration MAX_PROBE_PAUSE = Duration.ofSeconds(3);
+
+  /** Pauses are shortened so that this many fit into the timeout. */
+  private static final int MIN_PAUSES = 10;
 
   private static final Operation READ = new Operation.Read(PROBE_KEY);
 
@@ -60,7 +71,14 @@ public final class RecoveryWait {
   private final ClusterWatch watch;
   private final Operation fallbackProbe;
   private final ServiceBaseline baseline;
-  private final Backlog backlog = new Backlog();
+  private final Scheduler scheduler;
+  private final Trickle trickle;
+
+  /** The nodes that the last unmet condition concerns. */
+  private final Set<String> unrecovered = new LinkedHashSet<>();
+
+  /** Judges the wait for a write through the leader; null until that begins. */
+  private @Nullable LivenessJudge leaderJudge;
 
   /** The nodes on which the probe succeeded when the run began. */
   private final Set<String> probeWorksOn = new LinkedHashSet<>();
@@ -71,9 +89,10 @@ public final class RecoveryWait {
   private long healedNanos = Long.MAX_VALUE;
   private long probeValue;
   private boolean allowsLag;
+  private boolean wasLastProbeUnanswered;
   private boolean wasLastWriteUnanswered;
   private Set<String> damaged = ImmutableSet.of();
-  private Optional<String> inconclusiveReason = Optional.empty();
+  private Optional<Excuse> excuse = Optional.empty();
   private List<String> notServing = List.of();
 
   /**
@@ -91,11 +110,15 @@ public final class RecoveryWait {
    *     messages; a read if empty
    */
   public RecoveryWait(
+      Scheduler scheduler,
+      Trickle trickle,
       Cluster cluster,
       ProbeClients clients,
       ClusterWatch watch,
       Optional<Operation> fallbackProbe) {
     this.fallbackProbe = fallbackProbe.orElse(READ);
+    this.scheduler = scheduler;
+    this.trickle = trickle;
     this.cluster = cluster;
     this.nodes = cluster.roles().clientNodes();
     this.clients = clients;
@@ -128,6 +151,9 @@ public final class RecoveryWait {
       clients.observe(finished);
       if (!finished.operation().isReadOnly() && !(finished.outcome() instanceof Outcome.Fail)) {
         wasLastWriteUnanswered = finished.outcome() instanceof Outcome.Info;
+        if (wasLastWriteUnanswered && leaderJudge != null) {
+          leaderJudge.writeUnanswered();
+        }
       }
     }
     if (reportsStatus()) {
@@ -160,25 +186,42 @@ public final class RecoveryWait {
    * Completes when the cluster has recovered, or after {@code timeout} with a {@link
    * TimeoutException} that describes the unmet condition.
    *
+   * @param healthInterval how long a container may remain marked unhealthy without being checked
    * @param damagedNodes the nodes whose data was corrupted, which need not recover
    */
-  public CompletionStage<?> await(long nowNanos, Duration timeout, Set<String> damagedNodes) {
+  public CompletionStage<?> await(
+      Duration timeout, Duration healthInterval, Set<String> damagedNodes) {
     damaged = damagedNodes;
-    healedNanos = nowNanos;
+    healedNanos = scheduler.nowNanos();
     return watch
-        .untilReady(cluster.roles().supporting(), timeout, damaged)
+        .until(
+            () -> watch.describeUnready(cluster.roles().supporting(), damaged, unrecovered),
+            timeout.plus(healthInterval),
+            unmet -> unmet)
         .thenCompose(unused -> {
           CompletionStage<?> recovered =
               reportsStatus()
                   ? untilCaughtUp(timeout)
-                  : watch.until(this::probeAllNodes, timeout, this::shortfall);
+                  : watch.until(
+                      () -> pauseProbes(timeout).thenCompose(paused -> probeAllNodes()),
+                      probesByHealthCheckOnly() ? timeout.plus(healthInterval) : timeout,
+                      this::shortfall);
           return recovered;
         });
   }
 
   /** Returns why the last failed check is inconclusive, or empty if it is conclusive. */
-  public Optional<String> inconclusiveReason() {
-    return inconclusiveReason;
+  public Optional<Excuse> excuse() {
+    // If clients with an open connection still get answers, a backlog does not explain the probe.
+    return excuse.or(() ->
+        leaderJudge != null && wasLastWriteUnanswered && wasLastProbeUnanswered
+            ? leaderJudge.judgeService(scheduler.nowNanos()).excuse()
+            : Optional.empty());
+  }
+
+  /** Returns the nodes that the last failed check concerns. */
+  public List<String> unrecoveredNodes() {
+    return List.copyOf(unrecovered);
   }
 
   /** Returns the nodes that served no probe in the last check. */
@@ -217,16 +260,19 @@ public final class RecoveryWait {
               this::pollUndamagedStatus,
               timeout,
               view -> {
-                inconclusiveReason =
-                    view.defect().map(defect -> "the status query threw " + defect);
-                return view.unmetCondition(target, undamaged(nodes));
+                excuse =
+                    view.defect()
+                        .map(defect ->
+                            Excuse.Kind.CLIENT_BUG.because("the status query threw " + defect));
+                unrecovered.clear();
+                return view.unmetCondition(target, undamaged(nodes), unrecovered);
               });
         })
         .thenCompose(view ->
             hasShownProgress(view.leader().orElseThrow())
                     || !(probesByHealthCheckOnly() || isSupported(probeOperation()))
                 ? CompletableFuture.<Map<String, ProbeResult>>completedFuture(null)
-                : watch.until(this::probeLeader, timeout, this::describeLeaderProbe));
+                : untilLeaderServes(timeout));
   }
 
   /** Returns whether {@link ClusterView#unmetCondition} has awaited the leader's applied index. */
@@ -238,24 +284,39 @@ public final class RecoveryWait {
    * Attempts a write on the leader. The leader is looked up on every attempt, because a replaced
    * leader may reject writes.
    */
-  private CompletionStage<Map<String, ProbeResult>> probeLeader() {
+  private CompletionStage<Map<String, ProbeResult>> probeLeader(LivenessJudge judge) {
     return pollUndamagedStatus()
         .thenCompose(view -> {
-          backlog.observe(view.statuses());
+          Positions.of(view.statuses()).reportTo(judge, scheduler.nowNanos());
           return probe(
               view.leader().map(NodeStatus::node).map(List::of).orElse(nodes), nextProbe());
         });
   }
 
-  private String describeLeaderProbe(Map<String, ProbeResult> results) {
-    String unmet = describe(nodesWithFailedProbe(results), results);
-    // If clients with an open connection still get answers, the probe fails for another reason.
-    if (inconclusiveReason.isEmpty()
-        && wasLastWriteUnanswered
-        && !nodesServingBelow(ServiceLevel.RESPONDS, results).isEmpty()) {
-      inconclusiveReason = backlog.evidence(0);
+  private CompletionStage<Map<String, ProbeResult>> untilLeaderServes(Duration timeout) {
+    LivenessJudge judge = new LivenessJudge(scheduler.nowNanos(), timeout);
+    leaderJudge = judge;
+    return watch.until(
+        () -> probeLeader(judge),
+        judge,
+        results -> {
+          if (wasLastProbeUnanswered) {
+            judge.writeUnanswered();
+          }
+          return describe(nodesWithFailedProbe(results), results);
+        });
+  }
+
+  /** Unanswered probes of every node would outweigh the trickle, and keep queues from draining. */
+  private CompletionStage<?> pauseProbes(Duration timeout) {
+    if (!trickle.isActive() || !wasLastProbeUnanswered) {
+      return CompletableFuture.completedFuture(null);
     }
-    return unmet;
+    CompletableFuture<@Nullable Void> due = new CompletableFuture<>();
+    scheduler.after(
+        Comparators.min(MAX_PROBE_PAUSE, timeout.dividedBy(MIN_PAUSES)).toNanos(),
+        () -> due.complete(null));
+    return due;
   }
 
   /** Attempts a write on every node. If enough accept it, attempts a read on the others. */
@@ -308,7 +369,10 @@ public final class RecoveryWait {
             lacking.stream().filter(node -> baseline.servedAt(node, level)).toList();
         String description = describe(regressed.isEmpty() ? lacking : regressed, results);
         if (baseline.count(level) == 0) {
-          inconclusiveReason = Optional.of("no such operation succeeded earlier in the run either");
+          excuse =
+              Optional.of(
+                  Excuse.Kind.NEVER_SERVED.because(
+                      "no such operation succeeded earlier in the run either"));
         }
         return description;
       }
@@ -332,11 +396,14 @@ public final class RecoveryWait {
   /** Describes the failed probes of {@code nodes}, and notes whether a client bug caused one. */
   private String describe(List<String> nodes, Map<String, ProbeResult> results) {
     List<ProbeResult> failures = nodes.stream().map(results::get).filter(Objects::nonNull).toList();
-    inconclusiveReason =
+    excuse =
         failures.stream()
             .filter(ProbeResult::isDefect)
             .findFirst()
-            .map(probeResult -> "the client has a bug: " + probeResult.error());
+            .map(probeResult ->
+                Excuse.Kind.CLIENT_BUG.because("the client has a bug: " + probeResult.error()));
+    unrecovered.clear();
+    unrecovered.addAll(nodes);
     return failures.isEmpty()
         ? ""
         : "no %s succeeded through %s (%s)"
@@ -379,6 +446,7 @@ public final class RecoveryWait {
         .thenApply(outcomes -> {
           Map<String, ProbeResult> results = new LinkedHashMap<>();
           outcomes.forEach((node, outcome) -> results.put(node, toProbeResult(operation, outcome)));
+          wasLastProbeUnanswered = !nodesServingBelow(ServiceLevel.RESPONDS, results).isEmpty();
           return results;
         });
   }

@@ -5,29 +5,44 @@ import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.NodeState;
+import dev.faultline.nemeses.NodeStatus;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Polls the states of nodes throughout a run. Each node has at most one query in flight, so its
- * samples are in order, and a silent node does not delay the others. Confined to the scheduler's
+ * samples are in order, and a silent node does not delay the others. The waits of a run share these
+ * answers.
+ *
+ * <p>Leaders can change once per election timeout, so the polls follow that. The history gets every
+ * change of role or term, but other answers only four times a second. Confined to the scheduler's
  * thread.
  */
 public final class StateSampler {
 
-  private static final Duration INTERVAL = Duration.ofMillis(250);
+  private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(250);
+  private static final int POLLS_PER_ELECTION_TIMEOUT = 4;
+  private static final int MAX_POLLS_PER_SAMPLE = 10;
 
   private final Scheduler scheduler;
   private final Cluster cluster;
   private final Predicate<String> isSupervised;
   private final Consumer<StateSample> onSample;
   private final Map<String, NodePoller> pollers = new LinkedHashMap<>();
+  private final int pollsPerSample;
+  private long polls;
+
+  /** Allows one extra poll per interval, because a node may change its term with every answer. */
+  private boolean mayPollEarly;
+
   private boolean stopped;
 
   /**
@@ -39,12 +54,20 @@ public final class StateSampler {
       Scheduler scheduler,
       Cluster cluster,
       List<String> nodes,
+      Duration electionTimeout,
       Predicate<String> isSupervised,
       Consumer<StateSample> onSample) {
     this.scheduler = scheduler;
     this.cluster = cluster;
     this.isSupervised = isSupervised;
     this.onSample = onSample;
+    this.pollsPerSample =
+        Math.clamp(
+            Math.ceilDiv(
+                POLLS_PER_ELECTION_TIMEOUT * SAMPLE_INTERVAL.toNanos(),
+                Math.max(1, electionTimeout.toNanos())),
+            1,
+            MAX_POLLS_PER_SAMPLE);
     nodes.forEach(node -> pollers.put(node, new NodePoller(node)));
   }
 
@@ -53,9 +76,21 @@ public final class StateSampler {
    */
   public void poll() {
     if (!stopped && !pollers.isEmpty()) {
+      if (polls++ % pollsPerSample == 0) {
+        pollers.values().forEach(poller -> poller.isSampleDue = true);
+      }
+      mayPollEarly = true;
       pollers.values().forEach(NodePoller::poll);
-      scheduler.after(INTERVAL.toNanos(), this::poll);
+      scheduler.after(SAMPLE_INTERVAL.toNanos() / pollsPerSample, this::poll);
     }
+  }
+
+  /**
+   * Completes with the next answer of {@code node}. A node that is not being polled is asked now.
+   */
+  CompletionStage<NodeStatus> nextStatus(String node) {
+    NodePoller poller = pollers.get(node);
+    return poller == null || stopped ? cluster.status(node) : poller.nextAnswer.copy();
   }
 
   public void stop() {
@@ -74,6 +109,9 @@ public final class StateSampler {
 
     private final String node;
     private boolean isQuerying;
+    private boolean isSampleDue;
+    private boolean wasRoleConfirmed;
+    private CompletableFuture<NodeStatus> nextAnswer = new CompletableFuture<>();
     private int interruptions;
 
     /** The last answer; null if the node may have restarted since. */
@@ -94,10 +132,18 @@ public final class StateSampler {
       }
       query(first -> {
         NodeState before = previous;
-        if (before != null && confirmsRole(before, first) && confirmsHash(before, first)) {
+        boolean hasSameRole = before != null && confirmsRole(before, first);
+        if (hasSameRole && wasRoleConfirmed && !isSampleDue) {
+          return;
+        }
+        if (before != null && hasSameRole && confirmsHash(before, first)) {
           report(before, first);
         } else {
           query(second -> report(first, second));
+          if (before != null && !hasSameRole && mayPollEarly) {
+            mayPollEarly = false;
+            pollers.values().forEach(NodePoller::poll);
+          }
         }
       });
     }
@@ -111,13 +157,19 @@ public final class StateSampler {
           ClusterWatch.STATUS_TIMEOUT,
           "no status within ",
           () -> cluster.status(node),
-          (status, unused) -> {
+          (status, failure) -> {
+            CompletableFuture<NodeStatus> answer = nextAnswer;
+            nextAnswer = new CompletableFuture<>();
             isQuerying = false;
             if (status == null) {
               interrupt();
-            } else if (interruptions == interruptionsBefore && !stopped) {
+              answer.completeExceptionally(failure);
+              return;
+            }
+            if (interruptions == interruptionsBefore && !stopped) {
               onAnswer.accept(status.state());
             }
+            answer.complete(status);
           });
     }
 
@@ -134,6 +186,8 @@ public final class StateSampler {
               confirmsHash(before, state),
               previous == null || isSupervised.test(node)));
       previous = state;
+      isSampleDue = false;
+      wasRoleConfirmed = confirmsRole(before, state);
     }
   }
 

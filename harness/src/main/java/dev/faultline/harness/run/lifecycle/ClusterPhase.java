@@ -287,6 +287,7 @@ public record ClusterPhase(
             request.checksProgress()
                 ? ProgressMonitor.maxDelay(scenario.recoveryTimeout())
                 : Duration.ZERO)
+        .plus(RunLifecycle.healthInterval(request))
         .plus(RUN_TIMEOUT_MARGIN);
   }
 

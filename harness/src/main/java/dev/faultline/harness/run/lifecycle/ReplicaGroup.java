@@ -1,10 +1,9 @@
 package dev.faultline.harness.run.lifecycle;
 
-import dev.faultline.checkers.replicas.ReplicaReport;
+import dev.faultline.checkers.recovery.MemberKinds;
 import dev.faultline.checkers.replicas.SampledGroup;
 import dev.faultline.checkers.replicas.StateCheck;
 import dev.faultline.harness.cluster.ClusterKind;
-import dev.faultline.harness.run.health.Positions;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.system.model.Replication;
 import dev.faultline.harness.system.model.RoleDescription;
@@ -67,12 +66,18 @@ record ReplicaGroup(String name, List<String> nodes, RoleDescription role, boole
     return Replication.of(role).requires(check) && Replication.missingFields(role, check).isEmpty();
   }
 
-  /**
-   * Returns the positions of replicas. A node at position 0 may be a witness without data, so it
-   * counts only if the system declares how it replicates.
-   */
-  Positions positionsIn(List<ReplicaReport.Sample> samples) {
-    return Positions.ofReplicas(samples, Replication.of(role).mode().isPresent() ? 0 : 1);
+  /** Tells {@code members} what the system declares about these nodes. */
+  void declareTo(MemberKinds members) {
+    Replication replication = Replication.of(role);
+    for (String node : nodes) {
+      if (replication.declaresMembers()) {
+        members.declare(
+            node, !replication.witnesses().contains(node), !replication.nonVoters().contains(node));
+      } else if (!reportsState()) { // Then only the user can have required progress of any
+        // majority.
+        members.votes(node);
+      }
+    }
   }
 
   SampledGroup toSampledGroup() {

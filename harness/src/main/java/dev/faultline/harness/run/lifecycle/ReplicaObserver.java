@@ -1,6 +1,8 @@
 package dev.faultline.harness.run.lifecycle;
 
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.recovery.Excuse;
+import dev.faultline.checkers.recovery.MemberKinds;
 import dev.faultline.checkers.replicas.ReplicaLag;
 import dev.faultline.checkers.replicas.ReplicaReport;
 import dev.faultline.checkers.replicas.SampledGroup;
@@ -18,10 +20,12 @@ import dev.faultline.harness.run.health.RecoveryWait;
 import dev.faultline.harness.run.health.ReplicaComparison;
 import dev.faultline.harness.run.health.StateSampler;
 import dev.faultline.harness.run.load.ClientLoad;
+import dev.faultline.harness.run.load.Trickle;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.ChaosSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.system.model.MembershipChanges;
+import dev.faultline.harness.system.model.Replication;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.workloads.client.ClientFactory;
 import java.time.Duration;
@@ -55,7 +59,7 @@ final class ReplicaObserver {
     boolean isSupervised(String node);
 
     /** Returns why the system is not to blame for a timeout; empty if it is. */
-    Optional<String> inconclusiveReason(long schedulingDelayNanos);
+    Optional<Excuse> excuseTimeout(long schedulingDelayNanos);
   }
 
   private final Scenario scenario;
@@ -65,6 +69,8 @@ final class ReplicaObserver {
   private final RecoveryWait recovery;
   private final ClientFactory clients;
   private final Recorder recorder;
+  private final MemberKinds members;
+  private final Trickle trickle;
   private final RunState run;
   private final List<ReplicaGroup> groups;
   private final List<ReplicaGroup> sampledGroups;
@@ -79,6 +85,8 @@ final class ReplicaObserver {
       RecoveryWait recovery,
       ClientFactory clients,
       Recorder recorder,
+      MemberKinds members,
+      Trickle trickle,
       RunState run) {
     this.scenario = request.scenario();
     this.scheduler = scheduler;
@@ -87,6 +95,8 @@ final class ReplicaObserver {
     this.recovery = recovery;
     this.clients = clients;
     this.recorder = recorder;
+    this.members = members;
+    this.trickle = trickle;
     this.run = run;
     this.groups = ReplicaGroup.allOf(request, cluster.roles(), clients);
     this.sampledGroups =
@@ -98,8 +108,21 @@ final class ReplicaObserver {
             scheduler,
             cluster,
             sampledGroups.stream().flatMap(group -> group.nodes().stream()).toList(),
+            scenario.cluster().options().electionTimeout(),
             run::isSupervised,
-            sample -> record(StateSample.FUNCTION, sample.json()));
+            this::onSample);
+    groups.forEach(group -> group.declareTo(members));
+    watch.readFrom(sampler);
+  }
+
+  private void onSample(StateSample sample) {
+    record(StateSample.FUNCTION, sample.json());
+    if (sample.isLeader() || sample.isCandidate()) {
+      members.votes(sample.node());
+    }
+    if (sample.applied().orElse(0) > 0) {
+      members.holdsData(sample.node());
+    }
   }
 
   /** No protocol keeps its invariants if nodes are wiped, which another tool may also do. */
@@ -140,7 +163,7 @@ final class ReplicaObserver {
                         () -> anyPositions(group),
                         timeout,
                         now ->
-                            now.behind(initial.target()).stream()
+                            dataNodesIn(group, now).behind(initial.target()).stream()
                                 .map(node -> node + " has not caught up")
                                 .collect(Collectors.joining("; ")))));
   }
@@ -151,7 +174,7 @@ final class ReplicaObserver {
         sampledGroups.stream().filter(group -> group.checksState(StateCheck.CATCH_UP)).toList(),
         group ->
             statusPositions(group)
-                .thenCompose(initial -> recordLags(initial, () -> statusPositions(group))));
+                .thenCompose(initial -> recordLags(group, initial, () -> statusPositions(group))));
   }
 
   /** Records the final state of each replica. The cluster must have recovered, and be idle. */
@@ -193,10 +216,18 @@ final class ReplicaObserver {
   }
 
   private CompletionStage<?> compare(ReplicaGroup group) {
-    return comparison(group.nodes().stream().filter(node -> !run.hasExited(node)).toList())
+    return comparison(
+            group.nodes().stream()
+                .filter(node ->
+                    !run.hasExited(node)
+                        && !Replication.of(group.role()).witnesses().contains(node))
+                .toList())
         .compare()
         .thenCompose(report -> {
-          record(ReplicaReport.FUNCTION, report.json(group.name()));
+          // A single node has no peer, so a failure to read it prevents no comparison.
+          if (group.nodes().size() > 1 || report.failure().isEmpty()) {
+            record(ReplicaReport.FUNCTION, report.json(group.name()));
+          }
           return checkCatchUpOfReplicas(group, report);
         });
   }
@@ -212,24 +243,35 @@ final class ReplicaObserver {
       return CompletableFuture.completedFuture(null);
     }
     return recordLags(
-        group.positionsIn(
+        group,
+        Positions.ofReplicas(
             report.latest().stream().filter(sample -> !run.isDamaged(sample.node())).toList()),
         () -> recovery.write().thenCompose(unused -> replicaPositions(group)));
   }
 
   private CompletionStage<Void> recordLags(
-      Positions initial, Supplier<CompletionStage<Positions>> poll) {
+      ReplicaGroup group, Positions all, Supplier<CompletionStage<Positions>> poll) {
+    Positions initial = dataNodesIn(group, all);
+    for (String node : all.behind(all.target())) {
+      if (members.mayBeWitness(node) && !Replication.of(group.role()).declaresMembers()) {
+        record(
+            ReplicaLag.FUNCTION, new ReplicaLag(node, 0, all.target(), 0, Optional.empty()).json());
+      }
+    }
     caughtUpNodes.addAll(initial.applied().keySet());
     if (initial.behind(initial.target()).isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
     SchedulingDelayMeter delayMeter = new SchedulingDelayMeter(scheduler);
+    trickle.awaitReplica(scheduler.nowNanos(), scenario.recoveryTimeout());
     return new CatchUpWait(scheduler, poll, scenario.recoveryTimeout(), watch::isAbandoned)
         .await(initial)
         .thenAccept(lags -> {
-          String reason = run.inconclusiveReason(delayMeter.stop()).orElse("");
+          trickle.endWait();
+          Optional<Excuse> excuse = run.excuseTimeout(delayMeter.stop());
           lags.forEach(lag -> caughtUpNodes.remove(lag.node()));
-          lags.forEach(lag -> record(ReplicaLag.FUNCTION, lag.inconclusiveBecause(reason).json()));
+          lags.forEach(
+              lag -> record(ReplicaLag.FUNCTION, excuse.map(lag::excusedBy).orElse(lag).json()));
         });
   }
 
@@ -248,7 +290,16 @@ final class ReplicaObserver {
   }
 
   private CompletionStage<Positions> replicaPositions(ReplicaGroup group) {
-    return comparison(intactNodes(group)).readRound().thenApply(group::positionsIn);
+    return comparison(intactNodes(group)).readRound().thenApply(Positions::ofReplicas);
+  }
+
+  /** Witnesses are a minority. If more nodes have applied nothing, replication is broken. */
+  private Positions dataNodesIn(ReplicaGroup group, Positions all) {
+    List<String> empty = all.behind(1).stream().filter(members::mayBeWitness).toList();
+    if (all.target() > 0 && 2 * empty.size() >= group.nodes().size()) {
+      empty.forEach(members::holdsData);
+    }
+    return all.withoutWitnesses(members);
   }
 
   private List<String> intactNodes(ReplicaGroup group) {

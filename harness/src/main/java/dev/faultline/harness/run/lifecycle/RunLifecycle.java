@@ -7,13 +7,15 @@ import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.recovery.RecoveryChecker;
+import dev.faultline.checkers.recovery.Excuse;
+import dev.faultline.checkers.recovery.MemberKinds;
 import dev.faultline.checkers.replicas.StateCheck;
 import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.cluster.Upgrade;
 import dev.faultline.harness.commands.CommandRunner;
+import dev.faultline.harness.compose.ComposeProject;
 import dev.faultline.harness.interpreter.InterpreterSettings.ClientSource;
 import dev.faultline.harness.interpreter.Recorder;
 import dev.faultline.harness.loop.Scheduler;
@@ -33,6 +35,7 @@ import dev.faultline.harness.run.health.Supervisor;
 import dev.faultline.harness.run.load.ClientLoad;
 import dev.faultline.harness.run.load.CommandLoad;
 import dev.faultline.harness.run.load.FillerWrites;
+import dev.faultline.harness.run.load.Trickle;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
@@ -107,6 +110,7 @@ final class RunLifecycle {
   private final ClusterWatch watch;
   private final RecoveryWait recovery;
   private final ClientLoad load;
+  private final Trickle trickle;
   private final Supplier<CompletionStage<?>> clientProgramRestart;
   private final ReplicaObserver replicas;
   private final FaultReporter faults;
@@ -172,6 +176,8 @@ final class RunLifecycle {
     this.environment = environment;
     this.listener = listener;
 
+    this.trickle = new Trickle(scheduler);
+    MemberKinds members = new MemberKinds();
     this.watch = new ClusterWatch(scheduler, cluster);
     Duration timeout = request.scenario().load().timeout();
     ClientSource shortSource = ClientLoad.source(clients, timeout);
@@ -179,6 +185,8 @@ final class RunLifecycle {
         ClientLoad.source(longTimeoutClients, ClientLoad.longTimeout(request.scenario()));
     this.recovery =
         new RecoveryWait(
+            scheduler,
+            trickle,
             cluster,
             new ProbeClients(shortSource, longSource, timeout),
             watch,
@@ -207,6 +215,8 @@ final class RunLifecycle {
             scheduler,
             nemesis,
             longTimeoutClients,
+            members,
+            trickle,
             new ObservedRun());
     watch.onView(progress::observe);
     this.load =
@@ -216,15 +226,20 @@ final class RunLifecycle {
             scheduler,
             shortSource,
             longSource,
+            trickle,
             this.recorder,
             finished -> {
               recovery.observe(finished);
               if (clients.dependsOnNode()) {
                 faults.observe(finished);
               }
+              if (!finished.operation().isReadOnly()) {
+                progress.writeFinished(finished.outcome());
+              } else if (finished.wasServed() && clients.dependsOnNode()) {
+                members.holdsData(finished.finalNode());
+              }
               if (finished.outcome() instanceof Outcome.Ok && !finished.operation().isReadOnly()) {
                 nemesis.writeAcknowledged();
-                progress.writeAcknowledged();
               } else if (finished.outcome() instanceof Outcome.Ok read
                   && !Json.NULL.equals(read.value())) {
                 nemesis.restarts().valueRead();
@@ -248,6 +263,8 @@ final class RunLifecycle {
             recovery,
             longTimeoutClients,
             this.recorder,
+            members,
+            trickle,
             new ObservedRun());
     if (!Replication.of(request.system().clientRole()).requires(StateCheck.CATCH_UP)) {
       recovery.allowLag();
@@ -283,12 +300,16 @@ final class RunLifecycle {
 
   private final class ObservedRun implements ReplicaObserver.RunState, ProgressMonitor.Host {
     @Override
-    public boolean excusesStall() {
-      return stopped
-          || !exited.isEmpty()
-          || !nemesis.restarts().damagedNodes().isEmpty()
-          || faults.failedAction().isPresent()
-          || setup.isRunning();
+    public Optional<Excuse> excuse() {
+      if (stopped) {
+        return Optional.of(Excuse.Kind.UNFINISHED.because("the run was stopped"));
+      }
+      if (!exited.isEmpty()) {
+        return Optional.of(Excuse.Kind.CRASH.because("a node crashed"));
+      }
+      return setup.isRunning() || !nemesis.restarts().damagedNodes().isEmpty()
+          ? Optional.of(Excuse.Kind.DISTURBED.because("a node was corrupted or being set up"))
+          : failedFault();
     }
 
     @Override
@@ -297,8 +318,7 @@ final class RunLifecycle {
     }
 
     @Override
-    public void setLoadSuspended(boolean isSuspended) {
-      load.setSuspended(isSuspended);
+    public void setFillerSuspended(boolean isSuspended) {
       filler.setSuspended(isSuspended);
     }
 
@@ -323,13 +343,24 @@ final class RunLifecycle {
     }
 
     @Override
-    public Optional<String> inconclusiveReason(long schedulingDelayNanos) {
-      return faults
-          .failedAction()
+    public Optional<Excuse> excuseTimeout(long schedulingDelayNanos) {
+      return failedFault()
           .or(() ->
-              RecoveryChecker.overloadReason(
-                  schedulingDelayNanos, Math.round(environment.loadPerProcessor())));
+              Excuse.ofMachine(schedulingDelayNanos, Math.round(environment.loadPerProcessor())));
     }
+  }
+
+  private Optional<Excuse> failedFault() {
+    return faults.failedAction().map(Excuse.Kind.FAILED_FAULT::because);
+  }
+
+  /** Returns the longest time between two health checks that a Compose file declares. */
+  static Duration healthInterval(RunRequest request) {
+    return request
+        .system()
+        .ability(ComposeProject.class)
+        .map(ComposeProject::maxHealthInterval)
+        .orElse(Duration.ZERO);
   }
 
   private final class FaultListener implements FaultReporter.Listener {
@@ -583,6 +614,7 @@ final class RunLifecycle {
     progress.stop();
     listener.phase("healing all faults");
     healStartNanos = scheduler.nowNanos();
+    trickle.awaitService(healStartNanos, request.scenario().recoveryTimeout());
     recorder.record(NemesisEvents.phase(healStartNanos, Phase.HEAL));
     environment.beforeHealing();
     return TimedCall.withTimeout(scheduler, HEAL_TIMEOUT, "healing", nemesis::healAll)
@@ -624,30 +656,31 @@ final class RunLifecycle {
     SchedulingDelayMeter delayMeter = new SchedulingDelayMeter(scheduler);
     CompletionStage<?> wait =
         recovery.await(
-            scheduler.nowNanos(),
             request.scenario().recoveryTimeout(),
+            healthInterval(request),
             nemesis.restarts().damagedNodes());
-    if (request.checksProgress()) {
-      progress.drainDuring(wait);
-    }
     return wait.handle((unused, failure) -> {
       long now = scheduler.nowNanos();
       long schedulingDelayNanos = delayMeter.stop();
       if (failure == null) {
         recovered = true;
+        trickle.endWait();
         // Healing waits for restarted nodes to respond, which is part of the recovery.
         recorder.record(NemesisEvents.recovered(now, now - healStartNanos, recovery.notServing()));
       } else if (!stopped) {
         String unmetCondition = StageFailure.message(failure);
-        Optional<String> inconclusiveReason =
+        Optional<Excuse> excuse =
             StageFailure.cause(failure) instanceof TimeoutException
-                ? faults.failedAction().or(recovery::inconclusiveReason)
-                : Optional.of("the recovery check threw " + StageFailure.cause(failure));
+                ? failedFault().or(recovery::excuse)
+                : Optional.of(
+                    Excuse.Kind.CLIENT_BUG.because(
+                        "the recovery check threw " + StageFailure.cause(failure)));
         recorder.record(
             NemesisEvents.unrecovered(
                 now,
                 unmetCondition,
-                inconclusiveReason,
+                recovery.unrecoveredNodes(),
+                excuse,
                 schedulingDelayNanos,
                 environment.loadPerProcessor()));
         announce("the cluster did not recover: " + unmetCondition);

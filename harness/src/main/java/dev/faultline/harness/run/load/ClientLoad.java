@@ -57,7 +57,7 @@ public final class ClientLoad {
   private final Set<String> usedKeys = new LinkedHashSet<>();
   private final List<String> clientDefects = new ArrayList<>();
   private final RuleMonitor ruleMonitor = new RuleMonitor();
-  private boolean isSuspended;
+  private final Trickle trickle;
 
   /** Null until the final reads have begun. */
   private @Nullable FinalReadPhase finalReads;
@@ -70,11 +70,13 @@ public final class ClientLoad {
       Scheduler scheduler,
       ClientSource shortTimeoutSource,
       ClientSource longTimeoutSource,
+      Trickle trickle,
       Recorder recorder,
       Consumer<FinishedOperation> observer) {
     this.request = request;
     this.scheduler = scheduler;
     this.nodes = nodes;
+    this.trickle = trickle;
     Scenario scenario = request.scenario();
 
     this.interpreter =
@@ -84,9 +86,15 @@ public final class ClientLoad {
             scheduler,
             thread ->
                 usesLongTimeout(thread, nodes.size()) ? longTimeoutSource : shortTimeoutSource,
-            recorder,
+            event -> {
+              if (event.type() == EventType.INVOKE) {
+                trickle.invoked();
+              }
+              recorder.record(event);
+            },
             scenario.seed().fork("clients").random());
     interpreter.observe(finished -> {
+      trickle.observe(finished);
       if (finalReads != null) {
         finalReads.observe(finished);
       }
@@ -148,14 +156,11 @@ public final class ClientLoad {
     }
     mainPhase =
         interpreter
-            .run(new SuspendableGenerator(operations.stagger(load.rate()), () -> isSuspended))
+            .run(
+                new SuspendableGenerator(
+                    operations.stagger(load.rate()), trickle::delaysNextOperation))
             .thenAccept(this::collectKeysAndDefects);
     return mainPhase;
-  }
-
-  /** While suspended, the main phase invokes no further operation. */
-  public void setSuspended(boolean isSuspended) {
-    this.isSuspended = isSuspended;
   }
 
   /** On an existing cluster, operations such as compaction would affect other applications. */

@@ -74,7 +74,8 @@ class ChaosHistoryTest {
     write(10, 1);
     write(NemesisEvents.phase(seconds(15), "heal"));
     write(20, 1);
-    write(NemesisEvents.unrecovered(seconds(25), "no node leads", Optional.empty(), 0, 0));
+    write(
+        NemesisEvents.unrecovered(seconds(25), "no node leads", List.of(), Optional.empty(), 0, 0));
     write(NemesisEvents.phase(seconds(26), "end"));
     file = directory.resolve("history.ndjson");
     Files.writeString(file, lines);

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
+import dev.faultline.checkers.recovery.Excuse;
 import dev.faultline.checkers.replicas.ReplicaLag;
 import dev.faultline.harness.loop.VirtualScheduler;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongUnaryOperator;
@@ -33,6 +35,7 @@ class CatchUpWaitTest {
                   ImmutableMap.of(
                       "n1", leader.applyAsLong(seconds), "n2", follower.applyAsLong(seconds)),
                   position -> position != NO_ANSWER),
+              0,
               0);
         };
     CompletionStage<List<ReplicaLag>> lags =
@@ -49,7 +52,8 @@ class CatchUpWaitTest {
   @Test
   void aNodeThatStandsStillIsStuck() {
     assertThat(await(time -> 560 + time, time -> Math.min(37, 35 + time)))
-        .containsExactly(new ReplicaLag("n2", 37, 592, Duration.ofSeconds(30).toNanos(), ""));
+        .containsExactly(
+            new ReplicaLag("n2", 37, 592, Duration.ofSeconds(30).toNanos(), Optional.empty()));
   }
 
   @Test
@@ -83,10 +87,9 @@ class CatchUpWaitTest {
   }
 
   @Test
-  void extraRoundsEndWithoutBlamingASilentOrSlowNode() {
+  void extraRoundsEndWithoutBlamingASilentNode() {
     assertThat(await(time -> 560 + time, time -> time < 30 ? 37 : NO_ANSWER))
-        .containsExactly(new ReplicaLag("n2", 37, 595, 0, ""));
-    assertThat(await(2, time -> 560 + time, time -> time < 3 ? 37 : 38))
-        .containsExactly(new ReplicaLag("n2", 38, 563, 0, ""));
+        .extracting(lag -> lag.excuse().orElseThrow().kind())
+        .containsExactly(Excuse.Kind.SILENT);
   }
 }

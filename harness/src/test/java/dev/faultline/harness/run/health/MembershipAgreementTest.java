@@ -10,7 +10,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class MembershipAgreementTest {
-  private final MembershipAgreement agreement = new MembershipAgreement(List.of("n1", "n2"));
+  private final MembershipAgreement agreement =
+      new MembershipAgreement(List.of("n1", "n2"), unused -> false);
 
   private boolean isReachedAt(long first, long second) {
     agreement.observe(

@@ -3,20 +3,24 @@ package dev.faultline.harness.run.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Budget;
-import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.Cause;
+import dev.faultline.checkers.Property;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.recovery.Excuse;
+import dev.faultline.checkers.recovery.MemberKinds;
+import dev.faultline.checkers.recovery.ProgressCheck;
 import dev.faultline.checkers.recovery.RecoveryChecker;
 import dev.faultline.checkers.replicas.ReplicaChecker;
-import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.nemesis.FaultLog;
 import dev.faultline.harness.nemesis.FaultRecord;
 import dev.faultline.harness.nemesis.PlanRunner;
 import dev.faultline.harness.run.HealthyCluster;
 import dev.faultline.harness.run.events.NemesisEvents;
+import dev.faultline.harness.run.load.Trickle;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.NodeState;
 import dev.faultline.nemeses.NodeStatus;
@@ -33,6 +37,7 @@ import dev.faultline.workloads.client.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -61,6 +66,8 @@ class ProgressMonitorTest {
   private boolean isCausedByOverload;
   private boolean isLoadSuspended;
   private boolean hasViolation;
+  private final MemberKinds members = new MemberKinds();
+  private boolean declaresMembers = true;
 
   @Test
   void aStalledMajorityKeepsItsPartitionAndIsReported() {
@@ -79,7 +86,7 @@ class ProgressMonitorTest {
     assertThat(hasViolation).isFalse();
     assertThat(faultChangeSeconds).hasSize(4);
     assertThat(faultChangeSeconds.get(1)).isBetween(15L, 16L);
-    assertThat(warnings()).isEmpty();
+    assertThat(progress().evidence()).isPositive();
   }
 
   @Test
@@ -135,7 +142,8 @@ class ProgressMonitorTest {
   void aProbeThatNeverWorkedProvesNothing() {
     outageStartSeconds = 0;
     assertUndisturbedPlan();
-    assertThat(warnings()).singleElement().asString().contains(RecoveryWait.PROBE_KEY);
+    assertThat(progress().cause()).isEqualTo(Cause.PLAN);
+    assertThat(progress().detail()).contains(RecoveryWait.PROBE_KEY);
   }
 
   @Test
@@ -148,7 +156,8 @@ class ProgressMonitorTest {
   void aNodeThatNeverAppliedAnythingMayNotBeAMember() {
     maxPositionOfN2 = 0;
     assertUndisturbedPlan();
-    assertThat(warnings()).singleElement().asString().contains("not applied new entries");
+    assertThat(progress().cause()).isEqualTo(Cause.PLAN);
+    assertThat(progress().detail()).contains("not applied new entries");
   }
 
   @Test
@@ -162,18 +171,44 @@ class ProgressMonitorTest {
   }
 
   @Test
-  void aPlanThatNoLongerWaitsGetsAWarning() {
-    interruptsOutage = second -> second % 6 < 2;
+  void aPlanThatNoLongerWaitsLeavesProgressUnshown() {
+    interruptsOutage = second -> second % 6 < 2 && second < 110;
 
     run();
 
     assertThat(hasViolation).isFalse();
-    assertThat(warnings()).singleElement().asString().contains("used up its time");
+    assertThat(progress().cause()).isEqualTo(Cause.PLAN);
+    assertThat(progress().detail()).contains("used up its time");
   }
 
-  private List<String> warnings() {
-    return new StatsChecker()
-        .check(history.build(), Budget.standard()).findings().stream().map(Finding::claim).toList();
+  @Test
+  void aMajorityThatIncludesANonVoterNeedNotServe() {
+    members.declare("n2", true, false);
+    outageEndSeconds = 6;
+    run();
+    assertThat(faultChangeSeconds).startsWith(2L, 5L);
+    assertThat(progress().status()).isEqualTo(Property.Status.HELD);
+  }
+
+  @Test
+  void aStallOfNodesThatMayNotVoteIsInconclusive() {
+    declaresMembers = false;
+    run();
+    assertThat(progress().cause()).isEqualTo(Cause.CONFIGURATION);
+  }
+
+  @Test
+  void aWitnessDoesNotSuspendTheCheck() {
+    declaresMembers = false;
+    maxPositionOfN2 = 0;
+    outageStartSeconds = 40;
+    run();
+    assertThat(progress().status()).isEqualTo(Property.Status.VIOLATED);
+  }
+
+  private Property progress() {
+    return Property.allIn(new RecoveryChecker().check(history.build(), Budget.standard()))
+        .getLast();
   }
 
   private void assertUndisturbedPlan() {
@@ -184,6 +219,9 @@ class ProgressMonitorTest {
 
   private void run() {
     Nodes nodes = new Nodes();
+    if (declaresMembers) {
+      nodes.nodes().forEach(node -> members.declare(node, true, true));
+    }
     PlanRunner nemesis =
         new PlanRunner(
             loop, nodes, new FaultPlan(List.of(partitionAt(2), partitionAt(9))), new Run());
@@ -198,6 +236,8 @@ class ProgressMonitorTest {
             loop,
             nemesis,
             new Clients(),
+            members,
+            new Trickle(loop),
             new Run());
     ClusterWatch watch = new ClusterWatch(loop, nodes);
     watch.onView(monitor::observe);
@@ -205,6 +245,7 @@ class ProgressMonitorTest {
     var unused = nemesis.begin();
     monitor.start();
     loop.runFor(Duration.ofMinutes(2));
+    monitor.stop();
   }
 
   private FaultStep partitionAt(int seconds) {
@@ -242,8 +283,10 @@ class ProgressMonitorTest {
 
   private final class Run implements ProgressMonitor.Host, FaultLog {
     @Override
-    public boolean excusesStall() {
-      return hasCrashedNode;
+    public Optional<Excuse> excuse() {
+      return hasCrashedNode
+          ? Optional.of(Excuse.Kind.CRASH.because("it crashed"))
+          : Optional.empty();
     }
 
     @Override
@@ -254,7 +297,7 @@ class ProgressMonitorTest {
     }
 
     @Override
-    public void setLoadSuspended(boolean isSuspended) {
+    public void setFillerSuspended(boolean isSuspended) {
       if (isCausedByOverload && isSuspended && !isLoadSuspended) {
         outageEndSeconds = seconds() + 5;
       }
@@ -263,7 +306,7 @@ class ProgressMonitorTest {
 
     @Override
     public void record(String function, Json value) {
-      hasViolation |= !function.equals(StatsChecker.INCOMPLETE_CHECK_FUNCTION);
+      hasViolation |= !function.equals(ProgressCheck.FUNCTION);
       history.append(NemesisEvents.event(loop.nowNanos(), function, value));
     }
 

@@ -30,6 +30,7 @@ class StateSamplerTest {
             }
           },
           List.of("n1"),
+          Duration.ofSeconds(1),
           node -> false,
           samples::add);
 
@@ -71,5 +72,38 @@ class StateSamplerTest {
     assertThat(samples)
         .extracting(StateSample::mayHaveRestarted)
         .containsExactly(true, true, false);
+  }
+
+  @Test
+  void aWaitSharesTheSamplersQuery() {
+    sampler.poll();
+    CompletionStage<NodeStatus> status = sampler.nextStatus("n1");
+    assertThat(queries).hasSize(1);
+
+    answer(true, 5);
+
+    assertThat(status).isCompletedWithValueMatching(NodeStatus::claimsLeadership);
+  }
+
+  @Test
+  void aShortElectionTimeoutRevealsABriefLeaderWithFewExtraSamples() {
+    HealthyCluster cluster =
+        new HealthyCluster() {
+          @Override
+          public CompletionStage<NodeStatus> status(String node) {
+            long millis = Duration.ofNanos(scheduler.nowNanos()).toMillis();
+            return CompletableFuture.completedFuture(
+                NodeStatus.of(node, millis > 310 && millis < 350));
+          }
+        };
+    new StateSampler(
+            scheduler, cluster, List.of("n1"), Duration.ofMillis(100), node -> false, samples::add)
+        .poll();
+
+    scheduler.runFor(Duration.ofMillis(990));
+
+    assertThat(samples)
+        .hasSize(6)
+        .anyMatch(sample -> sample.isLeader() && sample.isRoleConfirmed());
   }
 }

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Sets;
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.Property;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.replicas.ReplicaChecker;
 import dev.faultline.harness.nemesis.CustomFaults;
@@ -33,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,6 +58,9 @@ class ReplicaObserverTest {
   private long writes;
   private long hangsAt = 5;
   private int kills;
+  private boolean failsReplicaReads;
+  private boolean servesReadsItself;
+  private List<String> hanging = List.of("n3");
 
   @ParameterizedTest
   @ValueSource(strings = {"", STATUS, STATUS + "replication: asynchronous"})
@@ -84,11 +90,46 @@ class ReplicaObserverTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"'', VALID", "replication: consensus, INVALID"})
+  @CsvSource({
+    "'', VALID",
+    "replication: consensus, INVALID",
+    "witnesses: n3, VALID",
+    "witnesses: n2, INVALID"
+  })
   void aReplicaWithoutDataMayBeAWitness(String keys, String verdict) throws IOException {
     hangsAt = 0;
 
     assertThat(run(keys, false).verdict().word()).isEqualTo(verdict);
+    assertThat(run(STATUS + keys, false).verdict().word()).isEqualTo(verdict);
+  }
+
+  @Test
+  void aNodeThatServesReadsIsNoWitness() throws IOException {
+    hangsAt = 0;
+    servesReadsItself = true;
+
+    assertThat(Property.allIn(run(STATUS, false)))
+        .filteredOn(each -> each.status() != Property.Status.HELD)
+        .extracting(Property::name)
+        .containsExactly("replicas catch up");
+  }
+
+  @Test
+  void witnessesAreAMinority() throws IOException {
+    hangsAt = 0;
+    hanging = List.of("n2", "n3");
+
+    assertThat(run(STATUS, false).violations()).hasSize(2);
+  }
+
+  @Test
+  void unreadableReplicasAreNotShownToAgree() throws IOException {
+    hangsAt = Long.MAX_VALUE;
+    failsReplicaReads = true;
+
+    assertThat(Property.allIn(run("", false)))
+        .extracting(Property::cause)
+        .containsExactly(Cause.UNAVAILABLE);
   }
 
   private CheckResult run(String keys, boolean restarts) throws IOException {
@@ -142,7 +183,7 @@ class ReplicaObserverTest {
   }
 
   private long position(String node) {
-    return node.equals("n3") && kills == 0 ? Math.min(writes, hangsAt) : writes;
+    return hanging.contains(node) && kills == 0 ? Math.min(writes, hangsAt) : writes;
   }
 
   private final class Nodes extends HealthyCluster {
@@ -163,6 +204,11 @@ class ReplicaObserverTest {
 
   private final class Clients implements ClientFactory {
     @Override
+    public boolean dependsOnNode() {
+      return servesReadsItself;
+    }
+
+    @Override
     public Set<Class<? extends Operation>> supports() {
       return Sets.union(Registers.OPERATIONS, Set.of(ReadReplica.class));
     }
@@ -173,6 +219,9 @@ class ReplicaObserverTest {
           new Client() {
             @Override
             public CompletionStage<Outcome> invoke(Operation operation) {
+              if (failsReplicaReads && operation instanceof ReadReplica) {
+                return CompletableFuture.failedFuture(new IOException("404"));
+              }
               writes += operation.isReadOnly() ? 0 : 1;
               return CompletableFuture.completedFuture(
                   operation instanceof ReadReplica

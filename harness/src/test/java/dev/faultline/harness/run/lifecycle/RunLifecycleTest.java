@@ -110,19 +110,27 @@ class RunLifecycleTest {
     assertThat(readsAfter("recovered")).isGreaterThan(readsAfter("final"));
   }
 
-  @Test
-  void aNodeThatCatchesUpOnlyAfterAPauseOfTheClientsRecovers() throws Exception {
-    requireProgress();
-    cluster.appliedByThird = 3;
-    AtomicLong lastRequestNanos = new AtomicLong();
-    clients.rejects =
-        unused -> {
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void anOverloadedClusterDrainsItsQueueAndRecovers(boolean tellsStatus) throws Exception {
+    options = options.with(LoadSettings.TIMEOUT, "100ms");
+    cluster.tellsStatus = tellsStatus;
+    cluster.namesLeader = false;
+    AtomicLong idleNanos = new AtomicLong();
+    Executor queue =
+        response -> {
           long now = scheduler.nowNanos();
-          if (now - lastRequestNanos.getAndSet(now) > Duration.ofSeconds(10).toNanos()) {
-            cluster.appliedByThird = Long.MAX_VALUE;
-          }
-          return false;
+          idleNanos.set(
+              Math.max(now, idleNanos.get())
+                  + Duration.ofMillis(phases().contains("recovered") ? 0 : 200).toNanos());
+          scheduler.after(idleNanos.get() - now, response);
         };
+    scheduler.after(
+        Duration.ofSeconds(5).toNanos(),
+        () -> {
+          idleNanos.set(scheduler.nowNanos() + Duration.ofSeconds(8).toNanos());
+          clients.responder = queue;
+        });
 
     lead(KILL_ONE);
 

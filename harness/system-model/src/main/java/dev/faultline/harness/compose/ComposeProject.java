@@ -3,6 +3,8 @@ package dev.faultline.harness.compose;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.model.Ability;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +78,15 @@ public record ComposeProject(
         .filter(group -> group.containers().contains(container))
         .findFirst()
         .orElseThrow(() -> new IllegalArgumentException("there is no service " + container));
+  }
+
+  /** Returns the longest time between the results of two health checks that the file declares. */
+  public Duration maxHealthInterval() {
+    return services.values().stream()
+        .flatMap(service -> service.settings().get(ContainerSettings.HEALTHCHECK).stream())
+        .map(check -> check.interval().plus(check.timeout()))
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ZERO);
   }
 
   Service service(String container) {

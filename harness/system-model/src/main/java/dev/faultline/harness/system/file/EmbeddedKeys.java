@@ -38,6 +38,8 @@ public record EmbeddedKeys(Path file, String name, List<String> roles, ClassLoad
           "jdbc",
           SystemFile.REPLICATION,
           SystemFile.SKIP_CHECKS,
+          SystemFile.WITNESSES,
+          SystemFile.NON_VOTERS,
           SystemFileRules.OPERATIONS_KEY,
           SystemFileRules.RULES_KEY,
           "libraries",
@@ -52,6 +54,8 @@ public record EmbeddedKeys(Path file, String name, List<String> roles, ClassLoad
           "jdbc",
           SystemFile.REPLICATION,
           SystemFile.SKIP_CHECKS,
+          SystemFile.WITNESSES,
+          SystemFile.NON_VOTERS,
           "libraries");
 
   /** Returns whether {@code keys} give Faultline a client. Rules alone imply HTTP. */

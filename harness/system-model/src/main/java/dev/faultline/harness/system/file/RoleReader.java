@@ -51,6 +51,8 @@ record RoleReader(
           "members",
           SystemFile.REPLICATION,
           SystemFile.SKIP_CHECKS,
+          SystemFile.WITNESSES,
+          SystemFile.NON_VOTERS,
           SystemFile.SIMULATED_AS,
           SystemFile.SIMULATED_INIT,
           SystemFile.SIMULATED_HOSTS);

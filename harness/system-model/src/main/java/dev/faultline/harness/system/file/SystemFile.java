@@ -28,6 +28,8 @@ public final class SystemFile {
   static final String SIMULATED_HOSTS = "simulated-hosts";
   static final String REPLICATION = "replication";
   static final String SKIP_CHECKS = "skip-checks";
+  static final String WITNESSES = "witnesses";
+  static final String NON_VOTERS = "non-voters";
 
   static final List<String> TOP_LEVEL_KEYS =
       List.of(
@@ -52,6 +54,8 @@ public final class SystemFile {
           "members",
           REPLICATION,
           SKIP_CHECKS,
+          WITNESSES,
+          NON_VOTERS,
           SIMULATED_AS,
           VariantsReader.VARIANTS,
           VariantsReader.VARIANT_PROBE_KEY,

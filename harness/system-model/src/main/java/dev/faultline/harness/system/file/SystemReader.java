@@ -281,7 +281,9 @@ final class SystemReader {
             .map(mode -> mode.choice(List.of(Replication.Mode.values()), Replication.Mode::label)),
         keys.list(SystemFile.SKIP_CHECKS).stream()
             .map(check -> check.choice(List.of(StateCheck.values()), StateCheck::label))
-            .collect(Sets.toImmutableEnumSet()));
+            .collect(Sets.toImmutableEnumSet()),
+        keys.list(SystemFile.WITNESSES).stream().map(YamlNode.Text::value).toList(),
+        keys.list(SystemFile.NON_VOTERS).stream().map(YamlNode.Text::value).toList());
   }
 
   private Timekeeping readTimekeeping() {

@@ -13,8 +13,12 @@ import java.util.Set;
  *
  * @param mode empty if the system does not declare it; consensus is then assumed
  * @param skipped the checks that the system opts out of
+ * @param witnesses the nodes that hold no data
+ * @param nonVoters the nodes that count towards no quorum
  */
-public record Replication(Optional<Mode> mode, Set<StateCheck> skipped) implements Ability {
+public record Replication(
+    Optional<Mode> mode, Set<StateCheck> skipped, List<String> witnesses, List<String> nonVoters)
+    implements Ability {
 
   /** When a node may apply an entry. */
   public enum Mode {
@@ -36,7 +40,12 @@ public record Replication(Optional<Mode> mode, Set<StateCheck> skipped) implemen
   /** Returns what {@code role} declares, or the default. */
   public static Replication of(RoleDescription role) {
     return role.ability(Replication.class)
-        .orElseGet(() -> new Replication(Optional.empty(), Set.of()));
+        .orElseGet(() -> new Replication(Optional.empty(), Set.of(), List.of(), List.of()));
+  }
+
+  /** Returns whether the system declares its members, so that all unlisted ones are ordinary. */
+  public boolean declaresMembers() {
+    return mode.isPresent() || !witnesses.isEmpty() || !nonVoters.isEmpty();
   }
 
   public boolean isAsynchronous() {
