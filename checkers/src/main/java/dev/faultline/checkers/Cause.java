@@ -10,8 +10,10 @@ import java.util.Locale;
 public enum Cause {
   /** The run had too few occasions to test the property. Only a series of runs can judge it. */
   RARE,
-  /** The plan was too short, or its faults left the system no time to serve. */
+  /** The faults or the load left the system too little opportunity to serve. */
   PLAN,
+  /** A requested fault did not fit into the run. */
+  TOO_SHORT,
   /** A planned fault did not start, or had no observable effect. */
   FAULT,
   /** The test machine was overloaded or failed, or a fault could not be injected or removed. */
@@ -39,12 +41,12 @@ public enum Cause {
 
   /** Returns whether only the plan or the machine is to blame, so that another run may help. */
   public boolean allowsReplacement() {
-    return this == RARE || this == PLAN || this == FAULT || this == MACHINE;
+    return this == RARE || this == PLAN || this == TOO_SHORT || this == FAULT || this == MACHINE;
   }
 
   /** Returns the stored name, such as {@code unavailable}. */
   public String label() {
-    return name().toLowerCase(Locale.ROOT);
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   /** Returns the cause with the stored name {@code label}; {@link #UNDECIDED} if there is none. */

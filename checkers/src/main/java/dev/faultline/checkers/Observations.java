@@ -298,7 +298,7 @@ public final class Observations implements HistoryReader.EventVisitor {
   }
 
   /** Returns the number of reads among the steps of a transaction, or 0 for any other value. */
-  private static int countReadSteps(Json value) {
+  static int countReadSteps(Json value) {
     int count = 0;
     for (Json step : Members.elements(value)) {
       count += isReadStep(Members.elements(step)) ? 1 : 0;

@@ -2,6 +2,7 @@ package dev.faultline.checkers;
 
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Members;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -66,12 +67,25 @@ public record OutcomeCounts(long ok, long fail, long info) {
 
   /** Returns whether the event at {@code index} belongs to a client's write. */
   public static boolean isWrite(History history, int index) {
-    return history.process(index) >= 0 && isWrite(history.f(index));
+    return history.process(index) >= 0 && isWrite(history.f(index), history.value(index));
   }
 
-  /** Returns whether operations named {@code function} count as writes. */
-  public static boolean isWrite(String function) {
-    return WRITE_FUNCTIONS.contains(function);
+  /** Returns whether an operation with this function and value counts as a write. */
+  public static boolean isWrite(String function, Json value) {
+    return WRITE_FUNCTIONS.contains(function) && !isReadOnlyTransaction(function, value);
+  }
+
+  /**
+   * Returns the kind of an operation: its function, except that transactions that only read are a
+   * kind of their own.
+   */
+  public static String kindOf(String function, Json value) {
+    return isReadOnlyTransaction(function, value) ? "read-only txn" : function;
+  }
+
+  private static boolean isReadOnlyTransaction(String function, Json value) {
+    int steps = function.equals("txn") ? Members.elements(value).size() : 0;
+    return steps > 0 && Observations.countReadSteps(value) == steps;
   }
 
   /** Counts the outcomes for each function, in order of first appearance. */

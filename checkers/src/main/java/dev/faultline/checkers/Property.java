@@ -12,19 +12,31 @@ import org.jspecify.annotations.Nullable;
  * held. Immutable.
  *
  * @param name identifies the property in all runs, such as {@code recovery} or {@code fault kill}
- * @param evidence the number of observations that support it, such as successful operations
+ * @param evidence the number of observations that support it, such as successful operations; if it
+ *     was not shown, the number of failed attempts
  * @param cause why it was not shown; null for any other status
  * @param detail a clause for people; may be empty if the property held
  */
 public record Property(
     String name, Status status, long evidence, @Nullable Cause cause, String detail) {
 
+  /**
+   * The function name of a nemesis event in which a run records a property that it could not show.
+   */
+  public static final String EVENT_FUNCTION = "property";
+
+  /** This many failed attempts without a success, in one run or in a series, are not chance. */
+  public static final int MIN_CONCLUSIVE_ATTEMPTS = 50;
+
+  /** What a run counts for if its attempts are not counted, so that ten runs are conclusive. */
+  private static final int ATTEMPTS_PER_RUN = MIN_CONCLUSIVE_ATTEMPTS / 10;
+
   /** The key in the details of a {@link CheckResult} under which it lists its properties. */
   private static final String DETAILS_KEY = "properties";
 
   /** The details that count a checker's evidence, in order of preference. */
   private static final List<String> EVIDENCE_KEYS =
-      List.of("operations", "transactions", "answers", "compared");
+      List.of("operations", "transactions", "answers", "compared", "succeeded");
 
   /** The outcome of a property. */
   public enum Status {
@@ -53,7 +65,13 @@ public record Property(
   }
 
   public static Property notShown(String name, Cause cause, String detail) {
-    return new Property(name, Status.NOT_SHOWN, 0, cause, detail);
+    return new Property(
+        name, Status.NOT_SHOWN, cause == Cause.RARE ? ATTEMPTS_PER_RUN : 0, cause, detail);
+  }
+
+  /** Returns a property that {@code failedAttempts} may all have missed by chance. */
+  public static Property rare(String name, long failedAttempts, String detail) {
+    return new Property(name, Status.NOT_SHOWN, failedAttempts, Cause.RARE, detail);
   }
 
   /** Returns the verdict of a run that has only this property. */
@@ -91,25 +109,35 @@ public record Property(
   }
 
   /**
-   * Returns the properties of {@code result}. A checker that lists none, such as a plugin's, has one
-   * property with its own name. So has a result whose list does not account for its verdict.
+   * Returns the properties of {@code result}. A checker that lists none, such as a plugin's, has
+   * one property with its own name. So has a result whose list does not account for its verdict.
    */
   public static List<Property> allIn(CheckResult result) {
     List<Property> listed =
         Members.elements(result.details(), DETAILS_KEY).stream().map(Property::of).toList();
     Verdict implied = listed.stream().map(Property::verdict).reduce(Verdict.valid(), Verdict::and);
-    if (result.details().members().containsKey(DETAILS_KEY)
-        && implied.getClass() == result.verdict().getClass()) {
+    if (areListedIn(result) && implied.getClass() == result.verdict().getClass()) {
       return listed;
     }
-    String name = result.displayName();
+    String name = result.displayName().equals("logs") ? "no crash" : result.displayName();
     return List.of(
         switch (result.verdict()) {
           case Verdict.Valid() ->
               new Property(name, Status.HELD, evidenceIn(result), null, result.summary());
           case Verdict.Invalid() -> violated(name, result.summary());
-          case Verdict.Unknown(String reason) -> notShown(name, Cause.UNDECIDED, reason);
+          case Verdict.Unknown(String reason) ->
+              notShown(
+                  name,
+                  result.details().members().containsKey(CheckResult.MISSING_EVIDENCE)
+                      ? Cause.UNREADABLE
+                      : Cause.UNDECIDED,
+                  reason);
         });
+  }
+
+  /** Returns whether {@code result} lists its properties. Those of earlier releases do not. */
+  public static boolean areListedIn(CheckResult result) {
+    return result.details().members().containsKey(DETAILS_KEY);
   }
 
   private static long evidenceIn(CheckResult result) {

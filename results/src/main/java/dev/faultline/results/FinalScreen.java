@@ -2,6 +2,8 @@ package dev.faultline.results;
 
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.Property;
+import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.commands.CommandsChecker;
 import dev.faultline.checkers.faults.FaultWindows;
@@ -62,6 +64,7 @@ final class FinalScreen {
     addWarnings();
     addStatistics();
     if (run.verdict().equals("VALID")) {
+      screen.text("not shown", PropertyText.describeRare(run.properties()));
       FaultCoverage.describeGaps(run.deployment().nodes(), finished.history())
           .ifPresent(gaps -> screen.text("not hit", ScreenText.withoutLongLists(gaps)));
     }
@@ -226,14 +229,16 @@ final class FinalScreen {
 
   private void addUnknownDetails() {
     String headline = headline();
+    List<Property> notShown = RunProperties.of(results).notShown();
     addTruncatedList(
         "also",
-        results.stream()
-            .filter(result ->
-                result.verdict() instanceof Verdict.Unknown(String reason)
-                    && !headline.contains(reason))
-            .map(FinalScreen::reason)
+        notShown.stream()
+            .map(Property::detail)
+            .map(ScreenText::withoutLongLists)
+            .filter(detail -> !headline.contains(detail))
+            .distinct()
             .toList());
+    screen.text("not shown", String.join("; ", notShown.stream().map(Property::name).toList()));
     screen.text("next", "The run is inconclusive. " + String.join(" ", finished.advice()));
   }
 

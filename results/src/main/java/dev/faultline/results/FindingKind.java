@@ -7,6 +7,8 @@ import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.Property;
+import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.AssertionsChecker;
 import dev.faultline.checkers.commands.CommandsChecker;
@@ -80,8 +82,16 @@ public record FindingKind(
     return new FindingKind(parts[0], parts.length == 1 ? "" : parts[1]);
   }
 
-  /** Returns the kind of the first violation in {@code result}, or else of its summary. */
+  /**
+   * Returns the kind of the first violation in {@code result}, or else of the first property that
+   * it did not show. Earlier releases stored no properties, so their summary is used.
+   */
   public static FindingKind of(CheckResult result) {
+    if (result.verdict() instanceof Verdict.Unknown && Property.areListedIn(result)) {
+      Property first = RunProperties.of(List.of(result)).notShown().getFirst();
+      return new FindingKind(
+          result.checker(), Objects.requireNonNull(first.cause()).label() + ": " + first.name());
+    }
     String summary = UNREAD_KEYS.matcher(result.summary()).replaceFirst("");
     return result.violations().stream()
         .findFirst()

@@ -1,10 +1,11 @@
 package dev.faultline.results;
 
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.OutcomeCounts;
+import dev.faultline.checkers.Property;
+import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.Verdict;
-import dev.faultline.checkers.assertions.AssertionsChecker;
-import dev.faultline.checkers.commands.CommandsChecker;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
@@ -14,7 +15,6 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.checkers.stats.RequestRate;
-import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.results.text.ControlCharacters;
 import dev.faultline.results.text.FullDisk;
 import dev.faultline.results.text.MarkdownDocument;
@@ -31,10 +31,6 @@ import java.util.stream.IntStream;
 /** A completed run, with all the data that screens and reports need. */
 public record FinishedRun(
     RunSummary summary, History history, List<CheckResult> results, Path directory) {
-
-  /** Checkers that assess the run itself. Only the others can be helped by more checking time. */
-  private static final List<String> RUN_HEALTH_CHECKERS =
-      List.of("stats", "recovery", "logs", CommandsChecker.NAME);
 
   /**
    * Reads the run in {@code directory}, with its stored verdict. Returns empty if the run was never
@@ -75,6 +71,9 @@ public record FinishedRun(
     MarkdownDocument document =
         new MarkdownDocument("Faultline: " + summary.verdict() + " " + testName());
     document.code(screen(ScreenStyle.STORED));
+    if (!summary.properties().isEmpty()) {
+      document.table(PropertyText.COLUMNS, PropertyText.rows(summary.properties()));
+    }
     return document + ControlCharacters.escape(story());
   }
 
@@ -118,14 +117,15 @@ public record FinishedRun(
     if (FullDisk.isIndicatedBy(summary.reason())) {
       return List.of(FullDisk.REMEDY);
     }
-    String reason = String.valueOf(summary.reason());
-    if (reason.contains(CommandsChecker.SETUP_ERROR)) {
+    RunProperties properties = RunProperties.of(results);
+    if (properties.has(Cause.COMMAND)) {
       return List.of("Correct the test command or its environment, and run again.");
     }
-    if (reason.startsWith("the client program ")) {
-      return List.of("Correct the client program; see docs/how-to/client-program.md.");
+    if (properties.has(Cause.CLIENT)) {
+      return List.of(
+          "Correct the client program or the driver; see docs/how-to/client-program.md or docs/how-to/java-driver.md.");
     }
-    if (reason.contains(AssertionsChecker.MAY_BE_LOST)) {
+    if (properties.has(Cause.ASSERTIONS)) {
       return List.of("Correct how the program reports assertions; see docs/how-to/assertions.md.");
     }
     if (summary.measurements().operations().ok() == 0) {
@@ -149,7 +149,7 @@ public record FinishedRun(
     summary.availability().stream()
         .filter(fault -> fault.effective() > 0)
         .forEach(fault -> ineffectiveFaults.remove(fault.fault()));
-    if (reason.contains(StatsChecker.TOO_SHORT)) {
+    if (properties.has(Cause.TOO_SHORT)) {
       advice.add("Use a longer --duration, or request fewer faults.");
     }
     for (String site : unreachedFailpointSites()) {
@@ -176,14 +176,24 @@ public record FinishedRun(
           "The cluster did not recover in time. Check the node logs in the report, or allow more"
               + " time (--recovery 2m).");
     }
-    if (results.stream()
-        .anyMatch(result -> result.details().members().containsKey(CheckResult.MISSING_EVIDENCE))) {
+    if (properties.has(Cause.UNREADABLE)) {
       advice.add(
           "The clients could not read the data back. Check the errors in the report. If no read ever"
               + " succeeded, check the read request in the system file.");
-    } else if (hasUndecidedRule()) {
+    } else if (results.stream()
+            .anyMatch(result ->
+                result.checker().equals(RulesChecker.NAME)
+                    && result.verdict() instanceof Verdict.Unknown)
+        && !properties.has(Cause.UNFINISHED)) {
       advice.add("Check the 'rules' in the system file; see docs/how-to/http-applications.md.");
-    } else if (isUnknownOnlyDueToCheckers()) {
+    } else if (properties.has(Cause.UNAVAILABLE)) {
+      advice.add(
+          "The system kept failing although no fault was active, which may be a bug. Check the errors and the node logs in the report.");
+    } else if (properties.has(Cause.CONFIGURATION)) {
+      advice.add("Correct the system file, and run again.");
+    } else if (!results.isEmpty()
+        && properties.has(Cause.UNDECIDED)
+        && properties.notShown().equals(Property.allIn(results.getFirst()))) {
       advice.add(
           "The history is complete, but checking it did not finish. Raise check-time in the run's"
               + " scenario.yaml and use the recheck command, or run again with fewer operations"
@@ -212,27 +222,9 @@ public record FinishedRun(
         .toList();
   }
 
-  private boolean isUnknownOnlyDueToCheckers() {
-    String storedReason = summary.reason();
-    List<CheckResult> unknown =
-        results.stream().filter(each -> each.verdict() instanceof Verdict.Unknown).toList();
-    return unknown.stream().noneMatch(result -> RUN_HEALTH_CHECKERS.contains(result.checker()))
-        && unknown.stream()
-            .anyMatch(result ->
-                result.verdict() instanceof Verdict.Unknown(String reason)
-                    && (storedReason == null || storedReason.contains(reason)));
-  }
-
   private boolean targetKeptAnswering(FaultWindow fault) {
     return fault.isStopped()
         && Members.member(history.value(fault.stopEvent()), FaultWindows.KEPT_ANSWERING)
             .equals(Json.of(true));
-  }
-
-  private boolean hasUndecidedRule() {
-    return isUnknownOnlyDueToCheckers()
-        && results.stream()
-            .filter(result -> result.checker().equals(RulesChecker.NAME))
-            .anyMatch(result -> result.verdict() instanceof Verdict.Unknown);
   }
 }

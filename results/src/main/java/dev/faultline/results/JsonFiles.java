@@ -10,6 +10,7 @@ import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.Property;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonReader;
 import dev.faultline.checkers.json.JsonWriter;
@@ -149,6 +150,20 @@ public final class JsonFiles {
     }
   }
 
+  private static final class PropertyWriter extends ValueSerializer<Property> {
+    @Override
+    public void serialize(Property value, JsonGenerator out, SerializationContext context) {
+      context.writeValue(out, value.json());
+    }
+  }
+
+  private static final class PropertyReader extends ValueDeserializer<Property> {
+    @Override
+    public Property deserialize(JsonParser in, DeserializationContext context) {
+      return Property.of(context.readValue(in, Json.Obj.class));
+    }
+  }
+
   private static final class AboutWriter extends ValueSerializer<About> {
     @Override
     public void serialize(About value, JsonGenerator out, SerializationContext context) {
@@ -193,6 +208,8 @@ public final class JsonFiles {
                   .addSerializer(Json.class, new TreeWriter())
                   .addKeySerializer(String.class, new KeyWriter())
                   .addDeserializer(Json.Obj.class, new TreeReader())
+                  .addSerializer(Property.class, new PropertyWriter())
+                  .addDeserializer(Property.class, new PropertyReader())
                   .addSerializer(About.class, new AboutWriter())
                   .addDeserializer(About.class, new AboutReader()))
           .addMixIn(Finding.class, FindingMembers.class)

@@ -5,9 +5,12 @@ import static java.util.stream.Collectors.joining;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.OutcomeCounts;
+import dev.faultline.checkers.Property;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.recovery.RecoveryChecker;
@@ -38,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * @param clock a simultaneous reading of the wall clock and the run's clock, which relates the
  *     history to the nodes' logs; null if it was not recorded
  * @param data how much of the nodes' data was kept; null if none was to be kept
+ * @param properties what the run had to show, and whether it did; empty in files of older releases
  */
 @JsonFiles.Flattened
 public record RunSummary(
@@ -60,7 +64,11 @@ public record RunSummary(
     @JsonProperty(value = StoredNames.RECHECK_COMMAND, required = true) String recheckCommand,
     List<FaultAvailability> availability,
     @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable WallClockAnchor clock,
-    @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable RetainedData data) {
+    @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable RetainedData data,
+    @JsonProperty(isRequired = OptBoolean.FALSE)
+        @JsonSetter(nulls = Nulls.AS_EMPTY)
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        List<Property> properties) {
 
   /** The version of the format that this class reads and writes. */
   public static final int VERSION = 1;
@@ -183,7 +191,8 @@ public record RunSummary(
         recheckCommand,
         List.of(),
         null,
-        null);
+        null,
+        List.of());
   }
 
   /**

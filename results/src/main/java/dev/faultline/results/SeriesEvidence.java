@@ -1,15 +1,22 @@
 package dev.faultline.results;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.annotation.OptBoolean;
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.CheckResult;
-import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.Property;
+import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.history.History;
-import dev.faultline.checkers.recovery.RecoveryChecker;
 import dev.faultline.results.compat.StoredNames;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -22,14 +29,19 @@ import java.util.stream.Stream;
  * @param faults the kinds of fault that took effect in those runs
  * @param inconclusive the number of runs that tested too little
  * @param reason why the first of those was inconclusive; empty if there is none
+ * @param properties the properties of all runs together, with their evidence added up
  */
 public record SeriesEvidence(
     long conclusive,
     List<String> faults,
     @JsonProperty(value = StoredNames.INCONCLUSIVE, required = true) long inconclusive,
-    String reason) {
+    String reason,
+    @JsonProperty(isRequired = OptBoolean.FALSE)
+        @JsonSetter(nulls = Nulls.AS_EMPTY)
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        List<Property> properties) {
 
-  public static final SeriesEvidence NONE = new SeriesEvidence(0, List.of(), 0, "");
+  public static final SeriesEvidence NONE = new SeriesEvidence(0, List.of(), 0, "", List.of());
 
   /**
    * Returns what one run has tested. A violation does not make a run conclusive, because it may be
@@ -37,13 +49,19 @@ public record SeriesEvidence(
    * unchecked, as it does after every crash.
    */
   public static SeriesEvidence of(History history, List<CheckResult> results) {
-    boolean hasViolation =
-        results.stream().anyMatch(result -> result.verdict() instanceof Verdict.Invalid);
-    for (CheckResult result : results) {
-      if (result.verdict() instanceof Verdict.Unknown(String unknownReason)
-          && !(hasViolation && result.checker().equals(RecoveryChecker.NAME))) {
-        return new SeriesEvidence(0, List.of(), 1, unknownReason);
-      }
+    RunProperties run = RunProperties.of(results);
+    // A series stores these for each run, and needs no sentence about what held.
+    List<Property> properties =
+        run.all().stream()
+            .map(each ->
+                each.status() == Property.Status.HELD
+                    ? Property.held(each.name(), each.evidence())
+                    : each)
+            .toList();
+    Optional<Property> missing =
+        run.notShown().stream().filter(each -> each.cause() != Cause.VIOLATION).findFirst();
+    if (missing.isPresent()) {
+      return new SeriesEvidence(0, List.of(), 1, missing.get().detail(), properties);
     }
     List<String> effective =
         FaultWindows.of(history).windows().stream()
@@ -52,16 +70,57 @@ public record SeriesEvidence(
             .distinct()
             .sorted()
             .toList();
-    return new SeriesEvidence(1, effective, 0, "");
+    return new SeriesEvidence(1, effective, 0, "", properties);
   }
 
   /** Returns the evidence of both series together. */
   public SeriesEvidence merge(SeriesEvidence other) {
+    Map<String, Property> merged = new LinkedHashMap<>();
+    Stream.concat(properties.stream(), other.properties.stream())
+        .forEach(property -> merged.merge(property.name(), property, SeriesEvidence::combine));
     return new SeriesEvidence(
         conclusive + other.conclusive,
         Stream.concat(faults.stream(), other.faults.stream()).distinct().sorted().toList(),
         inconclusive + other.inconclusive,
-        reason.isEmpty() ? other.reason : reason);
+        reason.isEmpty() ? other.reason : reason,
+        List.copyOf(merged.values()));
+  }
+
+  private static Property combine(Property first, Property next) {
+    if (precedence(first) != precedence(next)) {
+      return precedence(first) > precedence(next) ? first : next;
+    }
+    return new Property(
+        first.name(),
+        first.status(),
+        first.evidence() + next.evidence(),
+        first.cause(),
+        first.evidence() < next.evidence() ? next.detail() : first.detail());
+  }
+
+  /** A run in which a property held makes up only for runs that could have been replaced. */
+  private static int precedence(Property property) {
+    Cause cause = property.cause();
+    if (cause == null) {
+      return property.status() == Property.Status.VIOLATED ? 4 : 2;
+    }
+    if (cause == Cause.RARE || cause == Cause.VIOLATION) {
+      return 0;
+    }
+    return cause.allowsReplacement() ? 1 : 3;
+  }
+
+  /** Returns only the properties, for a run that is reported as a finding and so does not count. */
+  public SeriesEvidence uncounted() {
+    return new SeriesEvidence(0, List.of(), 0, "", properties);
+  }
+
+  /** Describes a property that held in no run, despite too many attempts for that to be chance. */
+  public Optional<String> describeUnshownProperty() {
+    return properties.stream()
+        .filter(each -> each.cause() != null && each.evidence() >= Property.MIN_CONCLUSIVE_ATTEMPTS)
+        .findFirst()
+        .map(each -> "no run showed '" + each.name() + "': " + each.detail());
   }
 
   /** Describes what the series must still test before it can pass; empty if nothing is missing. */
@@ -75,7 +134,8 @@ public record SeriesEvidence(
     return requestedFaults.stream()
         .filter(kind -> !faults.contains(kind))
         .findFirst()
-        .map(kind -> "no conclusive run had the fault " + kind + "; raise --duration");
+        .map(kind -> "no conclusive run had the fault " + kind + "; raise --duration")
+        .or(this::describeUnshownProperty);
   }
 
   /**

@@ -56,6 +56,7 @@ public record TestCase(
         .ifPresent(command -> properties.put("again", command));
     properties.put("recheck", summary.recheckCommand());
     properties.put("directory", ShellCommand.portablePath(run.directory()));
+    properties.putAll(PropertyText.forJunit(summary.properties()));
     return new TestCase(
         "faultline." + summary.deployment().system() + "." + summary.workload(),
         run.testName(),

@@ -116,7 +116,8 @@ public final class Runs {
             new FaultAvailability("kill", 1, 0, 0, 12_300_000L, 12_300_000L),
             new FaultAvailability("pause", 2, 1, 0, null, null)),
         null,
-        null);
+        null,
+        List.of());
   }
 
   public static RunSummary inDocker(RunSummary run, String systemVersion) {

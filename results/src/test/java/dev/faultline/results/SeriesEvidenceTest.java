@@ -2,7 +2,9 @@ package dev.faultline.results;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.Property;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.json.Json;
@@ -28,11 +30,29 @@ class SeriesEvidenceTest {
     assertThat(SeriesEvidence.verdict(List.of(ExitCode.INVALID), true)).isEqualTo(ExitCode.INVALID);
   }
 
+  @Test
+  void aRareOperationIsJudgedOverTheSeries() {
+    SeriesEvidence unlucky = with(Property.rare("cas succeeds", 30, "no cas succeeded"));
+    SeriesEvidence twice = unlucky.merge(unlucky);
+
+    assertThat(unlucky.describeGap(List.of())).isEmpty();
+    assertThat(twice.describeGap(List.of())).isPresent();
+    assertThat(
+            twice.merge(with(Property.held("cas succeeds", 1))).merge(twice).describeGap(List.of()))
+        .isEmpty();
+  }
+
+  private static SeriesEvidence with(Property property) {
+    return SeriesEvidence.of(
+        new HistoryBuilder().build(),
+        List.of(Property.attach(result("stats", Verdict.valid()), List.of(property))));
+  }
+
   private static SeriesEvidence crashed(Verdict stats) {
     return SeriesEvidence.of(
         new HistoryBuilder().build(),
         List.of(
-            result("recovery", Verdict.unknown("not checked")),
+            Property.withCause(result("recovery", Verdict.unknown("not checked")), Cause.VIOLATION),
             result("logs", Verdict.invalid()),
             result("stats", stats)));
   }

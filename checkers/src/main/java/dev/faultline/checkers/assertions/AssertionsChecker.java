@@ -2,10 +2,12 @@ package dev.faultline.checkers.assertions;
 
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.CheckOutcome;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.Property;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Times;
 import dev.faultline.checkers.assertions.Assertion.Outcome;
@@ -40,7 +42,9 @@ public final class AssertionsChecker implements Checker {
   private static final String REACHED = "reached";
 
   /** The prefix of the reason why a run with unreadable assertions is UNKNOWN. */
-  public static final String MAY_BE_LOST = "a failed assertion may have been lost: ";
+  private static final String MAY_BE_LOST = "a failed assertion may have been lost: ";
+
+  private static final String REPORTS = "reports";
 
   private static final String NO_ASSERTIONS = "no node reported any assertion";
 
@@ -123,12 +127,15 @@ public final class AssertionsChecker implements Checker {
       }
     }
     FaultWindows faults = FaultWindows.of(history);
-    return new CheckOutcome(
-            failures.values().stream().map(report -> finding(report, history, faults)).toList(),
-            validSummary(reached),
-            lost.orElse(reports.isEmpty() ? NO_ASSERTIONS : null))
-        .with(REACHED, new Json.Obj(reached))
-        .toResult(NAME, startNanos);
+    CheckResult result =
+        new CheckOutcome(
+                failures.values().stream().map(report -> finding(report, history, faults)).toList(),
+                validSummary(reached),
+                lost.orElse(reports.isEmpty() ? NO_ASSERTIONS : null))
+            .with(REACHED, new Json.Obj(reached))
+            .with(REPORTS, reports.size() + lost.stream().count())
+            .toResult(NAME, startNanos);
+    return Property.withCause(result, Cause.ASSERTIONS);
   }
 
   private static String lostReportReason(Assertion notice) {
@@ -148,7 +155,8 @@ public final class AssertionsChecker implements Checker {
 
   /** Returns whether {@code result} comes from this checker and has no assertions at all. */
   public static boolean isEmpty(CheckResult result) {
-    return result.checker().equals(NAME) && result.summary().equals(NO_ASSERTIONS);
+    return result.checker().equals(NAME)
+        && Json.of(0).equals(result.details().members().get(REPORTS));
   }
 
   /**

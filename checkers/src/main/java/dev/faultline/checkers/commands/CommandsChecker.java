@@ -2,11 +2,13 @@ package dev.faultline.checkers.commands;
 
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.CheckOutcome;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Plurals;
+import dev.faultline.checkers.Property;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Times;
 import dev.faultline.checkers.assertions.AssertionsChecker;
@@ -134,17 +136,23 @@ public final class CommandsChecker implements Checker {
     List<Finding> findings = new ArrayList<>(failed.values());
     findings.addAll(histories.findings());
     String unknown = missed != null ? missed : histories.unknownReason().orElse(null);
-    return new CheckOutcome(
-            findings,
-            onlyHealth
-                ? Plurals.of(succeeded, "health check") + " passed (there are no test commands)"
-                : validSummary(succeeded, commands.size(), histories.fileCount()),
-            setupError != null
-                ? setupError
-                : succeeded == 0 ? "no test command succeeded" : unknown)
-        .with("succeeded", succeeded)
-        .with("histories", histories.fileCount())
-        .toResult(NAME, startNanos);
+    CheckResult result =
+        new CheckOutcome(
+                findings,
+                onlyHealth
+                    ? Plurals.of(succeeded, "health check") + " passed (there are no test commands)"
+                    : validSummary(succeeded, commands.size(), histories.fileCount()),
+                setupError != null
+                    ? setupError
+                    : succeeded == 0 ? "no test command succeeded" : unknown)
+            .with("succeeded", succeeded)
+            .with("histories", histories.fileCount())
+            .toResult(NAME, startNanos);
+    return Property.withCause(
+        result,
+        setupError != null
+            ? Cause.COMMAND
+            : succeeded == 0 || missed != null ? Cause.UNAVAILABLE : Cause.UNDECIDED);
   }
 
   private static String validSummary(int succeededRuns, int commandCount, int historyCount) {

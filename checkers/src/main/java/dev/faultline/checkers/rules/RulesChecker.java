@@ -2,12 +2,14 @@ package dev.faultline.checkers.rules;
 
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.CheckOutcome;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.FindingFactory;
 import dev.faultline.checkers.Plurals;
+import dev.faultline.checkers.Property;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
@@ -182,16 +184,20 @@ public final class RulesChecker implements Checker {
                 : uncheckedRules.isEmpty()
                     ? evaluation.incompleteReason()
                     : "no query succeeded for rule " + String.join(", ", uncheckedRules);
-    return new CheckOutcome(
-            evaluation.violations.values().stream().flatMap(List::stream).toList(),
-            "%s held in %s"
-                .formatted(
-                    Plurals.of(evaluation.successfulQueries.size(), "rule"),
-                    Plurals.of(successfulQueries, "query", "queries")),
-            inconclusiveReason)
-        .with("rules", evaluation.successfulQueries.size())
-        .with("answers", successfulQueries)
-        .toResult(NAME, startNanos);
+    CheckResult result =
+        new CheckOutcome(
+                evaluation.violations.values().stream().flatMap(List::stream).toList(),
+                "%s held in %s"
+                    .formatted(
+                        Plurals.of(evaluation.successfulQueries.size(), "rule"),
+                        Plurals.of(successfulQueries, "query", "queries")),
+                inconclusiveReason)
+            .with("rules", evaluation.successfulQueries.size())
+            .with("answers", successfulQueries)
+            .toResult(NAME, startNanos);
+    return evaluation.successfulQueries.isEmpty()
+        ? Property.withCause(result, Cause.CONFIGURATION)
+        : Property.attach(result, evaluation.properties(inconclusiveReason));
   }
 
   private static final class Evaluation {
@@ -208,6 +214,7 @@ public final class RulesChecker implements Checker {
     private final Map<String, List<Finding>> violations = new LinkedHashMap<>();
 
     private final Map<Occurrences, OccurrenceCheck> listChecks = new LinkedHashMap<>();
+    private final Map<String, OccurrenceCheck> listChecksByRule = new HashMap<>();
 
     /** The latest result of each rule and node, if it was wrong but proved no violation. */
     private final Map<String, Integer> pendingResults = new LinkedHashMap<>();
@@ -272,9 +279,11 @@ public final class RulesChecker implements Checker {
     private List<Finding> check(String rule, Condition condition, int completion) {
       Optional<Occurrences> occurrences = Occurrences.parse(condition.text());
       if (occurrences.isPresent()) {
-        return listChecks
-            .computeIfAbsent(occurrences.get(), each -> new OccurrenceCheck(history, each))
-            .findings(rule, completion);
+        OccurrenceCheck list =
+            listChecks.computeIfAbsent(
+                occurrences.get(), each -> new OccurrenceCheck(history, each));
+        listChecksByRule.put(rule, list);
+        return list.findings(rule, completion);
       }
       return condition.holdsFor(history.value(completion))
           ? List.of()
@@ -299,6 +308,41 @@ public final class RulesChecker implements Checker {
           : Duration.ofNanos(history.timeNanos(completion) - history.timeNanos(finalPhase))
                   .toSeconds()
               + " s after the clients stopped";
+    }
+
+    /**
+     * Returns a property for each rule. {@code reason} says why some rule was not shown to hold.
+     */
+    List<Property> properties(@Nullable String reason) {
+      List<Property> properties = new ArrayList<>();
+      successfulQueries.forEach((rule, answers) -> {
+        String name = "rule " + rule;
+        List<Finding> findings = violations.get(rule);
+        Cause cause = causeOfDoubt(rule, answers);
+        if (findings != null) {
+          properties.add(Property.violated(name, findings.getFirst().claim()));
+        } else {
+          properties.add(
+              cause == null || reason == null
+                  ? Property.held(name, answers)
+                  : Property.notShown(name, cause, reason));
+        }
+      });
+      return properties;
+    }
+
+    private @Nullable Cause causeOfDoubt(String rule, long answers) {
+      OccurrenceCheck list = listChecksByRule.get(rule);
+      if (conditionError != null || (list != null && list.uncheckedReason().isPresent())) {
+        return Cause.CONFIGURATION;
+      }
+      if (answers == 0) {
+        return Cause.UNREADABLE;
+      }
+      if (pendingResults.values().stream().map(findingFactory::key).anyMatch(rule::equals)) {
+        return Cause.PENDING;
+      }
+      return list != null && !list.hasAcknowledged() ? Cause.UNAVAILABLE : null;
     }
 
     @Nullable String incompleteReason() {

@@ -3,9 +3,11 @@ package dev.faultline.checkers.stats;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.CheckResult;
-import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.Property;
 import dev.faultline.checkers.Recording;
+import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.Script;
 import dev.faultline.checkers.Sentences;
 import dev.faultline.checkers.Verdict;
@@ -35,24 +37,24 @@ class StatsCheckerTest {
     assertThat(result.verdict()).isEqualTo(Verdict.valid());
     assertThat(JsonWriter.toString(result.details()))
         .contains("\"cas\":{\"ok\":0,\"fail\":1,\"info\":2}");
-    assertThat(result.findings())
-        .singleElement()
-        .satisfies(finding -> {
-          assertThat(finding.severity()).isEqualTo(Finding.Severity.WARNING);
-          Sentences.check(StatsChecker.Warning.NEVER_OK, finding);
-        });
+    assertThat(Property.allIn(result))
+        .filteredOn(each -> each.name().equals("cas succeeds"))
+        .map(Property::cause)
+        .containsExactly(Cause.RARE);
   }
 
   @Test
-  void writesThatFailEverSinceTheFaultsGetAWarning() {
+  void writesThatFailEverSinceTheFaultsAreInconclusive() {
     Script script = run("effective");
-    for (int i = 0; i < 10; i++) {
-      assertThat(check(script).findings()).isEmpty();
-      script.invoke(0, "write", "2").fail(0, "http-503");
+    for (int i = 0; i < Property.MIN_CONCLUSIVE_ATTEMPTS; i++) {
+      assertThat(check(script).verdict()).isEqualTo(Verdict.valid());
+      script.did(0, "read", "1").invoke(0, "write", "2").fail(0, "http-503");
     }
 
-    Sentences.check(StatsChecker.Warning.NO_LONGER_OK, check(script).findings().getFirst());
-    assertThat(check(script.did(0, "write", "3")).findings()).isEmpty();
+    assertThat(RunProperties.of(List.of(check(script))).notShown())
+        .map(Property::name)
+        .containsExactly("write succeeds after healing");
+    assertThat(check(script.did(0, "write", "3")).verdict()).isEqualTo(Verdict.valid());
   }
 
   @Test

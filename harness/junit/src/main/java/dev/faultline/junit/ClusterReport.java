@@ -2,6 +2,7 @@ package dev.faultline.junit;
 
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.OutcomeCounts;
+import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.faults.Availability;
 import dev.faultline.checkers.faults.FaultWindows;
@@ -38,7 +39,7 @@ record ClusterReport(
   void write() throws IOException {
     History history = recorded.history();
     List<CheckResult> results = recorded.checkResults();
-    RunSummary summary = summary(history, overallVerdict(results));
+    RunSummary summary = summary(history, results);
     RunPage.write(
         directory.reportHtml(), new FinishedRun(summary, history, results, directory.path()));
   }
@@ -58,7 +59,8 @@ record ClusterReport(
         : exits.isEmpty() ? null : exits;
   }
 
-  private RunSummary summary(History history, Verdict verdict) {
+  private RunSummary summary(History history, List<CheckResult> results) {
+    Verdict verdict = overallVerdict(results);
     Scenario scenario = request.scenario();
     List<FaultAvailability> faults =
         FaultAvailability.of(Availability.of(history, FaultWindows.of(history)));
@@ -87,6 +89,7 @@ record ClusterReport(
         ShellCommand.of(List.of("check", ShellCommand.portablePath(directory.historyNdjson()))),
         faults,
         new WallClockAnchor(recorded.startTime(), 0),
-        null);
+        null,
+        RunProperties.of(results).all());
   }
 }

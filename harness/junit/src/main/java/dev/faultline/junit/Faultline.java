@@ -49,8 +49,8 @@ public final class Faultline {
   /**
    * Starts a cluster, runs clients while injecting faults, and checks the recorded history. Blocks
    * until the run has finished and the cluster is stopped. Interrupting the calling thread ends the
-   * run early with an orderly shutdown. Unless the scenario sets a seed, an inconclusive run is
-   * replaced by one with another seed, up to three times.
+   * run early with an orderly shutdown. Unless the scenario sets a seed, a run that its plan or the
+   * machine made inconclusive is replaced by one with another seed, up to three times.
    *
    * @param scenario configures the run
    * @return the report, whatever the verdict; call {@link Report#assertValid} to require VALID
@@ -168,7 +168,7 @@ public final class Faultline {
           executeOnce(
               builder.explicitOptions(), scenario, reproduceCommands.apply(scenario.seed()));
       Optional<Seed> next =
-          RunSeries.replacementSeed(scenario.seed(), report.exitCode(), replaced.size());
+          RunSeries.replacementSeed(scenario.seed(), report.isReplaceable(), replaced.size());
       if (!retriesInconclusive || next.isEmpty()) {
         return new Report(
             replaced.isEmpty()

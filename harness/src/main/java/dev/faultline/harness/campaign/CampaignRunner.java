@@ -232,8 +232,8 @@ public final class CampaignRunner {
   }
 
   /**
-   * Runs {@code cell}, and replaces its seed while the checkers return UNKNOWN. A violation, a
-   * failed start and an internal error are final. Returns empty if the campaign was interrupted.
+   * Runs {@code cell}, and replaces its seed while only its plan or the machine make it
+   * inconclusive. Returns empty if the campaign was interrupted.
    */
   private Optional<CampaignCell> runUntilConclusive(CampaignCell cell, RunListener runListener)
       throws IOException {
@@ -244,7 +244,7 @@ public final class CampaignRunner {
             .flatMap(run ->
                 RunSeries.replacementSeed(
                     Seed.parse(cell.seed()),
-                    ExitCode.ofStatus(run.exitCode()),
+                    run.allowsReplacement(),
                     cell.replacedAttempts().size()));
     return next.isEmpty()
         ? outcome.map(cell::with)

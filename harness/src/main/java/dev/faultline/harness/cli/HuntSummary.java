@@ -12,6 +12,7 @@ import dev.faultline.harness.hunt.HuntMetrics;
 import dev.faultline.harness.hunt.HuntRecord;
 import dev.faultline.harness.hunt.SiteCoverage;
 import dev.faultline.results.ExitCode;
+import dev.faultline.results.PropertyText;
 import dev.faultline.results.SeriesEvidence;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ResultScreen;
@@ -272,7 +273,9 @@ record HuntSummary(
                       hunt.record().acceptedRuns().isEmpty() ? "" : "new ",
                       NumberText.count(totals().runs(), "run"))
               : evidenceGap.orElse("a run was inconclusive");
-      return new ResultScreen(style, exitCode().label(), headline).endWith("continue", resume);
+      ResultScreen screen = new ResultScreen(style, exitCode().label(), headline);
+      screen.text("not shown", PropertyText.describeRare(hunt.record().evidence().properties()));
+      return screen.endWith("continue", resume);
     }
     Finding first = findings.getFirst();
     ResultScreen screen = new ResultScreen(style, first.verdict(), first.summary());

@@ -1,5 +1,9 @@
 package dev.faultline.harness.compare;
 
+import dev.faultline.checkers.Cause;
+import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.Property;
+import dev.faultline.checkers.RunProperties;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.ClusterKind;
@@ -14,6 +18,7 @@ import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.results.ExitCode;
+import dev.faultline.results.SeriesEvidence;
 import dev.faultline.results.compare.ComparedRun;
 import dev.faultline.results.compare.ComparisonReport;
 import dev.faultline.results.compare.MetricsCollector;
@@ -50,6 +55,8 @@ public final class ComparisonRunner {
   private final List<ExitCode> exitCodes = new ArrayList<>();
   private final RunSeries series = new RunSeries();
   private @Nullable EnvironmentException environmentError;
+  private Optional<Property> failedWarmUp = Optional.empty();
+  private final Map<String, SeriesEvidence> evidenceBySystem = new LinkedHashMap<>();
 
   /** Why each replaced round was inconclusive. */
   private final List<String> replacementReasons = new ArrayList<>();
@@ -147,9 +154,7 @@ public final class ComparisonRunner {
         }
       }
       List<ComparedRun> roundRuns = finishedRuns.subList(first, finishedRuns.size());
-      Optional<Seed> next =
-          RunSeries.replacementSeed(
-              seed, SystemComparison.of(roundRuns, SlowdownLimits.NONE).verdict(), attempt);
+      Optional<Seed> next = RunSeries.replacementSeed(seed, isReplaceable(roundRuns), attempt);
       if (next.isEmpty() || !canContinue()) {
         return;
       }
@@ -162,6 +167,17 @@ public final class ComparisonRunner {
       roundRuns.clear();
       seed = next.get();
     }
+  }
+
+  private static boolean isReplaceable(List<ComparedRun> round) {
+    List<CheckResult> results = new ArrayList<>();
+    for (ComparedRun run : round) {
+      if (!(run instanceof ComparedRun.Checked checked)) {
+        return false;
+      }
+      results.addAll(checked.checks());
+    }
+    return RunProperties.of(results).isReplaceable();
   }
 
   /**
@@ -185,8 +201,14 @@ public final class ComparisonRunner {
       RunReport report =
           series.execute(
               new Run(setup.request(), listener.warmUpStarted(), new MetricsCollector()));
-      if (report.exitCode() == ExitCode.INVALID) {
-        exitCodes.add(ExitCode.INVALID); // A violation counts even during the warm-up.
+      if (report.exitCode() != ExitCode.VALID && !report.isReplaceable()) {
+        String detail = "The warm-up failed: " + report.toFinishedRun().headline();
+        failedWarmUp =
+            Optional.of(
+                report.exitCode() == ExitCode.INVALID
+                    ? Property.violated("warm-up", detail)
+                    : Property.notShown("warm-up", Cause.UNAVAILABLE, detail));
+        exitCodes.add(report.exitCode());
       }
     } catch (EnvironmentException unused) {
       // The first round hits the same error and reports it.
@@ -216,6 +238,10 @@ public final class ComparisonRunner {
                 listener.runStarted(round, plannedRounds, systemName, scenario),
                 metrics);
         RunReport report = series.execute(run);
+        evidenceBySystem.merge(
+            systemName,
+            SeriesEvidence.of(report.history(), report.results()),
+            SeriesEvidence::merge);
         Duration interval =
             RunStatistics.expectedInterval(scenario.load().concurrency(), scenario.load().rate());
         recordRun(
@@ -243,8 +269,26 @@ public final class ComparisonRunner {
     finishedRuns.add(run);
     SystemComparison comparison =
         SystemComparison.of(finishedRuns, limits).withReplacedRounds(replacementReasons);
+    for (Property unmet : unmetProperties()) {
+      comparison = comparison.withUnmet(unmet);
+    }
     comparisonSoFar = Optional.of(comparison);
     listener.runEnded(run, comparison);
+  }
+
+  private List<Property> unmetProperties() {
+    List<Property> unmet = new ArrayList<>(failedWarmUp.stream().toList());
+    evidenceBySystem.forEach((system, evidence) ->
+        evidence
+            .describeUnshownProperty()
+            .ifPresent(gap ->
+                unmet.add(Property.notShown(system, Cause.PLAN, "For " + system + ", " + gap))));
+    if (finishedRuns.size() < rounds * plan.order(1).size()) {
+      unmet.add(
+          Property.notShown(
+              "comparison completes", Cause.UNFINISHED, "The comparison is unfinished"));
+    }
+    return unmet;
   }
 
   private static String describeFaults(Scenario scenario) {

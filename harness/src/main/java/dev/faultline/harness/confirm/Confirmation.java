@@ -1,5 +1,7 @@
 package dev.faultline.harness.confirm;
 
+import dev.faultline.checkers.RunProperties;
+import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.run.Workers;
@@ -43,6 +45,9 @@ public final class Confirmation {
 
   /** The first run of the new build with each kind of violation. */
   private final List<RunOutcome> examples = new ArrayList<>();
+
+  /** The first run of the new build that was UNKNOWN, and could not be replaced. */
+  private Optional<RunOutcome> unknownExample = Optional.empty();
 
   /**
    * Creates a confirmation.
@@ -101,7 +106,8 @@ public final class Confirmation {
 
   /**
    * Stores a run of the new build with the finding, or else with a violation that the old build did
-   * not show. Returns empty if there is none. Called once, with the result of {@link #compare}.
+   * not show, or else an UNKNOWN one that counts. Returns empty if there is none. Called once, with
+   * the result of {@link #compare}.
    */
   public Optional<RunReport> storeFailure(FailureRates rates)
       throws IOException, EnvironmentException {
@@ -114,6 +120,12 @@ public final class Confirmation {
       } else {
         example.discard();
       }
+    }
+    if (unknownExample.isPresent()) {
+      if (failure.isEmpty()) {
+        return Optional.of(runner.store(unknownExample.get()).report());
+      }
+      unknownExample.get().discard();
     }
     return failure;
   }
@@ -175,7 +187,10 @@ public final class Confirmation {
     private Optional<Build> nextAfter(List<Build> planned) {
       ToIntFunction<Build> runs =
           build -> build.finishedRuns + Collections.frequency(planned, build);
-      int limit = rates.isRefuted() ? Math.min(maxRuns, RUNS_IF_REFUTED) : maxRuns;
+      int limit =
+          rates.isRefuted() || rates.obstacle().isPresent()
+              ? Math.min(maxRuns, RUNS_IF_REFUTED)
+              : maxRuns;
       // Only further runs of both builds can tell whether another violation is new.
       boolean isDisputed = oldBuild.isPresent() && rates.newViolation().isPresent();
       return Stream.concat(
@@ -187,6 +202,11 @@ public final class Confirmation {
 
     @Override
     public boolean shouldRetain(Build build, RunOutcome outcome) {
+      if (outcome.verdict() instanceof Verdict.Unknown) {
+        return build.isNewBuild
+            && rates.obstacle().isEmpty()
+            && !RunProperties.of(outcome.results()).isReplaceable();
+      }
       return build.isNewBuild
           && FindingKind.allIn(outcome.results()).stream()
               .anyMatch(kind -> !rates.newBuild().violations().containsKey(kind.toString()));
@@ -195,7 +215,11 @@ public final class Confirmation {
     @Override
     public void record(Build build, RunOutcome outcome) {
       if (shouldRetain(build, outcome)) {
-        examples.add(outcome);
+        if (outcome.verdict() instanceof Verdict.Unknown) {
+          unknownExample = Optional.of(outcome);
+        } else {
+          examples.add(outcome);
+        }
       }
       evidence.add(outcome, build.isNewBuild);
       updateRatesAndReportProgress(build);
@@ -206,6 +230,9 @@ public final class Confirmation {
     public void recordError(Build build, EnvironmentException error) throws EnvironmentException {
       if (build.finishedRuns == 0 || error instanceof Simulator.HangException) {
         throw error;
+      }
+      if (build.isNewBuild) {
+        evidence.addMisbehavior(error.what());
       }
       evidence.addInconclusive(error.what(), build.isNewBuild);
       updateRatesAndReportProgress(build);

@@ -1,12 +1,14 @@
 package dev.faultline.harness.confirm;
 
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.Property;
+import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.recovery.RecoveryChecker;
 import dev.faultline.checkers.replicas.ReplicaAnomaly;
-import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.harness.shrink.Violation;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.harness.vary.RunOutcome;
@@ -16,6 +18,7 @@ import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.results.FindingKind;
+import dev.faultline.results.SeriesEvidence;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -50,6 +53,8 @@ final class Evidence {
 
   private final List<ObservedRun> oldRuns = new ArrayList<>();
   private final List<ObservedRun> newRuns = new ArrayList<>();
+  private SeriesEvidence newEvidence = SeriesEvidence.NONE;
+  private Optional<String> misbehavior = Optional.empty();
 
   Evidence(FindingKind finding, FaultPlan plan) {
     this.finding = finding;
@@ -70,6 +75,13 @@ final class Evidence {
       addTrigger(run);
     }
     sites.add(run.sites(), isNewBuild);
+    if (isNewBuild) {
+      newEvidence = newEvidence.merge(SeriesEvidence.of(run.history(), run.results()));
+      if (run.verdict() instanceof Verdict.Unknown(String reason)
+          && !RunProperties.of(run.results()).isReplaceable()) {
+        addMisbehavior(reason);
+      }
+    }
     (isNewBuild ? newRuns : oldRuns)
         .add(
             new ObservedRun(
@@ -78,21 +90,24 @@ final class Evidence {
                 effectiveSteps(run, run.history().size())));
   }
 
-  /** A run in which progress was not fully checked does not show that a liveness bug is gone. */
+  /**
+   * A run that had no occasion to test the violated property does not show that the bug is gone.
+   */
   static Verdict verdictAbout(FindingKind finding, Verdict verdict, List<CheckResult> results) {
-    if (!(verdict instanceof Verdict.Valid)
-        || !List.of(
-                RecoveryChecker.Failure.STALLED_MAJORITY.word(),
-                ReplicaAnomaly.STUCK_REPLICA.word())
-            .contains(finding.violation())) {
-      return verdict;
-    }
+    boolean needsProgress = finding.violation().equals(ReplicaAnomaly.STUCK_REPLICA.word());
     return results.stream()
-        .flatMap(result -> result.findings().stream())
-        .filter(warning -> warning.kind().equals(StatsChecker.Warning.INCOMPLETE_CHECK.word()))
-        .findFirst()
-        .map(warning -> Verdict.unknown(warning.claim()))
-        .orElse(verdict);
+        .filter(result ->
+            result.checker().equals(finding.checker())
+                || (needsProgress && result.checker().equals(RecoveryChecker.NAME)))
+        .flatMap(result -> Property.allIn(result).stream())
+        .filter(property -> property.cause() == Cause.RARE)
+        .map(property -> Verdict.unknown(property.detail()))
+        .reduce(verdict, Verdict::and);
+  }
+
+  /** Notes a run of the new build that no number of passes makes up for. */
+  void addMisbehavior(String reason) {
+    misbehavior = misbehavior.or(() -> Optional.of(reason));
   }
 
   void addInconclusive(String reason, boolean isNewBuild) {
@@ -174,7 +189,11 @@ final class Evidence {
       }
     }
     return new FailureRates(
-        hasOldBuild ? Optional.of(oldTally) : Optional.empty(), newTally, passesBySite, lastReason);
+        hasOldBuild ? Optional.of(oldTally) : Optional.empty(),
+        newTally,
+        passesBySite,
+        lastReason,
+        misbehavior.or(newEvidence::describeUnshownProperty));
   }
 
   private Tally tallyWithRun(Tally tally, ObservedRun run, Verdict verdict) {

@@ -24,12 +24,15 @@ import java.util.stream.Stream;
  * @param passesBySite the passes of the changed build at each site to which a necessary failpoint
  *     has moved
  * @param inconclusiveReason the reason of the changed build's last inconclusive run
+ * @param obstacle why the changed build cannot pass even without a violation, such as an operation
+ *     that it refuses
  */
 public record FailureRates(
     Optional<Tally> oldBuild,
     Tally newBuild,
     Map<SitePattern, Integer> passesBySite,
-    Optional<String> inconclusiveReason) {
+    Optional<String> inconclusiveReason,
+    Optional<String> obstacle) {
 
   static final int MIN_OLD_RUNS = 20;
   static final int MIN_OLD_FAILURES = 5;
@@ -125,6 +128,9 @@ public record FailureRates(
   private Optional<String> weakEvidenceReason() {
     String example =
         inconclusiveReason.map(reason -> "; in the last inconclusive run, " + reason).orElse("");
+    if (obstacle.isPresent()) {
+      return Optional.of("the finding did not recur, but with the new build, " + obstacle.get());
+    }
     if (oldBuild.isEmpty()) {
       return Optional.of(
           "the finding did not recur, but the old build's failure rate is unknown; pass it with --old-program");

@@ -1,13 +1,14 @@
 package dev.faultline.harness.hunt;
 
 import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.Property;
+import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.history.HistoryLines;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.run.worker.WorkerLostException;
@@ -92,9 +93,10 @@ public record HuntedRun(
    * finding is reported as that, so neither counts.
    */
   SeriesEvidence evidence() {
+    SeriesEvidence evidence = SeriesEvidence.of(run.history(), run.results());
     return number > 0 && (run.foundNothing() || triage.isAccepted())
-        ? SeriesEvidence.of(run.history(), run.results())
-        : SeriesEvidence.NONE;
+        ? evidence
+        : evidence.uncounted();
   }
 
   /** Returns whether this run has a violation that the user has not accepted. */
@@ -226,6 +228,10 @@ public record HuntedRun(
   /** Returns the run's finding, in one sentence. */
   public String summary() {
     CheckResult result = worstResult();
+    if (Property.areListedIn(result) && run.verdict() instanceof Verdict.Unknown(String reason)) {
+      return reason;
+    }
+
     // A summary describes the checker's first violation, which may be an accepted one.
     return unacceptedKind()
         .filter(kind -> !kind.equals(FindingKind.of(result)))
@@ -252,8 +258,14 @@ public record HuntedRun(
 
   /** Returns the result of the checker whose finding this run is reported under. */
   private CheckResult worstResult() {
+    if (run.verdict() instanceof Verdict.Unknown) {
+      Optional<Property> first = RunProperties.of(run.results()).notShown().stream().findFirst();
+      return run.results().stream()
+          .filter(result -> first.stream().allMatch(Property.allIn(result)::contains))
+          .findFirst()
+          .orElseThrow();
+    }
     return run.results().stream()
-        .filter(result -> !result.checker().equals(StatsChecker.NAME))
         .filter(result -> result.verdict().getClass() == run.verdict().getClass())
         .filter(result ->
             unacceptedKind().stream().allMatch(FindingKind.allIn(List.of(result))::contains))

@@ -64,17 +64,6 @@ record Completion(Outcome outcome) {
     return new Completion(new Outcome.Info(new OperationError(Defects.CODE, message, false)));
   }
 
-  /** Describes how the client violated its contract; null if it did not. */
-  @Nullable String clientDefect() {
-    return switch (outcome) {
-      case Outcome.Info(OperationError error) when error.code().equals(Defects.CODE) ->
-          error.message();
-      case Outcome.Fail(OperationError error) when error.code().equals(Defects.CODE) ->
-          error.message();
-      default -> null;
-    };
-  }
-
   boolean isIndeterminate() {
     return outcome instanceof Outcome.Info;
   }

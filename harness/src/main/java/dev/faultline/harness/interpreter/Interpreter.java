@@ -18,12 +18,15 @@ import dev.faultline.workloads.generator.Processes;
 import dev.faultline.workloads.generator.Step;
 import dev.faultline.workloads.generator.ThreadSet;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -48,10 +51,9 @@ public final class Interpreter {
    * The result of running a generator.
    *
    * @param keys all keys that its operations used, in order of first use
-   * @param clientDefect a description of the first violation of the client contract; null if there
-   *     was none
+   * @param rest returns the generator with which a stopped run continues
    */
-  public record Result(SequencedSet<String> keys, @Nullable String clientDefect) {}
+  public record Result(SequencedSet<String> keys, Supplier<Generator> rest) {}
 
   private final Scheduler scheduler;
   private final Recorder recorder;
@@ -170,7 +172,7 @@ public final class Interpreter {
 
     private final CompletableFuture<Result> result;
     private final SequencedSet<String> keys = new LinkedHashSet<>();
-    private @Nullable String clientDefect;
+    private final List<OperationEvent> eventsAfterStop = new ArrayList<>();
     private final Runnable pollGenerator = this::pollGenerator;
     private Generator generator;
     private Scheduler.@Nullable Timer wakeTimer;
@@ -255,7 +257,7 @@ public final class Interpreter {
     private void onCompleted(
         int thread, int process, Operation operation, long invokedNanos, Completion completion) {
       long now = scheduler.nowNanos();
-      clientDefect = clientDefect == null ? completion.clientDefect() : clientDefect;
+
       if (completion.isRejected()) {
         scheduler.after(BACKOFF_NANOS, () -> onBackoffExpired(thread));
       } else {
@@ -274,12 +276,12 @@ public final class Interpreter {
                 completion.outcome(),
                 invokedNanos,
                 now));
-        if (!stoppedInvoking) {
-          generator =
-              generator.update(
-                  context(),
-                  new OperationEvent.Completed(
-                      now, thread, process, operation, completion.outcome()));
+        OperationEvent event =
+            new OperationEvent.Completed(now, thread, process, operation, completion.outcome());
+        if (stoppedInvoking) {
+          eventsAfterStop.add(event);
+        } else {
+          generator = generator.update(context(), event);
         }
       } catch (Throwable thrown) {
         fail(thrown);
@@ -321,8 +323,16 @@ public final class Interpreter {
       if (failure != null) {
         result.completeExceptionally(failure);
       } else {
-        result.complete(new Result(keys, clientDefect));
+        result.complete(new Result(keys, this::rest));
       }
+    }
+
+    private Generator rest() {
+      Generator rest = generator;
+      for (OperationEvent event : eventsAfterStop) {
+        rest = rest.update(context(), event);
+      }
+      return rest;
     }
   }
 

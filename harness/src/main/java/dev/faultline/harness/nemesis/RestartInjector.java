@@ -94,7 +94,7 @@ final class RestartInjector extends Injector {
             step.endUnapplied(
                 fault.targets(),
                 Effect.INEFFECTIVE,
-                "called off, because the new version did not serve both writes and reads");
+                "called off, because the new version did not serve every kind of operation");
           } else {
             shutsDownGracefully = changesVersion() && condition == NodeCondition.RUNNING;
             step.start(fault, "");

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongPredicate;
 
 /**
  * Orders the steps of upgrades and corruptions. Confined to the event loop.
@@ -48,6 +49,9 @@ public final class RestartScheduler {
   private long readsWithValueCount;
   private long valuesReadBeforeNewVersion;
   private boolean newVersionDidNotServe;
+  private long lastUpgradeNanos;
+  private boolean hasRolledBack;
+  private LongPredicate hasServedSince = unused -> true;
 
   RestartScheduler(StepContext context, RestartSettings settings) {
     this.context = context;
@@ -133,7 +137,8 @@ public final class RestartScheduler {
         writesBeforeNewVersion > 0 && context.acknowledgedWrites == writesBeforeNewVersion;
     boolean lacksRead =
         valuesReadBeforeNewVersion > 0 && readsWithValueCount == valuesReadBeforeNewVersion;
-    if ((lacksWrite || lacksRead) && !nodes.hasCrashed() && !newVersionDidNotServe) {
+    boolean lacksKind = !hasRolledBack && !hasServedSince.test(lastUpgradeNanos);
+    if ((lacksWrite || lacksRead || lacksKind) && !nodes.hasCrashed() && !newVersionDidNotServe) {
       if (context.access.loop.nowNanos() < deadlineNanos) {
         context.access.loop.after(
             ClusterAccess.POLL_INTERVAL.toNanos(), () -> awaitService(rollback, deadlineNanos));
@@ -141,12 +146,20 @@ public final class RestartScheduler {
       }
       newVersionDidNotServe = true;
     }
+    hasRolledBack = true;
     rollback.execute();
   }
 
   /** Returns whether the rollback is called off, so that the new version has to recover. */
   boolean newVersionDidNotServe() {
     return newVersionDidNotServe;
+  }
+
+  /**
+   * Also holds the first rollback until {@code condition} is true of the time of the last upgrade.
+   */
+  public void holdRollbackUntil(LongPredicate condition) {
+    hasServedSince = condition;
   }
 
   /** Counts a read that has returned a value. */
@@ -161,6 +174,9 @@ public final class RestartScheduler {
   void onStepEnded(RestartInjector restart) {
     queue.remove(restart);
     running.remove(restart);
+    if (restart.changesVersion() && !restart.isRollback()) {
+      lastUpgradeNanos = context.access.loop.nowNanos();
+    }
     if (nodes.wereAllUpgraded()
         && restart.changesVersion()
         && !restart.isRollback()

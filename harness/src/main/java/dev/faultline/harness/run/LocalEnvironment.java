@@ -1,5 +1,6 @@
 package dev.faultline.harness.run;
 
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.logs.ShutdownMark;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
@@ -98,7 +99,8 @@ final class LocalEnvironment implements RunEnvironment {
     this.random = request.scenario().seed().fork("ports" + ledger.id()).random();
     this.loop =
         RealScheduler.start(
-            "faultline-loop", defect -> interruptions.abort("a defect in the harness: " + defect));
+            "faultline-loop",
+            defect -> interruptions.abort(Cause.UNFINISHED, "a defect in the harness: " + defect));
   }
 
   @Override

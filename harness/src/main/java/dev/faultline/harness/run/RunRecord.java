@@ -1,6 +1,7 @@
 package dev.faultline.harness.run;
 
 import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
 import dev.faultline.harness.run.lifecycle.ClusterPhase;
@@ -13,5 +14,8 @@ import java.util.List;
  * @param results one for each checker, the workload's first
  * @param cluster what the history does not contain
  */
-record RunRecord(
-    History history, List<CheckResult> results, Verdict verdict, ClusterPhase.Result cluster) {}
+record RunRecord(History history, List<CheckResult> results, ClusterPhase.Result cluster) {
+  Verdict verdict() {
+    return RunProperties.of(results).verdict();
+  }
+}

@@ -5,7 +5,6 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.run.report.RunReport;
-import dev.faultline.results.ExitCode;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -124,13 +123,14 @@ public final class RunSeries {
   }
 
   /**
-   * Returns the seed with which to replace a run; empty if its result is final. Only an
-   * inconclusive run is replaced, and only {@value #MAX_REPLACEMENTS} times.
+   * Returns the seed with which to replace a run; empty if its result is final. A run is replaced
+   * at most {@value #MAX_REPLACEMENTS} times.
    *
+   * @param isReplaceable whether only its plan or the machine made the run inconclusive
    * @param replaced how often the run has been replaced already
    */
-  public static Optional<Seed> replacementSeed(Seed seed, ExitCode result, int replaced) {
-    return result == ExitCode.UNKNOWN && replaced < MAX_REPLACEMENTS
+  public static Optional<Seed> replacementSeed(Seed seed, boolean isReplaceable, int replaced) {
+    return isReplaceable && replaced < MAX_REPLACEMENTS
         ? Optional.of(seed.fork("replacement"))
         : Optional.empty();
   }

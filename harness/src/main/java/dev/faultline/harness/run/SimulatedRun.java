@@ -1,13 +1,14 @@
 package dev.faultline.harness.run;
 
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Recording;
+import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.AssertionsChecker;
 import dev.faultline.checkers.assertions.AssertionsChecker.BestGuidance;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryBuilder;
-import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.run.events.RunListener;
@@ -60,12 +61,11 @@ public record SimulatedRun(
    * no effect, or too few operations succeeded. Such a run has nothing to investigate.
    */
   public boolean foundNothing() {
+    RunProperties properties = RunProperties.of(results);
+    // Load does not affect a simulation, so a failure of the machine needs the user's attention.
+
     return verdict instanceof Verdict.Valid
-        || (results.stream().anyMatch(result -> result.verdict().equals(verdict))
-            && results.stream()
-                .allMatch(result ->
-                    result.verdict() instanceof Verdict.Valid
-                        || result.checker().equals(StatsChecker.NAME)));
+        || (properties.isReplaceable() && !properties.has(Cause.MACHINE));
   }
 
   /**

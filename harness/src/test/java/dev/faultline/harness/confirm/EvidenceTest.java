@@ -2,13 +2,11 @@ package dev.faultline.harness.confirm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.Cause;
+import dev.faultline.checkers.CheckOutcome;
 import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.Property;
 import dev.faultline.checkers.Verdict;
-import dev.faultline.checkers.history.HistoryBuilder;
-import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.stats.StatsChecker;
-import dev.faultline.harness.run.events.NemesisEvents;
 import dev.faultline.results.FindingKind;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,14 +21,13 @@ class EvidenceTest {
     "linearizable: stale-read, true"
   })
   void anIncompleteProgressCheckIsNoPassForALivenessBug(String kind, boolean isPass) {
-    HistoryBuilder history = new HistoryBuilder();
-    history.append(
-        NemesisEvents.event(
-            0, StatsChecker.INCOMPLETE_CHECK_FUNCTION, Json.of("progress was not required")));
-    CheckResult stats = new StatsChecker().check(history.build(), Budget.standard());
+    CheckResult recovery =
+        Property.attach(
+            new CheckOutcome(List.of(), "recovered", null).toResult("recovery", 0),
+            List.of(Property.notShown("progress", Cause.RARE, "progress was not required")));
 
     Verdict verdict =
-        Evidence.verdictAbout(FindingKind.parse(kind), Verdict.valid(), List.of(stats));
+        Evidence.verdictAbout(FindingKind.parse(kind), Verdict.valid(), List.of(recovery));
 
     assertThat(verdict instanceof Verdict.Valid).isEqualTo(isPass);
   }

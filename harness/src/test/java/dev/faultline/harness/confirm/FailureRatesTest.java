@@ -30,7 +30,7 @@ class FailureRatesTest {
   }
 
   private static FailureRates rates(Optional<Tally> before, Tally after) {
-    return new FailureRates(before, after, Map.of(), Optional.empty());
+    return new FailureRates(before, after, Map.of(), Optional.empty(), Optional.empty());
   }
 
   @ParameterizedTest
@@ -41,6 +41,7 @@ class FailureRatesTest {
             Optional.of(tally(20, 20, 0, 0)),
             tally(60, 0, 0, 0),
             Map.of(SitePattern.parse("fsync:db"), passes),
+            Optional.empty(),
             Optional.empty());
     assertThat(rates.exitCode()).isEqualTo(code);
     assertThat(rates.needsNewRuns()).isEqualTo(code == ExitCode.UNKNOWN);

@@ -193,26 +193,26 @@ class ClientTroubleTest extends ScriptedRun {
               case 1 -> CompletableFuture.failedFuture(new IllegalStateException("later"));
               default -> client.answer(MILLI, null);
             });
-    Interpreter.Result result = run(interpreter(1, clients), WRITES.limit(3));
+    run(interpreter(1, clients), WRITES.limit(3));
 
     assertThat(completions()).extracting(Event::type).containsOnly(EventType.INFO);
     assertThat(completions())
         .allSatisfy(
             event -> assertThat(event.error()).extracting("code").isEqualTo("client-defect"));
     assertThat(completions()).extracting(Event::process).containsExactly(0, 1, 2);
-    assertThat(result.clientDefect()).contains("oops");
+    assertThat(completions().getFirst().error().message()).contains("oops");
   }
 
   @Test
   void aFailureWithoutProofIsTakenForInfoUnlessItIsARead() {
     ScriptedClients clients =
         clients((client, unused) -> client.answer(MILLI, new Outcome.Fail(LOST)));
-    Interpreter.Result result =
-        run(interpreter(1, clients), Generators.phases(WRITES.limit(1), READS.limit(1)));
+
+    run(interpreter(1, clients), Generators.phases(WRITES.limit(1), READS.limit(1)));
     assertThat(completions())
         .extracting(Event::type)
         .containsExactly(EventType.INFO, EventType.FAIL);
     assertThat(ended("client-defect")).isEqualTo(1);
-    assertThat(result.clientDefect()).contains("write").contains("lost");
+    assertThat(completions().getFirst().error().message()).contains("write").contains("lost");
   }
 }

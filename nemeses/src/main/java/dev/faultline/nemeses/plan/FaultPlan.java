@@ -60,6 +60,13 @@ public record FaultPlan(List<FaultStep> steps) {
         .kinds();
   }
 
+  /**
+   * Returns the ids of the steps that continue a sequence, if the cluster reacts as they expect.
+   */
+  public List<String> triggeredSteps() {
+    return steps.stream().filter(FaultPlan::continuesSequence).map(FaultStep::id).toList();
+  }
+
   private static boolean continuesSequence(FaultStep step) {
     return step.predecessor().isPresent() && !step.fault().selectors().isEmpty();
   }

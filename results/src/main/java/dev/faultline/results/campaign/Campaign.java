@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
+import dev.faultline.checkers.Property;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.SeriesEvidence;
@@ -187,7 +188,23 @@ public record Campaign(
     return List.copyOf(untested);
   }
 
-  /** Describes each configuration whose runs had accepted findings, but tested little else. */
+  /** Returns the properties of all runs together. */
+  List<Property> properties() {
+    return evidenceOf(cells).properties();
+  }
+
+  private static SeriesEvidence evidenceOf(List<CampaignCell> selectedCells) {
+    return selectedCells.stream()
+        .flatMap(cell -> cell.attempts().stream())
+        .map(RunOutcome::evidence)
+        .filter(Objects::nonNull)
+        .reduce(SeriesEvidence.NONE, SeriesEvidence::merge);
+  }
+
+  /**
+   * Describes each configuration whose runs passed or were accepted, but together tested too
+   * little.
+   */
   List<String> evidenceGaps() {
     Map<String, SeriesEvidence> tested = new LinkedHashMap<>();
     for (CampaignCell cell : cells) {
@@ -197,7 +214,7 @@ public record Campaign(
           && outcome != null
           && outcome.evidence() != null
           && (outcome.passed() || accepts(cell))) {
-        tested.merge(cell.configuration(), outcome.evidence(), SeriesEvidence::merge);
+        tested.merge(cell.configuration(), evidenceOf(List.of(cell)), SeriesEvidence::merge);
       }
     }
     // A conclusive run has had every fault of its configuration.

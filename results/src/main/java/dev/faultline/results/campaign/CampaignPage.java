@@ -1,5 +1,6 @@
 package dev.faultline.results.campaign;
 
+import dev.faultline.results.PropertyText;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.ConfigurationTrend.Tally;
@@ -92,6 +93,11 @@ final class CampaignPage {
     if (comparison.campaigns().size() > 1) {
       openSection("Trend across campaigns");
       new TrendChart(comparison.totals(), page).draw();
+      page.close();
+    }
+    if (!campaign.properties().isEmpty()) {
+      openSection("Properties");
+      page.table(PropertyText.COLUMNS, PropertyText.rows(campaign.properties()));
       page.close();
     }
     addRunsSection();

@@ -2,6 +2,7 @@ package dev.faultline.results.campaign;
 
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.JunitXml;
+import dev.faultline.results.PropertyText;
 import dev.faultline.results.TestCase;
 import dev.faultline.results.TestCase.Result;
 import dev.faultline.results.campaign.ConfigurationTrend.Tally;
@@ -74,6 +75,7 @@ public final class CampaignReports {
     CampaignText.inconclusiveReasons(campaign)
         .forEach((reason, runs) ->
             screen.text("unknown", NumberText.count(runs, "run") + ": " + reason));
+    screen.text("not shown", PropertyText.describeRare(campaign.properties()));
     screen.text("replaced", CampaignText.describeReplacedRuns(campaign));
     screen.text("skipped", CampaignText.describeUnstartedRuns(campaign));
     campaign.skipped().forEach(group -> screen.text("skipped", group));
@@ -230,6 +232,9 @@ public final class CampaignReports {
           ShellCommand.portablePath(stored.directory().path().resolve(outcome.directory()));
       properties.put("directory", directory);
       text.append("directory ").append(directory).append('\n');
+    }
+    if (outcome != null && outcome.evidence() != null) {
+      properties.putAll(PropertyText.forJunit(outcome.evidence().properties()));
     }
     if (outcome != null) {
       text.append('\n')

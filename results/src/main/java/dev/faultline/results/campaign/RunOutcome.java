@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.OutcomeCounts;
+import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.assertions.AssertionsChecker;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.results.ExitCode;
@@ -158,5 +159,12 @@ public record RunOutcome(
   /** Reports whether the run was conclusive: it either passed or found a violation. */
   public boolean conclusive() {
     return passed() || failed();
+  }
+
+  /** Reports whether only the run's plan or the machine made it inconclusive. */
+  public boolean allowsReplacement() {
+    return exitCode == ExitCode.UNKNOWN.status()
+        && evidence != null
+        && new RunProperties(evidence.properties()).isReplaceable();
   }
 }

@@ -1,9 +1,12 @@
 package dev.faultline.results.compare;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
+import dev.faultline.checkers.Property;
+import dev.faultline.checkers.Verdict;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.compare.ComparedRun.Checked;
@@ -19,6 +22,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The content of {@code compare.json}: a comparison of systems under the same workload and faults.
@@ -31,6 +35,7 @@ import java.util.Set;
  * @param limits the results of checking the slowdown limits; empty in files of older releases
  * @param metricRatios the ratio of each system to the first, by {@link RunMetric}; only for
  *     simulated systems
+ * @param unmetProperties what keeps the comparison from passing, apart from its rounds and limits
  */
 public record SystemComparison(
     int version,
@@ -43,7 +48,11 @@ public record SystemComparison(
         List<SlowdownLimits.Row> limits,
     @JsonProperty(value = StoredNames.METRIC_RATIOS, isRequired = OptBoolean.FALSE)
         @JsonSetter(nulls = Nulls.AS_EMPTY)
-        List<Slowdown> metricRatios) {
+        List<Slowdown> metricRatios,
+    @JsonProperty(isRequired = OptBoolean.FALSE)
+        @JsonSetter(nulls = Nulls.AS_EMPTY)
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        List<Property> unmetProperties) {
 
   /** The version of the format that this class reads and writes. */
   public static final int VERSION = 1;
@@ -111,7 +120,7 @@ public record SystemComparison(
         new Conclusion(systems, slowdowns, metricRatios, roundFilter)
             .sentences(verdict(systems, limitResults), limitResults, settings);
     return new SystemComparison(
-        VERSION, conclusion, systems, settings, slowdowns, limitResults, metricRatios);
+        VERSION, conclusion, systems, settings, slowdowns, limitResults, metricRatios, List.of());
   }
 
   /**
@@ -133,7 +142,22 @@ public record SystemComparison(
         "%s got another seed; the first because of %s."
             .formatted(NumberText.count(reasons.size(), "inconclusive round"), reasons.getFirst()));
     return new SystemComparison(
-        version, sentences, systems, settings, slowdowns, limits, metricRatios);
+        version, sentences, systems, settings, slowdowns, limits, metricRatios, unmetProperties);
+  }
+
+  /** Returns a copy that does not pass because of {@code property}, and says so. */
+  public SystemComparison withUnmet(Property property) {
+    List<String> sentences = new ArrayList<>(conclusion);
+    sentences.add(verdict() == ExitCode.VALID ? 0 : sentences.size(), property.detail() + ".");
+    return new SystemComparison(
+        version,
+        sentences,
+        systems,
+        settings,
+        slowdowns,
+        limits,
+        metricRatios,
+        Stream.concat(unmetProperties.stream(), Stream.of(property)).toList());
   }
 
   /**
@@ -141,7 +165,9 @@ public record SystemComparison(
    * worst result among all runs and slowdown limits.
    */
   public ExitCode verdict() {
-    return verdict(systems, limits);
+    Verdict unmet =
+        unmetProperties.stream().map(Property::verdict).reduce(Verdict.valid(), Verdict::and);
+    return ExitCode.worst(List.of(verdict(systems, limits), ExitCode.of(unmet)));
   }
 
   private static ExitCode verdict(List<SystemStatistics> systems, List<SlowdownLimits.Row> limits) {

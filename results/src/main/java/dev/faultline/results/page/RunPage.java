@@ -13,6 +13,7 @@ import dev.faultline.results.FindingEvidence;
 import dev.faultline.results.FinishedRun;
 import dev.faultline.results.LeaderTimeline;
 import dev.faultline.results.NodeRole;
+import dev.faultline.results.PropertyText;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.RunSummary;
 import dev.faultline.results.StoredResultsException;
@@ -171,6 +172,7 @@ public final class RunPage {
                     new RunPageData.Check(
                         result.displayName(), result.verdict().word(), result.summary()))
                 .toList(),
+            PropertyText.rows(summary.properties()),
             new RunPageData.Timeline(
                 NodeRole.allIn(history),
                 nemesis.windows().stream().map(fault -> RunPageData.Fault.of(fault, 0)).toList(),

@@ -43,6 +43,7 @@ record RunPageData(
     boolean isClockApproximate,
     @Nullable RequestRate rate,
     List<Check> checks,
+    List<List<String>> properties,
     @JsonUnwrapped Timeline timeline,
     List<Violation> violations,
     int violationsLeftOut,

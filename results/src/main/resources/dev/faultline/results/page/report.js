@@ -31,6 +31,7 @@ let story, ops, timeline, browser, logView;
       timed && recoveryTable(),
       errorTable(),
       browser.element,
+      propertyTable(),
       checkTable(),
       new OperationPanel().element,
       !story.foreign && $("footer", {}, story.isClockApproximate && zeroMicros !== null && "This run did not record the wall clock, so UTC times may be off by 0.2 s. ", `Seed ${story.run.seed} · Faultline ${story.run.faultline} · ${[story.run.system, story.run.cluster, story.run.links].filter(Boolean).join(", ")} · workload ${story.run.workload}`)

@@ -59,6 +59,12 @@ function errorTable() {
       count(group.count)]), r => ({ class: story.errors[r].code === "compare-failed" && "quiet" })));
 }
 
+function propertyTable() {
+  const verdict = result => ({ held: "VALID", violated: "INVALID" })[result] ?? "UNKNOWN";
+  return story.properties.length > 0 && section("properties", "Properties", "",
+    table(["property", "result", "evidence"], story.properties.map(([name, result, evidence]) => [name, $("span", { class: `word ${verdict(result)}` }, result), evidence])));
+}
+
 function checkTable() {
   return section("checks", "Checkers", "",
     table(["checker", "verdict", "summary"], story.checks.map(check => [check.checker, $("span", { class: `word ${check.verdict}` }, check.verdict), check.summary])));

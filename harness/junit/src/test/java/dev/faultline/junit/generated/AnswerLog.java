@@ -1,13 +1,16 @@
 package dev.faultline.junit.generated;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Notices the wrong answers in one run that are plain from what the clients sent and received.
- * Written values must be unique. Times are positions in the order of events.
+ * Notices the wrong answers in one run that are plain from what the clients sent and received. It
+ * judges answers only while no value has been written twice. Times are positions in the order of
+ * events.
  */
 final class AnswerLog {
   private static final AtomicLong CLOCK = new AtomicLong();
@@ -16,6 +19,8 @@ final class AnswerLog {
 
   private final Map<String, Map<Long, Acknowledged>> writesByKey = new LinkedHashMap<>();
   private final Truth truth;
+  private final Set<String> writtenValues = new HashSet<>();
+  private boolean areValuesUnique = true;
 
   AnswerLog(Truth truth) {
     this.truth = truth;
@@ -25,13 +30,21 @@ final class AnswerLog {
     return CLOCK.incrementAndGet();
   }
 
+  /** Notes that a node has received {@code request}. */
+  void received(Store.Request request) {
+    if (request.isOfWorkload() && request.verb() != Store.Verb.READ) {
+      areValuesUnique &= writtenValues.add(request.key() + "=" + request.value());
+    }
+  }
+
   /** Notes the success of a request that was sent at the time {@code sent}. */
   void succeeded(Store.Request request, long sent, List<Long> values, boolean isList) {
     Map<Long, Acknowledged> writes =
         writesByKey.computeIfAbsent(request.key(), unused -> new LinkedHashMap<>());
     if (request.verb() != Store.Verb.READ) {
       writes.put(request.value(), new Acknowledged(sent, now()));
-    } else if (request.isOfWorkload()
+    } else if (areValuesUnique
+        && request.isOfWorkload()
         && (isList ? isWrongList(writes, sent, values) : isWrongValue(writes, sent, values))) {
       truth.met("a wrong answer to " + request);
     }

@@ -18,26 +18,43 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A store, a scenario and a command, all chosen by one seed. */
 final class GeneratedCase {
   enum Command {
-    RUN,
-    ANALYZE,
-    HUNT,
-    HUNT_MERGE,
-    CAMPAIGN,
-    CAMPAIGN_MERGE,
-    COMPARE,
-    CONFIRM,
-    JUNIT
+    RUN(4),
+    ANALYZE(3),
+    HUNT(2),
+    HUNT_MERGE(1),
+    CAMPAIGN(2),
+    CAMPAIGN_MERGE(1),
+    COMPARE(1),
+    CONFIRM(1),
+    JUNIT(4);
+
+    /** Commands with many runs are chosen less often. */
+    private final int weight;
+
+    Command(int weight) {
+      this.weight = weight;
+    }
+
+    static Command choose(RandomGenerator random) {
+      return Behavior.pick(
+          Stream.of(values())
+              .flatMap(each -> Collections.nCopies(each.weight, each).stream())
+              .toArray(Command[]::new),
+          random);
+    }
   }
 
   private final long seed;
@@ -52,7 +69,7 @@ final class GeneratedCase {
     this.seed = seed;
     this.directory = directory;
     this.random = new SplittableRandom(seed).split();
-    this.command = Behavior.pick(Command.values(), random);
+    this.command = Command.choose(random);
     this.build = new Build(Behavior.of(seed, false));
     options.put("system", "generated");
     options.put("arguments", build.argument);

@@ -107,6 +107,7 @@ public final class GeneratedSystem implements SimulatedSystem {
 
     CompletionStage<List<Store.Reply>> handle(List<Store.Request> requests) {
       long now = machine.trueTimeNanos();
+      requests.forEach(shared.answers::received);
       shared.store.isMisbehaving = shared.isDue(now);
       List<Store.Reply> replies =
           shared.store.handle(index, Duration.ofNanos(now - startNanos), requests);

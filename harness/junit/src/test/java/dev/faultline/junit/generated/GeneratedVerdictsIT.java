@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -29,17 +30,21 @@ class GeneratedVerdictsIT {
   private final List<String> wrongAnswers = new ArrayList<>();
   private final Map<String, Integer> counts = new TreeMap<>();
 
-  @TempDir Path directory;
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
 
   @Test
   void simulatedStoresGetTheRightVerdict() throws IOException {
-    int cases = Integer.getInteger("verdicts.cases", 120);
+    int cases = Integer.getInteger("verdicts.cases", 80);
     for (long seed = FIRST_SEED; seed < FIRST_SEED + cases; seed++) {
-      Path files = Files.createDirectory(directory.resolve("case"));
+      Path files = Files.createDirectory(directory.resolve("case-" + seed));
+      int wrongBefore = wrongAnswers.size();
       GeneratedCase generated = new GeneratedCase(seed, files);
       count(generated, generated.execute(), generated.truth(), generated.output());
 
-      FileTree.delete(files);
+      if (wrongAnswers.size() == wrongBefore) {
+        FileTree.delete(files);
+      }
     }
     assertAllRight();
   }

@@ -1,6 +1,7 @@
 package dev.faultline.harness.run.events;
 
 import dev.faultline.checkers.About;
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.assertions.Assertion;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.Event;
@@ -8,6 +9,7 @@ import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.recovery.Excuse;
+import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.Roles;
@@ -36,12 +38,16 @@ public final class NemesisEvents {
    * Returns the event that starts the main phase, with the planned fault kinds and the target rate
    * of operations.
    */
-  public static Event mainPhase(long timeNanos, List<String> kinds, double perSecond) {
-    return phase(
-        timeNanos,
+  public static Event mainPhase(
+      long timeNanos, List<String> kinds, double perSecond, List<String> triggeredSteps) {
+    Json.Obj value =
         phaseValue("main")
             .with("faults", new Json.Array(kinds.stream().map(Json::of).toList()))
-            .with("rate", Json.of(Math.round(perSecond))));
+            .with("rate", Json.of(Math.round(perSecond)));
+    Json steps = new Json.Array(triggeredSteps.stream().map(Json::of).toList());
+    return phase(
+        timeNanos,
+        triggeredSteps.isEmpty() ? value : value.with(StatsChecker.TRIGGERED_STEPS, steps));
   }
 
   /** Returns an event that lists the services of a Compose file that are not nodes. */
@@ -134,8 +140,10 @@ public final class NemesisEvents {
    * Returns the event for a run that was stopped early for {@code reason}, without waiting for
    * recovery.
    */
-  public static Event stopped(long timeNanos, String reason) {
-    return phase(timeNanos, phaseValue(STOPPED).with("reason", Json.of(reason)));
+  public static Event stopped(long timeNanos, Cause cause, String reason) {
+    return phase(
+        timeNanos,
+        phaseValue(STOPPED).with("reason", Json.of(reason)).with("cause", Json.of(cause.label())));
   }
 
   /** Returns the event for the start of a phase that has no further details. */

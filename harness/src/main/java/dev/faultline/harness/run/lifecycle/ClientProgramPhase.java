@@ -2,6 +2,7 @@ package dev.faultline.harness.run.lifecycle;
 
 import com.google.common.collect.Maps;
 import com.google.common.io.MoreFiles;
+import dev.faultline.checkers.Cause;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.loop.StageFailure;
@@ -58,7 +59,9 @@ record ClientProgramPhase(
               ProgramPool pool = createPool(program.get(), cluster, launcher);
               return start(pool, cluster, launcher.log())
                   .thenCompose(unused -> {
-                    var unused2 = pool.fatalError().thenAccept(interruptions::abort);
+                    var unused2 =
+                        pool.fatalError()
+                            .thenAccept(error -> interruptions.abort(Cause.CLIENT, error));
                     return body.apply(request.system().withDriver(new ProgramDriver(pool)));
                   })
                   .whenCompleteAsync(

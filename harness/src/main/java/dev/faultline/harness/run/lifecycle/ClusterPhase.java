@@ -1,5 +1,6 @@
 package dev.faultline.harness.run.lifecycle;
 
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.Plurals;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterEvents;
@@ -74,7 +75,6 @@ public record ClusterPhase(
   /**
    * The information that is available after the cluster has stopped.
    *
-   * @param clientDefects descriptions of violations of the client contract
    * @param errorTable the rules by which the clients classified errors
    * @param systemVersion the version reported by a node; empty if none reported one
    * @param health the harness's own scheduling delays and GC pauses while the clients ran
@@ -84,7 +84,6 @@ public record ClusterPhase(
    * @param lostRenames see {@link ClusterEvents#renameLost}
    */
   public record Result(
-      List<String> clientDefects,
       List<RunResults.ErrorRow> errorTable,
       Optional<String> systemVersion,
       HarnessHealth health,
@@ -95,7 +94,6 @@ public record ClusterPhase(
 
     private Result withSimulatorObservations(ClusterEventHandler events) {
       return new Result(
-          clientDefects,
           errorTable,
           systemVersion,
           health,
@@ -250,7 +248,7 @@ public record ClusterPhase(
         new AssertionPoller(
             environment.assertions(cluster), clock, environment.blocking(), recorder, listener);
     assertionPoller.begin();
-    CompletableFuture<List<String>> finished =
+    CompletableFuture<Void> finished =
         TimedCall.withTimeout(clock, runTimeout(), "the run", lifecycle::run);
     if (metrics != null
         && request.system().roles().values().stream()
@@ -259,9 +257,8 @@ public record ClusterPhase(
     }
     return finished.thenCombine(
         finished.handle((unused, unused2) -> assertionPoller.end()).thenCompose(ended -> ended),
-        (defects, unused) ->
+        (unused, unused2) ->
             new Result(
-                defects,
                 RunReport.errorTable(request.system()),
                 version,
                 environment.health(),
@@ -280,7 +277,7 @@ public record ClusterPhase(
     return scenario
         .load()
         .duration()
-        .plus(scenario.recoveryTimeout().multipliedBy(3))
+        .plus(scenario.recoveryTimeout().multipliedBy(6))
         .plus(scenario.startTimeout())
         .plus(ClientLoad.maxBackgroundWait(request))
         .plus(
@@ -343,9 +340,11 @@ public record ClusterPhase(
               && !mayBeDamaged)
           || (log.reportsFullDisk() && !request.plan().mayFillDisks())
           || log.reportsPortInUse()) {
-        interruptions.abort("the machine failed node " + exit.node() + ": " + log.lastLine());
+        interruptions.abort(
+            Cause.MACHINE, "the machine failed node " + exit.node() + ": " + log.lastLine());
       } else if (CANNOT_EXECUTE.contains(exit.exitCode())) {
         interruptions.abort(
+            Cause.CONFIGURATION,
             "node %s could not execute a program (exit code %s): %s"
                 .formatted(exit.node(), exit.exitCode(), log.lastLine()));
       } else {
@@ -365,7 +364,7 @@ public record ClusterPhase(
 
     @Override
     public void lost(String reason) {
-      interruptions.abort(reason);
+      interruptions.abort(Cause.MACHINE, reason);
     }
   }
 

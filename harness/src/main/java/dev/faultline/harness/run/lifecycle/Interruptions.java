@@ -1,7 +1,11 @@
 package dev.faultline.harness.run.lifecycle;
 
+import dev.faultline.checkers.Cause;
+import dev.faultline.checkers.Property;
+import dev.faultline.checkers.RunProperties;
 import dev.faultline.results.text.FullDisk;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +21,7 @@ public final class Interruptions {
   private static final String INTERRUPTED = "interrupted";
 
   private final CompletableFuture<Void> interrupted = new CompletableFuture<>();
-  private final CompletableFuture<String> infrastructureFailure = new CompletableFuture<>();
+  private final CompletableFuture<Property> failure = new CompletableFuture<>();
   private final CompletableFuture<RunLifecycle> startedLifecycle = new CompletableFuture<>();
 
   /** Completes when all events so far have been delivered, in order. */
@@ -41,16 +45,19 @@ public final class Interruptions {
    * Aborts the run because of an infrastructure failure. Only the first failure is kept, since
    * later ones are its consequences.
    */
-  public void abort(String reason) {
-    infrastructureFailure.complete(reason);
+  public void abort(Cause cause, String reason) {
+    failure.complete(Property.notShown(RunProperties.COMPLETION, cause, reason));
   }
 
   public void abortOnHistoryError(IOException failure) {
-    abort(FullDisk.withDiagnosis("the history cannot be written: " + failure.getMessage()));
+    abort(
+        Cause.MACHINE,
+        FullDisk.withDiagnosis("the history cannot be written: " + failure.getMessage()));
   }
 
-  public Optional<String> infrastructureFailure() {
-    return Optional.ofNullable(infrastructureFailure.getNow(null));
+  /** Returns why the run was aborted, as the property that it could not show. */
+  public Optional<Property> failure() {
+    return Optional.ofNullable(failure.getNow(null));
   }
 
   /** Delivers a node event to the run, or queues it until the run has started. */
@@ -65,7 +72,11 @@ public final class Interruptions {
   /** Delivers the queued events to {@code lifecycle}, and stops it on an interruption or abort. */
   void attach(RunLifecycle lifecycle) {
     startedLifecycle.complete(lifecycle);
-    var unused = interrupted.whenComplete((unused2, unused3) -> lifecycle.stop(INTERRUPTED));
-    var unused4 = infrastructureFailure.thenAccept(lifecycle::stop);
+    var unused =
+        interrupted.whenComplete(
+            (unused2, unused3) -> lifecycle.stop(Cause.UNFINISHED, INTERRUPTED));
+    var unused4 =
+        failure.thenAccept(
+            aborted -> lifecycle.stop(Objects.requireNonNull(aborted.cause()), aborted.detail()));
   }
 }

@@ -1,9 +1,10 @@
 package dev.faultline.harness.run.lifecycle;
 
-import com.google.common.collect.Comparators;
 import com.google.common.collect.Sets;
 import dev.faultline.checkers.About;
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.OutcomeCounts;
+import dev.faultline.checkers.Property;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.json.Json;
@@ -35,9 +36,10 @@ import dev.faultline.harness.run.health.Supervisor;
 import dev.faultline.harness.run.load.ClientLoad;
 import dev.faultline.harness.run.load.CommandLoad;
 import dev.faultline.harness.run.load.FillerWrites;
+import dev.faultline.harness.run.load.ServiceCheck;
+import dev.faultline.harness.run.load.ServiceTracker;
 import dev.faultline.harness.run.load.Trickle;
 import dev.faultline.harness.run.setup.RunRequest;
-import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.system.model.Replication;
 import dev.faultline.harness.system.model.RoleDescription;
@@ -49,7 +51,6 @@ import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.commands.CommandsWorkload;
 import java.time.Duration;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +58,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -73,19 +73,6 @@ import org.jspecify.annotations.Nullable;
 final class RunLifecycle {
 
   private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(250);
-
-  /**
-   * The maximum wait for the first successful operation. Faults normally start only after it,
-   * because breaking a system that never worked proves nothing.
-   */
-  private static final Duration FIRST_SUCCESS_TIMEOUT = Duration.ofSeconds(10);
-
-  /** The share of the planned operations that real nodes must serve before the first fault. */
-  private static final double WARM_UP_FRACTION = 0.025;
-
-  private static final int MAX_WARM_UP_OPERATIONS = 100;
-
-  private static final Duration SUCCESS_POLL_INTERVAL = Duration.ofMillis(50);
 
   /** How long the clients continue after the cluster has recovered. */
   private static final Duration LOAD_AFTER_RECOVERY = Duration.ofSeconds(1);
@@ -111,6 +98,10 @@ final class RunLifecycle {
   private final RecoveryWait recovery;
   private final ClientLoad load;
   private final Trickle trickle;
+  private final FaultStart faultStart;
+  private final ServiceTracker service = new ServiceTracker();
+  private final ServiceCheck serviceCheck;
+  private final ClientSource longSource;
   private final Supplier<CompletionStage<?>> clientProgramRestart;
   private final ReplicaObserver replicas;
   private final FaultReporter faults;
@@ -132,9 +123,6 @@ final class RunLifecycle {
   private final Set<String> exitedOnCorruption = new LinkedHashSet<>();
 
   private final Map<EventType, Long> completions = new EnumMap<>(EventType.class);
-
-  /** The types of the events that writes have had so far. */
-  private final Set<EventType> writeEvents = EnumSet.noneOf(EventType.class);
 
   private boolean recovered;
   private boolean stopped;
@@ -160,13 +148,12 @@ final class RunLifecycle {
     this.scheduler = scheduler;
     this.cluster = cluster;
     this.clientProgramRestart = clientProgramRestart;
+    this.faultStart = new FaultStart(request, scheduler, environment, recorder);
     this.recorder =
         event -> {
           if (!event.isNemesis()) {
             completions.merge(event.type(), 1L, Long::sum);
-            if (OutcomeCounts.isWrite(event.f())) {
-              writeEvents.add(event.type());
-            }
+            faultStart.observe(event);
           }
           // A node that refuses its rollback very late may still be restarting.
           if (!isFinished || !event.isNemesis()) {
@@ -181,7 +168,7 @@ final class RunLifecycle {
     this.watch = new ClusterWatch(scheduler, cluster);
     Duration timeout = request.scenario().load().timeout();
     ClientSource shortSource = ClientLoad.source(clients, timeout);
-    ClientSource longSource =
+    this.longSource =
         ClientLoad.source(longTimeoutClients, ClientLoad.longTimeout(request.scenario()));
     this.recovery =
         new RecoveryWait(
@@ -230,6 +217,7 @@ final class RunLifecycle {
             this.recorder,
             finished -> {
               recovery.observe(finished);
+              service.observe(finished);
               if (clients.dependsOnNode()) {
                 faults.observe(finished);
               }
@@ -274,6 +262,24 @@ final class RunLifecycle {
             ? FinalRestart.hold(request.plan(), scheduler, nemesis)
             : Optional.empty();
     nemesis.onRestart(this::restarting);
+    nemesis
+        .restarts()
+        .holdRollbackUntil(since -> service.hasServedSince(since, scheduler.nowNanos()));
+    this.serviceCheck =
+        new ServiceCheck(
+            scheduler,
+            service,
+            cluster.roles().clientNodes(),
+            request.scenario().recoveryTimeout(),
+            () ->
+                !recovered
+                    || stopped
+                    || !exited.isEmpty()
+                    || !nemesis.restarts().damagedNodes().isEmpty(),
+            property ->
+                recorder.record(
+                    NemesisEvents.event(
+                        scheduler.nowNanos(), Property.EVENT_FUNCTION, property.json())));
     this.commands =
         CommandsWorkload.NAME.equals(request.workload().name())
             ? new CommandLoad(
@@ -282,7 +288,7 @@ final class RunLifecycle {
                 request.scenario().seed().fork("commands").random(),
                 this.recorder,
                 this::announce,
-                this::stopNow)
+                reason -> stopNow(Cause.COMMAND, reason))
             : null;
   }
 
@@ -368,6 +374,7 @@ final class RunLifecycle {
     @Override
     public void injecting() {
       recovery.faultsBegin();
+      service.faultsBegin();
     }
 
     @Override
@@ -385,15 +392,15 @@ final class RunLifecycle {
 
     @Override
     public void abort(String reason) {
-      stopNow(reason);
+      stopNow(Cause.MACHINE, reason);
     }
   }
 
   /**
    * Executes all phases of the run. The cluster must be ready. The returned stage completes on the
-   * scheduler, with descriptions of any violations of the client contract.
+   * scheduler.
    */
-  CompletionStage<List<String>> run() {
+  CompletionStage<Void> run() {
     return CompletableFuture.completedFuture(null)
         .thenComposeAsync(unused -> mainPhase(), scheduler::post)
         .thenCompose(unused -> awaitRestarts())
@@ -402,21 +409,23 @@ final class RunLifecycle {
         .thenCompose(unused -> finishSetup())
         .thenCompose(unused -> recover())
         .thenCompose(unused -> endLoad())
+        .thenCompose(unused -> serviceCheck.continueWorkload(load, trickle))
         .thenCompose(unused -> restartClientProgram())
         .thenCompose(unused -> finalPhase())
         .thenCompose(unused -> compareReplicas())
+        .thenCompose(unused -> repeatFailedRequests())
         .thenCompose(unused -> end())
-        .thenApply(unused -> load.clientDefects());
+        .thenRun(() -> {});
   }
 
-  void stop(String reason) {
-    scheduler.post(() -> stopNow(reason));
+  void stop(Cause cause, String reason) {
+    scheduler.post(() -> stopNow(cause, reason));
   }
 
-  private void stopNow(String reason) {
+  private void stopNow(Cause cause, String reason) {
     if (!stopped && !isFinished) {
       stopped = true;
-      recorder.record(NemesisEvents.stopped(scheduler.nowNanos(), reason));
+      recorder.record(NemesisEvents.stopped(scheduler.nowNanos(), cause, reason));
       var unused = load.end();
       if (commands != null) {
         commands.stop();
@@ -475,7 +484,9 @@ final class RunLifecycle {
     exited.add(exit.node());
     announce("node " + exit.node() + " exited unexpectedly with code " + exit.exitCode());
     // After a failure of Faultline or the machine, an exit is no evidence against the system.
-    faults.failedRemoval().ifPresent(reason -> stopNow(exit.node() + " exited after " + reason));
+    faults
+        .failedRemoval()
+        .ifPresent(reason -> stopNow(Cause.MACHINE, exit.node() + " exited after " + reason));
     if (!stopped) {
       recorder.record(NemesisEvents.exited(scheduler.nowNanos(), exit));
     }
@@ -508,7 +519,8 @@ final class RunLifecycle {
                 .stream()
                 .map(kind -> kind.label())
                 .toList(),
-            commands == null ? request.scenario().load().rate() : 0));
+            commands == null ? request.scenario().load().rate() : 0,
+            request.plan().triggeredSteps()));
     if (cluster.capabilities().contains(Capability.LEADER)) {
       watch.watchLeader(
           this::newLeader,
@@ -532,28 +544,13 @@ final class RunLifecycle {
     CompletableFuture<?> clients =
         load.begin().toCompletableFuture(); // Completes if the run is stopped.
     CompletableFuture<@Nullable Void> durationElapsed = new CompletableFuture<>();
-    startFaultsAfterSuccess(
-        scheduler.nowNanos() + FIRST_SUCCESS_TIMEOUT.toNanos(), clients, durationElapsed);
+    faultStart.afterFirstSuccess(clients, () -> startFaults(durationElapsed));
     return CompletableFuture.anyOf(clients, durationElapsed);
   }
 
-  private void startFaultsAfterSuccess(
-      long deadlineNanos, Future<?> clients, CompletableFuture<@Nullable Void> durationElapsed) {
-    if (clients.isDone()) {
-      return;
-    }
-    if (!completions.containsKey(EventType.OK) && scheduler.nowNanos() < deadlineNanos) {
-      scheduler.after(
-          SUCCESS_POLL_INTERVAL.toNanos(),
-          () -> startFaultsAfterSuccess(deadlineNanos, clients, durationElapsed));
-      return;
-    }
+  private void startFaults(CompletableFuture<@Nullable Void> durationElapsed) {
     Duration duration = request.scenario().load().duration();
-    nemesis.postponeWhile(
-        () -> servesOnlyReads() || isWarmingUp() || progress.awaitsPreconditions(),
-        request.checksProgress()
-            ? FIRST_SUCCESS_TIMEOUT
-            : Comparators.min(FIRST_SUCCESS_TIMEOUT, duration));
+    faultStart.postpone(nemesis, progress::awaitsPreconditions);
     var unused = nemesis.begin();
     if (request.plan().waitsForWrites()) {
       filler.start();
@@ -562,34 +559,6 @@ final class RunLifecycle {
       progress.start();
     }
     nemesis.schedule(duration, () -> durationElapsed.complete(null));
-  }
-
-  /**
-   * In a simulation, a write that is still pending does not count: stored seeds and minimized plans
-   * may need a fault during the very first write.
-   */
-  private boolean servesOnlyReads() {
-    boolean hasTriedToWrite =
-        request.simulator().isEmpty()
-            ? !writeEvents.isEmpty()
-            : writeEvents.contains(EventType.FAIL) || writeEvents.contains(EventType.INFO);
-    return hasTriedToWrite
-        && !writeEvents.contains(EventType.OK)
-        && completions.containsKey(EventType.OK);
-  }
-
-  /**
-   * On a busy machine, a server that has just started can answer once and then stall for seconds.
-   */
-  private boolean isWarmingUp() {
-    LoadSettings planned = request.scenario().load();
-    long succeeded = completions.getOrDefault(EventType.OK, 0L);
-    return request.simulator().isEmpty()
-        && succeeded > 0
-        && succeeded
-            < Math.min(
-                MAX_WARM_UP_OPERATIONS,
-                WARM_UP_FRACTION * planned.rate() * planned.duration().toSeconds());
   }
 
   /** Prolongs the main phase until every node that is due has had its turn in an upgrade. */
@@ -624,7 +593,7 @@ final class RunLifecycle {
           problems.forEach(this::announce);
           if (failure != null || !nemesis.failedActions().isEmpty()) {
             // The system is not to blame if it cannot recover from a fault that is still active.
-            stopNow("not everything could be healed: " + problems.getFirst());
+            stopNow(Cause.MACHINE, "not everything could be healed: " + problems.getFirst());
           } else if (!problems.isEmpty()
               && request.plan().steps().isEmpty()
               && request.simulator().isEmpty()) {
@@ -645,7 +614,10 @@ final class RunLifecycle {
   private CompletionStage<?> finishSetup() {
     return stopped || !exited.isEmpty()
         ? CompletableFuture.completedFuture(null)
-        : setup.finish().thenAccept(failure -> failure.ifPresent(this::stopNow));
+        : setup
+            .finish()
+            .thenAccept(
+                failure -> failure.ifPresent(reason -> stopNow(Cause.CONFIGURATION, reason)));
   }
 
   private CompletionStage<?> recover() {
@@ -734,7 +706,10 @@ final class RunLifecycle {
     Scheduler.Timer timeoutTimer =
         scheduler.after(
             timeout.toNanos(),
-            () -> stopNow("the " + phaseName + " took longer than " + timeout.toSeconds() + " s"));
+            () ->
+                stopNow(
+                    Cause.UNAVAILABLE,
+                    "the " + phaseName + " took longer than " + timeout.toSeconds() + " s"));
     return (commands == null
             ? load.runFinalReads(Sets.union(exited, exitedOnCorruption), recovered, timeout)
             : commands.runFinalCommands())
@@ -745,9 +720,14 @@ final class RunLifecycle {
     return stopped || !recovered ? CompletableFuture.completedFuture(null) : replicas.compare();
   }
 
-  private CompletionStage<?> end() {
+  /** These requests change data, so nothing that assumes an idle cluster may follow. */
+  private CompletionStage<?> repeatFailedRequests() {
     watch.stopWatching();
     replicas.stop();
+    return serviceCheck.repeatRequests(longSource);
+  }
+
+  private CompletionStage<?> end() {
     if (!stopped) {
       recorder.record(NemesisEvents.phase(scheduler.nowNanos(), "end"));
     } // A stopped run did not wait for recovery, and its history must not suggest that it did.

@@ -87,7 +87,7 @@ record SetupWait(
   private boolean isOver(AssertionReader reader, Map<String, Path> assertionFiles)
       throws IOException {
     return interruptions.isInterrupted()
-        || interruptions.infrastructureFailure().isPresent()
+        || interruptions.failure().isPresent()
         || reader.readRemaining(assertionFiles).stream()
             .anyMatch(report -> report.outcome() == Assertion.Outcome.SETUP_COMPLETE);
   }

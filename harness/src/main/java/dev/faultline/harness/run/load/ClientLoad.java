@@ -16,17 +16,18 @@ import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.generator.Generator;
+import dev.faultline.workloads.generator.Generators;
 import dev.faultline.workloads.generator.WithoutOperations;
 import dev.faultline.workloads.rules.NamedOperation;
 import dev.faultline.workloads.rules.RulesWorkload;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,13 +56,14 @@ public final class ClientLoad {
   private final List<String> nodes;
   private final Interpreter interpreter;
   private final Set<String> usedKeys = new LinkedHashSet<>();
-  private final List<String> clientDefects = new ArrayList<>();
+
   private final RuleMonitor ruleMonitor = new RuleMonitor();
   private final Trickle trickle;
 
   /** Null until the final reads have begun. */
   private @Nullable FinalReadPhase finalReads;
 
+  private Supplier<Generator> remainingOperations = () -> Generators.of(List.of());
   private CompletionStage<?> mainPhase = CompletableFuture.completedFuture(null);
 
   public ClientLoad(
@@ -154,12 +156,23 @@ public final class ClientLoad {
       operations =
           new WithoutOperations(operations, each -> load.skippedOperations().contains(each.f()));
     }
+    Generator paced =
+        new SuspendableGenerator(operations.stagger(load.rate()), trickle::delaysNextOperation);
+    remainingOperations = () -> paced;
+    return resume();
+  }
+
+  /**
+   * Continues the main phase after {@link #end}, and returns a stage like that of {@link #begin}.
+   */
+  CompletionStage<?> resume() {
     mainPhase =
         interpreter
-            .run(
-                new SuspendableGenerator(
-                    operations.stagger(load.rate()), trickle::delaysNextOperation))
-            .thenAccept(this::collectKeysAndDefects);
+            .run(remainingOperations.get())
+            .thenAccept(result -> {
+              usedKeys.addAll(result.keys());
+              remainingOperations = result.rest();
+            });
     return mainPhase;
   }
 
@@ -199,24 +212,13 @@ public final class ClientLoad {
             scheduler,
             nodes,
             skippedNodes,
-            round -> interpreter.run(round).thenAccept(this::collectKeysAndDefects));
+            round -> interpreter.run(round).thenAccept(result -> usedKeys.addAll(result.keys())));
     return finalReads.run(withoutClusterWideOperationsIfExisting(reads), recovered, timeout);
   }
 
   /** Returns how long the final reads may wait for the system's background work. */
   public static Duration maxBackgroundWait(RunRequest request) {
     return request.workload() instanceof RulesWorkload rules ? rules.maxWait() : Duration.ZERO;
-  }
-
-  private void collectKeysAndDefects(Interpreter.Result result) {
-    usedKeys.addAll(result.keys());
-    if (result.clientDefect() != null) {
-      clientDefects.add(result.clientDefect());
-    }
-  }
-
-  public List<String> clientDefects() {
-    return List.copyOf(clientDefects);
   }
 
   public CompletionStage<?> close() {

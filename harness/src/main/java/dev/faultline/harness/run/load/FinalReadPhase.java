@@ -42,6 +42,7 @@ final class FinalReadPhase {
   private final Function<Generator, CompletionStage<Void>> runRound;
   private final UnansweredReads unanswered = new UnansweredReads();
   private boolean mayRetry = true;
+  private long observedReads;
 
   /**
    * Creates the phase.
@@ -69,11 +70,16 @@ final class FinalReadPhase {
     CompletionStage<Void> firstRound =
         runRound.apply(new DelayedGenerator(bounded, idlePeriod().toNanos(), DELAY_NOT_BEGUN));
     return recovered
-        ? firstRound.thenCompose(unused -> retryUntil(retryDeadlineNanos))
+        ? firstRound.thenCompose(unused ->
+            retryUntil(
+                Math.min(
+                    retryDeadlineNanos,
+                    scheduler.nowNanos() + scenario.recoveryTimeout().toNanos())))
         : firstRound;
   }
 
   void observe(FinishedOperation finished) {
+    observedReads++;
     unanswered.observe(finished.operation(), finished.wasServed());
   }
 
@@ -87,8 +93,13 @@ final class FinalReadPhase {
     if (!mayRetry || reads.isEmpty() || !remaining.isPositive()) {
       return CompletableFuture.completedFuture(null);
     }
-    return runRound.apply(
-        FinalReads.onEachNode(nodeCount, reads).onThreads(threads).timeLimit(remaining));
+    long observedBefore = observedReads;
+    return runRound
+        .apply(FinalReads.onEachNode(nodeCount, reads).onThreads(threads).timeLimit(remaining))
+        .thenCompose(unused ->
+            observedReads > observedBefore
+                ? retryUntil(deadlineNanos)
+                : CompletableFuture.completedFuture(null));
   }
 
   private Duration idlePeriod() {

@@ -1,6 +1,7 @@
 package dev.faultline.harness.run.load;
 
 import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.rules.NamedOperation;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,19 +12,17 @@ final class UnansweredReads {
 
   void observe(Operation operation, boolean succeeded) {
     // Other read-only operations, such as polls, depend on the client's earlier operations.
-    if (operation instanceof Operation.Read
-        || (operation instanceof Operation.Transaction && operation.isReadOnly())) {
+    if (operation instanceof NamedOperation.RuleQuery
+        || (RepeatedRequest.supports(operation) && operation.isReadOnly())) {
       wasAnswered.merge(operation, succeeded, Boolean::logicalOr);
     }
   }
 
-  /** Returns the unanswered reads, or none if no read was answered at all. */
+  /** Returns the unanswered reads. */
   List<Operation> toRetry() {
-    return wasAnswered.containsValue(true)
-        ? wasAnswered.entrySet().stream()
-            .filter(read -> !read.getValue())
-            .map(Map.Entry::getKey)
-            .toList()
-        : List.of();
+    return wasAnswered.entrySet().stream()
+        .filter(read -> !read.getValue())
+        .map(Map.Entry::getKey)
+        .toList();
   }
 }

@@ -2,10 +2,12 @@ package dev.faultline.harness.run.replay;
 
 import com.google.common.base.Ascii;
 import com.google.common.collect.Maps;
+import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.checkers.json.Members;
 import dev.faultline.harness.run.events.NemesisEvents;
 import dev.faultline.results.text.NumberText;
 import java.util.List;
@@ -53,7 +55,12 @@ public record Divergence(int index, @Nullable Event stored, @Nullable Event repl
   }
 
   private static boolean isSame(Event stored, Event replayed) {
-    return stored.timeNanos() == replayed.timeNanos()
+    // Earlier releases ended a run without sending its failed requests again.
+    boolean isEnd =
+        stored.isNemesis()
+            && Members.text(stored.value(), "phase").equals(Phase.END)
+            && stored.value().equals(replayed.value());
+    return (isEnd || stored.timeNanos() == replayed.timeNanos())
         && stored.process() == replayed.process()
         && stored.type() == replayed.type()
         && stored.f().equals(replayed.f())

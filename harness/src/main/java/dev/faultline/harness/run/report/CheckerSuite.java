@@ -7,20 +7,15 @@ import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.AssertionsChecker;
-import dev.faultline.checkers.faults.FaultWindows;
-import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.History;
-import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.recovery.RecoveryChecker;
 import dev.faultline.checkers.replicas.ReplicaChecker;
 import dev.faultline.checkers.replicas.StateSample;
-import dev.faultline.harness.run.events.NemesisEvents;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioSequences;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -45,7 +40,7 @@ public record CheckerSuite(
    * Runs all checkers and returns their results. Those of the assertions and replicas checkers are
    * omitted if they had nothing to check, or nothing to add.
    */
-  public List<CheckResult> check(Recording recording) {
+  public List<CheckResult> check(Recording recording, ExecutionCheck execution) {
     Budget budget = new Budget(checkTime, Budget.standard().memoryBytes());
     CheckResult main =
         withSymptoms(workloadChecker.checkWithEvidence(recording, budget), recording);
@@ -63,7 +58,8 @@ public record CheckerSuite(
                             : result))
             .filter(result -> !AssertionsChecker.isEmpty(result))
             .toList();
-    return withCauseBeforeRecovery(results, recording.history());
+    return execution.complete(
+        withCauseBeforeRecovery(results, recording.history()), recording.history());
   }
 
   /**
@@ -119,50 +115,5 @@ public record CheckerSuite(
         result.details(),
         result.elapsedNanos(),
         result.peakBytes());
-  }
-
-  /**
-   * Combines {@code results} into one verdict. A run that was stopped early is UNKNOWN, unless its
-   * history proves a violation.
-   */
-  public static Verdict verdict(List<CheckResult> results, History history) {
-    Verdict verdict =
-        results.stream().map(CheckResult::verdict).reduce(Verdict.valid(), Verdict::and);
-    if (verdict instanceof Verdict.Invalid) {
-      return verdict;
-    }
-    return FaultWindows.of(history)
-        .phase(NemesisEvents.STOPPED)
-        .map(stopped -> Verdict.unknown("the run was cut short: " + stopReason(stopped)))
-        .orElse(verdict);
-  }
-
-  /**
-   * Combines {@code results} into one verdict, taking into account problems that the history does
-   * not record.
-   *
-   * @param clientDefects descriptions of violations of the client contract
-   * @param infrastructureFailure the infrastructure failure that aborted the run, if any
-   */
-  public static Verdict verdict(
-      List<CheckResult> results,
-      History history,
-      List<String> clientDefects,
-      Optional<String> infrastructureFailure) {
-    Verdict verdict = verdict(results, history);
-    if (infrastructureFailure.isPresent()) {
-      return verdict instanceof Verdict.Invalid
-          ? verdict
-          : Verdict.unknown(infrastructureFailure.get());
-    }
-    return clientDefects.isEmpty()
-        ? verdict
-        : Verdict.unknown("a client broke its contract: " + clientDefects.getFirst()).and(verdict);
-  }
-
-  private static String stopReason(Phase stoppedPhase) {
-    return stoppedPhase.value().members().get("reason") instanceof Json.Text(String reason)
-        ? reason
-        : "nobody said why";
   }
 }

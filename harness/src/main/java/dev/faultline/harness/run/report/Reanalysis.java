@@ -2,6 +2,7 @@ package dev.faultline.harness.run.report;
 
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Recording;
+import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryReader;
@@ -70,9 +71,9 @@ public final class Reanalysis {
     try (StoredRunChecker guarantee = StoredRunChecker.of(scenario, directory, warnings)) {
       results =
           CheckerSuite.of(guarantee.checker(), scenario)
-              .check(new Recording(history, directory.logs()));
+              .check(new Recording(history, directory.logs()), ExecutionCheck.read(directory));
     }
-    Verdict verdict = CheckerSuite.verdict(results, history);
+    Verdict verdict = RunProperties.of(results).verdict();
     return SimulationWarnings.restore(
         new RunReport(
             readMetadata(directory, scenario),

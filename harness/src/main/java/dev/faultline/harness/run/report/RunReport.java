@@ -3,6 +3,8 @@ package dev.faultline.harness.run.report;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.OutcomeCounts;
+import dev.faultline.checkers.Property;
+import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.faults.Availability;
 import dev.faultline.checkers.faults.FaultWindow;
@@ -94,7 +96,8 @@ public record RunReport(
         ShellCommand.of(List.of("analyze", ShellCommand.portablePath(directory.path()))),
         FaultAvailability.of(Availability.of(history, faultWindows)),
         NemesisEvents.clockIn(history).orElse(null),
-        metadata.data().orElse(null));
+        metadata.data().orElse(null),
+        RunProperties.of(results).all());
   }
 
   /** Returns the kinds of the faults that an external chaos tool injected. */
@@ -149,15 +152,22 @@ public record RunReport(
     List<CheckResult> all = new ArrayList<>(results);
     all.add(
         Math.min(1, all.size()), // The workload's checker must stay first.
-        new CheckResult(
-            source,
-            Verdict.valid(),
-            warning,
-            List.of(new Finding(Finding.Severity.WARNING, warning, null, List.of(), List.of())),
-            new Json.Obj(Map.of()),
-            0,
-            0));
+        Property.attach(
+            new CheckResult(
+                source,
+                Verdict.valid(),
+                warning,
+                List.of(new Finding(Finding.Severity.WARNING, warning, null, List.of(), List.of())),
+                new Json.Obj(Map.of()),
+                0,
+                0),
+            List.of()));
     return new RunReport(metadata, directory, history, all, verdict, exitCode);
+  }
+
+  /** Returns whether a series may replace this run; see {@link RunProperties#isReplaceable}. */
+  public boolean isReplaceable() {
+    return exitCode == ExitCode.UNKNOWN && RunProperties.of(results).isReplaceable();
   }
 
   public FinishedRun toFinishedRun() {

@@ -69,7 +69,7 @@ class ChaosHistoryTest {
   @BeforeEach
   void recordARun() throws IOException {
     write(NemesisEvents.clock(new WallClockAnchor(BEGIN, 0)));
-    write(NemesisEvents.mainPhase(0, List.of(), 1));
+    write(NemesisEvents.mainPhase(0, List.of(), 1, List.of()));
     write(1, 1);
     write(10, 1);
     write(NemesisEvents.phase(seconds(15), "heal"));

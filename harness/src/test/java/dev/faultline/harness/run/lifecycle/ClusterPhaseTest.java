@@ -10,6 +10,7 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.run.events.RunListener;
 import dev.faultline.harness.run.report.CheckerSuite;
+import dev.faultline.harness.run.report.ExecutionCheck;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
@@ -40,7 +41,8 @@ class ClusterPhaseTest {
 
     History history = environment.history();
     CheckerSuite checkers = CheckerSuite.of(request.workload().checker(), request.scenario());
-    List<CheckResult> results = checkers.check(new Recording(history, null));
+    List<CheckResult> results =
+        checkers.check(new Recording(history, null), ExecutionCheck.OF_HISTORY);
     assertThat(results).extracting(CheckResult::verdict).containsOnly(Verdict.valid());
     assertThat(environment.lines)
         .contains("\"fault\":\"partition\"", "\"fault\":\"kill\"", "\"fault\":\"pause\"")

@@ -4,8 +4,10 @@ import static dev.faultline.nemeses.fault.StandardFault.KILL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Recording;
+import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
@@ -29,6 +31,7 @@ import dev.faultline.harness.run.HealthyCluster;
 import dev.faultline.harness.run.events.RunListener;
 import dev.faultline.harness.run.report.CheckerSuite;
 import dev.faultline.harness.run.report.Checkers;
+import dev.faultline.harness.run.report.ExecutionCheck;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
@@ -469,7 +472,7 @@ class RunLifecycleTest {
     RunLifecycle life = life(KILL_ONE);
     CompletableFuture<?> result = life.run().toCompletableFuture();
     scheduler.runFor(Duration.ofSeconds(3));
-    life.stop("interrupted");
+    life.stop(Cause.UNFINISHED, "interrupted");
     scheduler.runUntilIdle();
     assertThat(result).isCompleted();
     assertThat(said("stopped", "reason")).isEqualTo(Json.of("interrupted"));
@@ -485,7 +488,7 @@ class RunLifecycleTest {
     CompletableFuture<?> result = life.run().toCompletableFuture();
     scheduler.runFor(Duration.ofSeconds(12));
     assertThat(phases()).endsWith("heal");
-    life.stop("interrupted");
+    life.stop(Cause.UNFINISHED, "interrupted");
     scheduler.runFor(Duration.ofSeconds(7));
     assertThat(result).isCompleted();
     assertThat(verdict()).isInstanceOf(Verdict.Unknown.class);
@@ -553,7 +556,7 @@ class RunLifecycleTest {
   }
 
   private List<String> lead(FaultPlan plan) {
-    CompletableFuture<List<String>> result = life(plan).run().toCompletableFuture();
+    CompletableFuture<Void> result = life(plan).run().toCompletableFuture();
     scheduler.runUntilIdle();
     return result.join();
   }
@@ -630,8 +633,8 @@ class RunLifecycleTest {
                 new LinearizabilityChecker(Models.named("cas-register").orElseThrow()),
                 Checkers.generalCheckers(List.of()),
                 Duration.ofSeconds(20))
-            .check(new Recording(all, null));
-    return CheckerSuite.verdict(results, all);
+            .check(new Recording(all, null), ExecutionCheck.OF_HISTORY);
+    return RunProperties.of(results).verdict();
   }
 
   /** A register for each key, whose clients answer at once. */

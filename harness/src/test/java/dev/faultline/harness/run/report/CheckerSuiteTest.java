@@ -37,7 +37,7 @@ class CheckerSuiteTest {
             {"index":7,"time":7,"process":"nemesis","type":"info","f":"phase","value":{"phase":"unrecovered"}}
             """);
     return CheckerSuite.of(new StatsChecker(), Scenario.resolve(options))
-        .check(new Recording(HistoryReader.read(file), directory));
+        .check(new Recording(HistoryReader.read(file), directory), ExecutionCheck.OF_HISTORY);
   }
 
   @Test
@@ -54,7 +54,8 @@ class CheckerSuiteTest {
         GivenOptions.NONE
             .with(FaultSettings.FAULTS, "none")
             .with(FaultSettings.SEQUENCES, "leader-churn,voter-crash");
-    Verdict tooShort = Verdict.unknown(StatsChecker.TOO_SHORT + "sequence voter-crash");
+    Verdict tooShort =
+        Verdict.unknown("--duration is too short for these faults: sequence voter-crash");
 
     assertThat(check(options.with(LoadSettings.DURATION, "2s")))
         .map(CheckResult::verdict)

@@ -2,7 +2,6 @@ package dev.faultline.harness.run.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.StoredData;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.RunResults;
@@ -13,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,22 +69,6 @@ class ReanalysisTest {
         .startsWith("./faultline run -f " + moved.resolve("scenario.yaml"));
     assertThat(summary.clock())
         .isEqualTo(new WallClockAnchor(Instant.parse("2026-11-23T02:14:07Z"), 5));
-  }
-
-  @Test
-  void aVerdictFromOutsideTheHistoryCanMakeARunUnknown() throws Exception {
-    Path run = killed();
-    RunReport of = Reanalysis.of(run);
-    RunReport valid =
-        new RunReport(
-            of.metadata(),
-            of.directory(),
-            of.history(),
-            List.of(),
-            Verdict.valid(),
-            ExitCode.VALID);
-    assertThat(valid.withVerdict(Verdict.unknown("a client broke its contract")).exitCode())
-        .isEqualTo(ExitCode.UNKNOWN);
   }
 
   private Path killed() throws IOException {

@@ -1,0 +1,174 @@
+package dev.faultline.checkers.stats;
+
+import dev.faultline.checkers.Cause;
+import dev.faultline.checkers.OutcomeCounts;
+import dev.faultline.checkers.Property;
+import dev.faultline.checkers.faults.FaultWindows;
+import dev.faultline.checkers.faults.Phase;
+import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Members;
+import dev.faultline.checkers.rules.RulesChecker;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+
+/**
+ * The properties that each kind of operation succeeds: at all, after healing, and on each version.
+ */
+public final class OperationProperties {
+  private static final String AFTER_HEALING = " after healing";
+
+  private final History history;
+  private final FaultWindows faults;
+
+  /** The kind of each client operation, by the index of its completion. */
+  private final Map<Integer, String> kinds = new LinkedHashMap<>();
+
+  private final boolean isApplication;
+
+  /** The outcomes of one kind of operation in one period. */
+  private static final class Attempts {
+    long successes;
+
+    /** The failures that followed a success of another kind, and so were not part of an outage. */
+    final List<Integer> isolatedFailures = new ArrayList<>();
+
+    int lastFailure = -1;
+  }
+
+  OperationProperties(History history, FaultWindows faults) {
+    this.history = history;
+    this.faults = faults;
+    for (int event = 0; event < history.size(); event++) {
+      if (history.process(event) >= 0 && history.type(event) != EventType.INVOKE) {
+        kinds.put(
+            event,
+            OutcomeCounts.kindOf(history.f(event), history.value(history.counterpart(event))));
+      }
+    }
+    this.isApplication = kinds.containsValue(RulesChecker.EXPECT);
+  }
+
+  /** Returns the name of the property that operations of {@code kind} succeed after healing. */
+  public static String afterHealing(String kind) {
+    return name(kind, AFTER_HEALING);
+  }
+
+  private static String name(String kind, String period) {
+    return kind + " succeeds" + period;
+  }
+
+  List<Property> all() {
+    List<Property> properties = new ArrayList<>(inPeriod("", invocation -> true, true));
+    faults
+        .phase(Phase.HEAL)
+        .filter(unused -> faults.phase(Phase.RECOVERED).isPresent())
+        .ifPresent(heal ->
+            properties.addAll(
+                inPeriod(AFTER_HEALING, invocation -> invocation > heal.event(), true)));
+    NavigableMap<Integer, Map<String, Boolean>> versions = upgradedNodesByEvent();
+    if (versions.values().stream().anyMatch(nodes -> nodes.containsValue(true))) {
+      properties.addAll(onVersion(versions, false));
+      properties.addAll(onVersion(versions, true));
+    }
+    return properties;
+  }
+
+  private NavigableMap<Integer, Map<String, Boolean>> upgradedNodesByEvent() {
+    NavigableMap<Integer, Map<String, Boolean>> versions = new TreeMap<>(Map.of(-1, Map.of()));
+    for (Phase phase : faults.phases()) {
+      if (phase.name().equals(Phase.VERSION)) {
+        Map<String, Boolean> nodes = new HashMap<>(versions.lastEntry().getValue());
+        nodes.put(
+            Members.text(phase.value(), "node"),
+            Members.member(phase.value(), "upgraded").equals(Json.of(true)));
+        versions.put(phase.event(), nodes);
+      }
+    }
+    return versions;
+  }
+
+  /**
+   * A node may forward requests to one with the other version, so the time in which all nodes had
+   * the version is preferred. If there is none, the new nodes may all have been followers that
+   * refuse.
+   */
+  private List<Property> onVersion(
+      NavigableMap<Integer, Map<String, Boolean>> versions, boolean isNew) {
+    Predicate<Map<String, Boolean>> isUniform =
+        nodes ->
+            isNew ? !nodes.isEmpty() && !nodes.containsValue(false) : !nodes.containsValue(true);
+    boolean wasUniform = versions.values().stream().anyMatch(isUniform);
+    return inPeriod(
+        isNew ? " on the new version" : " on the old version",
+        invocation -> {
+          Map<String, Boolean> nodes =
+              Objects.requireNonNull(versions.floorEntry(invocation)).getValue();
+          return wasUniform
+              ? isUniform.test(nodes)
+              : nodes.getOrDefault(
+                  String.valueOf(history.node(invocation)), nodes.containsValue(true));
+        },
+        wasUniform);
+  }
+
+  private List<Property> inPeriod(
+      String period, IntPredicate includesInvocation, boolean countsFailures) {
+    Map<String, Attempts> byKind = new TreeMap<>();
+    int lastSuccess = -1;
+    for (Map.Entry<Integer, String> operation : kinds.entrySet()) {
+      int event = operation.getKey();
+      Attempts attempts = byKind.computeIfAbsent(operation.getValue(), unused -> new Attempts());
+      if (!includesInvocation.test(history.counterpart(event))) {
+        continue;
+      }
+      // An operation must succeed once, but may be rejected for good later, as when stock runs out.
+      if (history.type(event) == EventType.OK || (!period.isEmpty() && isLastingRejection(event))) {
+        attempts.successes++;
+        lastSuccess = event;
+      } else {
+        if (countsFailures && lastSuccess > attempts.lastFailure) {
+          attempts.isolatedFailures.add(event);
+        }
+        attempts.lastFailure = event;
+      }
+    }
+    return byKind.entrySet().stream()
+        .map(kind -> judge(kind.getKey(), period, kind.getValue()))
+        .toList();
+  }
+
+  private boolean isLastingRejection(int event) {
+    OperationError error = history.error(event);
+    return error != null
+        && !error.code().equals(OperationError.COMPARE_FAILED)
+        && Rejections.includes(error, isApplication);
+  }
+
+  /** Contention can explain these failures. A run rules that out separately, and records it. */
+  private Property judge(String kind, String period, Attempts attempts) {
+    if (attempts.successes > 0) {
+      return Property.held(name(kind, period), attempts.successes);
+    }
+    List<Integer> failures = attempts.isolatedFailures;
+    String detail =
+        "no "
+            + kind
+            + " succeeded"
+            + period
+            + FrequentErrors.suffix(": ", history, failures.stream().mapToInt(Integer::intValue));
+    Cause cause = failures.size() < Property.MIN_CONCLUSIVE_ATTEMPTS ? Cause.RARE : Cause.PLAN;
+    return new Property(
+        name(kind, period), Property.Status.NOT_SHOWN, failures.size(), cause, detail);
+  }
+}

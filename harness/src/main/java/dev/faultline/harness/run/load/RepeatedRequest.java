@@ -1,0 +1,167 @@
+package dev.faultline.harness.run.load;
+
+import dev.faultline.checkers.Cause;
+import dev.faultline.checkers.Property;
+import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.stats.OperationProperties;
+import dev.faultline.checkers.stats.Rejections;
+import dev.faultline.harness.interpreter.InterpreterSettings.ClientSource;
+import dev.faultline.harness.loop.Defects;
+import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.loop.TimedCall;
+import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.objects.ObjectOperation;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Sends a failed operation again, through one node after the other, until it succeeds. No fault is
+ * active and nothing else is sent, so neither load nor contention explains a failure.
+ *
+ * <p>The requests are not part of the history, so they must follow the final reads. Confined to the
+ * scheduler's thread.
+ */
+final class RepeatedRequest {
+  private static final Duration PAUSE_BETWEEN_ROUNDS = Duration.ofMillis(100);
+
+  /** Faultline itself may have been suspended for the whole timeout. */
+  private static final int MIN_ROUNDS = 3;
+
+  private final Scheduler scheduler;
+  private final ClientSource clients;
+  private final ServiceRecord record;
+  private final Operation operation;
+  private final OperationError originalError;
+  private final BooleanSupplier isCancelled;
+  private final Set<String> failingNodes;
+  private final Deque<String> round = new ArrayDeque<>();
+  private final CompletableFuture<Optional<Property>> result = new CompletableFuture<>();
+  private final long startNanos;
+  private final Duration timeout;
+  private OperationError lastError;
+  private int servingNodes;
+  private int attempts;
+  private int rounds;
+
+  /** Whether the key must first get the value that a compare-and-set expects. */
+  private boolean needsExpectedValue;
+
+  RepeatedRequest(
+      Scheduler scheduler,
+      ClientSource clients,
+      List<String> nodes,
+      ServiceRecord record,
+      Duration timeout,
+      BooleanSupplier isCancelled) {
+    this.scheduler = scheduler;
+    this.clients = clients;
+    this.record = record;
+    this.operation = record.lastFailure().operation();
+    this.originalError = ServiceTracker.errorOf(record.lastFailure().outcome()).orElseThrow();
+    this.lastError = originalError;
+    this.failingNodes = new LinkedHashSet<>(nodes);
+    this.startNanos = scheduler.nowNanos();
+    this.timeout = timeout;
+    this.isCancelled = isCancelled;
+  }
+
+  /** Returns whether {@code operation} means the same if a new client sends it later. */
+  static boolean supports(Operation operation) {
+    return !(operation instanceof Operation.Other) || operation instanceof ObjectOperation;
+  }
+
+  /** Completes with the property that was not shown, or empty if the operation succeeded. */
+  CompletionStage<Optional<Property>> run() {
+    startRound();
+    return result;
+  }
+
+  private void startRound() {
+    rounds++;
+    round.addAll(failingNodes);
+    next();
+  }
+
+  private void next() {
+    if (servingNodes >= record.requiredNodes() || isCancelled.getAsBoolean()) {
+      result.complete(Optional.empty());
+    } else if (!round.isEmpty()) {
+      send(round.remove());
+    } else if (rounds < MIN_ROUNDS || scheduler.nowNanos() - startNanos < timeout.toNanos()) {
+      scheduler.after(PAUSE_BETWEEN_ROUNDS.toNanos(), this::startRound);
+    } else {
+      String subject =
+          record.kind()
+              + (operation.keys().isEmpty() ? "" : " of " + String.join(", ", operation.keys()));
+      result.complete(
+          Optional.of(
+              Property.notShown(
+                  OperationProperties.afterHealing(record.kind()),
+                  Defects.isDefectCode(lastError.code()) ? Cause.CLIENT : Cause.UNAVAILABLE,
+                  ServiceCheck.describe(
+                      subject,
+                      failingNodes,
+                      scheduler.nowNanos() - startNanos,
+                      attempts,
+                      lastError))));
+    }
+  }
+
+  private void send(String node) {
+    attempts++;
+    Operation request =
+        needsExpectedValue && operation instanceof Operation.CompareAndSet cas
+            ? new Operation.Write(cas.key(), cas.expected())
+            : operation;
+    TimedCall.start(
+        scheduler,
+        clients.operationDeadline(),
+        "no answer within ",
+        () ->
+            clients
+                .factory()
+                .open(node)
+                .thenCompose(client ->
+                    client.invoke(request).whenComplete((unused, unused2) -> client.close())),
+        (outcome, thrown) -> {
+          onAnswer(
+              node, outcome == null ? Optional.of(originalError) : ServiceTracker.errorOf(outcome));
+          next();
+        });
+  }
+
+  private void onAnswer(String node, Optional<OperationError> error) {
+    boolean isMismatch =
+        error.filter(each -> each.code().equals(OperationError.COMPARE_FAILED)).isPresent();
+    if (needsExpectedValue && error.isEmpty()) {
+      needsExpectedValue = false;
+      round.addFirst(node);
+    } else if (isMismatch
+        && operation instanceof Operation.CompareAndSet
+        && clients.factory().supports().contains(Operation.Write.class)) {
+      needsExpectedValue = true;
+    } else if (error.isEmpty() || isRejection(error.get())) {
+      servingNodes++;
+      failingNodes.remove(node);
+    } else {
+      lastError = error.get();
+    }
+  }
+
+  /** If an earlier attempt may have taken effect, the system may reject this one as a duplicate. */
+  private boolean isRejection(OperationError error) {
+    boolean mayBeDuplicate =
+        !operation.isReadOnly()
+            && (servingNodes > 0 || !originalError.definite())
+            && !error.code().equals(originalError.code());
+    return Rejections.includes(error, false) || (mayBeDuplicate && Rejections.isConflict(error));
+  }
+}

@@ -1,0 +1,201 @@
+package dev.faultline.harness.run.load;
+
+import dev.faultline.checkers.Cause;
+import dev.faultline.checkers.Plurals;
+import dev.faultline.checkers.Property;
+import dev.faultline.checkers.Times;
+import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.stats.FrequentErrors;
+import dev.faultline.checkers.stats.OperationProperties;
+import dev.faultline.harness.interpreter.InterpreterSettings.ClientSource;
+import dev.faultline.harness.loop.Scheduler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Finds out whether the operations that last failed on a recovered cluster fail for good. Recovery
+ * is probed with one write to one key, which can work although other operations, keys or nodes do
+ * not.
+ *
+ * <p>Operations on keys are {@linkplain RepeatedRequest sent again}. Others may depend on a session
+ * or must not be duplicated, so the workload continues until their kind succeeds. Confined to the
+ * scheduler's thread.
+ */
+public final class ServiceCheck {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+  /** The workload is not continued for a kind that it has not attempted for this long. */
+  private static final Duration MAX_IDLE_TIME = Duration.ofSeconds(15);
+
+  private static final int MAX_REPEATED_REQUESTS = 32;
+
+  /** The highest probability of a series of failures that is not put down to chance. */
+  private static final double SIGNIFICANCE = 1e-4;
+
+  // The bounds of the assumed probability that a working operation fails.
+  private static final double MIN_FAILURE_RATE = 0.5;
+  private static final double MAX_FAILURE_RATE = 0.9;
+
+  private final Scheduler scheduler;
+  private final ServiceTracker tracker;
+  private final List<String> nodes;
+  private final Duration timeout;
+  private final BooleanSupplier isCancelled;
+  private final Consumer<Property> onNotShown;
+  private final Map<ServiceRecord, Counts> countsAtStart = new LinkedHashMap<>();
+  private long startNanos;
+
+  private record Counts(long successes, long failures) {}
+
+  /** Creates a check that waits up to {@code timeout} for each operation. */
+  public ServiceCheck(
+      Scheduler scheduler,
+      ServiceTracker tracker,
+      List<String> nodes,
+      Duration timeout,
+      BooleanSupplier isCancelled,
+      Consumer<Property> onNotShown) {
+    this.scheduler = scheduler;
+    this.tracker = tracker;
+    this.nodes = nodes;
+    this.timeout = timeout;
+    this.isCancelled = isCancelled;
+    this.onNotShown = onNotShown;
+  }
+
+  /** Resumes {@code load}, which has ended, while a kind that cannot be sent again is failing. */
+  public CompletionStage<Void> continueWorkload(ClientLoad load, Trickle trickle) {
+    startNanos = scheduler.nowNanos();
+    // Full load gives a rare operation many attempts. The later trickle rules out overload.
+    trickle.awaitService(startNanos + timeout.toNanos() / 3, timeout);
+    tracker
+        .kinds()
+        .forEach(kind -> countsAtStart.put(kind, new Counts(kind.successes(), kind.failures())));
+    return resumeWhileFailing(load)
+        .thenRun(trickle::endWait)
+        .thenRun(() -> failing(false).forEach(this::judge));
+  }
+
+  private CompletionStage<Void> resumeWhileFailing(ClientLoad load) {
+    if (!needsWorkload()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletionStage<?> ended = load.resume();
+    poll(load);
+    return ended.thenCompose(unused -> resumeWhileFailing(load));
+  }
+
+  private void poll(ClientLoad load) {
+    scheduler.after(
+        POLL_INTERVAL.toNanos(),
+        () -> {
+          if (needsWorkload()) {
+            poll(load);
+          } else {
+            var unused = load.end();
+          }
+        });
+  }
+
+  private boolean needsWorkload() {
+    long now = scheduler.nowNanos();
+    return now - startNanos < timeout.toNanos()
+        && failing(false).stream()
+            .anyMatch(kind ->
+                now - Math.max(startNanos, kind.lastFailure().completedNanos())
+                    < MAX_IDLE_TIME.toNanos());
+  }
+
+  private List<ServiceRecord> failing(boolean isRepeatable) {
+    return isCancelled.getAsBoolean()
+        ? List.of()
+        : tracker.failing(startNanos).stream()
+            .filter(
+                each -> RepeatedRequest.supports(each.lastFailure().operation()) == isRepeatable)
+            .toList();
+  }
+
+  /** Records a kind whose failures are too many for the rate at which working operations fail. */
+  private void judge(ServiceRecord kind) {
+    // Followers that refuse and load shedding can make most attempts of a correct system fail.
+    double usualFailureRate =
+        tracker.kinds().stream()
+            .filter(other -> !other.isFailing(startNanos))
+            .map(this::sinceStart)
+            .filter(counts -> counts.successes() > 0)
+            .mapToDouble(
+                counts -> (double) counts.failures() / (counts.successes() + counts.failures()))
+            .max()
+            .orElse(0);
+    long failures = sinceStart(kind).failures();
+    if (Math.pow(
+            Math.clamp(
+                usualFailureRate,
+                Math.clamp(1 - 1.0 / nodes.size(), MIN_FAILURE_RATE, MAX_FAILURE_RATE),
+                MAX_FAILURE_RATE),
+            (double) failures)
+        > SIGNIFICANCE) {
+      return;
+    }
+    List<String> failingNodes = new ArrayList<>(nodes);
+    failingNodes.removeAll(kind.nodesServingSince(startNanos));
+    onNotShown.accept(
+        Property.notShown(
+            OperationProperties.afterHealing(kind.kind()),
+            Cause.UNAVAILABLE,
+            describe(
+                kind.kind(),
+                failingNodes,
+                scheduler.nowNanos() - startNanos,
+                failures,
+                ServiceTracker.errorOf(kind.lastFailure().outcome()).orElseThrow())));
+  }
+
+  private Counts sinceStart(ServiceRecord kind) {
+    Counts before = countsAtStart.getOrDefault(kind, new Counts(0, 0));
+    return new Counts(kind.successes() - before.successes(), kind.failures() - before.failures());
+  }
+
+  /** Sends the failing operations again, up to the first that keeps failing. */
+  public CompletionStage<Void> repeatRequests(ClientSource clients) {
+    return repeat(
+        failing(true).stream().limit(MAX_REPEATED_REQUESTS).iterator(),
+        clients,
+        scheduler.nowNanos() + timeout.toNanos());
+  }
+
+  private CompletionStage<Void> repeat(
+      Iterator<ServiceRecord> failing, ClientSource clients, long deadlineNanos) {
+    if (!failing.hasNext() || scheduler.nowNanos() > deadlineNanos) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return new RepeatedRequest(scheduler, clients, nodes, failing.next(), timeout, isCancelled)
+        .run()
+        .thenCompose(notShown -> {
+          notShown.ifPresent(onNotShown);
+          return notShown.isPresent()
+              ? CompletableFuture.completedFuture(null)
+              : repeat(failing, clients, deadlineNanos);
+        });
+  }
+
+  static String describe(
+      String operation, Collection<String> nodes, long nanos, long attempts, OperationError error) {
+    return "%s kept failing through %s for %s with no fault active; the last of %s ended with %s"
+        .formatted(
+            operation,
+            String.join(", ", nodes),
+            Times.duration(nanos),
+            Plurals.of(attempts, "attempt"),
+            FrequentErrors.describe(error));
+  }
+}

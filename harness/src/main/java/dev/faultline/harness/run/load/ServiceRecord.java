@@ -1,0 +1,141 @@
+package dev.faultline.harness.run.load;
+
+import com.google.common.collect.Maps;
+import dev.faultline.harness.interpreter.FinishedOperation;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The recent outcomes of one kind of operation, on all keys or on one. Not thread-safe. */
+final class ServiceRecord {
+  /**
+   * Nodes serve together if each takes this many turns within the window. Successive leaders do
+   * not.
+   */
+  private static final int MIN_TURNS = 3;
+
+  private static final Duration TURN_WINDOW = Duration.ofSeconds(5);
+  private static final int MAX_TURNS = 64;
+
+  private final String kind;
+
+  /** When the latest successful operation through each node was invoked. */
+  private final Map<String, Long> successNanosByNode = new LinkedHashMap<>();
+
+  /** The nodes whose latest operation failed. */
+  private final Set<String> failingNodes = new LinkedHashSet<>();
+
+  /** The recent successes that came through another node than the one before. */
+  private final Deque<FinishedOperation> turns = new ArrayDeque<>();
+
+  private @Nullable FinishedOperation lastFailure;
+  private int requiredNodes = 1;
+  private long successes;
+  private long failures;
+  private long consecutiveFailures;
+
+  /** The consecutive failures of a key while its node served other keys. */
+  private long isolatedFailures;
+
+  ServiceRecord(String kind) {
+    this.kind = kind;
+  }
+
+  void succeeded(FinishedOperation finished) {
+    successes++;
+    successNanosByNode.merge(finished.node(), finished.invokedNanos(), Math::max);
+    // A slow success says nothing about a request that was sent later.
+    if (lastFailure == null || finished.invokedNanos() >= lastFailure.invokedNanos()) {
+      consecutiveFailures = 0;
+      isolatedFailures = 0;
+      failingNodes.remove(finished.node());
+    }
+  }
+
+  void failed(FinishedOperation finished) {
+    failures++;
+    if (finished.invokedNanos()
+        < successNanosByNode.getOrDefault(finished.node(), Long.MIN_VALUE)) {
+      return;
+    }
+    consecutiveFailures++;
+    failingNodes.add(finished.node());
+    if (lastFailure == null || finished.invokedNanos() >= lastFailure.invokedNanos()) {
+      lastFailure = finished;
+    }
+  }
+
+  /** Uses a success to learn how many nodes serve this kind of operation at the same time. */
+  void countServingNode(FinishedOperation success) {
+    if (!turns.isEmpty() && turns.getLast().node().equals(success.node())) {
+      return;
+    }
+    turns.add(success);
+    while (turns.size() > MAX_TURNS
+        || success.completedNanos() - turns.getFirst().completedNanos() > TURN_WINDOW.toNanos()) {
+      turns.remove();
+    }
+    if (requiredNodes < successNanosByNode.size()) {
+      Map<String, Integer> turnsByNode = new LinkedHashMap<>();
+      turns.forEach(turn -> turnsByNode.merge(turn.node(), 1, Integer::sum));
+      turnsByNode.values().removeIf(count -> count < MIN_TURNS);
+      requiredNodes = Math.max(requiredNodes, turnsByNode.size());
+    }
+  }
+
+  /**
+   * Returns whether the latest attempts failed, and the successes since {@code nanos} came through
+   * fewer nodes than once served together. It does not matter which nodes, because roles may move.
+   */
+  boolean isFailing(long nanos) {
+    return (requiredNodes == 1 ? consecutiveFailures > 0 : !failingNodes.isEmpty())
+        && nodesServingSince(nanos).size() < requiredNodes;
+  }
+
+  Set<String> nodesServingSince(long nanos) {
+    return Maps.filterValues(successNanosByNode, success -> success >= nanos).keySet();
+  }
+
+  void countIsolatedFailure() {
+    isolatedFailures++;
+  }
+
+  long isolatedFailures() {
+    return isolatedFailures;
+  }
+
+  boolean isServedBy(String node) {
+    return successNanosByNode.containsKey(node) && !failingNodes.contains(node);
+  }
+
+  String kind() {
+    return kind;
+  }
+
+  /** Returns the latest failure, of which there must be one. */
+  FinishedOperation lastFailure() {
+    return Objects.requireNonNull(lastFailure);
+  }
+
+  int requiredNodes() {
+    return requiredNodes;
+  }
+
+  long successes() {
+    return successes;
+  }
+
+  long failures() {
+    return failures;
+  }
+
+  long consecutiveFailures() {
+    return consecutiveFailures;
+  }
+}

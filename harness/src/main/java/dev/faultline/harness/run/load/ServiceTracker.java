@@ -1,0 +1,151 @@
+package dev.faultline.harness.run.load;
+
+import dev.faultline.checkers.OutcomeCounts;
+import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.stats.Rejections;
+import dev.faultline.harness.interpreter.FinishedOperation;
+import dev.faultline.workloads.client.MicroOperation;
+import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.rules.NamedOperation;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Tracks which kinds of operation, and the writes of which keys, are failing. Confined to the
+ * scheduler's thread.
+ */
+public final class ServiceTracker {
+  /** A kind with at least one in this many successes can be expected to occur again soon. */
+  private static final int FREQUENT_ONE_IN = 20;
+
+  /**
+   * A key with this many failed writes in a row is suspicious even if the workload has moved on.
+   */
+  private static final int MIN_FAILURES_OF_IDLE_KEY = 10;
+
+  private static final Duration KEY_IDLE_TIME = Duration.ofSeconds(1);
+
+  private record KindAndKey(String kind, String key) {}
+
+  private record NodeAndAccess(String node, boolean isReadOnly) {}
+
+  private final Map<String, ServiceRecord> byKind = new LinkedHashMap<>();
+  private final Map<KindAndKey, ServiceRecord> byKey = new LinkedHashMap<>();
+
+  /** Only these count as serving together, because a fault can leave two leaders. */
+  private final Set<NodeAndAccess> servedBeforeFaults = new LinkedHashSet<>();
+
+  private boolean haveFaultsBegun;
+
+  public void faultsBegin() {
+    haveFaultsBegun = true;
+  }
+
+  /** Takes an operation of the workload into account. */
+  public void observe(FinishedOperation finished) {
+    Operation operation = finished.operation();
+    Optional<OperationError> error = errorOf(finished.outcome());
+    if (error.isPresent() && finished.wasServed()) {
+      return; // A failed comparison does not show whether a matching one would succeed.
+    }
+    String kind = OutcomeCounts.kindOf(operation.f(), operation.value());
+    ServiceRecord record = byKind.computeIfAbsent(kind, ServiceRecord::new);
+    List<KindAndKey> keys =
+        writtenKeys(operation).stream().map(key -> new KindAndKey(kind, key)).toList();
+    if (error.isPresent()
+        && !Rejections.includes(error.get(), operation instanceof NamedOperation.Change)) {
+      for (KindAndKey key : keys) {
+        ServiceRecord ofKey = byKey.computeIfAbsent(key, unused -> new ServiceRecord(kind));
+        ofKey.failed(finished);
+        // Transactions on a popular key can all conflict.
+        if (record.isServedBy(finished.node()) && !(operation instanceof Operation.Transaction)) {
+          ofKey.countIsolatedFailure();
+        }
+      }
+      record.failed(finished);
+      return;
+    }
+    record.succeeded(finished);
+    keys.stream().map(byKey::get).filter(Objects::nonNull).forEach(key -> key.succeeded(finished));
+    NodeAndAccess access = new NodeAndAccess(finished.node(), operation.isReadOnly());
+    if (!haveFaultsBegun) {
+      servedBeforeFaults.add(access);
+    }
+    if (servedBeforeFaults.contains(access)) {
+      record.countServingNode(finished);
+    }
+  }
+
+  /** Reads need no tracking by key, because the final reads cover every key. */
+  private static List<String> writtenKeys(Operation operation) {
+    if (operation.isReadOnly() || !RepeatedRequest.supports(operation)) {
+      return List.of();
+    }
+    return operation instanceof Operation.Transaction transaction
+        ? transaction.operations().stream()
+            .filter(step -> !step.isRead())
+            .map(MicroOperation::key)
+            .distinct()
+            .toList()
+        : operation.keys();
+  }
+
+  static Optional<OperationError> errorOf(Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Ok unused -> Optional.empty();
+      case Outcome.Fail(OperationError error) -> Optional.of(error);
+      case Outcome.Info(OperationError error) -> Optional.of(error);
+    };
+  }
+
+  Collection<ServiceRecord> kinds() {
+    return byKind.values();
+  }
+
+  /**
+   * Returns the kinds that are {@linkplain ServiceRecord#isFailing failing}, and then the keys,
+   * those with the most and the latest failures first.
+   */
+  List<ServiceRecord> failing(long sinceNanos) {
+    Comparator<ServiceRecord> bySuspicion =
+        Comparator.comparingLong(ServiceRecord::consecutiveFailures)
+            .thenComparingLong(key -> key.lastFailure().invokedNanos());
+    return Stream.concat(
+            byKind.values().stream().filter(kind -> kind.isFailing(sinceNanos)),
+            byKey.values().stream()
+                .filter(key -> key.isFailing(sinceNanos))
+                .sorted(bySuspicion.reversed()))
+        .toList();
+  }
+
+  /**
+   * Returns whether everything that the workload often does has worked since {@code sinceNanos}.
+   */
+  public boolean hasServedSince(long sinceNanos, long nowNanos) {
+    long successes = byKind.values().stream().mapToLong(ServiceRecord::successes).sum();
+    return byKind.values().stream()
+            .noneMatch(kind ->
+                (kind.successes() * FREQUENT_ONE_IN > successes
+                        && kind.nodesServingSince(sinceNanos).isEmpty())
+                    || (kind.isFailing(sinceNanos)
+                        && kind.lastFailure().invokedNanos() >= sinceNanos))
+        && byKey.values().stream()
+            .filter(
+                key -> key.isFailing(sinceNanos) && key.lastFailure().invokedNanos() >= sinceNanos)
+            .noneMatch(key ->
+                key.isolatedFailures() >= MIN_FAILURES_OF_IDLE_KEY
+                    || (key.isolatedFailures() > 0
+                        && nowNanos - key.lastFailure().completedNanos()
+                            < KEY_IDLE_TIME.toNanos()));
+  }
+}
