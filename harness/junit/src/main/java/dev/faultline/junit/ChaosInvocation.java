@@ -2,6 +2,8 @@ package dev.faultline.junit;
 
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.Seed;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.ScenarioKey;
 import java.io.Serial;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -47,6 +49,17 @@ final class ChaosInvocation
         TestExecutionExceptionHandler,
         ParameterResolver {
 
+  private static final List<String> FAULT_OPTIONS =
+      List.of(
+          "faults",
+          "plan",
+          "sequences",
+          "failpoint",
+          "final-restart",
+          "require-progress",
+          "upgrade-to",
+          "upgrade-rollback");
+
   private final ChaosTest test;
   private final boolean isRandomSeed;
 
@@ -88,6 +101,7 @@ final class ChaosInvocation
           "a test method can take a Report (Faultline runs the clients) or a Cluster (the test"
               + " runs its own clients), but not both");
     }
+    rejectPlannedFaults();
     cluster = Cluster.start(scenario(), List.of(reproduceCommand(context)));
   }
 
@@ -106,6 +120,21 @@ final class ChaosInvocation
       }
     }
     invocation.proceed();
+  }
+
+  /** A scenario file may have faults, because it can be shared with tests that use them. */
+  private void rejectPlannedFaults() {
+    GivenOptions given = scenario().explicitOptions();
+    for (ScenarioKey<?> key : given.chosenKeys()) {
+      if (FAULT_OPTIONS.contains(key.word())
+          && given.filePosition(key).isEmpty()
+          && !given.text(key).equals(Optional.of("none"))) {
+        throw new IllegalArgumentException(
+            "'"
+                + key.word()
+                + "' would have no effect, because a test with a Cluster or RecordedHistory parameter injects its own faults; remove it, and call Cluster.inject");
+      }
+    }
   }
 
   private ScenarioBuilder scenario() {

@@ -25,8 +25,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }</pre>
  *
  * <p><b>With a {@link Cluster} parameter</b>, the test generates the load. The method receives a
- * ready, healthy cluster and injects faults itself. The test passes if the method does not throw.
- * Operations recorded in a {@link RecordedHistory} parameter are saved with the run:
+ * ready, healthy cluster and injects faults itself, so {@link #faults} is an error. The test passes
+ * if the method does not throw. Operations recorded in a {@link RecordedHistory} parameter are
+ * saved with the run:
  *
  * <pre>{@code
  * @ChaosTest(systemClass = MyStore.class, options = "nodes=3")
@@ -44,8 +45,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * <p>Each seed is a separate invocation, named after the seed. The system property {@code
  * faultline.seed} overrides all seeds: {@code -Dfaultline.seed=0x2a} runs only that one. If this
  * machine cannot run the cluster because a container engine or the system's executable is missing,
- * the test is skipped with that reason. A missing build that the option {@code program} names fails
- * it.
+ * the test is skipped with that reason. A missing build fails it: one that the option {@code
+ * program} names, or whose path is in the project.
  *
  * <p>Each run writes a directory with its report, history and logs under {@code target/faultline},
  * or under the directory named by the system property {@code faultline.runs}. The report is also

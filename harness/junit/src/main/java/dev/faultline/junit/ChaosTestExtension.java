@@ -9,8 +9,11 @@ import dev.faultline.harness.docker.Engine;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.machine.Program;
 import dev.faultline.harness.system.model.SystemDescription;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -90,8 +93,18 @@ final class ChaosTestExtension
       system.process(
           NodeProvisioning.placeholderAddresses(system, cluster.nodeNames()), cluster.options());
       return "";
+    } catch (Program.NotInstalledException e) {
+      boolean isOwnBuild =
+          e.isExpectedIn(Path.of(""))
+              || scenario
+                  .system()
+                  .file()
+                  .filter(file -> e.isExpectedIn(file.resolveSibling("")))
+                  .isPresent();
+      return isOwnBuild ? "" : describeWithRemedy(e);
     } catch (EnvironmentException e) {
-      return describeWithRemedy(e);
+      // In a system file this is a mistake, such as a missing 'program'.
+      return scenario.system() instanceof SystemChoice.UserFile ? "" : describeWithRemedy(e);
     }
   }
 

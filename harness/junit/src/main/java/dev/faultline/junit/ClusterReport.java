@@ -50,7 +50,13 @@ record ClusterReport(
     }
     return results.isEmpty()
         ? Verdict.unknown("the test asserted nothing of what it recorded")
-        : results.stream().map(CheckResult::verdict).reduce(Verdict.valid(), Verdict::and);
+        : results.stream()
+            .map(CheckResult::verdict)
+            .reduce(Verdict.valid(), Verdict::and)
+            .and(
+                RecordedHistory.describeGap(recorded.history())
+                    .<Verdict>map(Verdict::unknown)
+                    .orElse(Verdict.valid()));
   }
 
   private @Nullable String verdictReason(Verdict verdict) {

@@ -13,6 +13,7 @@ import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.history.HistoryExport;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.Models;
@@ -24,9 +25,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
@@ -282,7 +286,7 @@ public final class RecordedHistory {
    * @param model the name of the model, such as {@code register}, {@code cas-register}, {@code
    *     queue} or {@code owned-mutex}
    * @throws AssertionError if it is not, with the operations that prove it; or if the check is
-   *     inconclusive because no operation succeeded or it timed out
+   *     inconclusive because some kind of operation never succeeded or it timed out
    * @throws IllegalArgumentException if there is no such model
    */
   public void assertLinearizable(String model) {
@@ -309,25 +313,58 @@ public final class RecordedHistory {
     synchronized (this) {
       checkResults.add(result);
     }
-    if (!(result.verdict() instanceof Verdict.Invalid) && OutcomeCounts.of(history).ok() == 0) {
-      // A store that never responds violates nothing, but must not pass the test.
-      throw assertionErrorWithFooter(
-          "UNKNOWN  no operation is known to have taken effect, so nothing was tested"
-              + lastErrorSuffix(history));
+    Optional<String> gap = describeGap(history);
+    if (!(result.verdict() instanceof Verdict.Invalid) && gap.isPresent()) {
+      throw assertionErrorWithFooter("UNKNOWN  " + gap.get());
     }
     if (!(result.verdict() instanceof Verdict.Valid)) {
       throw assertionErrorWithFooter(CheckText.of(result, history));
     }
   }
 
-  private static String lastErrorSuffix(History history) {
-    for (int i = history.size() - 1; i >= 0; i--) {
-      OperationError error = history.error(i);
-      if (error != null && history.process(i) >= 0) {
-        return "; the last one ended with " + error.code() + ": " + error.message();
+  /**
+   * Names a kind of operation that never succeeded. A store that rejects every write violates
+   * nothing, but must not pass the test. A refused compare-and-set counts as an answer.
+   */
+  static Optional<String> describeGap(History history) {
+    Map<String, String> lastErrors = new LinkedHashMap<>();
+    Set<String> answered = new HashSet<>();
+    for (int i = 0; i < history.size(); i++) {
+      if (history.process(i) < 0 || history.type(i) != EventType.INVOKE) {
+        continue;
+      }
+      String kind = kindOf(history.f(i), history.value(i));
+      int end = history.counterpart(i);
+      OperationError error = end < 0 ? null : history.error(end);
+      if (end >= 0 && (error == null || error.code().equals(OperationError.COMPARE_FAILED))) {
+        answered.add(kind);
+      } else {
+        lastErrors.put(
+            kind,
+            error == null
+                ? ""
+                : "; the last one ended with " + error.code() + ": " + error.message());
       }
     }
-    return "";
+    lastErrors.keySet().removeAll(answered);
+    if (OutcomeCounts.of(history).ok() == 0) {
+      return Optional.of(
+          "no operation is known to have taken effect, so nothing was tested"
+              + lastErrors.values().stream().findFirst().orElse(""));
+    }
+    return lastErrors.entrySet().stream()
+        .findFirst()
+        .map(kind -> "no " + kind.getKey() + " succeeded, so it was not tested" + kind.getValue());
+  }
+
+  /** Transactions that write are a kind of their own, since read-only ones say nothing of them. */
+  private static String kindOf(String f, Json argument) {
+    boolean writes =
+        f.equals("txn")
+            && Members.elements(argument).stream()
+                .flatMap(step -> Members.elements(step).stream().limit(1))
+                .anyMatch(name -> !name.equals(Json.of("r")));
+    return writes ? "writing txn" : f;
   }
 
   private AssertionError assertionErrorWithFooter(String message) {

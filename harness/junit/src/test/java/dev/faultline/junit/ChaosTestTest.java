@@ -151,6 +151,23 @@ class ChaosTestTest {
     tests.failed().assertEventsMatchExactly(event(test("fails"), finishedWithFailure()));
   }
 
+  static class Untested {
+    @ChaosTest(system = "scenarios/not-built.yaml")
+    void notBuilt() {}
+
+    @ChaosTest(faults = "kill", options = "nodes=1")
+    void ignoredFaults(Cluster cluster) {}
+  }
+
+  @Test
+  void aTestThatWouldNotTestWhatItSaysFails() {
+    execute(Untested.class)
+        .failed()
+        .assertEventsMatchLoosely(
+            event(test("notBuilt"), finishedWithFailure(instanceOf(NotReadyException.class))),
+            event(finishedWithFailure(message(text -> text.contains("Cluster.inject")))));
+  }
+
   static class Mistaken {
 
     @ChaosTest(cluster = "simulated", options = "nodes")

@@ -102,6 +102,26 @@ class RecordedHistoryTest {
   }
 
   @Test
+  void everyKindOfOperationNeedsAnAnswer() {
+    history.call("read", "x", null, () -> null);
+    history.invoke("cas", "x", List.of(1, 2)).refused();
+    history.assertLinearizable("cas-register");
+
+    history.invoke("write", "x", 1).unknown(new IOException("read-only"));
+
+    assertThatThrownBy(() -> history.assertLinearizable("cas-register"))
+        .hasMessageContainingAll("no write succeeded", "read-only");
+  }
+
+  @Test
+  void aReadOnlyTransactionSaysNothingAboutWrites() {
+    history.invoke("txn", null, List.of(List.of("r", "x", List.of()))).ok();
+    history.invoke("txn", null, List.of(List.of("append", "x", 1))).failed("read-only");
+
+    assertThat(RecordedHistory.describeGap(history.history())).isPresent();
+  }
+
+  @Test
   void mistakesOfTheTestSayWhatToDo() {
     assertThatThrownBy(() -> history.invoke("write", "x", new Object()))
         .isInstanceOf(IllegalArgumentException.class)

@@ -64,6 +64,7 @@ public record Program(String name, String remedy) {
     return onPath()
         .orElseThrow(() ->
             new NotInstalledException(
+                name,
                 name.contains("/")
                     ? "program not found or not executable: " + name
                     : name + " is not on the PATH",
@@ -78,8 +79,17 @@ public record Program(String name, String remedy) {
 
     private static final long serialVersionUID = 1L;
 
-    NotInstalledException(String problem, String remedy) {
+    private final String program;
+
+    NotInstalledException(String program, String problem, String remedy) {
       super(problem, remedy);
+      this.program = program;
+    }
+
+    /** Returns whether the program was named by a path that begins with {@code directory}. */
+    public boolean isExpectedIn(Path directory) {
+      return program.contains("/")
+          && Path.of(program).toAbsolutePath().startsWith(directory.toAbsolutePath().normalize());
     }
   }
 }

@@ -1,0 +1,4 @@
+name: not-built
+program: ./build/store
+arguments: ["{client}"]
+peers: direct
