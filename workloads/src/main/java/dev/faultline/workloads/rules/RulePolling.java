@@ -16,8 +16,12 @@ import java.time.Duration;
 /**
  * Repeats a rule's query until the rule holds or its time is up. The pauses grow, because the
  * history stores every result.
+ *
+ * @param waitsForLimit whether a rule that holds is queried again at the limit, because a retry may
+ *     still cause a duplicate
  */
-record RulePolling(RuleQuery query, RuleWait waiting, RuleMonitor monitor) implements Generator {
+record RulePolling(RuleQuery query, RuleWait waiting, RuleMonitor monitor, boolean waitsForLimit)
+    implements Generator {
   /** A pause is the time waited so far, divided by this. */
   private static final int PAUSE_DIVISOR = 5;
 
@@ -66,6 +70,9 @@ record RulePolling(RuleQuery query, RuleWait waiting, RuleMonitor monitor) imple
       boolean continues = hasAnswered;
       if (outcome instanceof Outcome.Ok ok) {
         continues = !rule.monitor.holds(new Condition(rule.query.condition()), ok.value());
+        if (!continues && !isLast && rule.waitsForLimit) {
+          return new Poll(rule, startNanos, limitNanos(), 0, true);
+        }
       } else if (failures + 1 < MAX_ATTEMPTS) {
         return new Poll(rule, startNanos, nowNanos + RETRY_DELAY_NANOS, failures + 1, hasAnswered);
       }

@@ -183,11 +183,14 @@ public record RulesWorkload(
 
   @Override
   public Generator finalPhase(List<String> nodes, Collection<String> keys) {
-    return finalPhase(nodes, new RuleMonitor());
+    return finalPhase(nodes, new RuleMonitor(), /* isVirtualTime= */ false);
   }
 
-  /** Returns the final queries. {@code monitor} must have the outcomes of all changes. */
-  public Generator finalPhase(List<String> nodes, RuleMonitor monitor) {
+  /**
+   * Returns the final queries. {@code monitor} must have the outcomes of all changes. In virtual
+   * time waiting is cheap, so each rule is checked at its limit even if it held before.
+   */
+  public Generator finalPhase(List<String> nodes, RuleMonitor monitor, boolean isVirtualTime) {
     SortedMap<Duration, List<RuleQuery>> byDelay = new TreeMap<>();
     List<Generator> parts = new ArrayList<>();
     for (Rule rule : rules) {
@@ -197,7 +200,7 @@ public record RulesWorkload(
           parts.add(
               FinalReads.onEachNode(
                   nodes.size(),
-                  new RulePolling(query, waiting, monitor),
+                  new RulePolling(query, waiting, monitor, isVirtualTime),
                   waiting.limit().plus(LAST_QUERY_TIME_LIMIT)));
         } else {
           byDelay.computeIfAbsent(waiting.limit(), unused -> new ArrayList<>()).add(query);

@@ -76,11 +76,15 @@ class RulesWorkloadTest {
 
   /** Returns the final queries if every result lacks the one order, which had {@code outcome}. */
   private static List<String> polls(RuleWait waiting, EventType outcome) {
+    return polls(waiting, outcome, /* isVirtualTime= */ false);
+  }
+
+  private static List<String> polls(RuleWait waiting, EventType outcome, boolean isVirtualTime) {
     RuleMonitor monitor = new RuleMonitor();
     monitor.add("order", outcome, new Json.Obj(Map.of("id", Json.of(1))));
     RulesWorkload late =
         new RulesWorkload(List.of(), List.of(new Rule("late", ONCE, false, waiting, "")));
-    return run(late.finalPhase(List.of("n1"), monitor)).stream()
+    return run(late.finalPhase(List.of("n1"), monitor, isVirtualTime)).stream()
         .map(each ->
             ((NamedOperation.RuleQuery) each.operation()).stage()
                 + " at "
@@ -98,5 +102,11 @@ class RulesWorkloadTest {
         .endsWith("DUE at 1800")
         .hasSizeLessThan(35);
     assertThat(polls(RuleWait.DEFAULT, EventType.OK)).endsWith("AT_DEFAULT_LIMIT at 180");
+  }
+
+  @Test
+  void inVirtualTimeARuleThatHoldsIsCheckedAgainAtItsLimit() {
+    assertThat(polls(RuleWait.DEFAULT, EventType.INFO, /* isVirtualTime= */ true))
+        .containsExactly("WAITING at 10", "AT_DEFAULT_LIMIT at 180");
   }
 }

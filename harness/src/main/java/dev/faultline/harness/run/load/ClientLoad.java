@@ -204,7 +204,7 @@ public final class ClientLoad {
     interpreter.renewClients();
     Generator reads =
         request.workload() instanceof RulesWorkload rules
-            ? rules.finalPhase(nodes, ruleMonitor)
+            ? rules.finalPhase(nodes, ruleMonitor, request.simulator().isPresent())
             : request.workload().finalPhase(nodes, usedKeys);
     finalReads =
         new FinalReadPhase(
