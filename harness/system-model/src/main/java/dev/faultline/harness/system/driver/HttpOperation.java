@@ -312,7 +312,9 @@ final class HttpOperation {
     if (isLast && operation.isReadOnly()) {
       return Optional.of(ruleOutcome(response));
     }
-    if (!outcomeMapper.acknowledges(response)) {
+    // Among several requests, a GET only fetches something, such as a form.
+    boolean isFetch = progress.hasSeveralRequests() && method().equals("GET");
+    if (!outcomeMapper.acknowledges(response, !operation.isReadOnly() && !isFetch)) {
       return Optional.of(BlockingClients.errorOutcome(operation, outcomeMapper.errorOf(response)));
     }
     isPartlyApplied = true;

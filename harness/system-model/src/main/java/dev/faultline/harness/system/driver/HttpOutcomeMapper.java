@@ -111,12 +111,13 @@ record HttpOutcomeMapper(
     }
 
     if (operation instanceof Operation.CompareAndSet
-        && (compareFailed.contains(response) || missing.contains(response))) {
+        && (compareFailed.containsForChange(response) || missing.contains(response))) {
       // A key with another version may have been set to the expected value again.
       String code = versionLocation.isEmpty() ? OperationError.COMPARE_FAILED : "version-changed";
       return new Outcome.Fail(new OperationError(code, errorOf(response).message(), true));
     }
-    if (!acknowledges(response) || (operation.isReadOnly() && !response.isSuccess())) {
+    if (!acknowledges(response, !operation.isReadOnly())
+        || (operation.isReadOnly() && !response.isSuccess())) {
       return BlockingClients.errorOutcome(operation, errorOf(response));
     }
     if (!operation.isReadOnly()) {
@@ -148,9 +149,12 @@ record HttpOutcomeMapper(
         null);
   }
 
-  /** Returns whether {@code response} indicates that a change was made or will be made. */
-  boolean acknowledges(HttpReply response) {
-    return (response.isSuccess() || acknowledged.contains(response)) && !failed.contains(response);
+  /**
+   * Returns whether {@code response} is a success: for a change, that it was made or will be made.
+   */
+  boolean acknowledges(HttpReply response, boolean isChange) {
+    return (response.isSuccess() || acknowledged.contains(response))
+        && !(isChange ? failed.containsForChange(response) : failed.contains(response));
   }
 
   /** Describes a response that is not a success. */
@@ -158,7 +162,7 @@ record HttpOutcomeMapper(
     return new OperationError(
         "http-" + response.statusCode(),
         ("HTTP " + response.statusCode() + " " + firstLine(response.body())).strip(),
-        failed.contains(response));
+        failed.containsForChange(response));
   }
 
   /** Returns the version in the response to a read, if it has one. */

@@ -53,6 +53,14 @@ record HttpStatuses(List<Entry> entries) {
                         || response.redirectLocation().orElse("").contains(entry.text())));
   }
 
+  /**
+   * Like {@link #contains}, but a success also matches an entry without a text. A form may answer a
+   * rejected change with 200, which says nothing about the reads that get the same status.
+   */
+  boolean containsForChange(HttpReply response) {
+    return contains(response) || entries.contains(new Entry(response.statusCode(), ""));
+  }
+
   /** Returns whether an entry has {@code status}, with or without a text. */
   boolean hasStatus(int status) {
     return entries.stream().anyMatch(entry -> entry.status() == status);

@@ -324,4 +324,48 @@ class HttpSequenceTest {
         .hasMessageStartingWith("shop.yaml:")
         .hasMessageContaining(message);
   }
+
+  @Test
+  void aSuccessStatusCanMeanThatAChangeFailed() {
+    String form =
+        """
+        http: {acknowledged: 302, failed: 200}
+        operations: {buy: {do: POST /orders}}
+        rules: {none: {ask: GET /errors, always: 0}}
+        """;
+
+    assertThat(perform(form, BUY, DONE)).isInstanceOf(Outcome.Fail.class);
+    assertThat(perform(form, new NamedOperation.RuleQuery("none", "0"), reply(200, "0")))
+        .isInstanceOf(Outcome.Ok.class);
+    assertThat(
+            perform(
+                form.replace("POST /orders", "[GET /form, POST /orders]"),
+                BUY,
+                DONE,
+                reply(302, "")))
+        .isInstanceOf(Outcome.Ok.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "Expires=Sun, 06 Nov 1994 08:49:37 GMT | 0",
+        "expires=Sunday, 06-Nov-94 08:49:37 GMT | 0",
+        "Expires=Sun Nov  6 08:49:37 1994 | 0",
+        "Expires=Thu, 01-Jan-1970 00:00:01 -0000 | 0",
+        "Expires=Sun, 31 Dec 2023 23:59:59 GMT | 0",
+        "Expires=Mon, 01 Jan 2024 00:00:01 GMT | 1",
+        "Expires=Thu, 01 Jan 1970 00:00:00 GMT; Max-Age=60 | 1",
+        "Expires=never | 1"
+      })
+  void aDateBeforeTheServersTimeRemovesACookie(String attributes, int remaining) {
+    CookieJar jar = new CookieJar();
+
+    jar.update(
+        reply(
+            200, "", "Set-Cookie", "s=1; " + attributes, "Date", "Mon, 01 Jan 2024 00:00:00 GMT"));
+
+    assertThat(jar.values()).hasSize(remaining);
+  }
 }
