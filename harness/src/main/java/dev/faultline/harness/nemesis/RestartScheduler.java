@@ -264,9 +264,9 @@ public final class RestartScheduler {
    *
    * @return whether it is a refusal. If not, the node has crashed, and the upgrade is called off
    */
-  public boolean handleExit(String node) {
+  public boolean handleExit(String node, int exitCode) {
     boolean hadRefused = nodes.hasRefusedRollback(node);
-    boolean isRefusal = nodes.exitReported(node);
+    boolean isRefusal = nodes.exitReported(node, exitCode);
     if (!hadRefused && nodes.hasRefusedRollback(node)) {
       Fault forward = new Fault(StandardFault.UPGRADE, UpgradeShape.FORWARD, List.of(node));
       rollbackRefusals++;

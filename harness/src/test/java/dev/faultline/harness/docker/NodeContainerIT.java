@@ -37,6 +37,7 @@ class NodeContainerIT {
           Optional.empty(),
           Optional.of(Pod.IMAGE));
 
+  private static final List<String> CRASHES_ON_SIGTERM = List.of("n1", "n3");
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private final List<String> told = new CopyOnWriteArrayList<>();
@@ -78,10 +79,17 @@ class NodeContainerIT {
       assertThat(node.condition()).isEqualTo(NodeCondition.DOWN);
       node.join(List.of("n1"));
       awaitEnd(node);
+      assertThat(told).isEmpty();
+
+      node.setAllowedExit(AllowedExit.ORDERLY);
+      node.join(CRASHES_ON_SIGTERM);
+      await().atMost(PATIENCE).untilAsserted(() -> assertThat(log).content().endsWith("up\n"));
+      node.terminate();
+      await().atMost(PATIENCE).until(() -> !told.isEmpty());
       node.shutDown();
     }
-    assertThat(log).hasContent("[]\n[] [n1, n2]\n[n1]");
-    assertThat(told).isEmpty();
+    assertThat(log).hasContent("[]\n[] [n1, n2]\n[n1]\nup");
+    assertThat(told).containsExactly(new NodeExit("n1", 139).toString());
   }
 
   private static void awaitEnd(NodeContainer node) {
@@ -89,6 +97,9 @@ class NodeContainerIT {
   }
 
   private static Launch tellsItsLives(List<String> members) {
+    if (members.equals(CRASHES_ON_SIGTERM)) {
+      return Launch.of(List.of("sh", "-c", "trap 'exit 139' TERM; echo up; sleep 600 & wait"));
+    }
     return Launch.of(
         List.of(
             "sh",

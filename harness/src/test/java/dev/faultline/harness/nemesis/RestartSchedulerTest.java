@@ -43,12 +43,16 @@ class RestartSchedulerTest extends PlansOnACluster {
 
   /** Makes a node exit, and returns whether the runner will have taken that for a refusal. */
   private CompletableFuture<Boolean> exitAt(int seconds, String node, PlanRunner runner) {
+    return exitAt(seconds, node, 1, runner);
+  }
+
+  private CompletableFuture<Boolean> exitAt(int seconds, String node, int code, PlanRunner runner) {
     CompletableFuture<Boolean> isRefusal = new CompletableFuture<>();
     loop.after(
         Duration.ofSeconds(seconds).toNanos(),
         () -> {
           cluster.conditions.put(node, NodeCondition.EXITED);
-          isRefusal.complete(runner.restarts().handleExit(node));
+          isRefusal.complete(runner.restarts().handleExit(node, code));
         });
     return isRefusal;
   }
@@ -171,6 +175,21 @@ class RestartSchedulerTest extends PlansOnACluster {
         .doesNotContain("roll back n2");
     assertThat(isRefusal).isCompletedWithValue(true);
     assertThat(isLaterExitARefusal).isCompletedWithValue(false);
+  }
+
+  @Test
+  void aSegmentationFaultIsNoRefusal() {
+    PlanRunner runner =
+        runner(
+            SETTINGS,
+            at("u1", 1, 1, upgrade("n1")),
+            at("u2", 3, 1, upgrade("n2")),
+            at("u3", 5, 1, rollBack("n1")),
+            at("u4", 12, 1, rollBack("n2")));
+    CompletableFuture<Boolean> isRefusal = exitAt(8, "n1", 139, runner);
+
+    assertThat(result(runner).getLast().detail()).isEqualTo("n1 has crashed");
+    assertThat(isRefusal).isCompletedWithValue(false);
   }
 
   private PlanRunner fullRollbackAfterAWrite() {

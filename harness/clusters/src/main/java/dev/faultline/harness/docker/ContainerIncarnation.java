@@ -35,6 +35,7 @@ final class ContainerIncarnation {
   private volatile AllowedExit allowedExit = AllowedExit.NONE;
   private volatile boolean hasExited;
   private volatile boolean isKilled;
+  private volatile boolean mustExitOrderly;
   private volatile boolean exitConfirmed;
 
   /**
@@ -90,10 +91,13 @@ final class ContainerIncarnation {
     public void onNext(WaitResponse exit) {
       hasExited = true;
       awaitLog();
-      if (allowedExit.includes(exit.getStatusCode()) || hadInjectedDiskError.getAsBoolean()) {
+      boolean crashedInShutdown =
+          mustExitOrderly && !AllowedExit.ORDERLY.includes(exit.getStatusCode());
+      if ((!crashedInShutdown && allowedExit.includes(exit.getStatusCode()))
+          || hadInjectedDiskError.getAsBoolean()) {
         return;
       }
-      if (isExitAcceptable.test(exit.getStatusCode())) {
+      if (!crashedInShutdown && isExitAcceptable.test(exit.getStatusCode())) {
         allowedExit = AllowedExit.ANY;
       } else {
         exitConfirmed = engineMonitor.reportExit(new NodeExit(node, exit.getStatusCode()));
@@ -113,6 +117,12 @@ final class ContainerIncarnation {
   void markKilled() {
     allowedExit = AllowedExit.ANY;
     isKilled = true;
+  }
+
+  /** Like {@link #markKilled}, but a crash signal is still reported, unless a fault excuses it. */
+  void markTerminating() {
+    mustExitOrderly = allowedExit != AllowedExit.ANY;
+    markKilled();
   }
 
   /** Returns whether this incarnation has exited, or is being killed. */

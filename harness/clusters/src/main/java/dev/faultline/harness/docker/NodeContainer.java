@@ -257,7 +257,7 @@ final class NodeContainer implements ClusterNode {
     isStopRequested = true;
     ContainerIncarnation current = incarnation;
     if (current != null && isRunning()) {
-      current.markKilled();
+      current.markTerminating();
       ContainerHandle stopping = container;
       // Unlike a plain signal, this respects the image's STOPSIGNAL. It blocks until the exit.
       infrastructure.schedule(Duration.ZERO, () -> stopping.stop(SHUTDOWN_TIMEOUT_SECONDS));

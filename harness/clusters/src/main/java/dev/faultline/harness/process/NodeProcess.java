@@ -111,6 +111,9 @@ final class NodeProcess implements ClusterNode {
     private final BooleanSupplier diskCausedExit;
     private volatile boolean exitRequested;
 
+    /** Whether a crash signal is reported although the exit was requested. */
+    private volatile boolean mustExitOrderly;
+
     /** The exits of this incarnation that are not reported as unexpected. */
     private volatile AllowedExit expectedExit = allowedExit;
 
@@ -125,6 +128,11 @@ final class NodeProcess implements ClusterNode {
       this.diskCausedExit = diskCausedExit;
     }
 
+    void sendSigterm() {
+      requestExit();
+      terminating = program.tree().terminate();
+    }
+
     void startExitWatcher() {
       Thread.ofPlatform()
           .daemon()
@@ -135,7 +143,9 @@ final class NodeProcess implements ClusterNode {
     private void awaitExitAndReportIfUnexpected() {
       try {
         int exitCode = program.awaitExit();
-        if (!exitRequested && !expectedExit.includes(exitCode) && !diskCausedExit.getAsBoolean()) {
+        boolean isAsRequested =
+            exitRequested && (!mustExitOrderly || AllowedExit.ORDERLY.includes(exitCode));
+        if (!isAsRequested && !expectedExit.includes(exitCode) && !diskCausedExit.getAsBoolean()) {
           onUnexpectedExit.accept(exitCode);
         }
       } catch (InterruptedException unused) {
@@ -270,8 +280,8 @@ final class NodeProcess implements ClusterNode {
   public void terminate() throws IOException {
     Incarnation current = incarnation;
     if (current != null) {
-      current.requestExit();
-      current.terminating = current.program.tree().terminate();
+      current.mustExitOrderly = true;
+      current.sendSigterm();
     }
   }
 
@@ -303,7 +313,7 @@ final class NodeProcess implements ClusterNode {
     if (current == null) {
       return;
     }
-    terminate();
+    current.sendSigterm();
     try {
       resume(); // A stopped process does not handle SIGTERM.
     } catch (IOException unused) {

@@ -169,6 +169,19 @@ class NodeProcessTest {
   }
 
   @Test
+  void aCrashDuringTheShutdownForAnUpgradeIsReported() throws IOException {
+    NodeProcess process =
+        process("sh", "-c", "ulimit -c 0; trap 'kill -SEGV $$' TERM; echo up; read line");
+    process.setAllowedExit(AllowedExit.during(Set.of("upgrade")));
+    process.start();
+    await().untilAsserted(() -> assertThat(directory.resolve("logs/node.log")).hasContent("up"));
+
+    process.terminate();
+
+    await().untilAsserted(() -> assertThat(unaskedExits).containsExactly(139));
+  }
+
+  @Test
   void aProgramThatDoesNotExistIsAnError() {
     assertThatThrownBy(() -> process("/no/such/program").start()).isInstanceOf(IOException.class);
   }

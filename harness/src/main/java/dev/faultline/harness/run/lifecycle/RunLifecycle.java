@@ -477,7 +477,8 @@ final class RunLifecycle {
       return;
     }
     // An invariant of the simulator holds even on damaged data.
-    if (exit.about().equals(About.NOTHING) && nemesis.restarts().handleExit(exit.node())) {
+    if (exit.about().equals(About.NOTHING)
+        && nemesis.restarts().handleExit(exit.node(), exit.exitCode())) {
       recordAllowedExit(exit);
       return;
     }

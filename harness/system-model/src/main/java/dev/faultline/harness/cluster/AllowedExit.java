@@ -2,14 +2,15 @@ package dev.faultline.harness.cluster;
 
 import dev.faultline.checkers.logs.ExitSignal;
 import dev.faultline.nemeses.fault.StandardFault;
+import java.util.List;
 import java.util.Set;
 
 /** The exits of a node that the active faults explain, from the fewest to the most. */
 public enum AllowedExit {
   NONE,
   /**
-   * Any exit but an abort, a segmentation fault or the like. A node that was removed, or finds no
-   * cluster to join, may report that with any exit code.
+   * Any exit but an abort, a segmentation fault or the like. A node that was removed or asked to
+   * shut down, or finds no cluster to join, may report that with any exit code.
    */
   ORDERLY,
   ANY;
@@ -19,7 +20,9 @@ public enum AllowedExit {
     if (faults.isEmpty()) {
       return NONE;
     }
-    return faults.stream().allMatch(StandardFault.MEMBER.label()::equals) ? ORDERLY : ANY;
+    return List.of(StandardFault.MEMBER.label(), StandardFault.UPGRADE.label()).containsAll(faults)
+        ? ORDERLY
+        : ANY;
   }
 
   public boolean includes(int exitCode) {

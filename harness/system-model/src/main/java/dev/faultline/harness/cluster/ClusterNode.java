@@ -142,7 +142,10 @@ public interface ClusterNode {
     throw new UnsupportedOperationException("the disk of this node cannot be made to fail");
   }
 
-  /** Asks the node to shut down, and does not wait. Its exit then counts as requested. */
+  /**
+   * Asks the node to shut down, and does not wait. Its exit then counts as requested, unless a
+   * crash signal causes it.
+   */
   default void terminate() throws IOException {
     throw new UnsupportedOperationException("this node cannot be upgraded");
   }

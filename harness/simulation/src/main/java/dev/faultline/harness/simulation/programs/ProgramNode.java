@@ -296,9 +296,10 @@ final class ProgramNode implements VirtualCluster.Node {
    * the system.
    */
   void handleExit(int code, ClusterEvents events) throws IOException {
+    boolean wasTerminating = isTerminating;
     boolean isExpected =
         machine.hasDiskFailed()
-            || isTerminating
+            || (wasTerminating && AllowedExit.ORDERLY.includes(code))
             || AllowedExit.during(faultsThatMayCrash).includes(code);
     kill();
     if (isExpected) {
@@ -306,7 +307,9 @@ final class ProgramNode implements VirtualCluster.Node {
     }
     String unsupportedFeature = machine.unsupportedFeature();
     // A restart policy must not hide a failure that the simulator has caused.
-    if ((code == 0 || unsupportedFeature == null) && supervisor.acceptExit(code)) {
+    if (!wasTerminating
+        && (code == 0 || unsupportedFeature == null)
+        && supervisor.acceptExit(code)) {
       return;
     }
     condition = NodeCondition.EXITED;

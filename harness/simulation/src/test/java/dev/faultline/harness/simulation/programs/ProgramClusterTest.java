@@ -145,4 +145,16 @@ class ProgramClusterTest {
         .asString()
         .startsWith("the simulator failed to cut the power of n1");
   }
+
+  @Test
+  void onlyACrashSignalIsReportedDuringAShutdown() {
+    for (int code : List.of(1, 143, 139)) {
+      assertThat(reported).isEmpty();
+      assertThat(cluster.start("n1")).isCompleted();
+      assertThat(cluster.terminate("n1")).isCompleted();
+      machines.getFirst().onExit().accept(code);
+    }
+
+    assertThat(reported).containsExactly("n1 exited");
+  }
 }
