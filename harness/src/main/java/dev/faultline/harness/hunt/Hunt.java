@@ -237,7 +237,8 @@ public final class Hunt {
     int number = 1;
     do {
       try (RunSetup setup = RunSetup.of(generateScenario(number++))) {
-        ignored.add(commonOptions.with(ClusterSettings.CLUSTER, "simulated"), setup.request());
+        ignored.addHunted(
+            commonOptions.with(ClusterSettings.CLUSTER, "simulated"), setup.request());
         setup
             .request()
             .system()

@@ -4,6 +4,7 @@ import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.logs.ShutdownMark;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
+import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.cluster.ClusterLayout.NodeCertificates;
@@ -115,6 +116,7 @@ final class LocalEnvironment implements RunEnvironment {
       switch (e.getCause()) {
         case EnvironmentException environmentError -> throw environmentError;
         case IOException ioError -> throw ioError;
+        case UserError inputError -> throw inputError;
         case null, default -> throw new IllegalStateException("the run was aborted", e.getCause());
       }
     }

@@ -82,6 +82,38 @@ class UntestedBuildTest {
   }
 
   @Test
+  void aHuntRefusesAFileKeyThatItWouldNotTest() throws IOException {
+    Path file = Files.writeString(directory.resolve("s.yaml"), SMALL + "upgrade-rollback: full");
+    assertThat(start(HUNT + "--file=" + file).status()).isEqualTo(254);
+
+    Files.writeString(file, SMALL + "hosts: a");
+    assertThat(start(HUNT + "--file=" + file).status()).isZero();
+  }
+
+  @Test
+  void theDefaultsOfASystemFileAreChecked() throws IOException {
+    Path system =
+        Files.writeString(
+            directory.resolve("db.yaml"),
+            "{name: db, program: 'false', peers: direct, run: {with: lost-renames}}");
+
+    assertThat(start("run --system=" + system).err())
+        .containsIgnoringWhitespaces("'with' would have no effect");
+  }
+
+  @Test
+  void aTestCommandThatIsNotExecutableIsRefused() throws IOException {
+    Path commands = Files.createDirectory(directory.resolve("commands"));
+    Files.createSymbolicLink(commands.resolve("anytime_pass"), Path.of("/bin/true"));
+    Files.createFile(commands.resolve("finally_check.sh"));
+
+    Ran ran = start("run --nodes=1 --duration=1s --faults=none --commands=" + commands);
+
+    assertThat(ran.status()).isEqualTo(254);
+    assertThat(ran.err()).contains("finally_check.sh", "chmod");
+  }
+
+  @Test
   void fileKeysAreCheckedLikeOptions() throws IOException {
     assertThat(campaign(SMALL + "hosts: a", "").err())
         .containsIgnoringWhitespaces("small.yaml:6", "would have no effect");

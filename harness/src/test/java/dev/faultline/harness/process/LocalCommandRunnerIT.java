@@ -46,7 +46,7 @@ class LocalCommandRunnerIT {
     write("anytime_b", "");
     write("other/anytime_a", "");
     write("README", "");
-    Files.writeString(folder.resolve("anytime_not_executable"), "");
+    Files.writeString(folder.resolve("anytime_b.sql"), "");
     assertThat(result(commands.list()))
         .extracting(TestCommand::toString)
         .containsExactly("anytime_b", "other/anytime_a");

@@ -13,11 +13,11 @@ import dev.faultline.harness.system.ProgramOutput;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -85,7 +85,8 @@ record ContainerCommands(
   public CompletionStage<List<TestCommand>> list() {
     return CompletableFuture.supplyAsync(
         () -> {
-          List<TestCommand> found = new ArrayList<>();
+          Map<TestCommand, Boolean> found =
+              new TreeMap<>(Comparator.comparing(TestCommand::toString));
           try (TarArchiveInputStream files =
               new TarArchiveInputStream(
                   client
@@ -94,28 +95,26 @@ record ContainerCommands(
             for (TarArchiveEntry file = files.getNextEntry();
                 file != null;
                 file = files.getNextEntry()) {
-              command(file).ifPresent(found::add);
+              boolean isExecutable = file.isSymbolicLink() || (file.getMode() & EXECUTE_BITS) != 0;
+              command(file).ifPresent(command -> found.put(command, isExecutable));
             }
           } catch (NotFoundException unused) {
             return List.of();
           } catch (IOException e) {
             throw new CompletionException(e);
           }
-          found.sort(Comparator.comparing(TestCommand::toString));
-          return found;
+          return TestCommand.requireExecutable(found);
         },
         workers);
   }
 
   /**
    * Returns the command for an archive entry {@code v1/TEMPLATE/NAME}, or empty if the entry is not
-   * an executable at that depth.
+   * a file at that depth.
    */
   private static Optional<TestCommand> command(TarArchiveEntry file) {
     Path path = Path.of(file.getName());
-    boolean isExecutable =
-        file.isSymbolicLink() || (file.isFile() && (file.getMode() & EXECUTE_BITS) != 0);
-    return isExecutable && path.getNameCount() == 3
+    return !file.isDirectory() && path.getNameCount() == 3
         ? TestCommand.of(path.getName(1).toString(), path.getFileName().toString())
         : Optional.empty();
   }

@@ -7,6 +7,7 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.SystemChoice;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Finds the options and file keys that have no effect on any run of a command, before the first run
@@ -26,6 +28,10 @@ public final class IgnoredOptions {
   /** On the command line, these replace a part of a file, whose other keys may then not apply. */
   private static final List<ScenarioKey<?>> OVERRIDES =
       List.of(ClusterSettings.SYSTEM, ClusterSettings.CLUSTER, FaultSettings.PLAN);
+
+  /** These say where the nodes run, so nothing is left untested if they run elsewhere. */
+  private static final List<String> PLACEMENT =
+      List.of("nodes", "hosts", "endpoints", "chaos-file", "chaos-command", "simulated-as");
 
   /** One occurrence of an option, on the command line or at a position in a file. */
   private record Occurrence(ScenarioKey<?> key, Optional<String> filePosition) {}
@@ -67,15 +73,55 @@ public final class IgnoredOptions {
 
   /** Records which of the user's options take effect in {@code run}. */
   public void add(GivenOptions given, RunRequest run) {
+    boolean overridesFile = OVERRIDES.stream().anyMatch(key -> isOnCommandLine(key, given));
+    addOptions(given, run, key -> overridesFile && !key.word().equals("upgrade-rollback"));
+    addDefaults(given, run, given.text(ClusterSettings.CLUSTER).isEmpty());
+  }
+
+  /** Like {@link #add}, for a hunt. It replaces a file's cluster, but must test everything else. */
+  public void addHunted(GivenOptions given, RunRequest run) {
+    addOptions(
+        given,
+        run,
+        key -> PLACEMENT.contains(key.word()) || isOnCommandLine(FaultSettings.PLAN, given));
+    addDefaults(given, run, /* isError= */ true);
+  }
+
+  private static boolean isOnCommandLine(ScenarioKey<?> key, GivenOptions given) {
+    return given.text(key).isPresent() && given.filePosition(key).isEmpty();
+  }
+
+  /**
+   * Checks the {@code run} defaults of the user's system file that ask for something to be tested.
+   */
+  private void addDefaults(GivenOptions given, RunRequest run, boolean isError) {
+    if (!(run.scenario().system() instanceof SystemChoice.UserFile)
+        || given.text(FaultSettings.PLAN).isPresent()) {
+      return;
+    }
+    GivenOptions all = given.withDefaultsOf(run.scenario().system());
+    for (ScenarioKey<?> key : all.chosenKeys()) {
+      // As a default, a kind of rollback is meant for the runs that have an upgrade.
+      if (given.text(key).isEmpty()
+          && all.filePosition(key).isPresent()
+          && !PLACEMENT.contains(key.word())
+          && !key.word().equals("upgrade-rollback")) {
+        record(
+            new Occurrence(key, all.filePosition(key)),
+            reasonToRejectOption(key, all, run).map(reason -> new Problem(reason, isError)));
+      }
+    }
+  }
+
+  private void addOptions(
+      GivenOptions given, RunRequest run, Predicate<ScenarioKey<?>> isOverridden) {
     misspellings.addAll(
         MisspelledArguments.warnings(
             run.scenario().system(), run.scenario().cluster().options().arguments()));
-    boolean overridesFile =
-        OVERRIDES.stream()
-            .anyMatch(key -> given.text(key).isPresent() && given.filePosition(key).isEmpty());
+
     for (ScenarioKey<?> key : given.chosenKeys()) {
       Occurrence option = new Occurrence(key, given.filePosition(key));
-      boolean isError = !overridesFile || option.filePosition().isEmpty();
+      boolean isError = !isOverridden.test(key) || option.filePosition().isEmpty();
       Optional<Problem> problem =
           reasonToRejectOption(key, given, run)
               .map(reason -> new Problem(reason, isError))
@@ -84,12 +130,16 @@ public final class IgnoredOptions {
                       .warning()
                       .evaluate(run)
                       .map(reason -> new Problem(reason, false)));
-      if (problem.isEmpty()) {
-        used.add(option);
-        ignored.remove(option);
-      } else if (!used.contains(option)) {
-        ignored.putIfAbsent(option, problem.get());
-      }
+      record(option, problem);
+    }
+  }
+
+  private void record(Occurrence option, Optional<Problem> problem) {
+    if (problem.isEmpty()) {
+      used.add(option);
+      ignored.remove(option);
+    } else if (!used.contains(option)) {
+      ignored.putIfAbsent(option, problem.get());
     }
   }
 

@@ -85,10 +85,14 @@ public final class CommandFiles {
 
   private static List<TestCommand> listTemplateCommands(String template, Path folder)
       throws IOException {
-    return listSorted(folder).stream()
-        .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
-        .flatMap(file -> TestCommand.of(template, String.valueOf(file.getFileName())).stream())
-        .toList();
+    Map<TestCommand, Boolean> found = new LinkedHashMap<>();
+    for (Path file : listSorted(folder)) {
+      if (!Files.isDirectory(file)) {
+        TestCommand.of(template, String.valueOf(file.getFileName()))
+            .ifPresent(command -> found.put(command, Files.isExecutable(file)));
+      }
+    }
+    return TestCommand.requireExecutable(found);
   }
 
   private static List<Path> listSorted(Path folder) throws IOException {

@@ -13,9 +13,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -59,15 +60,17 @@ public record UnpackedServiceImages(ImageResolver images) implements ComposeFile
    * order.
    */
   public List<TestCommand> testCommands(Service service) throws IOException {
-    List<TestCommand> commands = new ArrayList<>();
+    Map<TestCommand, Boolean> found = new LinkedHashMap<>();
     for (String template : list(service, COMMANDS)) {
       for (String name : list(service, COMMANDS.resolve(template))) {
-        if (isExecutable(service, COMMANDS.resolve(template).resolve(name))) {
-          TestCommand.of(template, name).ifPresent(commands::add);
+        Path path = COMMANDS.resolve(template).resolve(name);
+        Optional<TestCommand> command = TestCommand.of(template, name);
+        if (command.isPresent() && !Files.isDirectory(onHost(service, path))) {
+          found.put(command.get(), isExecutable(service, path));
         }
       }
     }
-    return commands;
+    return TestCommand.requireExecutable(found);
   }
 
   private boolean isExecutable(Service service, Path path) throws IOException {
