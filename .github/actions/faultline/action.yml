@@ -34,9 +34,17 @@ runs:
         java-version: "25"
         check-latest: true
     # Faultline is built from the checkout that contains this action. Its dependencies are cached.
+    # Restoring them would overwrite the jars that an earlier step has installed, so that case goes without the cache.
+    - id: maven
+      shell: bash
+      run: |
+        [ -d ~/.m2/repository ] || echo "empty=true" >>"$GITHUB_OUTPUT"
     - uses: actions/cache@v4
+      if: ${{ steps.maven.outputs.empty == 'true' }}
       with:
-        path: ~/.m2
+        path: |
+          ~/.m2/repository
+          ~/.m2/wrapper
         key: faultline-maven-${{ runner.os }}-${{ hashFiles('**/pom.xml') }}
         restore-keys: faultline-maven-${{ runner.os }}-
     # Ubuntu restricts the user namespaces that simulated images need. Only a disposable runner's setting is changed.

@@ -16,9 +16,11 @@ import dev.faultline.harness.image.ImageReference;
 import dev.faultline.harness.scenario.Checksums;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.system.ContainerImage;
+import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.client.ClientProgram;
 import dev.faultline.harness.system.model.InstalledProgram;
+import dev.faultline.harness.system.model.LoadedCode;
 import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.results.RunDirectory;
 import java.io.File;
@@ -28,13 +30,16 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,7 +48,8 @@ import java.util.stream.Stream;
  * The SHA-256 checksums of the files that make up the system under test: its system file, the
  * plugins, the executables, scripts and jars on the command lines of the nodes and of a client
  * program, the container images, and the {@linkplain ProgramFiles#mountedFrom mounted files} of
- * Compose services. Programs that a script starts and shared libraries are not covered.
+ * Compose services. They include drivers, class paths and {@link ProgramLibraries}. Programs that a
+ * script starts are not covered.
  *
  * <p>A seed reproduces a run only with the same programs, so a run stores their checksums, in the
  * format of sha256sum(1). An image's line is a comment for that program.
@@ -55,6 +61,8 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
   private static final Pattern PATH_DELIMITER = Pattern.compile("[=" + File.pathSeparator + "]");
 
   private static final int ID_DIGITS = 12;
+  private static final List<String> CLASS_PATH_OPTIONS =
+      List.of("-cp", "-classpath", "--class-path", "--module-path", "-jar");
 
   public ProgramChecksums {
     byFile = Collections.unmodifiableSortedMap(new TreeMap<>(byFile));
@@ -68,7 +76,12 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
   /** Like {@link #of(RunRequest)}, but covers only those of its Docker images that are given. */
   static ProgramChecksums of(RunRequest request, List<ContainerImage> images) {
     ClusterSettings cluster = request.scenario().cluster();
-    NavigableSet<Path> files = new TreeSet<>(cluster.plugins());
+    NavigableSet<Path> files = new TreeSet<>();
+    cluster.plugins().forEach(plugin -> ProgramLibraries.addClassPathEntry(plugin, files));
+    request.system().roles().values().stream()
+        .flatMap(role -> role.ability(LoadedCode.class).stream())
+        .flatMap(code -> code.directories().stream())
+        .forEach(directory -> ProgramLibraries.addClassPathEntry(directory, files));
     request.scenario().system().file().ifPresent(files::add);
     ClientProgram.of(request.system())
         .ifPresent(client -> files.addAll(filesOf(client, cluster.nodeNames())));
@@ -92,8 +105,10 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
             || request.scenario().system().file().isPresent()
             || request.system().has(InstalledProgram.class);
     if (isLocal && !isOnClassPath && hasKnownCommand) {
-      commandWordsOfAllNodes(request.system(), cluster.options(), cluster)
-          .forEach(argument -> files.addAll(filesIn(argument)));
+      files.addAll(
+          filesOf(
+              launchesOfAllNodes(request.system(), cluster.options(), cluster),
+              ProgramChecksums::filesIn));
     } else if (isLocal) {
       // A build can be a directory of jars.
       Stream.of(cluster.options().program(), request.scenario().upgrade().target())
@@ -106,8 +121,10 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
         .upgrade()
         .filter(unused -> isLocal && hasKnownCommand)
         .ifPresent(next ->
-            commandWordsOfAllNodes(next.system(), next.options(), cluster)
-                .forEach(argument -> files.addAll(filesIn(argument))));
+            files.addAll(
+                filesOf(
+                    launchesOfAllNodes(next.system(), next.options(), cluster),
+                    ProgramChecksums::filesIn)));
     SortedMap<String, String> checksums = new TreeMap<>();
     for (Path file : files) {
       String checksum = Checksums.of(file);
@@ -137,34 +154,57 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
   }
 
   /** Returns the files that the command of {@code client} names, also relative to its directory. */
-  private static List<Path> filesOf(ClientProgram client, List<String> nodes) {
-    return client.launches(nodes, Maps.toMap(nodes, unused -> Loopback.at(0))).values().stream()
-        .flatMap(launch -> launch.words().stream())
-        .flatMap(
-            word -> filesIn(word.startsWith("/") ? word : client.directory() + "/" + word).stream())
-        .toList();
+  private static Set<Path> filesOf(ClientProgram client, List<String> nodes) {
+    return filesOf(
+        client.launches(nodes, Maps.toMap(nodes, unused -> Loopback.at(0))).values(),
+        word -> filesIn(word.startsWith("/") ? word : client.directory() + "/" + word));
   }
 
-  private static NavigableSet<String> commandWordsOfAllNodes(
+  /** Returns the files that {@code launches} name, with their libraries. */
+  private static Set<Path> filesOf(
+      Collection<Launch> launches, Function<String, List<Path>> filesInWord) {
+    Set<Path> files = new TreeSet<>();
+    for (Launch launch : launches) {
+      List<String> words = new ArrayList<>(launch.words());
+      for (String variable : List.of("CLASSPATH", "LD_PRELOAD")) {
+        Optional.ofNullable(launch.environment().get(variable))
+            .ifPresent(paths -> words.addAll(List.of("-cp", paths)));
+      }
+      for (int i = 0; i < words.size(); i++) {
+        // Any other directory may hold data.
+        boolean isClassPath = i > 0 && CLASS_PATH_OPTIONS.contains(words.get(i - 1));
+        for (Path file : filesInWord.apply(words.get(i))) {
+          if (isClassPath) {
+            ProgramLibraries.addClassPathEntry(file, files);
+          } else if (files.add(file) && Files.isRegularFile(file) && Files.isExecutable(file)) {
+            files.addAll(
+                ProgramLibraries.sharedLibrariesOf(
+                    file, Maps.filterKeys(launch.environment(), "LD_LIBRARY_PATH"::equals)));
+          }
+        }
+      }
+    }
+    return files;
+  }
+
+  private static List<Launch> launchesOfAllNodes(
       SystemDescription system, SystemOptions options, ClusterSettings cluster) {
-    NavigableSet<String> arguments = new TreeSet<>();
+    List<Launch> launches = new ArrayList<>();
     List<String> nodes = new ArrayList<>(cluster.nodeNames());
     for (int i = 0; i < nodes.size(); i++) {
       try {
         // The paths in a container's command are not those of the host.
         if (cluster.kind() != ClusterKind.SIMULATED
             || system.simulatedImageOf(nodes.getFirst(), options).isEmpty()) {
-          arguments.addAll(
-              system
-                  .process(NodeProvisioning.placeholderAddresses(system, nodes), options)
-                  .words());
+          launches.add(
+              system.process(NodeProvisioning.placeholderAddresses(system, nodes), options));
         }
       } catch (EnvironmentException unused) {
         // The program is missing, which starting the run reports.
       }
       Collections.rotate(nodes, -1);
     }
-    return arguments;
+    return launches;
   }
 
   /** Returns the files that {@code argument} names by absolute paths, also as a Java class path. */

@@ -55,6 +55,13 @@ final class ProgramFiles {
         : List.of(source);
   }
 
+  /** Returns the code and configuration in a directory on a Java class path. */
+  static List<Path> classesIn(Path directory) {
+    return find(
+        directory,
+        file -> List.of("class", "jar", "properties").contains(MoreFiles.getFileExtension(file)));
+  }
+
   private static List<Path> find(Path directory, Predicate<Path> isWanted) {
     List<Path> found = new ArrayList<>();
     Deque<Path> pending = new ArrayDeque<>(entriesOf(directory));

@@ -18,7 +18,6 @@ import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -39,8 +38,8 @@ final class DriverClasses {
 
   private static final Pattern COORDINATES = Pattern.compile("[\\w.-]+:[\\w.-]+:[\\w.-]+");
 
-  private static final String COPY_DEPENDENCIES_GOAL =
-      "org.apache.maven.plugins:maven-dependency-plugin:3.10.0:copy-dependencies";
+  private static final String DEPENDENCY_PLUGIN =
+      "org.apache.maven.plugins:maven-dependency-plugin:3.10.0";
 
   private static final Duration FETCH_TIMEOUT = Duration.ofMinutes(10);
 
@@ -51,6 +50,8 @@ final class DriverClasses {
   private static final String REUSE_LOADERS_PROPERTY = "faultline.keeps-classes";
 
   private static final Map<List<Object>, URLClassLoader> CACHED_LOADERS = new ConcurrentHashMap<>();
+
+  private static final LibraryCache LIBRARIES = new LibraryCache();
 
   private DriverClasses() {}
 
@@ -76,7 +77,8 @@ final class DriverClasses {
 
   /**
    * Returns a directory with the JAR files of {@code libraries} and their transitive dependencies.
-   * They are downloaded once per user by running Maven, so that its settings and mirrors apply.
+   * They are downloaded into a {@link LibraryCache} by running Maven, so that its settings and
+   * mirrors apply.
    *
    * @param libraries each as GROUP:ARTIFACT:VERSION
    */
@@ -90,24 +92,11 @@ final class DriverClasses {
     }
     List<String> names = libraries.stream().map(YamlNode.Text::value).toList();
     Path cache = FileTree.cacheDirectory().resolve("libraries");
-    Path target = cache.resolve(directoryName(String.join("+", names).replace(':', '_')));
-    if (Files.isDirectory(target)) {
-      return target;
-    }
     try {
-      Files.createDirectories(cache);
-      Path workDirectory = Files.createTempDirectory(cache, ".fetching-");
-      try {
-        downloadWithMaven(names, workDirectory, libraries.getFirst().location());
-        return Files.move(workDirectory.resolve("jars"), target, StandardCopyOption.ATOMIC_MOVE);
-      } catch (IOException e) {
-        if (Files.isDirectory(target)) {
-          return target; // Another run fetched them at the same time.
-        }
-        throw e;
-      } finally {
-        FileTree.deleteOnExit(workDirectory);
-      }
+      return LIBRARIES.get(
+          cache,
+          directoryName(String.join("+", names).replace(':', '_')),
+          jars -> downloadWithMaven(names, jars, libraries.getFirst().location()));
     } catch (IOException e) {
       throw new UserError(
           libraries.getFirst().location(),
@@ -122,8 +111,10 @@ final class DriverClasses {
         : libraries.substring(0, 180) + "-" + Integer.toHexString(libraries.hashCode());
   }
 
-  private static void downloadWithMaven(
-      List<String> coordinates, Path workDirectory, String errorLocation) throws IOException {
+  private static List<Path> downloadWithMaven(
+      List<String> coordinates, Path jars, String errorLocation) throws IOException {
+    Path workDirectory = jars.resolveSibling("");
+    Path origins = workDirectory.resolve("origins");
     String dependencies =
         coordinates.stream()
             .map(name -> name.split(":"))
@@ -146,9 +137,13 @@ final class DriverClasses {
             "-B",
             "-f",
             pom.toString(),
-            COPY_DEPENDENCIES_GOAL,
+            "--update-snapshots",
+            DEPENDENCY_PLUGIN + ":copy-dependencies",
+            DEPENDENCY_PLUGIN + ":build-classpath",
+            "-Dmdep.outputFile=" + origins,
+            "-DoutputEncoding=UTF-8",
             "-DincludeScope=runtime",
-            "-DoutputDirectory=" + workDirectory.resolve("jars"));
+            "-DoutputDirectory=" + jars);
     String javaHome = System.getenv().getOrDefault("JAVA_HOME", System.getProperty("java.home"));
     ExternalCommand maven =
         new ExternalCommand(command, FETCH_TIMEOUT)
@@ -161,6 +156,9 @@ final class DriverClasses {
           errorLocation,
           "Maven cannot fetch " + String.join(", ", coordinates) + ": " + mavenError(log));
     }
+    return Stream.of(Files.readString(origins).strip().split(File.pathSeparator))
+        .map(Path::of)
+        .toList();
   }
 
   private static boolean runsSuccessfully(ExternalCommand maven) {

@@ -7,6 +7,7 @@ import dev.faultline.harness.system.driver.NoDriver;
 import dev.faultline.harness.system.driver.SqlDriver;
 import dev.faultline.harness.system.driver.SystemFileRules;
 import dev.faultline.harness.system.etcd.EtcdDriver;
+import dev.faultline.harness.system.model.LoadedCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -81,6 +82,10 @@ record DriverFactory(
         DriverClasses.compile(driver, source.get().location(), libraryLoader);
     variables.put(Template.DRIVER, classes.directory().toString());
     return new DriverFactory(classes.loader(), Optional.of(classes.name()), variables);
+  }
+
+  LoadedCode loadedCode() {
+    return new LoadedCode(variables.values().stream().map(Path::of).toList());
   }
 
   /**

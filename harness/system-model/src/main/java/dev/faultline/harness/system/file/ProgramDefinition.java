@@ -8,6 +8,7 @@ import dev.faultline.harness.system.driver.HttpDriver;
 import dev.faultline.harness.system.driver.SqlDriver;
 import dev.faultline.harness.system.model.Abilities;
 import dev.faultline.harness.system.model.FaultSource;
+import dev.faultline.harness.system.model.LoadedCode;
 import dev.faultline.harness.system.model.MembershipChanges;
 import dev.faultline.harness.system.model.NodeNetwork;
 import dev.faultline.harness.system.model.ReplicaQuery;
@@ -43,6 +44,7 @@ record ProgramDefinition(
     Timekeeping timekeeping,
     Replication replication,
     SystemDriver driver,
+    LoadedCode code,
     Optional<TemplateLauncher.LaunchTemplate> tls,
     Optional<MemberCommands.Templates> members,
     Optional<Workload> rules,
@@ -54,7 +56,7 @@ record ProgramDefinition(
   /** Returns the system whose only role runs this program. */
   SystemDescription describe() {
     Abilities abilities =
-        Abilities.of(Upgradable.TO_ANY_VERSION, replication)
+        Abilities.of(Upgradable.TO_ANY_VERSION, replication, code)
             .with(StatusReporting.of(driver))
             .with(replicaQuery())
             .with(members.map(this::membership));
@@ -105,6 +107,7 @@ record ProgramDefinition(
                 timekeeping,
                 replication,
                 secured,
+                code,
                 tls,
                 members,
                 rules,

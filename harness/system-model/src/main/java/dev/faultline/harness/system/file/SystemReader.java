@@ -200,6 +200,7 @@ final class SystemReader {
         readTimekeeping(),
         readReplication(),
         driver,
+        driverFactory.loadedCode(),
         readTlsLaunchTemplate(),
         members,
         rules.optionalWorkload(),
