@@ -13,7 +13,6 @@ import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.harness.nemesis.PlanRunner;
 import dev.faultline.harness.run.health.ClusterWatch.ClusterView;
-import dev.faultline.harness.run.load.Trickle;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.nemeses.fault.HealthyMajority;
 import dev.faultline.workloads.client.ClientFactory;

@@ -11,7 +11,6 @@ import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.harness.loop.Defects;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.run.health.ClusterWatch.ClusterView;
-import dev.faultline.harness.run.load.Trickle;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.NodeStatus;

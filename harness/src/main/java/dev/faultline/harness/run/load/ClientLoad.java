@@ -9,6 +9,7 @@ import dev.faultline.harness.interpreter.InterpreterSettings;
 import dev.faultline.harness.interpreter.InterpreterSettings.ClientSource;
 import dev.faultline.harness.interpreter.Recorder;
 import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.run.health.Trickle;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;

@@ -1,5 +1,6 @@
 package dev.faultline.harness.run.load;
 
+import dev.faultline.harness.run.health.Trickle;
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Property;

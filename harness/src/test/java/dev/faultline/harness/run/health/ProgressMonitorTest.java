@@ -20,7 +20,6 @@ import dev.faultline.harness.nemesis.FaultRecord;
 import dev.faultline.harness.nemesis.PlanRunner;
 import dev.faultline.harness.run.HealthyCluster;
 import dev.faultline.harness.run.events.NemesisEvents;
-import dev.faultline.harness.run.load.Trickle;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.NodeState;
 import dev.faultline.nemeses.NodeStatus;

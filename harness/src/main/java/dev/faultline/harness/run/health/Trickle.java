@@ -1,4 +1,4 @@
-package dev.faultline.harness.run.load;
+package dev.faultline.harness.run.health;
 
 import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.harness.loop.Scheduler;
@@ -49,19 +49,19 @@ public final class Trickle {
     return fromNanos <= scheduler.nowNanos() && scheduler.nowNanos() < untilNanos;
   }
 
-  boolean delaysNextOperation() {
+  public boolean delaysNextOperation() {
     return isActive()
         && scheduler.nowNanos() - lastInvokedNanos
             < (wasAnswered ? GAP_AFTER_ANSWER_NANOS : GAP_WITHOUT_ANSWER_NANOS);
   }
 
-  void invoked() {
+  public void invoked() {
     lastInvokedNanos = scheduler.nowNanos();
     wasAnswered = false;
   }
 
   /** A prompt refusal, such as a follower's, leaves nothing in a queue either. */
-  void observe(FinishedOperation finished) {
+  public void observe(FinishedOperation finished) {
     wasAnswered |=
         finished.wasServed()
             || finished.completedNanos() - finished.invokedNanos() < GAP_AFTER_ANSWER_NANOS;
