@@ -191,9 +191,7 @@ public record FinishedRun(
           "The system kept failing although no fault was active, which may be a bug. Check the errors and the node logs in the report.");
     } else if (properties.has(Cause.CONFIGURATION)) {
       advice.add("Correct the system file, and run again.");
-    } else if (!results.isEmpty()
-        && properties.has(Cause.UNDECIDED)
-        && properties.notShown().equals(Property.allIn(results.getFirst()))) {
+    } else if (isOnlyWorkloadUndecided(properties)) {
       advice.add(
           "The history is complete, but checking it did not finish. Raise check-time in the run's"
               + " scenario.yaml and use the recheck command, or run again with fewer operations"
@@ -220,6 +218,15 @@ public record FinishedRun(
         .filter(site -> !site.isEmpty())
         .distinct()
         .toList();
+  }
+
+  /** Earlier releases stored some reasons only in the summary. */
+  private boolean isOnlyWorkloadUndecided(RunProperties properties) {
+    String storedReason = summary.reason();
+    return properties.has(Cause.UNDECIDED)
+        && properties.notShown().equals(Property.allIn(results.getFirst()))
+        && (storedReason == null
+            || storedReason.contains(properties.notShown().getFirst().detail()));
   }
 
   private boolean targetKeptAnswering(FaultWindow fault) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
+import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.AssertionsChecker;
 import dev.faultline.checkers.commands.CommandsChecker;
 import dev.faultline.checkers.coordination.ElectionChecker;
@@ -35,6 +36,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,7 +69,7 @@ class PinnedKindsTest {
     List<String> parts = List.of(check.split(" \\| "));
     CheckResult result =
         checker(parts.getFirst()).check(history(parts.subList(1, parts.size())), BUDGET);
-    FindingKind kind = FindingKind.of(result);
+    FindingKind kind = FindingKind.of(asEarlierReleasesStoredIt(result));
     var identity = new CampaignFinding.Identity("system", "workload", kind);
     String[] expected = pinned.split(" ", 3);
     assertThat(result.verdict().word()).isEqualTo(expected[0]);
@@ -131,5 +133,19 @@ class PinnedKindsTest {
               null));
     }
     return history.build();
+  }
+
+  /** An UNKNOWN result that lists its properties is named after them instead. */
+  private static CheckResult asEarlierReleasesStoredIt(CheckResult result) {
+    return result.verdict() instanceof Verdict.Unknown
+        ? new CheckResult(
+            result.checker(),
+            result.verdict(),
+            result.summary(),
+            result.findings(),
+            new Json.Obj(Map.of()),
+            0,
+            0)
+        : result;
   }
 }

@@ -200,7 +200,7 @@ class ClientTroubleTest extends ScriptedRun {
         .allSatisfy(
             event -> assertThat(event.error()).extracting("code").isEqualTo("client-defect"));
     assertThat(completions()).extracting(Event::process).containsExactly(0, 1, 2);
-    assertThat(completions().getFirst().error().message()).contains("oops");
+    assertThat(String.valueOf(completions().getFirst().error())).contains("oops");
   }
 
   @Test
@@ -213,6 +213,6 @@ class ClientTroubleTest extends ScriptedRun {
         .extracting(Event::type)
         .containsExactly(EventType.INFO, EventType.FAIL);
     assertThat(ended("client-defect")).isEqualTo(1);
-    assertThat(completions().getFirst().error().message()).contains("write").contains("lost");
+    assertThat(String.valueOf(completions().getFirst().error())).contains("write").contains("lost");
   }
 }

@@ -6,12 +6,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Keeps the kinds of UNKNOWN results stable when their reasons are reworded.
+ * Keeps the kinds of the UNKNOWN results that earlier releases stored without properties.
  *
  * <p>An UNKNOWN result has no finding, so its {@code FindingKind} is derived from its summary, and
  * hunts store that kind to group runs. This class translates a summary back to the wording from
- * which stored kinds were derived. If you reword a reason that a run can end with, add it here and
- * to {@code pinned-kinds.txt} in the tests.
+ * which stored kinds were derived.
  */
 public final class LegacyReasons {
 

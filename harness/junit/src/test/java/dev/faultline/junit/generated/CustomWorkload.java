@@ -14,6 +14,7 @@ import dev.faultline.workloads.register.RegisterWorkload;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The register workload with operations that Faultline does not know, like an application's. */
 public final class CustomWorkload implements Workload, WorkloadProvider {
@@ -27,7 +28,7 @@ public final class CustomWorkload implements Workload, WorkloadProvider {
     }
 
     @Override
-    public String key() {
+    public @Nullable String key() {
       return inner.key();
     }
 

@@ -14,6 +14,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -145,7 +146,7 @@ public final class GeneratedSystem implements SimulatedSystem {
 
   @Override
   public SimulatedNode simulate(SimulatedMachine machine, SystemOptions options) {
-    Build build = BUILDS.get(options.arguments().getFirst());
+    Build build = Objects.requireNonNull(BUILDS.get(options.arguments().getFirst()));
     SharedState shared =
         machine.shared(
             SharedState.class,

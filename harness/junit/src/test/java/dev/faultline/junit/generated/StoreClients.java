@@ -15,9 +15,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** The clients of a {@link GeneratedSystem}. A transaction that writes must have a single step. */
 record StoreClients(Map<String, SimulatedConnection> connections, Duration timeout)
@@ -35,7 +37,8 @@ record StoreClients(Map<String, SimulatedConnection> connections, Duration timeo
 
   @Override
   public CompletionStage<Client> open(String node) {
-    return CompletableFuture.completedStage(new StoreClient(connections.get(node), timeout));
+    return CompletableFuture.completedStage(
+        new StoreClient(Objects.requireNonNull(connections.get(node)), timeout));
   }
 
   @Override
@@ -46,7 +49,7 @@ record StoreClients(Map<String, SimulatedConnection> connections, Duration timeo
     private final Duration timeout;
 
     /** Null until a request of this client has reached a node. */
-    private GeneratedSystem.SharedState shared;
+    private GeneratedSystem.@Nullable SharedState shared;
 
     StoreClient(SimulatedConnection connection, Duration timeout) {
       this.connection = connection;
@@ -73,12 +76,13 @@ record StoreClients(Map<String, SimulatedConnection> connections, Duration timeo
 
     private Outcome outcome(
         Operation operation, List<Request> requests, long sent, List<Store.Reply> replies) {
+      GeneratedSystem.SharedState state = Objects.requireNonNull(shared);
       return switch (replies.getLast().status()) {
         case OK -> {
           boolean isList = operation instanceof Operation.Transaction;
           List<Json> results = new ArrayList<>();
           for (int i = 0; i < requests.size(); i++) {
-            shared.answers.succeeded(requests.get(i), sent, replies.get(i).values(), isList);
+            state.answers.succeeded(requests.get(i), sent, replies.get(i).values(), isList);
             results.add(result(requests.get(i), replies.get(i).values(), isList));
           }
           Json read = isList ? new Json.Array(results) : results.getFirst();
@@ -89,7 +93,7 @@ record StoreClients(Map<String, SimulatedConnection> connections, Duration timeo
         case ERROR, SILENCE, EXIT -> error(operation, "http-500", false);
         case DRIVER_BUG -> {
           if (requests.getFirst().isOfWorkload()) {
-            shared.build.truth.met("the driver threw");
+            state.build.truth.met("the driver threw");
           }
           throw new NullPointerException("a bug in the driver");
         }

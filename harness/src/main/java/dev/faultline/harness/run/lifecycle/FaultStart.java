@@ -1,6 +1,8 @@
 package dev.faultline.harness.run.lifecycle;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.LinkedHashMultiset;
+import com.google.common.collect.Multiset;
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
@@ -13,6 +15,7 @@ import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.LoadSettings;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
@@ -32,6 +35,7 @@ final class FaultStart {
   private static final double WARM_UP_FRACTION = 0.025;
 
   private static final int MAX_WARM_UP_OPERATIONS = 100;
+  private static final int MIN_WRITES_PER_NODE = 20;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private final RunRequest request;
@@ -42,6 +46,8 @@ final class FaultStart {
   /** The types of the events that writes have had so far. */
   private final Set<EventType> writeEvents = EnumSet.noneOf(EventType.class);
 
+  private final Set<String> servingNodes = new LinkedHashSet<>();
+  private final Multiset<String> writesByNode = LinkedHashMultiset.create();
   private long successes;
   private long startNanos;
   private long firstDueNanos = Long.MAX_VALUE;
@@ -58,8 +64,14 @@ final class FaultStart {
   /** Takes an event of a client into account. */
   void observe(Event event) {
     successes += event.type() == EventType.OK ? 1 : 0;
-    if (!writeEvents.contains(EventType.OK) && OutcomeCounts.isWrite(event.f(), event.value())) {
+    if (writeEvents.contains(EventType.OK)) {
+      return;
+    }
+    if (OutcomeCounts.isWrite(event.f(), event.value())) {
       writeEvents.add(event.type());
+      writesByNode.add(String.valueOf(event.node()), event.type() == EventType.INVOKE ? 1 : 0);
+    } else if (event.type() == EventType.OK) {
+      servingNodes.add(String.valueOf(event.node()));
     }
   }
 
@@ -110,7 +122,10 @@ final class FaultStart {
                 Comparators.min(MAX_WAIT, ORDINARY_WAIT.plus(request.scenario().recoveryTimeout())))
             >= 0) {
       hasGivenUp = true;
-      recorder.record(NemesisEvents.phase(scheduler.nowNanos(), StatsChecker.NOT_SERVING_PHASE));
+      // Otherwise the leader's clients may happen to be the ones that only read.
+      if (servingNodes.stream().allMatch(node -> writesByNode.count(node) >= MIN_WRITES_PER_NODE)) {
+        recorder.record(NemesisEvents.phase(scheduler.nowNanos(), StatsChecker.NOT_SERVING_PHASE));
+      }
     }
     return !hasGivenUp;
   }

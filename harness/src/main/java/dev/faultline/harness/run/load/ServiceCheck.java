@@ -1,6 +1,5 @@
 package dev.faultline.harness.run.load;
 
-import dev.faultline.harness.run.health.Trickle;
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Property;
@@ -10,6 +9,7 @@ import dev.faultline.checkers.stats.FrequentErrors;
 import dev.faultline.checkers.stats.OperationProperties;
 import dev.faultline.harness.interpreter.InterpreterSettings.ClientSource;
 import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.run.health.Trickle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

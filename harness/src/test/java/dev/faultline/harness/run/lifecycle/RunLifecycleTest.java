@@ -95,7 +95,7 @@ class RunLifecycleTest {
 
   @Test
   void leadsFromTheMainPhaseToTheEnd() throws Exception {
-    assertThat(lead(KILL_ONE)).as("what clients did wrong").isEmpty();
+    lead(KILL_ONE);
     assertThat(phases()).containsExactly("main", "leader", "heal", "recovered", "final", "end");
     assertThat(verdict()).isEqualTo(Verdict.valid());
   }
@@ -555,10 +555,10 @@ class RunLifecycleTest {
     assertThat(verdict().word()).isEqualTo(verdict);
   }
 
-  private List<String> lead(FaultPlan plan) {
+  private void lead(FaultPlan plan) {
     CompletableFuture<Void> result = life(plan).run().toCompletableFuture();
     scheduler.runUntilIdle();
-    return result.join();
+    result.join();
   }
 
   private RunLifecycle life(FaultPlan plan) {

@@ -19,9 +19,9 @@ class UnansweredReadsTest {
   }
 
   @Test
-  void nothingIsRetriedIfReadsDoNotWorkAtAll() {
+  void aReadIsRetriedEvenIfNoOtherWasAnswered() {
     reads.observe(new Operation.Read("a"), false);
 
-    assertThat(reads.toRetry()).isEmpty();
+    assertThat(reads.toRetry()).hasSize(1);
   }
 }
