@@ -89,7 +89,7 @@ record FaultProperties(History history, FaultWindows faults) {
                 : " never took effect" + observationSuffix(windows));
     return isRequired
         ? Property.notShown(name(kind), Cause.FAULT, detail)
-        : Property.rare(name(kind), 1, detail);
+        : Property.rare(name(kind), 0, detail);
   }
 
   /**

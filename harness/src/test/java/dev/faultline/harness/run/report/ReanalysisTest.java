@@ -32,7 +32,7 @@ class ReanalysisTest {
     RunSummary after = RunSummary.read(run.resolve("run.json"));
     assertThat(after)
         .usingRecursiveComparison()
-        .ignoringFields("recheckCommand", "measurements.recoveryNanos")
+        .ignoringFields("recheckCommand", "measurements.recoveryNanos", "properties")
         .isEqualTo(before);
     // The first release omitted the time that healing itself took.
     assertThat(after.measurements().recoveryNanos())
