@@ -19,6 +19,12 @@ record Behavior(What what, Where where, When when, int variant, Set<Oddity> oddi
     REFUSES,
     /** Answers with an error that leaves the outcome unknown, as HTTP 500 does. */
     FAILS,
+    /** Like {@link #FAILS}, for nine requests in ten. */
+    MOSTLY_FAILS,
+    /** Answers HTTP 404, which the system file does not declare as a rejection. */
+    LOSES_ROUTE,
+    /** Answers HTTP 409, as an application does when it is sold out. */
+    REJECTS,
     HANGS,
     EXITS,
     STOPS_REPLICATING,
@@ -52,6 +58,8 @@ record Behavior(What what, Where where, When when, int variant, Set<Oddity> oddi
     LOAD_SHEDDING,
     FOLLOWERS_REFUSE,
     WITNESS,
+    /** An application rejects all changes once it has accepted a certain number. */
+    SELLS_OUT,
     /** Only real processes have logs. */
     ALARMING_LOGS
   }

@@ -85,7 +85,7 @@ final class GeneratedCase {
     boolean isByKey =
         List.of(Where.ONE_KEY, Where.WRITES_OF_ONE_KEY, Where.NEW_KEYS)
             .contains(build.behavior.where());
-    switch (random.nextInt(isByKey ? 2 : 3)) {
+    switch (random.nextInt(isByKey ? 2 : 4)) {
       case 0 -> {
         options.put("workload", "register");
         options.put("values", "unique");
@@ -95,6 +95,7 @@ final class GeneratedCase {
         options.put("workload", "append");
         options.put("txn-length", "1");
       }
+      case 2 -> options.put("workload", "rules");
       default -> options.put("workload", "custom");
     }
   }
@@ -142,7 +143,8 @@ final class GeneratedCase {
             out("compare"));
       }
       case CONFIRM -> {
-        options.put("arguments", control(What.CORRUPTS).argument);
+        What bug = options.containsValue("rules") ? What.REPEATS : What.CORRUPTS;
+        options.put("arguments", control(bug).argument);
         assertThat(withOptions("run", out("run"))).as("%s", output).isEqualTo(1);
         yield faultline(
             "confirm", "latest", "--arguments=" + build.argument, "--runs=150", out("run"));

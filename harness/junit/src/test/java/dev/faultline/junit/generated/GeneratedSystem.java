@@ -1,5 +1,6 @@
 package dev.faultline.junit.generated;
 
+import dev.faultline.checkers.rules.Condition;
 import dev.faultline.harness.system.SimulatedConnection;
 import dev.faultline.harness.system.SimulatedMachine;
 import dev.faultline.harness.system.SimulatedNode;
@@ -8,13 +9,17 @@ import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.junit.generated.Behavior.Oddity;
 import dev.faultline.nemeses.NodeState;
 import dev.faultline.nemeses.NodeStatus;
+import dev.faultline.workloads.Workload;
 import dev.faultline.workloads.client.ClientFactory;
+import dev.faultline.workloads.rules.RuleWait;
+import dev.faultline.workloads.rules.RulesWorkload;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -52,7 +57,7 @@ public final class GeneratedSystem implements SimulatedSystem {
     final AnswerLog answers;
     private final boolean isOneOfFive;
     private final Set<String> startedNodes = new LinkedHashSet<>();
-    private long restarts;
+
     private long term = 1;
     private long lastHeartbeatNanos;
     private long firstSuccessNanos = Long.MAX_VALUE;
@@ -68,11 +73,11 @@ public final class GeneratedSystem implements SimulatedSystem {
     private boolean isDue(long nowNanos) {
       return switch (build.behavior.when()) {
         case FROM_THE_START -> true;
-        case AFTER_A_FAULT -> restarts > 0;
+        case AFTER_A_FAULT -> store.hasHadFault;
         case AFTER_RECOVERY ->
             nowNanos - firstSuccessNanos > RUN_DURATION.plusMillis(600).toNanos();
         case ONE_RUN_OF_FIVE -> isOneOfFive;
-        case AFTER_A_FAULT_IN_ONE_RUN_OF_FIVE -> isOneOfFive && restarts > 0;
+        case AFTER_A_FAULT_IN_ONE_RUN_OF_FIVE -> isOneOfFive && store.hasHadFault;
         case AFTER_AN_UPGRADE -> false;
       };
     }
@@ -152,8 +157,9 @@ public final class GeneratedSystem implements SimulatedSystem {
             SharedState.class,
             () -> new SharedState(build, new SplittableRandom(machine.random().nextLong())));
     if (!shared.startedNodes.add(machine.node())) {
-      shared.restarts++;
+      shared.store.hasHadFault = true;
     }
+    shared.store.nodes = machine.nodes().size();
     Node node =
         new Node(machine, shared, machine.nodes().indexOf(machine.node()), machine.trueTimeNanos());
     node.tick();
@@ -164,5 +170,20 @@ public final class GeneratedSystem implements SimulatedSystem {
   public ClientFactory simulatedClients(
       Map<String, SimulatedConnection> connections, Duration timeout) {
     return new StoreClients(connections, timeout);
+  }
+
+  @Override
+  public Optional<Workload> rules() {
+    return Optional.of(
+        new RulesWorkload(
+            List.of(
+                new RulesWorkload.ChangeType("order", Map.of("id", RulesWorkload.Argument.UNIQUE))),
+            List.of(
+                new RulesWorkload.Rule(
+                    "once",
+                    new Condition("each order.id exactly once"),
+                    true,
+                    RuleWait.NONE,
+                    ""))));
   }
 }

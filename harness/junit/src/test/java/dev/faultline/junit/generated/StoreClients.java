@@ -10,6 +10,7 @@ import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.MicroOperation;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.rules.NamedOperation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -32,6 +33,8 @@ record StoreClients(Map<String, SimulatedConnection> connections, Duration timeo
             Operation.Write.class,
             Operation.CompareAndSet.class,
             Operation.Transaction.class,
+            NamedOperation.Change.class,
+            NamedOperation.RuleQuery.class,
             CustomWorkload.Custom.class));
   }
 
@@ -79,17 +82,27 @@ record StoreClients(Map<String, SimulatedConnection> connections, Duration timeo
       GeneratedSystem.SharedState state = Objects.requireNonNull(shared);
       return switch (replies.getLast().status()) {
         case OK -> {
-          boolean isList = operation instanceof Operation.Transaction;
+          boolean isList =
+              operation instanceof Operation.Transaction || operation instanceof NamedOperation;
           List<Json> results = new ArrayList<>();
           for (int i = 0; i < requests.size(); i++) {
             state.answers.succeeded(requests.get(i), sent, replies.get(i).values(), isList);
-            results.add(result(requests.get(i), replies.get(i).values(), isList));
+            Json result = result(replies.get(i).values(), isList);
+            results.add(
+                operation instanceof Operation.Transaction
+                    ? MicroOperation.read(requests.get(i).key(), result)
+                    : result);
           }
-          Json read = isList ? new Json.Array(results) : results.getFirst();
+          Json read =
+              operation instanceof Operation.Transaction
+                  ? new Json.Array(results)
+                  : results.getFirst();
           yield new Outcome.Ok(operation.isReadOnly() ? read : operation.value(), null);
         }
         case MISMATCH -> error(operation, OperationError.COMPARE_FAILED, true);
         case REFUSED -> error(operation, "http-503", true);
+        case NOT_FOUND -> error(operation, "http-404", false);
+        case REJECTED -> error(operation, "http-409", true);
         case ERROR, SILENCE, EXIT -> error(operation, "http-500", false);
         case DRIVER_BUG -> {
           if (requests.getFirst().isOfWorkload()) {
@@ -106,10 +119,9 @@ record StoreClients(Map<String, SimulatedConnection> connections, Duration timeo
     }
   }
 
-  private static Json result(Request request, List<Long> values, boolean isList) {
+  private static Json result(List<Long> values, boolean isList) {
     if (isList) {
-      Json list = new Json.Array(values.stream().<Json>map(Json::of).toList());
-      return MicroOperation.read(request.key(), list);
+      return new Json.Array(values.stream().<Json>map(Json::of).toList());
     }
     return values.isEmpty() ? Json.NULL : Json.of(values.getLast());
   }
@@ -137,6 +149,13 @@ record StoreClients(Map<String, SimulatedConnection> connections, Duration timeo
               transaction.keys().getFirst(),
               ((MicroOperation.Append) transaction.operations().getFirst()).element(),
               0);
+      case NamedOperation.Change order ->
+          new Request(
+              Verb.WRITE,
+              Store.ORDERS,
+              Long.parseLong(order.arguments().getOrDefault("id", "")),
+              0);
+      case NamedOperation.RuleQuery unused -> new Request(Verb.READ, Store.ORDERS, 0, 0);
       case Operation.Other custom -> request(((CustomWorkload.Custom) custom).inner());
     };
   }

@@ -79,6 +79,8 @@ final class StoreServer {
       case MISMATCH -> respond(exchange, 412, "");
       case REFUSED -> respond(exchange, 429, "");
       case ERROR, DRIVER_BUG -> respond(exchange, 500, "");
+      case NOT_FOUND -> respond(exchange, 405, "");
+      case REJECTED -> respond(exchange, 400, "");
       case EXIT -> Runtime.getRuntime().halt(3);
       case SILENCE -> {}
     }
