@@ -80,7 +80,10 @@ public record OutcomeCounts(long ok, long fail, long info) {
    * kind of their own.
    */
   public static String kindOf(String function, Json value) {
-    if (!function.equals("txn")) { return function; } return isReadOnlyTransaction(function, value) ? "read-only txn" : "writing txn";
+    if (!function.equals("txn")) {
+      return function;
+    }
+    return isReadOnlyTransaction(function, value) ? "read-only txn" : "writing txn";
   }
 
   private static boolean isReadOnlyTransaction(String function, Json value) {

@@ -3,6 +3,8 @@ package dev.faultline.checkers.stats;
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.checkers.Property;
+import dev.faultline.checkers.Times;
+import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.EventType;
@@ -18,15 +20,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The properties that each kind of operation succeeds: at all, after healing, and on each version.
  */
 public final class OperationProperties {
   private static final String AFTER_HEALING = " after healing";
+  private static final int MIN_LASTING_REJECTIONS = 20;
 
   private final History history;
   private final FaultWindows faults;
@@ -81,7 +86,67 @@ public final class OperationProperties {
       properties.addAll(onVersion(versions, false));
       properties.addAll(onVersion(versions, true));
     }
+    if (isApplication) {
+      kinds.values().stream()
+          .distinct()
+          .forEach(kind -> judgeRejections(kind).ifPresent(properties::add));
+    }
     return properties;
+  }
+
+  /**
+   * An application may come to reject an operation for good, as when it is sold out. It is
+   * suspicious if that begins with a fault or an upgrade. That can be a coincidence, so a series
+   * passes if the rejections began without one in another run.
+   */
+  private Optional<Property> judgeRejections(String kind) {
+    List<Integer> events =
+        kinds.keySet().stream().filter(event -> kind.equals(kinds.get(event))).toList();
+    int lastSuccess =
+        events.stream().filter(event -> history.type(event) == EventType.OK).reduce(-1, Math::max);
+    List<Integer> rejections =
+        events.stream().filter(event -> event > lastSuccess && isLastingRejection(event)).toList();
+    if (lastSuccess < 0 || rejections.size() < MIN_LASTING_REJECTIONS) {
+      return Optional.empty();
+    }
+    // During an upgrade, other nodes may have been rejecting for some time.
+    boolean isUpgrade = faults.phase(Phase.VERSION).isPresent();
+    int first =
+        rejections.stream()
+            .filter(event ->
+                !isUpgrade || Objects.equals(history.node(event), history.node(lastSuccess)))
+            .findFirst()
+            .orElse(rejections.getFirst());
+    String name = kind + " is also rejected without a fault";
+    if (!isInterruptedByFault(lastSuccess, first)) {
+      return Optional.of(Property.held(name, rejections.size()));
+    }
+    String detail =
+        "%s succeeded until a fault at %s, and never again%s"
+            .formatted(
+                kind,
+                Times.instant(history.timeNanos(lastSuccess)),
+                FrequentErrors.suffix(
+                    ": ", history, rejections.stream().mapToInt(Integer::intValue)));
+    return Optional.of(
+        new Property(
+            name,
+            Property.Status.NOT_SHOWN,
+            Math.max(rejections.size(), Property.MIN_CONCLUSIVE_ATTEMPTS),
+            Cause.PLAN,
+            detail));
+  }
+
+  private boolean isInterruptedByFault(int success, int rejection) {
+    return Stream.concat(
+            faults.windows().stream()
+                .filter(fault -> fault.effect() != FaultWindow.Effect.SKIPPED)
+                .flatMap(fault -> Stream.of(fault.startEvent(), fault.stopEvent())),
+            faults.phases().stream()
+                .filter(phase ->
+                    phase.name().equals(Phase.POWER_FAILED) || phase.name().equals(Phase.VERSION))
+                .map(Phase::event))
+        .anyMatch(event -> history.counterpart(success) < event && event < rejection);
   }
 
   private NavigableMap<Integer, Map<String, Boolean>> upgradedNodesByEvent() {
@@ -132,11 +197,11 @@ public final class OperationProperties {
       if (!includesInvocation.test(history.counterpart(event))) {
         continue;
       }
-      // An operation must succeed once, but may be rejected for good later, as when stock runs out.
-      if (history.type(event) == EventType.OK || (!period.isEmpty() && isLastingRejection(event))) {
+      if (history.type(event) == EventType.OK) {
         attempts.successes++;
         lastSuccess = event;
-      } else {
+      } else if (period.isEmpty() || !isLastingRejection(event)) {
+        // An operation must succeed once, but may be rejected for good later; see judgeRejections.
         if (countsFailures && lastSuccess > attempts.lastFailure) {
           attempts.isolatedFailures.add(event);
         }

@@ -17,11 +17,11 @@ public final class Rejections {
           "not-elected");
 
   /**
-   * HTTP statuses below 500, except those for credentials, timeouts, locks and rate limits, and the
-   * SQLSTATEs of constraints and of errors that a procedure raises.
+   * HTTP statuses below 500, except those for credentials, unknown methods, timeouts, locks and
+   * rate limits, and the SQLSTATEs of constraints and of errors that a procedure raises.
    */
   private static final Pattern APPLICATION_CODES =
-      Pattern.compile("http-(?!401|408|423|429)[234]\\d\\d|no-row|23\\w{3}|P0001|45000");
+      Pattern.compile("http-(?!401|405|408|423|429)[234]\\d\\d|no-row|23\\w{3}|P0001|45000");
 
   private Rejections() {}
 
@@ -33,7 +33,7 @@ public final class Rejections {
    */
   public static boolean includes(OperationError error, boolean isApplication) {
     return BUILT_IN_CODES.contains(error.code())
-        || (isApplication && APPLICATION_CODES.matcher(error.code()).matches());
+        || (isApplication && error.definite() && APPLICATION_CODES.matcher(error.code()).matches());
   }
 
   /** Returns whether {@code error} can mean that what an operation adds already exists. */

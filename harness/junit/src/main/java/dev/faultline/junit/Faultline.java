@@ -1,5 +1,6 @@
 package dev.faultline.junit;
 
+import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
@@ -13,6 +14,7 @@ import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.nemeses.plan.HumanDuration;
+import dev.faultline.results.SeriesEvidence;
 import dev.faultline.results.text.NumberText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -162,6 +164,7 @@ public final class Faultline {
       boolean retriesInconclusive,
       Function<Seed, List<String>> reproduceCommands) {
     List<String> replaced = new ArrayList<>();
+    SeriesEvidence evidence = SeriesEvidence.NONE;
     while (true) {
       Scenario scenario = builder.build();
       RunReport report =
@@ -169,7 +172,11 @@ public final class Faultline {
               builder.explicitOptions(), scenario, reproduceCommands.apply(scenario.seed()));
       Optional<Seed> next =
           RunSeries.replacementSeed(scenario.seed(), report.isReplaceable(), replaced.size());
+      evidence = evidence.merge(SeriesEvidence.of(report.history(), report.results()));
       if (!retriesInconclusive || next.isEmpty()) {
+        report =
+            report.withVerdict(
+                evidence.describeUnshownProperty().map(Verdict::unknown).orElse(Verdict.valid()));
         return new Report(
             replaced.isEmpty()
                 ? report

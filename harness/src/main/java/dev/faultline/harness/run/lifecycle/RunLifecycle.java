@@ -637,6 +637,7 @@ final class RunLifecycle {
       long schedulingDelayNanos = delayMeter.stop();
       if (failure == null) {
         recovered = true;
+        service.recovered(now);
         trickle.endWait();
         // Healing waits for restarted nodes to respond, which is part of the recovery.
         recorder.record(NemesisEvents.recovered(now, now - healStartNanos, recovery.notServing()));

@@ -14,8 +14,10 @@ import dev.faultline.workloads.objects.ObjectOperation;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -23,14 +25,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /**
- * Sends a failed operation again, through one node after the other, until it succeeds. No fault is
- * active and nothing else is sent, so neither load nor contention explains a failure.
+ * Sends a failed operation again, through one node after the other, until it succeeds, and does so
+ * reliably if it used to. No fault is active and nothing else is sent, so neither load nor
+ * contention explains a failure.
  *
  * <p>The requests are not part of the history, so they must follow the final reads. Confined to the
  * scheduler's thread.
  */
 final class RepeatedRequest {
   private static final Duration PAUSE_BETWEEN_ROUNDS = Duration.ofMillis(100);
+
+  /** The pause in the second half of the timeout, which rules out a rate limit. */
+  private static final Duration LATE_PAUSE = Duration.ofSeconds(1);
 
   /** Faultline itself may have been suspended for the whole timeout. */
   private static final int MIN_ROUNDS = 3;
@@ -48,7 +54,10 @@ final class RepeatedRequest {
   private final Duration timeout;
   private OperationError lastError;
   private int servingNodes;
-  private int attempts;
+  private int failures;
+  private final Set<String> nodesWithErrors = new LinkedHashSet<>();
+  private boolean mayHaveTakenEffect;
+  private final Map<String, Integer> streaksByNode = new LinkedHashMap<>();
   private int rounds;
 
   /** Whether the key must first get the value that a compare-and-set expects. */
@@ -95,8 +104,10 @@ final class RepeatedRequest {
       result.complete(Optional.empty());
     } else if (!round.isEmpty()) {
       send(round.remove());
-    } else if (rounds < MIN_ROUNDS || scheduler.nowNanos() - startNanos < timeout.toNanos()) {
-      scheduler.after(PAUSE_BETWEEN_ROUNDS.toNanos(), this::startRound);
+    } else if (rounds < MIN_ROUNDS
+        || isStreakInProgress()
+        || scheduler.nowNanos() - startNanos < timeout.toNanos()) {
+      scheduler.after((isLate() ? LATE_PAUSE : PAUSE_BETWEEN_ROUNDS).toNanos(), this::startRound);
     } else {
       String subject =
           record.kind()
@@ -110,13 +121,23 @@ final class RepeatedRequest {
                       subject,
                       failingNodes,
                       scheduler.nowNanos() - startNanos,
-                      attempts,
+                      failures,
                       lastError))));
     }
   }
 
+  /** A slow node that has not failed gets the time to complete its streak. */
+  private boolean isStreakInProgress() {
+    return rounds <= 2 * ServiceRecord.RELIABLE_STREAK
+        && !nodesWithErrors.containsAll(failingNodes);
+  }
+
+  private boolean isLate() {
+    return scheduler.nowNanos() - startNanos > timeout.toNanos() / 2;
+  }
+
   private void send(String node) {
-    attempts++;
+
     Operation request =
         needsExpectedValue && operation instanceof Operation.CompareAndSet cas
             ? new Operation.Write(cas.key(), cas.expected())
@@ -149,9 +170,18 @@ final class RepeatedRequest {
         && clients.factory().supports().contains(Operation.Write.class)) {
       needsExpectedValue = true;
     } else if (error.isEmpty() || isRejection(error.get())) {
-      servingNodes++;
-      failingNodes.remove(node);
+      mayHaveTakenEffect = true;
+      int required = record.isUnreliable() && servingNodes == 0 ? ServiceRecord.RELIABLE_STREAK : 1;
+      if (streaksByNode.merge(node, 1, Integer::sum) >= required) {
+        servingNodes++;
+        failingNodes.remove(node);
+      } else if (!isLate()) {
+        round.addFirst(node);
+      }
     } else {
+      failures++;
+      nodesWithErrors.add(node);
+      streaksByNode.remove(node);
       lastError = error.get();
     }
   }
@@ -160,7 +190,7 @@ final class RepeatedRequest {
   private boolean isRejection(OperationError error) {
     boolean mayBeDuplicate =
         !operation.isReadOnly()
-            && (servingNodes > 0 || !originalError.definite())
+            && (mayHaveTakenEffect || !originalError.definite())
             && !error.code().equals(originalError.code());
     return Rejections.includes(error, false) || (mayBeDuplicate && Rejections.isConflict(error));
   }

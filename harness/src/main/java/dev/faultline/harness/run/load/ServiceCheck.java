@@ -38,6 +38,7 @@ public final class ServiceCheck {
   private static final Duration MAX_IDLE_TIME = Duration.ofSeconds(15);
 
   private static final int MAX_REPEATED_REQUESTS = 32;
+  private static final int MIN_RELAPSES = 3;
 
   /** The highest probability of a series of failures that is not put down to chance. */
   private static final double SIGNIFICANCE = 1e-4;
@@ -55,7 +56,11 @@ public final class ServiceCheck {
   private final Map<ServiceRecord, Counts> countsAtStart = new LinkedHashMap<>();
   private long startNanos;
 
-  private record Counts(long successes, long failures) {}
+  private record Counts(long successes, long failures, long relapses) {
+    static Counts of(ServiceRecord kind) {
+      return new Counts(kind.successes(), kind.failures(), kind.relapses());
+    }
+  }
 
   /** Creates a check that waits up to {@code timeout} for each operation. */
   public ServiceCheck(
@@ -78,9 +83,7 @@ public final class ServiceCheck {
     startNanos = scheduler.nowNanos();
     // Full load gives a rare operation many attempts. The later trickle rules out overload.
     trickle.awaitService(startNanos + timeout.toNanos() / 3, timeout);
-    tracker
-        .kinds()
-        .forEach(kind -> countsAtStart.put(kind, new Counts(kind.successes(), kind.failures())));
+    tracker.kinds().forEach(kind -> countsAtStart.put(kind, Counts.of(kind)));
     return resumeWhileFailing(load)
         .thenRun(trickle::endWait)
         .thenRun(() -> failing(false).forEach(this::judge));
@@ -130,25 +133,28 @@ public final class ServiceCheck {
     // Followers that refuse and load shedding can make most attempts of a correct system fail.
     double usualFailureRate =
         tracker.kinds().stream()
-            .filter(other -> !other.isFailing(startNanos))
+            .filter(other -> !other.isFailing(startNanos) && !other.isUnreliable())
             .map(this::sinceStart)
             .filter(counts -> counts.successes() > 0)
             .mapToDouble(
                 counts -> (double) counts.failures() / (counts.successes() + counts.failures()))
             .max()
             .orElse(0);
-    long failures = sinceStart(kind).failures();
-    if (Math.pow(
-            Math.clamp(
-                usualFailureRate,
-                Math.clamp(1 - 1.0 / nodes.size(), MIN_FAILURE_RATE, MAX_FAILURE_RATE),
-                MAX_FAILURE_RATE),
-            (double) failures)
-        > SIGNIFICANCE) {
+    Counts counts = sinceStart(kind);
+    double followerShare = Math.clamp(1 - 1.0 / nodes.size(), MIN_FAILURE_RATE, MAX_FAILURE_RATE);
+    double chance =
+        Math.pow(
+            Math.clamp(usualFailureRate, followerShare, MAX_FAILURE_RATE),
+            (double) counts.failures());
+    boolean mostlyFails =
+        counts.relapses() >= MIN_RELAPSES && counts.failures() > 2 * counts.successes();
+    if (chance > SIGNIFICANCE || !(kind.isFailing(startNanos) || mostlyFails)) {
       return;
     }
     List<String> failingNodes = new ArrayList<>(nodes);
-    failingNodes.removeAll(kind.nodesServingSince(startNanos));
+    if (kind.isFailing(startNanos)) {
+      failingNodes.removeAll(kind.nodesServingSince(startNanos));
+    }
     onNotShown.accept(
         Property.notShown(
             OperationProperties.afterHealing(kind.kind()),
@@ -157,13 +163,16 @@ public final class ServiceCheck {
                 kind.kind(),
                 failingNodes,
                 scheduler.nowNanos() - startNanos,
-                failures,
+                counts.failures(),
                 ServiceTracker.errorOf(kind.lastFailure().outcome()).orElseThrow())));
   }
 
   private Counts sinceStart(ServiceRecord kind) {
-    Counts before = countsAtStart.getOrDefault(kind, new Counts(0, 0));
-    return new Counts(kind.successes() - before.successes(), kind.failures() - before.failures());
+    Counts before = countsAtStart.getOrDefault(kind, new Counts(0, 0, 0));
+    return new Counts(
+        kind.successes() - before.successes(),
+        kind.failures() - before.failures(),
+        kind.relapses() - before.relapses());
   }
 
   /** Sends the failing operations again, up to the first that keeps failing. */
@@ -190,13 +199,13 @@ public final class ServiceCheck {
   }
 
   static String describe(
-      String operation, Collection<String> nodes, long nanos, long attempts, OperationError error) {
+      String operation, Collection<String> nodes, long nanos, long failures, OperationError error) {
     return "%s kept failing through %s for %s with no fault active; the last of %s ended with %s"
         .formatted(
             operation,
             String.join(", ", nodes),
             Times.duration(nanos),
-            Plurals.of(attempts, "attempt"),
+            Plurals.of(failures, "failed attempt"),
             FrequentErrors.describe(error));
   }
 }

@@ -23,7 +23,19 @@ final class ServiceRecord {
   private static final Duration TURN_WINDOW = Duration.ofSeconds(5);
   private static final int MAX_TURNS = 64;
 
+  /** The successes in a row that show that a node no longer fails most requests. */
+  static final int RELIABLE_STREAK = 10;
+
   private final String kind;
+
+  /** The successes through each node since its latest failure. */
+  private final Map<String, Integer> streaksByNode = new LinkedHashMap<>();
+
+  /** Whether a system that did not fail before the faults has failed since it recovered. */
+  private boolean mustShowReliability;
+
+  /** The failures that followed a success through the same node. */
+  private long relapses;
 
   /** When the latest successful operation through each node was invoked. */
   private final Map<String, Long> successNanosByNode = new LinkedHashMap<>();
@@ -49,6 +61,7 @@ final class ServiceRecord {
 
   void succeeded(FinishedOperation finished) {
     successes++;
+    streaksByNode.merge(finished.node(), 1, Integer::sum);
     successNanosByNode.merge(finished.node(), finished.invokedNanos(), Math::max);
     // A slow success says nothing about a request that was sent later.
     if (lastFailure == null || finished.invokedNanos() >= lastFailure.invokedNanos()) {
@@ -60,6 +73,7 @@ final class ServiceRecord {
 
   void failed(FinishedOperation finished) {
     failures++;
+    relapses += streaksByNode.remove(finished.node()) == null ? 0 : 1;
     if (finished.invokedNanos()
         < successNanosByNode.getOrDefault(finished.node(), Long.MIN_VALUE)) {
       return;
@@ -96,6 +110,20 @@ final class ServiceRecord {
   boolean isFailing(long nanos) {
     return (requiredNodes == 1 ? consecutiveFailures > 0 : !failingNodes.isEmpty())
         && nodesServingSince(nanos).size() < requiredNodes;
+  }
+
+  void requireReliability() {
+    mustShowReliability = true;
+  }
+
+  /** Returns whether occasional successes may hide that most requests now fail. */
+  boolean isUnreliable() {
+    return mustShowReliability
+        && streaksByNode.values().stream().allMatch(streak -> streak < RELIABLE_STREAK);
+  }
+
+  long relapses() {
+    return relapses;
   }
 
   Set<String> nodesServingSince(long nanos) {

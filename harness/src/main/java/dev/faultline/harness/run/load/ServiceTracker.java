@@ -21,19 +21,19 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Tracks which kinds of operation, and the writes of which keys, are failing. Confined to the
- * scheduler's thread.
+ * Tracks which kinds of operation, and which keys, are failing. Confined to the scheduler's thread.
  */
 public final class ServiceTracker {
   /** A kind with at least one in this many successes can be expected to occur again soon. */
   private static final int FREQUENT_ONE_IN = 20;
 
-  /**
-   * A key with this many failed writes in a row is suspicious even if the workload has moved on.
-   */
+  /** A key with this many failures in a row is suspicious even if the workload has moved on. */
   private static final int MIN_FAILURES_OF_IDLE_KEY = 10;
 
   private static final Duration KEY_IDLE_TIME = Duration.ofSeconds(1);
+
+  /** A node that sheds load is unlikely to begin with this many successes in a row. */
+  private static final int MIN_SUCCESSES_OF_RELIABLE_NODE = 15;
 
   private record KindAndKey(String kind, String key) {}
 
@@ -45,7 +45,16 @@ public final class ServiceTracker {
   /** Only these count as serving together, because a fault can leave two leaders. */
   private final Set<NodeAndAccess> servedBeforeFaults = new LinkedHashSet<>();
 
+  /** The successes of each node before the faults, unless it failed soon after its first one. */
+  private final Map<String, Integer> successesBeforeFaults = new LinkedHashMap<>();
+
+  private final Set<String> unreliableNodes = new LinkedHashSet<>();
+  private long recoveredNanos = Long.MAX_VALUE;
   private boolean haveFaultsBegun;
+
+  public void recovered(long nanos) {
+    recoveredNanos = nanos;
+  }
 
   public void faultsBegin() {
     haveFaultsBegun = true;
@@ -61,7 +70,7 @@ public final class ServiceTracker {
     String kind = OutcomeCounts.kindOf(operation.f(), operation.value());
     ServiceRecord record = byKind.computeIfAbsent(kind, ServiceRecord::new);
     List<KindAndKey> keys =
-        writtenKeys(operation).stream().map(key -> new KindAndKey(kind, key)).toList();
+        trackedKeys(operation).stream().map(key -> new KindAndKey(kind, key)).toList();
     if (error.isPresent()
         && !Rejections.includes(error.get(), operation instanceof NamedOperation.Change)) {
       for (KindAndKey key : keys) {
@@ -73,6 +82,16 @@ public final class ServiceTracker {
         }
       }
       record.failed(finished);
+      if (!haveFaultsBegun
+          && successesBeforeFaults.getOrDefault(finished.node(), 0) < MIN_SUCCESSES_OF_RELIABLE_NODE
+          && successesBeforeFaults.remove(finished.node()) != null) {
+        unreliableNodes.add(finished.node());
+      }
+      if (finished.invokedNanos() >= recoveredNanos
+          && successesBeforeFaults.values().stream()
+              .anyMatch(count -> count >= MIN_SUCCESSES_OF_RELIABLE_NODE)) {
+        record.requireReliability();
+      }
       return;
     }
     record.succeeded(finished);
@@ -80,15 +99,21 @@ public final class ServiceTracker {
     NodeAndAccess access = new NodeAndAccess(finished.node(), operation.isReadOnly());
     if (!haveFaultsBegun) {
       servedBeforeFaults.add(access);
+      if (!unreliableNodes.contains(finished.node())) {
+        successesBeforeFaults.merge(finished.node(), 1, Integer::sum);
+      }
     }
     if (servedBeforeFaults.contains(access)) {
       record.countServingNode(finished);
     }
   }
 
-  /** Reads need no tracking by key, because the final reads cover every key. */
-  private static List<String> writtenKeys(Operation operation) {
-    if (operation.isReadOnly() || !RepeatedRequest.supports(operation)) {
+  /**
+   * Returns the keys of an operation that can be sent again; of a transaction, those that it
+   * writes.
+   */
+  private static List<String> trackedKeys(Operation operation) {
+    if (!RepeatedRequest.supports(operation)) {
       return List.of();
     }
     return operation instanceof Operation.Transaction transaction
@@ -121,9 +146,12 @@ public final class ServiceTracker {
         Comparator.comparingLong(ServiceRecord::consecutiveFailures)
             .thenComparingLong(key -> key.lastFailure().invokedNanos());
     return Stream.concat(
-            byKind.values().stream().filter(kind -> kind.isFailing(sinceNanos)),
+            byKind.values().stream()
+                .filter(kind -> kind.isFailing(sinceNanos) || kind.isUnreliable()),
             byKey.values().stream()
-                .filter(key -> key.isFailing(sinceNanos))
+                // The final reads have covered every key.
+                .filter(
+                    key -> key.isFailing(sinceNanos) && !key.lastFailure().operation().isReadOnly())
                 .sorted(bySuspicion.reversed()))
         .toList();
   }
