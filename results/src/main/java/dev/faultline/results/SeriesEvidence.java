@@ -14,10 +14,12 @@ import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.history.History;
 import dev.faultline.results.compat.StoredNames;
 import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -75,7 +77,7 @@ public record SeriesEvidence(
 
   /** Returns the evidence of both series together. */
   public SeriesEvidence merge(SeriesEvidence other) {
-    Map<String, Property> merged = new LinkedHashMap<>();
+    Map<String, Property> merged = new TreeMap<>();
     Stream.concat(properties.stream(), other.properties.stream())
         .forEach(property -> merged.merge(property.name(), property, SeriesEvidence::combine));
     return new SeriesEvidence(
@@ -90,12 +92,15 @@ public record SeriesEvidence(
     if (precedence(first) != precedence(next)) {
       return precedence(first) > precedence(next) ? first : next;
     }
+    // The result must not depend on how the runs were divided into shards.
+    Property example =
+        Collections.max(List.of(first, next), Comparator.comparing(Property::detail));
     return new Property(
         first.name(),
         first.status(),
         first.evidence() + next.evidence(),
-        first.cause(),
-        first.evidence() < next.evidence() ? next.detail() : first.detail());
+        example.cause(),
+        example.detail());
   }
 
   /** A run in which a property held makes up only for runs that could have been replaced. */

@@ -52,6 +52,7 @@ public final class RestartScheduler {
   private long lastUpgradeNanos;
   private boolean hasRolledBack;
   private LongPredicate hasServedSince = unused -> true;
+  private LongPredicate isUndecided = unused -> false;
 
   RestartScheduler(StepContext context, RestartSettings settings) {
     this.context = context;
@@ -138,13 +139,16 @@ public final class RestartScheduler {
     boolean lacksRead =
         valuesReadBeforeNewVersion > 0 && readsWithValueCount == valuesReadBeforeNewVersion;
     boolean lacksKind = !hasRolledBack && !hasServedSince.test(lastUpgradeNanos);
-    if ((lacksWrite || lacksRead || lacksKind) && !nodes.hasCrashed() && !newVersionDidNotServe) {
+    boolean lacksService = lacksWrite || lacksRead || lacksKind;
+    if ((lacksService || (!hasRolledBack && isUndecided.test(lastUpgradeNanos)))
+        && !nodes.hasCrashed()
+        && !newVersionDidNotServe) {
       if (context.access.loop.nowNanos() < deadlineNanos) {
         context.access.loop.after(
             ClusterAccess.POLL_INTERVAL.toNanos(), () -> awaitService(rollback, deadlineNanos));
         return;
       }
-      newVersionDidNotServe = true;
+      newVersionDidNotServe = lacksService;
     }
     hasRolledBack = true;
     rollback.execute();
@@ -156,10 +160,14 @@ public final class RestartScheduler {
   }
 
   /**
-   * Also holds the first rollback until {@code condition} is true of the time of the last upgrade.
+   * Adds conditions for the first rollback, which both get the time of the last upgrade.
+   *
+   * @param hasServedSince must become true, or the rollback is called off
+   * @param isUndecided only delays the rollback while it is true
    */
-  public void holdRollbackUntil(LongPredicate condition) {
-    hasServedSince = condition;
+  public void holdRollback(LongPredicate hasServedSince, LongPredicate isUndecided) {
+    this.hasServedSince = hasServedSince;
+    this.isUndecided = isUndecided;
   }
 
   /** Counts a read that has returned a value. */

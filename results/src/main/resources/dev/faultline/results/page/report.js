@@ -26,12 +26,12 @@ let story, ops, timeline, browser, logView;
         story.violations.slice(1).map((violation, i) => new Proof(violation, i + 1).element),
         story.violationsLeftOut > 0 && $("p", { class: "note" }, `results.json has ${plural(story.violationsLeftOut, "more violation")}.`)),
       realTest(),
+      propertyTable(),
       timeline?.element,
       logView?.element,
       timed && recoveryTable(),
       errorTable(),
       browser.element,
-      propertyTable(),
       checkTable(),
       new OperationPanel().element,
       !story.foreign && $("footer", {}, story.isClockApproximate && zeroMicros !== null && "This run did not record the wall clock, so UTC times may be off by 0.2 s. ", `Seed ${story.run.seed} · Faultline ${story.run.faultline} · ${[story.run.system, story.run.cluster, story.run.links].filter(Boolean).join(", ")} · workload ${story.run.workload}`)

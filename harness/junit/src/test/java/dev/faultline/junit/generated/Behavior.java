@@ -69,12 +69,19 @@ record Behavior(What what, Where where, When when, int variant, Set<Oddity> oddi
     RandomGenerator random = new SplittableRandom(seed);
     Set<Oddity> oddities = EnumSet.allOf(Oddity.class);
     oddities.removeIf(unused -> random.nextInt(4) > 0);
+    if (oddities.contains(Oddity.LOAD_SHEDDING) || oddities.contains(Oddity.FOLLOWERS_REFUSE)) {
+      oddities.remove(Oddity.SELLS_OUT); // Together they leave too few successes to test anything.
+    }
     return new Behavior(
         random.nextInt(4) == 0 ? What.NOTHING : pick(What.values(), random),
         pick(Where.values(), random),
         isUpgrade ? When.AFTER_AN_UPGRADE : When.values()[random.nextInt(When.values().length - 1)],
         random.nextInt(6),
         oddities);
+  }
+
+  static boolean isRolledBack(long seed) {
+    return seed % 2 == 0;
   }
 
   static <T> T pick(T[] choices, RandomGenerator random) {

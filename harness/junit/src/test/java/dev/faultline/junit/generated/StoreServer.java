@@ -30,6 +30,7 @@ final class StoreServer {
     this.truthFile = truthFile;
     this.log = log;
     store.isMisbehaving = isUpgraded;
+    store.willBeRolledBack = Behavior.isRolledBack(seed);
     for (String line : Files.exists(log) ? Files.readAllLines(log) : List.<String>of()) {
       String[] parts = line.split(" ", 2);
       store.data.computeIfAbsent(parts[0], unused -> new ArrayList<>()).add(Long.valueOf(parts[1]));

@@ -18,7 +18,7 @@ final class UpgradeCase {
   UpgradeCase(long seed, Path directory) {
     this.seed = seed;
     this.directory = directory;
-    this.rollsBack = seed % 2 == 0;
+    this.rollsBack = Behavior.isRolledBack(seed);
   }
 
   /** Executes the campaign, and returns its exit code. */

@@ -154,6 +154,7 @@ final class RunLifecycle {
           if (!event.isNemesis()) {
             completions.merge(event.type(), 1L, Long::sum);
             faultStart.observe(event);
+            service.observe(event);
           }
           // A node that refuses its rollback very late may still be restarting.
           if (!isFinished || !event.isNemesis()) {
@@ -264,7 +265,8 @@ final class RunLifecycle {
     nemesis.onRestart(this::restarting);
     nemesis
         .restarts()
-        .holdRollbackUntil(since -> service.hasServedSince(since, scheduler.nowNanos()));
+        .holdRollback(
+            service::hasServedSince, since -> service.isUndecided(since, scheduler.nowNanos()));
     this.serviceCheck =
         new ServiceCheck(
             scheduler,

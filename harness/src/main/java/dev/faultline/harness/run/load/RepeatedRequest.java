@@ -11,6 +11,7 @@ import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.objects.ObjectOperation;
+import dev.faultline.workloads.rules.NamedOperation;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -84,7 +85,9 @@ final class RepeatedRequest {
 
   /** Returns whether {@code operation} means the same if a new client sends it later. */
   static boolean supports(Operation operation) {
-    return !(operation instanceof Operation.Other) || operation instanceof ObjectOperation;
+    return !(operation instanceof Operation.Other)
+        || operation instanceof ObjectOperation
+        || operation instanceof NamedOperation.RuleQuery;
   }
 
   /** Completes with the property that was not shown, or empty if the operation succeeded. */

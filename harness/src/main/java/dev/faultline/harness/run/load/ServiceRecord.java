@@ -48,6 +48,11 @@ final class ServiceRecord {
 
   private @Nullable FinishedOperation lastFailure;
   private int requiredNodes = 1;
+
+  // The turns since the latest failure through any node, and their nodes.
+  private int turnsWithoutFailure;
+  private final Set<String> nodesWithoutFailure = new LinkedHashSet<>();
+
   private long successes;
   private long failures;
   private long consecutiveFailures;
@@ -73,6 +78,8 @@ final class ServiceRecord {
 
   void failed(FinishedOperation finished) {
     failures++;
+    turnsWithoutFailure = 0;
+    nodesWithoutFailure.clear();
     relapses += streaksByNode.remove(finished.node()) == null ? 0 : 1;
     if (finished.invokedNanos()
         < successNanosByNode.getOrDefault(finished.node(), Long.MIN_VALUE)) {
@@ -91,6 +98,11 @@ final class ServiceRecord {
       return;
     }
     turns.add(success);
+    // A rare kind has few turns in the window. If only a leader served it, attempts would fail.
+    nodesWithoutFailure.add(success.node());
+    if (++turnsWithoutFailure >= nodesWithoutFailure.size() + MIN_TURNS) {
+      requiredNodes = Math.max(requiredNodes, nodesWithoutFailure.size());
+    }
     while (turns.size() > MAX_TURNS
         || success.completedNanos() - turns.getFirst().completedNanos() > TURN_WINDOW.toNanos()) {
       turns.remove();

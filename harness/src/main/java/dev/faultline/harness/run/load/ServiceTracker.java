@@ -1,6 +1,9 @@
 package dev.faultline.harness.run.load;
 
+import com.google.common.collect.Maps;
 import dev.faultline.checkers.OutcomeCounts;
+import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.stats.Rejections;
 import dev.faultline.harness.interpreter.FinishedOperation;
@@ -27,10 +30,11 @@ public final class ServiceTracker {
   /** A kind with at least one in this many successes can be expected to occur again soon. */
   private static final int FREQUENT_ONE_IN = 20;
 
-  /** A key with this many failures in a row is suspicious even if the workload has moved on. */
-  private static final int MIN_FAILURES_OF_IDLE_KEY = 10;
+  /** A key is broken if it fails this often in a row while its node serves other keys. */
+  private static final int MIN_ISOLATED_FAILURES = 5;
 
-  private static final Duration KEY_IDLE_TIME = Duration.ofSeconds(1);
+  private static final Duration KEY_IDLE_TIME = Duration.ofSeconds(2);
+  private static final Duration SLOW_REQUEST_TIME = Duration.ofMillis(250);
 
   /** A node that sheds load is unlikely to begin with this many successes in a row. */
   private static final int MIN_SUCCESSES_OF_RELIABLE_NODE = 15;
@@ -51,6 +55,7 @@ public final class ServiceTracker {
   private final Set<String> unreliableNodes = new LinkedHashSet<>();
   private long recoveredNanos = Long.MAX_VALUE;
   private boolean haveFaultsBegun;
+  private final Map<Integer, Long> pendingSinceNanosByProcess = new LinkedHashMap<>();
 
   public void recovered(long nanos) {
     recoveredNanos = nanos;
@@ -58,6 +63,15 @@ public final class ServiceTracker {
 
   public void faultsBegin() {
     haveFaultsBegun = true;
+  }
+
+  /** Notes the start or the end of an operation. */
+  public void observe(Event event) {
+    if (event.type() == EventType.INVOKE) {
+      pendingSinceNanosByProcess.put(event.process(), event.timeNanos());
+    } else {
+      pendingSinceNanosByProcess.remove(event.process());
+    }
   }
 
   /** Takes an operation of the workload into account. */
@@ -77,7 +91,9 @@ public final class ServiceTracker {
         ServiceRecord ofKey = byKey.computeIfAbsent(key, unused -> new ServiceRecord(kind));
         ofKey.failed(finished);
         // Transactions on a popular key can all conflict.
-        if (record.isServedBy(finished.node()) && !(operation instanceof Operation.Transaction)) {
+        if (record.isServedBy(finished.node())
+            && !(operation instanceof Operation.Transaction)
+            && !error.get().code().equals("conflict")) {
           ofKey.countIsolatedFailure();
         }
       }
@@ -103,7 +119,8 @@ public final class ServiceTracker {
         successesBeforeFaults.merge(finished.node(), 1, Integer::sum);
       }
     }
-    if (servedBeforeFaults.contains(access)) {
+    if (servedBeforeFaults.contains(access)
+        || servedBeforeFaults.contains(new NodeAndAccess(finished.node(), false))) {
       record.countServingNode(finished);
     }
   }
@@ -159,7 +176,11 @@ public final class ServiceTracker {
   /**
    * Returns whether everything that the workload often does has worked since {@code sinceNanos}.
    */
-  public boolean hasServedSince(long sinceNanos, long nowNanos) {
+  public boolean hasServedSince(long sinceNanos) {
+    Map<String, Long> isolatedFailuresByKey = new LinkedHashMap<>();
+    keysFailingSince(sinceNanos)
+        .forEach(
+            (id, key) -> isolatedFailuresByKey.merge(id.key(), key.isolatedFailures(), Long::sum));
     long successes = byKind.values().stream().mapToLong(ServiceRecord::successes).sum();
     return byKind.values().stream()
             .noneMatch(kind ->
@@ -167,13 +188,20 @@ public final class ServiceTracker {
                         && kind.nodesServingSince(sinceNanos).isEmpty())
                     || (kind.isFailing(sinceNanos)
                         && kind.lastFailure().invokedNanos() >= sinceNanos))
-        && byKey.values().stream()
-            .filter(
-                key -> key.isFailing(sinceNanos) && key.lastFailure().invokedNanos() >= sinceNanos)
-            .noneMatch(key ->
-                key.isolatedFailures() >= MIN_FAILURES_OF_IDLE_KEY
-                    || (key.isolatedFailures() > 0
-                        && nowNanos - key.lastFailure().completedNanos()
-                            < KEY_IDLE_TIME.toNanos()));
+        && isolatedFailuresByKey.values().stream().allMatch(count -> count < MIN_ISOLATED_FAILURES);
+  }
+
+  /** Returns whether a slow request or a key that has just failed may yet turn out to be broken. */
+  public boolean isUndecided(long sinceNanos, long nowNanos) {
+    return pendingSinceNanosByProcess.values().stream()
+            .anyMatch(invoked -> nowNanos - invoked > SLOW_REQUEST_TIME.toNanos())
+        || keysFailingSince(sinceNanos).values().stream()
+            .anyMatch(
+                key -> nowNanos - key.lastFailure().completedNanos() < KEY_IDLE_TIME.toNanos());
+  }
+
+  private Map<KindAndKey, ServiceRecord> keysFailingSince(long nanos) {
+    return Maps.filterValues(
+        byKey, key -> key.isFailing(nanos) && key.lastFailure().invokedNanos() >= nanos);
   }
 }

@@ -1,7 +1,6 @@
 package dev.faultline.harness.run.load;
 
 import dev.faultline.workloads.client.Operation;
-import dev.faultline.workloads.rules.NamedOperation;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,8 +11,7 @@ final class UnansweredReads {
 
   void observe(Operation operation, boolean succeeded) {
     // Other read-only operations, such as polls, depend on the client's earlier operations.
-    if (operation instanceof NamedOperation.RuleQuery
-        || (RepeatedRequest.supports(operation) && operation.isReadOnly())) {
+    if (RepeatedRequest.supports(operation) && operation.isReadOnly()) {
       wasAnswered.merge(operation, succeeded, Boolean::logicalOr);
     }
   }
