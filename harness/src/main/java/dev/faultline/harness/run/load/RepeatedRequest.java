@@ -42,6 +42,8 @@ final class RepeatedRequest {
   /** Faultline itself may have been suspended for the whole timeout. */
   private static final int MIN_ROUNDS = 3;
 
+  private static final int ROUNDS_FOR_SECOND_NODE = 20;
+
   private final Scheduler scheduler;
   private final ClientSource clients;
   private final ServiceRecord record;
@@ -102,8 +104,18 @@ final class RepeatedRequest {
     next();
   }
 
+  /**
+   * If only one node serves a kind whose nodes are not known, it may be reserved for the leader.
+   */
+  private boolean hasEnoughNodes() {
+    return servingNodes >= record.likelyNodes()
+        || (servingNodes == 1
+            && record.requiredNodes() == 1
+            && (rounds > ROUNDS_FOR_SECOND_NODE || isLate()));
+  }
+
   private void next() {
-    if (servingNodes >= record.requiredNodes() || isCancelled.getAsBoolean()) {
+    if (hasEnoughNodes() || isCancelled.getAsBoolean()) {
       result.complete(Optional.empty());
     } else if (!round.isEmpty()) {
       send(round.remove());

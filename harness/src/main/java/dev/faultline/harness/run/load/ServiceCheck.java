@@ -177,6 +177,8 @@ public final class ServiceCheck {
 
   /** Sends the failing operations again, up to the first that keeps failing. */
   public CompletionStage<Void> repeatRequests(ClientSource clients) {
+    int together = tracker.kinds().stream().mapToInt(ServiceRecord::requiredNodes).max().orElse(1);
+    tracker.kinds().forEach(kind -> kind.compareWith(together));
     return repeat(
         failing(true).stream().limit(MAX_REPEATED_REQUESTS).iterator(),
         clients,

@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The recent outcomes of one kind of operation, on all keys or on one. Not thread-safe. */
@@ -48,6 +49,7 @@ final class ServiceRecord {
 
   private @Nullable FinishedOperation lastFailure;
   private int requiredNodes = 1;
+  private int likelyNodes = 1;
 
   // The turns since the latest failure through any node, and their nodes.
   private int turnsWithoutFailure;
@@ -93,7 +95,7 @@ final class ServiceRecord {
   }
 
   /** Uses a success to learn how many nodes serve this kind of operation at the same time. */
-  void countServingNode(FinishedOperation success) {
+  void countServingNode(FinishedOperation success, Predicate<String> servedBeforeFaults) {
     if (!turns.isEmpty() && turns.getLast().node().equals(success.node())) {
       return;
     }
@@ -101,7 +103,7 @@ final class ServiceRecord {
     // A rare kind has few turns in the window. If only a leader served it, attempts would fail.
     nodesWithoutFailure.add(success.node());
     if (++turnsWithoutFailure >= nodesWithoutFailure.size() + MIN_TURNS) {
-      requiredNodes = Math.max(requiredNodes, nodesWithoutFailure.size());
+      require(nodesWithoutFailure, servedBeforeFaults);
     }
     while (turns.size() > MAX_TURNS
         || success.completedNanos() - turns.getFirst().completedNanos() > TURN_WINDOW.toNanos()) {
@@ -111,8 +113,25 @@ final class ServiceRecord {
       Map<String, Integer> turnsByNode = new LinkedHashMap<>();
       turns.forEach(turn -> turnsByNode.merge(turn.node(), 1, Integer::sum));
       turnsByNode.values().removeIf(count -> count < MIN_TURNS);
-      requiredNodes = Math.max(requiredNodes, turnsByNode.size());
+      require(turnsByNode.keySet(), servedBeforeFaults);
     }
+  }
+
+  /** A fault can leave two leaders, but hardly three. */
+  private void require(Set<String> nodes, Predicate<String> servedBeforeFaults) {
+    if (nodes.size() > 2 || nodes.stream().allMatch(servedBeforeFaults)) {
+      requiredNodes = Math.max(requiredNodes, nodes.size());
+    }
+  }
+
+  /** Notes that {@code nodes} served another kind together. */
+  void compareWith(int nodes) {
+    likelyNodes = Math.min(nodes, successNanosByNode.size());
+  }
+
+  /** Returns how many nodes must serve if this kind turns out not to be reserved for the leader. */
+  int likelyNodes() {
+    return Math.max(requiredNodes, likelyNodes);
   }
 
   /**
@@ -120,8 +139,8 @@ final class ServiceRecord {
    * fewer nodes than once served together. It does not matter which nodes, because roles may move.
    */
   boolean isFailing(long nanos) {
-    return (requiredNodes == 1 ? consecutiveFailures > 0 : !failingNodes.isEmpty())
-        && nodesServingSince(nanos).size() < requiredNodes;
+    return (likelyNodes() == 1 ? consecutiveFailures > 0 : !failingNodes.isEmpty())
+        && nodesServingSince(nanos).size() < likelyNodes();
   }
 
   void requireReliability() {

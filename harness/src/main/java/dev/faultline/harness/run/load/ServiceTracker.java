@@ -46,7 +46,6 @@ public final class ServiceTracker {
   private final Map<String, ServiceRecord> byKind = new LinkedHashMap<>();
   private final Map<KindAndKey, ServiceRecord> byKey = new LinkedHashMap<>();
 
-  /** Only these count as serving together, because a fault can leave two leaders. */
   private final Set<NodeAndAccess> servedBeforeFaults = new LinkedHashSet<>();
 
   /** The successes of each node before the faults, unless it failed soon after its first one. */
@@ -119,10 +118,11 @@ public final class ServiceTracker {
         successesBeforeFaults.merge(finished.node(), 1, Integer::sum);
       }
     }
-    if (servedBeforeFaults.contains(access)
-        || servedBeforeFaults.contains(new NodeAndAccess(finished.node(), false))) {
-      record.countServingNode(finished);
-    }
+    record.countServingNode(
+        finished,
+        node ->
+            servedBeforeFaults.contains(new NodeAndAccess(node, operation.isReadOnly()))
+                || servedBeforeFaults.contains(new NodeAndAccess(node, false)));
   }
 
   /**
