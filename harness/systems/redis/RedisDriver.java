@@ -5,12 +5,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.*;
+import redis.clients.jedis.DefaultJedisClientConfig;
+import redis.clients.jedis.DefaultJedisSocketFactory;
+import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.JedisClientConfig;
+import redis.clients.jedis.JedisSocketFactory;
 import redis.clients.jedis.Transaction;
+import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.params.ScanParams;
@@ -39,7 +46,23 @@ public class RedisDriver implements LockDriver {
   }
 
   private static Jedis at(InetSocketAddress node, int millis) {
-    return new Jedis(node.getAddress().getHostAddress(), node.getPort(), millis);
+    return connectOnce(node.getAddress().getHostAddress(), node.getPort(), millis);
+  }
+
+  /**
+   * Jedis silently reconnects a connection that was closed, as happens after a timeout. The new one watches no key, so
+   * a compare-and-set that was in progress would write unconditionally.
+   */
+  private static Jedis connectOnce(String host, int port, int millis) {
+    JedisClientConfig config = DefaultJedisClientConfig.builder().timeoutMillis(millis).build();
+    JedisSocketFactory sockets = new DefaultJedisSocketFactory(new HostAndPort(host, port), config);
+    AtomicBoolean hasConnected = new AtomicBoolean();
+    return new Jedis(() -> {
+      if (hasConnected.getAndSet(true)) {
+        throw new JedisConnectionException("the connection was closed");
+      }
+      return sockets.createSocket();
+    }, config);
   }
 
   private static Jedis master(InetSocketAddress node, int millis) {
@@ -49,7 +72,7 @@ public class RedisDriver implements LockDriver {
         return at(node, millis);
       }
       List<String> address = sentinel.sentinelGetMasterAddrByName(((List<?>) role.get(1)).get(0).toString());
-      return new Jedis(address.get(0), Integer.parseInt(address.get(1)), millis);
+      return connectOnce(address.get(0), Integer.parseInt(address.get(1)), millis);
     }
   }
 
