@@ -46,7 +46,7 @@ class RolesIT {
           setup:
             - etcdctl --endpoints {client} put ready yes
       clients: store
-      run: {rate: 10, duration: 5s, election: 500ms}
+      run: {rate: 10, duration: 8s, election: 500ms}
       """;
 
   /** Restarts the worker while the store is down, and then disturbs their link. */

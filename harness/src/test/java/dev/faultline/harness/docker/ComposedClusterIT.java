@@ -83,7 +83,7 @@ class ComposedClusterIT {
     Path file = Files.writeString(directory.resolve("compose.yaml"), SERVICES);
     command("first_look", "echo $FROM; touch $FAULTLINE_HISTORIES/one; cat /etc/hostname; exit 3");
     command("anytime_wait", "sleep 1000000 & wait");
-    Files.writeString(directory.resolve("commands/finally_notes"), "not executable");
+    Files.writeString(directory.resolve("commands/notes"), "not executable");
     SystemDescription system =
         ComposeFile.read(file, List.of()).system(getClass().getClassLoader());
     Path logs = directory.resolve("logs");
