@@ -4,6 +4,7 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.*;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import redis.clients.jedis.*;
 import redis.clients.jedis.Protocol.Command;
@@ -33,10 +34,18 @@ public class ValkeyDriver implements StoreDriver {
   }
 
   private static Jedis open(InetSocketAddress node, Duration timeout) {
-    return new Jedis(
-        new HostAndPort(node.getAddress().getHostAddress(), node.getPort()),
-        DefaultJedisClientConfig.builder().timeoutMillis((int) timeout.toMillis())
-            .clientSetInfoConfig(ClientSetInfoConfig.DISABLED).build());
+    JedisClientConfig config = DefaultJedisClientConfig.builder().timeoutMillis((int) timeout.toMillis())
+        .clientSetInfoConfig(ClientSetInfoConfig.DISABLED).build();
+    JedisSocketFactory sockets =
+        new DefaultJedisSocketFactory(new HostAndPort(node.getAddress().getHostAddress(), node.getPort()), config);
+    // Jedis would reopen a connection that a timeout has closed, and continue a transaction without its WATCH.
+    AtomicBoolean hasConnected = new AtomicBoolean();
+    return new Jedis(() -> {
+      if (hasConnected.getAndSet(true)) {
+        throw new JedisConnectionException("the connection was closed");
+      }
+      return sockets.createSocket();
+    }, config);
   }
 
   private static Jedis primary(InetSocketAddress node, Duration timeout) throws ConnectException {
