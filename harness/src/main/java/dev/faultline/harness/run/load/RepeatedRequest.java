@@ -204,7 +204,8 @@ final class RepeatedRequest {
   /** If an earlier attempt may have taken effect, the system may reject this one as a duplicate. */
   private boolean isRejection(OperationError error) {
     boolean mayBeDuplicate =
-        !operation.isReadOnly()
+        operation instanceof ObjectOperation
+            && !operation.isReadOnly()
             && (mayHaveTakenEffect || !originalError.definite())
             && !error.code().equals(originalError.code());
     return Rejections.includes(error, false) || (mayBeDuplicate && Rejections.isConflict(error));
