@@ -154,7 +154,8 @@ class RunLifecycleTest {
 
     lead(FaultPlan.EMPTY);
 
-    assertThat(attempts).hasValue(firstRound + 3);
+    // After the second round, it must succeed ten times through one node, and once through others.
+    assertThat(attempts).hasValue(firstRound + 3 + 10 + 2);
     assertThat(new WriteOnceChecker().check(history.build(), Budget.standard()).verdict())
         .isEqualTo(Verdict.valid());
   }
