@@ -234,7 +234,7 @@ class SimulatedGalleryIT {
         .until(() -> Files.readString(screen).contains("hunting with seed"));
     hunt.destroy();
     assertThat(hunt.onExit().get(2, TimeUnit.MINUTES).isAlive()).isFalse();
-    assertThat(screen).content().contains("0 runs in ", "no run finished in time", "hunt --resume");
+    assertThat(screen).content().contains("0 runs in ", "was interrupted", "hunt --resume");
   }
 
   @Test
