@@ -49,6 +49,9 @@ public final class OperationProperties {
     final List<Integer> isolatedFailures = new ArrayList<>();
 
     int lastFailure = -1;
+
+    /** Whether some node answered with a rejection, so that no attempt could have succeeded. */
+    boolean wasRejected;
   }
 
   OperationProperties(History history, FaultWindows faults) {
@@ -206,6 +209,8 @@ public final class OperationProperties {
           attempts.isolatedFailures.add(event);
         }
         attempts.lastFailure = event;
+      } else {
+        attempts.wasRejected = true;
       }
     }
     return byKind.entrySet().stream()
@@ -225,7 +230,7 @@ public final class OperationProperties {
     if (attempts.successes > 0) {
       return Property.held(name(kind, period), attempts.successes);
     }
-    List<Integer> failures = attempts.isolatedFailures;
+    List<Integer> failures = attempts.wasRejected ? List.of() : attempts.isolatedFailures;
     String detail =
         "no "
             + kind
