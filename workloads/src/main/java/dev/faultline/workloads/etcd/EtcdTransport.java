@@ -1,5 +1,6 @@
 package dev.faultline.workloads.etcd;
 
+import com.google.protobuf.Message;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.workloads.client.Outcome;
@@ -32,6 +33,16 @@ public interface EtcdTransport {
    * @param request makes the call; any further call that it makes fails
    */
   <R> CompletionStage<R> call(Function<Client, CompletableFuture<R>> request);
+
+  /**
+   * Like {@link #call}, for any request of an {@link EtcdCall} other than a watch. Unlike jetcd, it
+   * exposes every field. It is refused on a {@linkplain #isShared shared} cluster.
+   *
+   * @throws UnsupportedOperationException if this transport only has jetcd's interface
+   */
+  default CompletionStage<Message> send(Message request) {
+    throw new UnsupportedOperationException("this transport cannot send protobuf messages");
+  }
 
   /** Applies {@code changes} in one transaction if all {@code guards} hold. */
   default CompletionStage<TxnResponse> transact(List<Cmp> guards, List<Op> changes) {

@@ -1,8 +1,10 @@
 package dev.faultline.workloads.grpc;
 
 import com.google.protobuf.Message;
+import dev.faultline.harness.linux.task.Call;
 import dev.faultline.workloads.etcd.CallFailure;
 import dev.faultline.workloads.etcd.ChannelWatches;
+import dev.faultline.workloads.etcd.EtcdCall;
 import dev.faultline.workloads.etcd.EtcdTransport;
 import dev.faultline.workloads.etcd.MessageClient;
 import dev.faultline.workloads.etcd.WatchChannel;
@@ -86,6 +88,11 @@ public final class GrpcTransport implements EtcdTransport {
         .exceptionally(failure -> {
           throw CallFailure.of(failure);
         });
+  }
+
+  @Override
+  public CompletionStage<Message> send(Message request) {
+    return unaryCall(EtcdCall.of(request).method(), request, timeout);
   }
 
   @SuppressWarnings("unchecked") // All of etcd's responses are protobuf messages.

@@ -163,13 +163,13 @@ public final class JetcdClientFactory implements ClientFactory {
                         this::runOnEventLoop,
                         deadline,
                         scope != null,
-                        newWatchChannels(address))),
+                        newDirectCalls(address))),
                 timer,
                 deadline.plus(GRACE)));
   }
 
-  private NettyWatchChannels newWatchChannels(InetSocketAddress address) {
-    return new NettyWatchChannels(
+  private DirectCalls newDirectCalls(InetSocketAddress address) {
+    return new DirectCalls(
         () -> {
           NettyChannelBuilder builder =
               NettyChannelBuilder.forAddress(address)

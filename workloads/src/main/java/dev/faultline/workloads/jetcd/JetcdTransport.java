@@ -1,5 +1,6 @@
 package dev.faultline.workloads.jetcd;
 
+import com.google.protobuf.Message;
 import dev.faultline.workloads.etcd.CallFailure;
 import dev.faultline.workloads.etcd.EtcdTransport;
 import dev.faultline.workloads.etcd.WatchChannel;
@@ -26,7 +27,7 @@ final class JetcdTransport implements EtcdTransport {
   private final Executor callExecutor;
   private final Duration deadline;
   private final boolean isClusterShared;
-  private final NettyWatchChannels watchChannels;
+  private final DirectCalls directCalls;
   private CompletableFuture<Client> connection;
   private boolean needsReconnect;
   private boolean closed;
@@ -47,8 +48,8 @@ final class JetcdTransport implements EtcdTransport {
       Executor callExecutor,
       Duration deadline,
       boolean isClusterShared,
-      NettyWatchChannels watchChannels) {
-    this.watchChannels = watchChannels;
+      DirectCalls directCalls) {
+    this.directCalls = directCalls;
     this.connector = connector;
     this.connection = CompletableFuture.completedFuture(connection);
     this.callExecutor = callExecutor;
@@ -77,13 +78,19 @@ final class JetcdTransport implements EtcdTransport {
   }
 
   @Override
+  public CompletionStage<Message> send(Message request) {
+    return directCalls.send(
+        request, new Attempt(Deadline.after(deadline.toNanos(), TimeUnit.NANOSECONDS)));
+  }
+
+  @Override
   public WatchChannel openWatchChannel(WatchRequest first, WatchChannel.Listener listener) {
-    return watchChannels.open(first, listener);
+    return directCalls.open(first, listener);
   }
 
   @Override
   public synchronized CompletionStage<Void> close() {
-    watchChannels.close();
+    directCalls.close();
     closed = true;
     return connection.thenAccept(Client::close);
   }

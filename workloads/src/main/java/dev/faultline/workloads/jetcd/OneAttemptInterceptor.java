@@ -33,7 +33,7 @@ final class OneAttemptInterceptor implements ClientInterceptor {
   /** The status of a blocked call. */
   static final Status BLOCKED = Status.ABORTED.withDescription("an operation has one attempt");
 
-  private static final Status NO_RESPONSE =
+  static final Status NO_RESPONSE =
       Status.INTERNAL.withDescription("the call ended without a response");
 
   @Override

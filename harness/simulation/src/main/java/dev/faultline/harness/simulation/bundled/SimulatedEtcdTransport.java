@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation.bundled;
 
+import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import dev.faultline.harness.loop.StageFailure;
 import dev.faultline.harness.system.SimulatedConnection;
@@ -8,6 +9,8 @@ import dev.faultline.raft.etcd.EtcdError.EtcdException;
 import dev.faultline.raft.etcd.EtcdService;
 import dev.faultline.workloads.etcd.CallFailure;
 import dev.faultline.workloads.etcd.ChannelWatches;
+import dev.faultline.workloads.etcd.EtcdCall;
+import dev.faultline.workloads.etcd.EtcdSchema;
 import dev.faultline.workloads.etcd.EtcdTransport;
 import dev.faultline.workloads.etcd.MessageClient;
 import dev.faultline.workloads.etcd.WatchChannel;
@@ -19,6 +22,7 @@ import io.etcd.jetcd.api.LeaderRequest;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
 import io.etcd.jetcd.api.LeaseRevokeRequest;
+import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
 import io.etcd.jetcd.api.MemberAddRequest;
 import io.etcd.jetcd.api.MemberListRequest;
 import io.etcd.jetcd.api.MemberPromoteRequest;
@@ -79,6 +83,29 @@ final class SimulatedEtcdTransport implements EtcdTransport {
   }
 
   @Override
+  public CompletionStage<Message> send(Message request) {
+    EtcdCall call = EtcdCall.of(request);
+    Message prototype =
+        switch (call) {
+          case RANGE -> RangeRequest.getDefaultInstance();
+          case PUT -> PutRequest.getDefaultInstance();
+          case DELETE_RANGE -> DeleteRangeRequest.getDefaultInstance();
+          case TXN -> TxnRequest.getDefaultInstance();
+          case COMPACT -> CompactionRequest.getDefaultInstance();
+          case LEASE_GRANT -> LeaseGrantRequest.getDefaultInstance();
+          case LEASE_REVOKE -> LeaseRevokeRequest.getDefaultInstance();
+          case LEASE_KEEP_ALIVE -> LeaseKeepAliveRequest.getDefaultInstance();
+          case LEASE_TIME_TO_LIVE -> LeaseTimeToLiveRequest.getDefaultInstance();
+          case LEASE_LEASES, WATCH -> request;
+        };
+    return send(connection, EtcdSchema.convert(request, prototype), timeout)
+        .thenApply(response -> EtcdSchema.convert(response, call.emptyResponse()))
+        .exceptionally(failure -> {
+          throw toCallFailure(failure);
+        });
+  }
+
+  @Override
   public void schedule(Duration delay, Runnable task) {
     connection.schedule(delay, task);
   }
@@ -103,6 +130,9 @@ final class SimulatedEtcdTransport implements EtcdTransport {
       case LeaseGrantRequest grant -> etcd.leases().grant(grant);
       case LeaseKeepAliveRequest renewal -> etcd.leases().keepAlive(renewal);
       case LeaseRevokeRequest revocation -> etcd.leases().revoke(revocation);
+      case LeaseTimeToLiveRequest query -> etcd.leases().timeToLive(query);
+      case DynamicMessage list when EtcdCall.of(list) == EtcdCall.LEASE_LEASES ->
+          etcd.leases().list();
       case UnlockRequest unlock -> etcd.concurrency().unlock(unlock);
       case ProclaimRequest proclaim -> etcd.concurrency().proclaim(proclaim);
       case LeaderRequest leader -> etcd.concurrency().leader(leader);

@@ -194,7 +194,7 @@ final class SimulatedWatchChannel implements WatchChannel {
       WatchRequest.Builder changed = request.toBuilder();
       changed
           .getCreateRequestBuilder()
-          .setUnknownFields(
+          .mergeUnknownFields(
               UnknownFieldSet.newBuilder().addField(REQUEST_FRAGMENT_FIELD, set).build());
       return changed.build();
     }

@@ -1,7 +1,9 @@
 package dev.faultline.workloads.jetcd;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import dev.faultline.workloads.etcd.CallFailure;
+import dev.faultline.workloads.etcd.EtcdCall;
 import dev.faultline.workloads.etcd.WatchChannel;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.WatchCreateRequest;
@@ -14,16 +16,18 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens watch streams to one node through grpc-java. jetcd's own watch client cannot be used: it
+ * Calls one node through grpc-java, where jetcd cannot be used: it omits some fields of requests,
  * opens a stream for each watch, and always reads it. Thread-safe.
  */
-final class NettyWatchChannels {
+final class DirectCalls {
 
   /** HTTP/2's default window. gRPC's is 16 times as large and grows, so it would rarely fill up. */
   private static final int WINDOW_BYTES = (1 << 16) - 1;
@@ -36,12 +40,12 @@ final class NettyWatchChannels {
   private @Nullable ManagedChannel connection;
 
   /**
-   * Creates an object that connects when the first stream is opened.
+   * Creates an object that connects on its first call.
    *
    * @param loop runs tasks in order on one thread, and never on the caller's stack
    * @param prefix added to the keys of requests and removed from those of responses
    */
-  NettyWatchChannels(
+  DirectCalls(
       Supplier<NettyChannelBuilder> channelBuilderFactory, Executor loop, ByteString prefix) {
     this.channelBuilderFactory = channelBuilderFactory;
     this.loop = loop;
@@ -61,6 +65,61 @@ final class NettyWatchChannels {
         connection.shutdownNow();
       }
     });
+  }
+
+  /** Makes a unary call. The result fails with a {@link CallFailure}. */
+  CompletionStage<Message> send(Message request, OneAttemptInterceptor.Attempt attempt) {
+    CompletableFuture<Message> result = new CompletableFuture<>();
+    runOnLoopUnlessClosed(() -> {
+      ManagedChannel channel = connect();
+      ClientCall<Message, Message> call =
+          channel.newCall(
+              EtcdCall.of(request).method(), attempt.configureCallOptions(CallOptions.DEFAULT));
+      call.start(
+          new ClientCall.Listener<>() {
+            private @Nullable Message response;
+
+            @Override
+            public void onMessage(Message message) {
+              response = message;
+            }
+
+            @Override
+            public void onClose(Status status, Metadata trailers) {
+              if (status.isOk() && response != null) {
+                result.complete(response);
+                return;
+              }
+              Status error = status.isOk() ? OneAttemptInterceptor.NO_RESPONSE : status;
+              CallFailure failure =
+                  new CallFailure(
+                      error.getCode().name(), JetcdTransport.describe(error), attempt.sent());
+              if (failure.requiresReconnect()) {
+                channel.shutdown();
+              }
+              result.completeExceptionally(failure);
+            }
+          },
+          new Metadata());
+      call.request(Integer.MAX_VALUE);
+      call.sendMessage(request);
+      call.halfClose();
+    });
+    return result;
+  }
+
+  private ManagedChannel connect() {
+    if (connection == null || connection.isShutdown()) {
+      connection =
+          channelBuilderFactory
+              .get()
+              .executor(this::runOnLoopUnlessClosed)
+              .flowControlWindow(WINDOW_BYTES)
+              .maxInboundMessageSize(Integer.MAX_VALUE)
+              .disableRetry()
+              .build();
+    }
+    return connection;
   }
 
   private void runOnLoopUnlessClosed(Runnable task) {
@@ -113,18 +172,7 @@ final class NettyWatchChannels {
     }
 
     void start() {
-      ManagedChannel channel = connection;
-      if (channel == null || channel.isShutdown()) {
-        channel =
-            channelBuilderFactory
-                .get()
-                .executor(NettyWatchChannels.this::runOnLoopUnlessClosed)
-                .flowControlWindow(WINDOW_BYTES)
-                .maxInboundMessageSize(Integer.MAX_VALUE)
-                .disableRetry()
-                .build();
-        connection = channel;
-      }
+      ManagedChannel channel = connect();
       streamConnection = channel;
       call = channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
       call.start(this, new Metadata());
