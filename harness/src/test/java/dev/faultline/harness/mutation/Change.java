@@ -1,0 +1,30 @@
+package dev.faultline.harness.mutation;
+
+/** What a mutant does to the answers of one method. */
+sealed interface Change permits FieldChange, Change.ErrorChange, Change.SuccessToError {
+
+  String describe();
+
+  /** How an error is changed. */
+  enum ErrorEdit {
+    OTHER_CODE,
+    OTHER_TEXT,
+    TO_SUCCESS
+  }
+
+  /** Changes the errors whose text contains {@code text}. */
+  record ErrorChange(String text, ErrorEdit edit) implements Change {
+    @Override
+    public String describe() {
+      return "error '" + text + "' " + edit;
+    }
+  }
+
+  /** Returns an error although etcd has executed the request. */
+  record SuccessToError() implements Change {
+    @Override
+    public String describe() {
+      return "success TO_ERROR";
+    }
+  }
+}

@@ -1,0 +1,211 @@
+package dev.faultline.harness.mutation;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import io.etcd.jetcd.api.WatchRequest;
+import io.etcd.jetcd.api.WatchResponse;
+import io.grpc.Status;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** One change to etcd's answers, and the condition under which it happens. Thread-safe. */
+public final class Mutant {
+
+  private static final String ANY_ERROR = "etcdserver:";
+  private static final int MAX_PERIOD = 10;
+
+  private final Rpc rpc;
+  private final Change change;
+  private final @Nullable FieldDescriptor option;
+  private final int period;
+  private final AtomicInteger opportunities = new AtomicInteger();
+
+  private Mutant(Rpc rpc, Change change, @Nullable FieldDescriptor option, int period) {
+    this.rpc = rpc;
+    this.change = change;
+    this.option = option;
+    this.period = period;
+  }
+
+  /**
+   * Returns the mutant of a seed. About 60% change a field, 20% an error and 20% a watch event.
+   * About 15% do so only if a request option is set, and 15% only every nth time.
+   */
+  public static Mutant of(long seed) {
+    RandomGenerator random = new SplittableRandom(seed);
+    int kind = random.nextInt(5);
+    int condition = random.nextInt(100);
+    boolean needsOption = condition < 15;
+    int period = condition >= 85 ? random.nextInt(2, MAX_PERIOD + 1) : 1;
+    while (true) {
+      Rpc rpc = kind == 0 ? Rpc.WATCH : pickRpc(random);
+      FieldDescriptor option = needsOption ? pick(random, options(rpc)) : null;
+      Change change =
+          switch (kind) {
+            case 0 -> pickEventChange(random);
+            case 1 -> pickErrorChange(random, rpc, needsOption);
+            default -> pick(random, fieldChanges(rpc, name -> !name.startsWith("events")));
+          };
+      if (!(change instanceof FieldChange field && field.isEquivalent(option))) {
+        return new Mutant(rpc, change, option, period);
+      }
+    }
+  }
+
+  /** Weights methods by the square root of their number of changes, or Txn would get most cases. */
+  private static Rpc pickRpc(RandomGenerator random) {
+    List<Rpc> weighted = new ArrayList<>();
+    for (Rpc rpc : Rpc.ALL) {
+      weighted.addAll(
+          Collections.nCopies((int) Math.sqrt(fieldChanges(rpc, name -> true).size()), rpc));
+    }
+    return pick(random, weighted);
+  }
+
+  private static Change pickEventChange(RandomGenerator random) {
+    boolean whole = random.nextBoolean();
+    return pick(
+        random,
+        fieldChanges(
+            Rpc.WATCH, name -> whole ? name.equals("events") : name.startsWith("events.")));
+  }
+
+  private static Change pickErrorChange(RandomGenerator random, Rpc rpc, boolean needsOption) {
+    if (rpc.errors().isEmpty() || random.nextInt(8) == 0) {
+      return new Change.SuccessToError();
+    }
+    // An option can rule out a particular error, but not all of them.
+    return new Change.ErrorChange(
+        needsOption ? ANY_ERROR : pick(random, rpc.errors()),
+        pick(random, List.of(Change.ErrorEdit.values())));
+  }
+
+  private static List<FieldChange> fieldChanges(Rpc rpc, Predicate<String> name) {
+    return FieldChange.all(rpc.response().getDescriptorForType()).stream()
+        .filter(change -> name.test(change.name()))
+        .toList();
+  }
+
+  private static List<FieldDescriptor> options(Rpc rpc) {
+    return rpc.options().getDescriptorForType().getFields().stream()
+        .filter(field -> !field.getName().equals("key"))
+        .toList();
+  }
+
+  private static <T> T pick(RandomGenerator random, List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  /** Returns how many answers have been altered so far. */
+  public int alteredAnswers() {
+    return opportunities.get() / period;
+  }
+
+  @Override
+  public String toString() {
+    return rpc.name()
+        + " "
+        + change.describe()
+        + (option == null ? "" : " if " + option.getName() + " is set")
+        + (period == 1 ? "" : " once in " + period);
+  }
+
+  GrpcProxy.Filter filter(String method) {
+    return method.equals("etcdserverpb." + rpc.name()) ? new Call() : new GrpcProxy.Filter() {};
+  }
+
+  private static Message parse(Message type, byte[] bytes) {
+    try {
+      return type.getParserForType().parseFrom(bytes);
+    } catch (InvalidProtocolBufferException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private final class Call implements GrpcProxy.Filter {
+    private final Queue<Message> unanswered = new ArrayDeque<>();
+    private final Map<Long, Message> watches = new HashMap<>();
+
+    @Override
+    public synchronized void request(byte[] request) {
+      if (!rpc.equals(Rpc.WATCH)) {
+        unanswered.add(parse(rpc.options(), request));
+      } else if (parse(WatchRequest.getDefaultInstance(), request) instanceof WatchRequest watch
+          && watch.hasCreateRequest()) {
+        unanswered.add(watch.getCreateRequest());
+      }
+    }
+
+    @Override
+    public synchronized GrpcProxy.Reply response(byte[] bytes) {
+      Message response = parse(rpc.response(), bytes);
+      Message request = requestOf(response);
+      if (change instanceof FieldChange field) {
+        Message changed = field.apply(response);
+        if (!changed.equals(response) && triggers(request)) {
+          // Without its events, a response would look like a progress notification.
+          boolean dropped =
+              field.name().equals("events") && ((WatchResponse) changed).getEventsCount() == 0;
+          return new GrpcProxy.Reply(dropped ? List.of() : List.of(changed.toByteArray()), null);
+        }
+      } else if (change instanceof Change.SuccessToError && triggers(request)) {
+        return new GrpcProxy.Reply(List.of(), Status.INTERNAL.withDescription("internal error"));
+      }
+      return GrpcProxy.Filter.super.response(bytes);
+    }
+
+    @Override
+    public synchronized GrpcProxy.Reply close(Status status) {
+      String text = Objects.toString(status.getDescription(), "");
+      if (change instanceof Change.ErrorChange error
+          && text.contains(error.text())
+          && triggers(nextRequest())) {
+        Status otherCode =
+            status.getCode() == Status.Code.UNKNOWN ? Status.INTERNAL : Status.UNKNOWN;
+        return switch (error.edit()) {
+          case OTHER_CODE -> new GrpcProxy.Reply(List.of(), otherCode.withDescription(text));
+          case OTHER_TEXT -> new GrpcProxy.Reply(List.of(), status.withDescription(text + "."));
+          case TO_SUCCESS -> new GrpcProxy.Reply(List.of(rpc.response().toByteArray()), Status.OK);
+        };
+      }
+      return GrpcProxy.Filter.super.close(status);
+    }
+
+    private Message requestOf(Message response) {
+      if (!(response instanceof WatchResponse watch)) {
+        return nextRequest();
+      }
+      if (!watch.getCreated()) {
+        return watches.getOrDefault(watch.getWatchId(), rpc.options());
+      }
+      Message request = nextRequest();
+      if (!watch.getCanceled()) {
+        watches.put(watch.getWatchId(), request);
+      }
+      return request;
+    }
+
+    private Message nextRequest() {
+      return unanswered.isEmpty() ? rpc.options() : unanswered.remove();
+    }
+
+    /** Counts an answer that the change would alter, and returns whether to alter it. */
+    private boolean triggers(Message request) {
+      return (option == null || request.getAllFields().containsKey(option))
+          && opportunities.incrementAndGet() % period == 0;
+    }
+  }
+}
