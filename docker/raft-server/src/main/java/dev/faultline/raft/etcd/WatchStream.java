@@ -63,10 +63,23 @@ public final class WatchStream implements KvStateMachine.Listener {
     switch (request.getRequestUnionCase()) {
       case CREATE_REQUEST -> create(request.getCreateRequest());
       case CANCEL_REQUEST -> cancel(request.getCancelRequest());
-      case PROGRESS_REQUEST -> progressRequested = true;
+      case PROGRESS_REQUEST -> progressRequested = canReportProgress();
       case REQUESTUNION_NOT_SET -> {}
     }
     advance();
+  }
+
+  /**
+   * As in etcd 3.5, a progress request is ignored if there is no watch, or one is compacted or
+   * starts in the future.
+   */
+  private boolean canReportProgress() {
+    long revision = store.snapshot().revision();
+    return !watchers.isEmpty()
+        && watchers.values().stream()
+            .noneMatch(watch ->
+                watch.nextRevision == Watcher.CANCELLED
+                    || watch.request.getStartRevision() > revision);
   }
 
   public void close() {

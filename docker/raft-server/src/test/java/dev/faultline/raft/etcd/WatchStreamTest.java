@@ -110,6 +110,22 @@ class WatchStreamTest {
   }
 
   @Test
+  void aProgressRequestIsIgnoredUnlessAllWatchesHaveStarted() {
+    WatchRequest progress =
+        WatchRequest.newBuilder()
+            .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+            .build();
+    stream.request(progress);
+    stream.request(watch(everything().setStartRevision(2)));
+    stream.request(progress);
+    service.put(put("a", "1"));
+    assertThat(heard).as("the creation and the event").hasSize(2);
+
+    stream.request(progress);
+    assertThat(heard).hasSize(3);
+  }
+
+  @Test
   void progressNotificationsAreSentPeriodicallyOnRequest() {
     stream.request(watch(everything().setProgressNotify(true)));
     stream.request(watch(everything()));
