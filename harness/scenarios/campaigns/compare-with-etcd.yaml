@@ -6,6 +6,10 @@ seeds: 3
 duration: 2m
 nodes: 3
 matrix:
+  - name: answers
+    same-answers-as: etcd
+    faults: none
+    duration: 10s
   - workload: [register, append]
     faults: [partition, [kill, pause], [slow, lossy]]
     system: [raft, etcd]

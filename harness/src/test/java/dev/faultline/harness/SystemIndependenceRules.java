@@ -38,6 +38,7 @@ final class SystemIndependenceRules {
       resideInAnyPackage(
               "io.etcd..",
               "..harness.system.etcd",
+              "..harness.differential",
               "..workloads.etcd",
               "..workloads.jetcd",
               "..workloads.grpc",
@@ -54,6 +55,7 @@ final class SystemIndependenceRules {
   private static final DescribedPredicate<JavaClass> MAY_USE_CLIENT =
       named(
           "Workloads", // Lists the built-in workloads.
+          "AnswerStep", // Compares answers if all systems have this API.
           "DriverFactory", // Maps each value of 'api' to its driver.
           "SharedLoader"); // Loads a second copy of this driver, which has no class loader of its
   // own.

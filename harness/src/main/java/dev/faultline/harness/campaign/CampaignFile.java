@@ -10,6 +10,7 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.plan.HumanDuration;
@@ -61,6 +62,8 @@ public record CampaignFile(
    * @param axes the choices for each key that has a list of values, in file order
    * @param seeds the seed for each run of a combination; empty for a generated seed
    * @param optional whether its container runs are skipped if the engine or an image is missing
+   * @param sameAnswersAs the system with which its runs compare answers, instead of running a
+   *     workload
    */
   record MatrixEntry(
       String location,
@@ -68,7 +71,8 @@ public record CampaignFile(
       GivenOptions commonOptions,
       List<List<Choice>> axes,
       List<Optional<Seed>> seeds,
-      boolean optional) {
+      boolean optional,
+      Optional<String> sameAnswersAs) {
 
     /**
      * One value of a key.
@@ -105,7 +109,13 @@ public record CampaignFile(
         entries.stream()
             .map(part ->
                 new MatrixEntry(
-                    part.location, part.name, part.commonOptions, part.axes, fresh, part.optional))
+                    part.location,
+                    part.name,
+                    part.commonOptions,
+                    part.axes,
+                    fresh,
+                    part.optional,
+                    part.sameAnswersAs))
             .toList();
     return new CampaignFile(name, time, seed, reseeded);
   }
@@ -232,7 +242,7 @@ public record CampaignFile(
       GivenOptions fixed = commonOptions;
       List<List<Choice>> axes = new ArrayList<>();
       for (Map.Entry<String, YamlNode.Entry> entry : source.entries().entrySet()) {
-        if (List.of(NAME, SEEDS, OPTIONAL).contains(entry.getKey())) {
+        if (List.of(NAME, SEEDS, OPTIONAL, AnswerCells.KEY).contains(entry.getKey())) {
           continue;
         }
         if (CAMPAIGN_KEYS.contains(entry.getKey())) {
@@ -256,7 +266,20 @@ public record CampaignFile(
                   text ->
                       ScenarioKey.parseChoice(text, new Boolean[] {true, false}, String::valueOf))
               .orElse(false);
-      return new MatrixEntry(node.location(), name, fixed, List.copyOf(axes), seeds, optional);
+      return new MatrixEntry(
+          node.location(),
+          name,
+          fixed,
+          List.copyOf(axes),
+          seeds,
+          optional,
+          source
+              .text(AnswerCells.KEY)
+              .map(YamlNode.Text::value)
+              .map(system ->
+                  SystemFile.isFilePath(system)
+                      ? file.resolveSibling(system).toAbsolutePath().toString()
+                      : system));
     }
 
     private List<Choice> parseAxis(ScenarioKey<?> key, String location, List<YamlNode> values) {

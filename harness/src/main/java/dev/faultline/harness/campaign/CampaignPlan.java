@@ -287,6 +287,7 @@ public final class CampaignPlan {
           : new UserError("the runs of " + configuration, String.valueOf(e.getMessage()));
     }
 
+    entry.sameAnswersAs().ifPresent(reference -> options.put(AnswerCells.KEY, reference));
     if (scenario.provisionalOptions().isPresent()) {
       awaitingImageInspection.put(configuration, scenario);
     }
@@ -294,6 +295,9 @@ public final class CampaignPlan {
       Seed derivedSeed = seed.fork(entry.name() + ": " + seedLabel + repetition);
       Seed runSeed = entry.seeds().get(repetition - 1).orElse(derivedSeed);
       cells.add(newCell(configuration, repetition, runSeed, scenario, options));
+      if (repetition == 1 && entry.sameAnswersAs().isPresent()) {
+        AnswerCells.validate(cells.getLast(), entry.location());
+      }
       if (entry.seeds().get(repetition - 1).isPresent()) {
         cellsWithFixedSeeds.add(cells.getLast().name());
       }
@@ -425,7 +429,7 @@ public final class CampaignPlan {
         cluster.options().deviation().orElse(null),
         cluster.kind().label(),
         cluster.nodes(),
-        scenario.workload(),
+        options.containsKey(AnswerCells.KEY) ? AnswerCells.WORKLOAD : scenario.workload(),
         scenario.faults().kinds().stream().map(FaultSpec::toString).toList(),
         CampaignTime.estimate(cluster.kind(), scenario.load().duration()).toNanos(),
         null,

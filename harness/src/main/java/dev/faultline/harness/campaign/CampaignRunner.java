@@ -8,6 +8,7 @@ import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunSeries;
 import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.events.RunListener;
+import dev.faultline.harness.run.lifecycle.Interruptions;
 import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
@@ -55,6 +56,7 @@ public final class CampaignRunner {
   private final int parallelism;
   private final Workers workers;
   private final RunSeries series = new RunSeries();
+  private final Interruptions interruptions = new Interruptions();
   private Campaign campaign;
 
   /** The time that further workers have saved, which does not count against the time limit. */
@@ -129,6 +131,7 @@ public final class CampaignRunner {
   /** Cleanly stops the runs in progress, and prevents further runs from starting. */
   public void interrupt() {
     series.interrupt();
+    interruptions.interrupt();
   }
 
   /** Supplies the runs of this shard. */
@@ -189,7 +192,9 @@ public final class CampaignRunner {
     }
 
     private static boolean isSimulated(CampaignCell cell) {
-      return cell.cluster().equals(ClusterKind.SIMULATED.label());
+      // A comparison of answers does not use the workers.
+      return cell.cluster().equals(ClusterKind.SIMULATED.label())
+          && !AnswerCells.comparesAnswers(cell);
     }
 
     @Override
@@ -266,6 +271,10 @@ public final class CampaignRunner {
       if (series.isInterrupted()) {
         return Optional.empty();
       }
+      if (AnswerCells.comparesAnswers(cell)) {
+        return Optional.of(AnswerCells.execute(cell, campaign.accepted(), directory, interruptions))
+            .filter(unused -> !series.isInterrupted());
+      }
       RunReport report = series.execute(new Run(setup.request(), runListener), workers);
       return report.exitCode() == ExitCode.INTERRUPTED
           ? Optional.empty()
@@ -300,13 +309,19 @@ public final class CampaignRunner {
 
   /** Returns the scenario of {@code cell}, named after the cell. */
   static Scenario scenario(CampaignCell cell) {
+    return Scenario.resolve(options(cell));
+  }
+
+  static GivenOptions options(CampaignCell cell) {
     Map<ScenarioKey<?>, String> options = new LinkedHashMap<>();
     for (Map.Entry<String, String> option : cell.options().entrySet()) {
-      options.put(Scenario.keyNamed(option.getKey()), option.getValue());
+      if (!option.getKey().equals(AnswerCells.KEY)) {
+        options.put(Scenario.keyNamed(option.getKey()), option.getValue());
+      }
     }
     options.put(Scenario.NAME, cell.name());
     options.put(Scenario.SEED, cell.seed());
-    return Scenario.resolve(GivenOptions.ofOptions(options));
+    return GivenOptions.ofOptions(options);
   }
 
   /**
@@ -334,7 +349,8 @@ public final class CampaignRunner {
             + ","
             + options.getOrDefault(ClusterSettings.PLUGIN.word(), "");
     if (Arrays.stream(files.split(",")).anyMatch(file -> Path.of(file).isAbsolute())
-        || options.containsKey(FaultSettings.PLAN.word())) {
+        || options.containsKey(FaultSettings.PLAN.word())
+        || AnswerCells.comparesAnswers(cell)) {
       return List.of();
     }
     List<String> arguments = new ArrayList<>(List.of("run"));

@@ -2,14 +2,18 @@ package dev.faultline.harness.cli;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.campaign.AcceptedFindings;
+import dev.faultline.harness.cli.FaultlineCommand.GracefulExit;
 import dev.faultline.harness.cli.RunCommand.RunOptions;
 import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.compare.AnswerStep;
 import dev.faultline.harness.compare.ComparedSystem;
 import dev.faultline.harness.compare.ComparisonPlan;
 import dev.faultline.harness.compare.ComparisonRunner;
 import dev.faultline.harness.run.OutputDirectoryException;
 import dev.faultline.harness.run.events.RunListener;
 import dev.faultline.harness.run.setup.RunSetup;
+import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.results.RunDirectory;
@@ -25,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,11 +39,12 @@ import picocli.CommandLine.Option;
     name = "compare",
     description = {
       "Compare systems or versions under the same seeds and faults.",
-      "Runs each system in turn with identical fault plans, and reports their verdicts, latency, throughput and recovery times in one table."
+      "Runs each system in turn with identical fault plans, and reports their verdicts, latency, throughput and recovery times in one table. If all have etcd's API, it first sends them the same requests, and reports where their answers differ."
     },
     footer = {
       "Examples:",
       "  faultline compare --systems raft,etcd --cluster docker",
+      "  faultline compare --systems etcd,my.yaml --runs 0 --fail-if-different",
       "  faultline compare --systems zookeeper:3.9.3,zookeeper:3.9.4",
       "  faultline compare --systems old=etcd@v1/etcd,new=etcd --fail-if-slower 1.5",
       "",
@@ -55,8 +61,8 @@ import picocli.CommandLine.Option;
     exitCodeList = {
       "0:Every run was VALID, and no limit was exceeded.",
       "1:A run was INVALID.",
-      "2:A run was UNKNOWN, or a system exceeded --fail-if-slower by an amount that is not statistically significant, or --strict could not establish a limit.",
-      "3:Every run was VALID, but a system exceeded --fail-if-slower.",
+      "2:A run was UNKNOWN, or a system exceeded --fail-if-slower by an amount that is not statistically significant, or --strict could not establish a limit, or the answers could not all be compared.",
+      "3:Every run was VALID, but a system exceeded --fail-if-slower, or --fail-if-different found a difference.",
       "4:The environment is not ready; see 'faultline doctor'.",
       "130:Interrupted.",
       "254:Invalid option or input."
@@ -88,7 +94,7 @@ final class CompareCommand extends FaultlineCommand {
       names = "--runs",
       paramLabel = "N",
       description =
-          "Number of runs per system, or auto: 3 to 24, until --fail-if-slower is decided. Default: 3; 12 for simulated unmodified servers.")
+          "Number of runs per system, or auto: 3 to 24, until --fail-if-slower is decided. 0 compares only the answers. Default: 3; 12 for simulated unmodified servers.")
   @Nullable String runs;
 
   @Option(
@@ -103,6 +109,18 @@ final class CompareCommand extends FaultlineCommand {
       description =
           "With --fail-if-slower, exit with 2 if the runs vary so much that they could hide a slowdown beyond the limit.")
   boolean strict;
+
+  @Option(
+      names = "--fail-if-different",
+      description = "Exit with 3 if the answers differ in a way that accepted.yaml does not list.")
+  boolean failIfDifferent;
+
+  @Option(
+      names = "--requests",
+      paramLabel = "N",
+      description =
+          "Compare the answers to at least N requests, without a time limit. 0 skips that step. Default: up to 3000, within 20 seconds.")
+  @Nullable Integer requests;
 
   @Mixin RunOptions options = new RunOptions();
 
@@ -120,6 +138,9 @@ final class CompareCommand extends FaultlineCommand {
     validateOptions();
     RunOutput screen = new RunOutput(err(), options.progress);
     GivenOptions given = ScenarioOptions.load(ScenarioOptions.commandLine(spec), options.file);
+    if (parseRunsPerSystem() == 0) {
+      given = GivenOptions.NONE.withValue(FaultSettings.FAULTS, List.of()).overlaidWith(given);
+    }
     SlowdownLimits limits = parseSlowdownLimits(given);
     ComparisonPlan plan =
         ComparisonPlan.of(systems.stream().map(ComparedSystem::parse).toList(), given);
@@ -130,12 +151,18 @@ final class CompareCommand extends FaultlineCommand {
     plan.checkOptions(given).forEach(screen::note);
     int rounds =
         runs == null && plan.variesScenarios() ? DEFAULT_SIMULATED_ROUNDS : parseRunsPerSystem();
+    Optional<AnswerStep> answerStep = planAnswerStep(plan);
     Path directory = createDirectory(plan.name());
     Progress progress = new Progress(screen, new ComparePage(), directory);
     ComparisonRunner runner =
         new ComparisonRunner(plan, rounds, AUTO.equals(runs), limits, progress);
     screen.progress("comparing " + String.join(", ", plan.systemNames()) + "; seed " + plan.seed());
     try (GracefulExit unused = new GracefulExit(runner::interrupt)) {
+      if (answerStep.isPresent()) {
+        screen.progress("comparing the answers to the same requests");
+        progress.writeReports(
+            runner.compareAnswers(answerStep.get(), directory.resolve("answers")));
+      }
       Optional<SystemComparison> comparison = runner.execute(directory.resolve("runs"));
       if (comparison.isPresent()) {
         print(
@@ -145,6 +172,32 @@ final class CompareCommand extends FaultlineCommand {
       }
     }
     return runner.exitCode().status();
+  }
+
+  /**
+   * Returns empty if the answers are not to be compared, and refuses the options that depend on
+   * them.
+   */
+  private Optional<AnswerStep> planAnswerStep(ComparisonPlan plan) throws IOException {
+    boolean isSkipped = requests != null && requests == 0;
+    Optional<String> obstacle =
+        isSkipped ? Optional.of("--requests is 0") : AnswerStep.unsupportedReason(plan);
+    if (obstacle.isEmpty()) {
+      return Optional.of(
+          new AnswerStep(
+              plan,
+              requests == null ? OptionalInt.empty() : OptionalInt.of(requests),
+              AcceptedFindings.read(Path.of(AcceptedFindings.FILE_NAME)).reasonsByFindingId(),
+              failIfDifferent));
+    }
+    if (failIfDifferent || parseRunsPerSystem() == 0 || (requests != null && !isSkipped)) {
+      throw new UserError(
+          failIfDifferent
+              ? "--fail-if-different"
+              : parseRunsPerSystem() == 0 ? "--runs 0" : "--requests",
+          "the answers cannot be compared, because " + obstacle.get());
+    }
+    return Optional.empty();
   }
 
   private SlowdownLimits parseSlowdownLimits(GivenOptions given) {
@@ -171,10 +224,13 @@ final class CompareCommand extends FaultlineCommand {
     if (AUTO.equals(runs) && failIfSlower == null) {
       throw usageError("--runs auto requires --fail-if-slower, which determines when to stop");
     }
+    if (requests != null && requests < 0) {
+      throw usageError("--requests must not be negative");
+    }
     if (strict && failIfSlower == null) {
       throw usageError("--strict requires --fail-if-slower");
     }
-    if (failIfSlower != null && rounds == 1) {
+    if (failIfSlower != null && rounds < 2) {
       throw usageError(
           "--fail-if-slower needs --runs 2 or more, because one run cannot distinguish a slowdown from noise");
     }
@@ -184,9 +240,9 @@ final class CompareCommand extends FaultlineCommand {
     if (runs == null || runs.equals(AUTO)) {
       return DEFAULT_ROUNDS;
     }
-    int rounds = runs.matches("\\d{1,4}") ? Integer.parseInt(runs) : 0;
-    if (rounds < 1 || rounds > MAX_RUNS) {
-      throw usageError("--runs must be a number between 1 and " + MAX_RUNS + ", or auto");
+    int rounds = runs.matches("\\d{1,4}") ? Integer.parseInt(runs) : -1;
+    if (rounds < 0 || rounds > MAX_RUNS) {
+      throw usageError("--runs must be a number between 0 and " + MAX_RUNS + ", or auto");
     }
     return rounds;
   }
@@ -218,12 +274,16 @@ final class CompareCommand extends FaultlineCommand {
       return screen.listener();
     }
 
-    @Override
-    public void runEnded(ComparedRun run, SystemComparison soFar) throws IOException {
+    void writeReports(SystemComparison soFar) throws IOException {
       soFar.write(outputDirectory.resolve(JSON_FILE_NAME));
       Files.writeString(
           outputDirectory.resolve(MARKDOWN_FILE_NAME), new ComparisonReport(soFar).markdown());
       page.write(outputDirectory.resolve(HTML_FILE_NAME), soFar);
+    }
+
+    @Override
+    public void runEnded(ComparedRun run, SystemComparison soFar) throws IOException {
+      writeReports(soFar);
       screen.progress(
           switch (run) {
             case ComparedRun.Checked checked ->

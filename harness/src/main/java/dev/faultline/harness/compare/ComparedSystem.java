@@ -38,7 +38,7 @@ public record ComparedSystem(
               + "(?<system>.+?\\.(?i:ya?ml)|[^:@=\\s]+(?::\\d[^@\\s]*)?)"
               + "(?::(?<deviation>[^@\\s]+))?"
               + "(?:@(?<program>.+?))?"
-              + "(?:\\s+(?<arguments>-.*))?");
+              + "(?:\\s+(?<arguments>(?:-|[\\w.-]+=).*))?");
 
   /**
    * Parses a system specification.

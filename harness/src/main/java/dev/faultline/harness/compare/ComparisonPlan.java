@@ -269,6 +269,27 @@ public record ComparisonPlan(
     return prepare(systems.firstEntry().getKey(), overrides, runsDirectory);
   }
 
+  /**
+   * Prepares a system's cluster for the comparison of answers. Unless nodes are specified, it has
+   * just enough for a change of leader.
+   */
+  RunSetup prepareCluster(String systemName, Path directory) {
+    GivenOptions given =
+        Objects.requireNonNull(systems.get(systemName), systemName)
+            .applyTo(options)
+            .with(Scenario.NAME, systemName.replaceAll("[^A-Za-z0-9._+-]", "-"))
+            .withValue(FaultSettings.FAULTS, List.of())
+            .withValue(FaultSettings.PLAN, Optional.empty());
+    Scenario scenario = Scenario.resolve(given);
+    boolean hasFixedNodes =
+        given.text(ClusterSettings.NODES).isPresent()
+            || RunSetup.querySystem(scenario, SystemDescription::hasNamedRoles);
+    return RunSetup.ofCluster(
+        hasFixedNodes ? scenario : Scenario.resolve(given.with(ClusterSettings.NODES, "3")),
+        directory,
+        List.of());
+  }
+
   Seed seedOf(int round) {
     return seed.fork("round " + round);
   }

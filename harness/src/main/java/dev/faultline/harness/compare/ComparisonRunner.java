@@ -10,6 +10,7 @@ import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunSeries;
 import dev.faultline.harness.run.events.RunListener;
+import dev.faultline.harness.run.lifecycle.Interruptions;
 import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
@@ -19,6 +20,7 @@ import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.SeriesEvidence;
+import dev.faultline.results.compare.AnswerComparison;
 import dev.faultline.results.compare.ComparedRun;
 import dev.faultline.results.compare.ComparisonReport;
 import dev.faultline.results.compare.MetricsCollector;
@@ -54,6 +56,8 @@ public final class ComparisonRunner {
   private Optional<SystemComparison> comparisonSoFar = Optional.empty();
   private final List<ExitCode> exitCodes = new ArrayList<>();
   private final RunSeries series = new RunSeries();
+  private final Interruptions interruptions = new Interruptions();
+  private Optional<AnswerComparison> answers = Optional.empty();
   private @Nullable EnvironmentException environmentError;
   private Optional<Property> failedWarmUp = Optional.empty();
   private final Map<String, SeriesEvidence> evidenceBySystem = new LinkedHashMap<>();
@@ -103,6 +107,17 @@ public final class ComparisonRunner {
     this.listener = listener;
   }
 
+  /** Compares the answers, before {@link #execute}. Returns the comparison so far. */
+  public SystemComparison compareAnswers(AnswerStep step, Path directory) throws IOException {
+    answers = Optional.of(step.execute(directory, interruptions));
+    SystemComparison comparison = SystemComparison.of(answers.get());
+    for (Property unmet : unmetProperties()) {
+      comparison = comparison.withUnmet(unmet);
+    }
+    comparisonSoFar = Optional.of(comparison);
+    return comparison;
+  }
+
   /**
    * Executes all runs. Stops early on an interruption, or if a simulation hangs.
    *
@@ -112,7 +127,7 @@ public final class ComparisonRunner {
   public Optional<SystemComparison> execute(Path runsDirectory)
       throws EnvironmentException, IOException {
 
-    if (rounds > 1 && !plan.variesScenarios()) {
+    if (rounds > 1 && !plan.variesScenarios() && canContinue()) {
       warmUp(runsDirectory);
     }
     int plannedRounds = rounds;
@@ -194,6 +209,7 @@ public final class ComparisonRunner {
   /** Cleanly stops the run in progress, and prevents further runs from starting. */
   public void interrupt() {
     series.interrupt();
+    interruptions.interrupt();
   }
 
   private void warmUp(Path runsDirectory) throws IOException {
@@ -272,6 +288,7 @@ public final class ComparisonRunner {
     for (Property unmet : unmetProperties()) {
       comparison = comparison.withUnmet(unmet);
     }
+    comparison = answers.map(comparison::with).orElse(comparison);
     comparisonSoFar = Optional.of(comparison);
     listener.runEnded(run, comparison);
   }

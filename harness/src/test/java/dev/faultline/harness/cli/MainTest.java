@@ -217,7 +217,8 @@ class MainTest {
       strings = {
         "compare --systems raft",
         "compare --systems raft,raft",
-        "compare --systems raft,etcd --runs 0",
+        "compare --systems raft,etcd --runs 0 --requests 0",
+        "compare --systems raft,etcd --requests 0 --fail-if-different",
         "compare --systems raft,etdc",
         "compare --systems raft,etcd:apply-twice",
         "compare --systems raft,etcd --system raft",

@@ -151,7 +151,7 @@ class UntestedBuildTest {
   void aComparisonReplacesInconclusiveRounds() throws IOException {
     Ran ran =
         start(
-            "compare --systems=raft,paxos --cluster=simulated --runs=1 --rate=50 --duration=1s --seed=1 --plan="
+            "compare --systems=raft,paxos --cluster=simulated --runs=1 --requests=0 --rate=50 --duration=1s --seed=1 --plan="
                 + lateFault());
 
     assertThat(ran.status()).isEqualTo(2);

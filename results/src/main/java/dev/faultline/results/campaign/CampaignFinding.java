@@ -106,6 +106,9 @@ public record CampaignFinding(
 
     /** Returns a short, stable identifier, suitable for tickets: {@code F-3f2a91c0}. */
     public String shortName() {
+      if (kind.checker().equals(RunOutcome.ANSWERS) && kind.violation().startsWith("F-")) {
+        return kind.violation().split(" ", 2)[0];
+      }
       return shortName(withoutVersion(system), workloadScope(), kind.violation());
     }
 

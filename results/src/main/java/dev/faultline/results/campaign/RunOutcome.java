@@ -16,6 +16,9 @@ import dev.faultline.results.FinishedRun;
 import dev.faultline.results.RunSummary;
 import dev.faultline.results.SeriesEvidence;
 import dev.faultline.results.VersionTimeline;
+import dev.faultline.results.compare.AnswerComparison;
+import dev.faultline.results.compare.ComparisonReport;
+import dev.faultline.results.compare.SystemComparison;
 import dev.faultline.results.compat.StoredNames;
 import dev.faultline.results.text.ScreenStyle;
 import java.nio.file.Path;
@@ -72,6 +75,12 @@ public record RunOutcome(
   /** The verdict of a run that could not be started. */
   public static final String NOT_STARTED = "NOT STARTED";
 
+  /**
+   * The checker of a finding that is a difference in answers. Its violation begins with its
+   * identifier.
+   */
+  static final String ANSWERS = "answers";
+
   public RunOutcome {
     // Several legacy kinds may map to the same current one.
     kinds = kinds.stream().distinct().toList();
@@ -103,6 +112,34 @@ public record RunOutcome(
         versions.periods().stream().anyMatch(VersionTimeline.Period::upgraded)
             ? versions.label(true)
             : null);
+  }
+
+  /**
+   * Returns the outcome of a comparison of answers. Each difference that is not accepted is a
+   * finding.
+   */
+  public static RunOutcome of(
+      AnswerComparison answers, Path campaignDirectory, Path directory, Instant started) {
+    ExitCode code = answers.unaccepted().isEmpty() ? answers.exitCode() : ExitCode.INVALID;
+    ComparisonReport report = new ComparisonReport(SystemComparison.of(answers));
+    return new RunOutcome(
+        code.label(),
+        code.status(),
+        report.headline(),
+        answers.unaccepted().stream()
+            .map(each -> new FindingKind(ANSWERS, each.id() + " " + each.summary()))
+            .toList(),
+        null,
+        started,
+        answers.durationNanos(),
+        OutcomeCounts.NONE,
+        null,
+        relativePath(campaignDirectory, directory),
+        null,
+        code == ExitCode.VALID ? null : report.screen(ScreenStyle.STORED, directory),
+        Map.of(),
+        null,
+        null);
   }
 
   /**

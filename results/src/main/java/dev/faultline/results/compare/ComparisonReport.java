@@ -2,6 +2,7 @@ package dev.faultline.results.compare;
 
 import static java.util.stream.Collectors.joining;
 
+import dev.faultline.results.ExitCode;
 import dev.faultline.results.compare.SystemComparison.Setting;
 import dev.faultline.results.compare.SystemStatistics.Counterexample;
 import dev.faultline.results.text.MarkdownDocument;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The content of a comparison's report: summary sentences, and a table with the statistics of all
@@ -48,7 +50,16 @@ public final class ComparisonReport {
   }
 
   public String verdict() {
-    return comparison.verdict().label();
+    ExitCode verdict = comparison.verdict();
+    AnswerComparison answers = comparison.answers();
+    boolean isDifferent =
+        answers != null
+            && !answers.unaccepted().isEmpty()
+            && (verdict == ExitCode.VALID
+                ? systems.isEmpty()
+                : verdict == ExitCode.LIMIT_MISSED
+                    && SlowdownLimits.exitCode(comparison.limits()) == ExitCode.VALID);
+    return isDifferent ? "DIFFERENT" : verdict.label();
   }
 
   /** Returns the first sentences, which explain the verdict. */
@@ -70,15 +81,29 @@ public final class ComparisonReport {
     sentences.stream()
         .skip(HEADLINE_SENTENCES)
         .forEach(sentence -> screen.lines(style.wrap("  ", sentence)));
-    screen.lines(table.lines(style.width()).stream().map(style::colourVerdicts).toList());
+    answerText().ifPresent(answers -> screen.lines(answers.lines(style.width())));
+    if (!systems.isEmpty()) {
+      screen.lines(table.lines(style.width()).stream().map(style::colourVerdicts).toList());
+    }
     return screen.endWith("report", ShellCommand.portablePath(directory.resolve("compare.html")));
   }
 
+  private Optional<AnswerText> answerText() {
+    return Optional.ofNullable(comparison.answers()).map(AnswerText::new);
+  }
+
   public String markdown() {
-    String names = systems.stream().map(SystemStatistics::system).collect(joining(", "));
+    AnswerComparison answers = comparison.answers();
+    String names =
+        String.join(
+            ", ",
+            answers != null && systems.isEmpty()
+                ? answers.versions().keySet()
+                : systems.stream().map(SystemStatistics::system).toList());
     MarkdownDocument document = new MarkdownDocument("Faultline: " + names);
     document.paragraph(verdict());
     sentences.forEach(document::paragraph);
+    answerText().ifPresent(text -> text.writeTo(document));
     table.writeTo(document);
     return document.toString();
   }

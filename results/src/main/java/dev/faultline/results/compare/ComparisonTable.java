@@ -45,11 +45,14 @@ final class ComparisonTable {
   private ComparisonTable(SystemComparison comparison) {
     this.comparison = comparison;
     this.systems = comparison.systems();
-    this.table = new SideBySideTable<>(systems, SystemStatistics::description);
+    this.table = new SideBySideTable<>(systems, SystemStatistics::system);
   }
 
   static SideBySideTable<SystemStatistics> of(SystemComparison comparison) {
     ComparisonTable rows = new ComparisonTable(comparison);
+    if (comparison.systems().isEmpty()) {
+      return rows.table;
+    }
     rows.verdicts();
     rows.addOperationsSection();
     rows.addLatencySections();
@@ -133,7 +136,8 @@ final class ComparisonTable {
         ? "none"
         : shown.stream()
                 .limit(MAX_ERRORS)
-                .map(error -> error.code() + " " + NumberText.count(error.count()))
+                .map(error ->
+                    ScreenText.nonBreaking(error.code() + " " + NumberText.count(error.count())))
                 .collect(joining(", "))
             + (omitted > 0 ? ", … " + omitted + " more" : "");
   }
@@ -174,8 +178,9 @@ final class ComparisonTable {
   private void addSlowdownSection() {
     if (comparison.slowdowns().stream().anyMatch(slowdown -> slowdown.rounds() > 0)) {
       addRatioSection(
-          "slowdown relative to ",
+          "speed relative to ",
           comparison.slowdowns(),
+          Slowdown::describeSpeed,
           metric -> metric.equals(Slowdown.THROUGHPUT) ? metric : metric + " latency");
     }
   }
@@ -183,12 +188,18 @@ final class ComparisonTable {
   private void addSimulatedMetricsSection() {
     if (!comparison.metricRatios().isEmpty()) {
       addRatioSection(
-          "ratio to ", comparison.metricRatios(), metric -> RunMetric.of(metric).label());
+          "ratio to ",
+          comparison.metricRatios(),
+          Slowdown::toString,
+          metric -> RunMetric.of(metric).label());
     }
   }
 
   private void addRatioSection(
-      String titlePrefix, List<Slowdown> factors, UnaryOperator<String> labelOfMetric) {
+      String titlePrefix,
+      List<Slowdown> factors,
+      Function<Slowdown, String> format,
+      UnaryOperator<String> labelOfMetric) {
     table.section(titlePrefix + systems.getFirst().system() + " (confidence interval)");
     factors.stream()
         .map(Slowdown::metric)
@@ -201,9 +212,9 @@ final class ComparisonTable {
                         .filter(slowdown ->
                             slowdown.system().equals(system.system())
                                 && slowdown.metric().equals(metric))
-                        .map(Slowdown::toString)
+                        .map(format)
                         .findFirst()
-                        .orElse("1")));
+                        .orElse("baseline")));
   }
 
   private void addFaultSections() {

@@ -270,19 +270,40 @@ public record Slowdown(
     return resolution() > MAX_USEFUL_RESOLUTION;
   }
 
+  /**
+   * Like {@link #toString}, but says in which direction the speed differs: {@code 3.3× faster
+   * (2.5–4.1)}.
+   */
+  String describeSpeed() {
+    return factor != null && factor < 1
+        ? format(
+            1 / factor,
+            "× faster",
+            upperBound == null ? null : 1 / upperBound,
+            lowerBound == null ? null : 1 / lowerBound)
+        : format(factor, "× slower", lowerBound, upperBound);
+  }
+
   /** Returns the factor and its confidence interval: {@code 4.0 (3.1–5.2)}. */
   @Override
   public String toString() {
-    if (factor == null) {
+    return format(factor, "", lowerBound, upperBound);
+  }
+
+  private String format(
+      @Nullable Double ratio, String unit, @Nullable Double low, @Nullable Double high) {
+    if (ratio == null) {
       return "–";
     }
     String interval =
-        lowerBound == null || upperBound == null
+        low == null || high == null
             ? "one round"
-            : uninformative()
-                ? "too few rounds"
-                : formatFactor(lowerBound) + "–" + formatFactor(upperBound);
-    return formatFactor(factor) + " (" + interval + ")";
+            : uninformative() ? "too few rounds" : formatFactor(low) + "–" + formatFactor(high);
+    String number = formatFactor(ratio);
+    return (number.equals(formatFactor(1)) && !unit.isEmpty() ? "same" : number + unit)
+        + " ("
+        + interval
+        + ")";
   }
 
   private static String formatFactor(double factor) {

@@ -23,6 +23,7 @@ import java.util.OptionalInt;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The content of {@code compare.json}: a comparison of systems under the same workload and faults.
@@ -36,6 +37,7 @@ import java.util.stream.Stream;
  * @param metricRatios the ratio of each system to the first, by {@link RunMetric}; only for
  *     simulated systems
  * @param unmetProperties what keeps the comparison from passing, apart from its rounds and limits
+ * @param answers null unless the answers were compared
  */
 public record SystemComparison(
     int version,
@@ -52,7 +54,9 @@ public record SystemComparison(
     @JsonProperty(isRequired = OptBoolean.FALSE)
         @JsonSetter(nulls = Nulls.AS_EMPTY)
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
-        List<Property> unmetProperties) {
+        List<Property> unmetProperties,
+    @JsonProperty(isRequired = OptBoolean.FALSE) @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Nullable AnswerComparison answers) {
 
   /** The version of the format that this class reads and writes. */
   public static final int VERSION = 1;
@@ -120,7 +124,15 @@ public record SystemComparison(
         new Conclusion(systems, slowdowns, metricRatios, roundFilter)
             .sentences(verdict(systems, limitResults), limitResults, settings);
     return new SystemComparison(
-        VERSION, conclusion, systems, settings, slowdowns, limitResults, metricRatios, List.of());
+        VERSION,
+        conclusion,
+        systems,
+        settings,
+        slowdowns,
+        limitResults,
+        metricRatios,
+        List.of(),
+        null);
   }
 
   /**
@@ -142,7 +154,44 @@ public record SystemComparison(
         "%s got another seed; the first because of %s."
             .formatted(NumberText.count(reasons.size(), "inconclusive round"), reasons.getFirst()));
     return new SystemComparison(
-        version, sentences, systems, settings, slowdowns, limits, metricRatios, unmetProperties);
+        version,
+        sentences,
+        systems,
+        settings,
+        slowdowns,
+        limits,
+        metricRatios,
+        unmetProperties,
+        answers);
+  }
+
+  /** Returns a comparison of answers alone, which has no rounds. */
+  public static SystemComparison of(AnswerComparison answers) {
+    return new SystemComparison(
+            VERSION, List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(),
+            null)
+        .with(answers);
+  }
+
+  /**
+   * Returns a copy that includes {@code compared}. Differences come first in the conclusion, unless
+   * a round has failed.
+   */
+  public SystemComparison with(AnswerComparison compared) {
+    List<String> sentences = new ArrayList<>(conclusion);
+    sentences.addAll(
+        verdict() == ExitCode.VALID && compared.exitCode() != ExitCode.VALID ? 0 : sentences.size(),
+        new AnswerText(compared).sentences());
+    return new SystemComparison(
+        version,
+        sentences,
+        systems,
+        settings,
+        slowdowns,
+        limits,
+        metricRatios,
+        unmetProperties,
+        compared);
   }
 
   /** Returns a copy that does not pass because of {@code property}, and says so. */
@@ -157,7 +206,8 @@ public record SystemComparison(
         slowdowns,
         limits,
         metricRatios,
-        Stream.concat(unmetProperties.stream(), Stream.of(property)).toList());
+        Stream.concat(unmetProperties.stream(), Stream.of(property)).toList(),
+        answers);
   }
 
   /**
@@ -167,7 +217,18 @@ public record SystemComparison(
   public ExitCode verdict() {
     Verdict unmet =
         unmetProperties.stream().map(Property::verdict).reduce(Verdict.valid(), Verdict::and);
-    return ExitCode.worst(List.of(verdict(systems, limits), ExitCode.of(unmet)));
+    return ExitCode.worst(
+        List.of(verdict(systems, limits), ExitCode.of(unmet), verdictOfAnswers()));
+  }
+
+  /** Without rounds, an incomplete comparison of answers has shown nothing, so it never passes. */
+  private ExitCode verdictOfAnswers() {
+    if (answers != null && answers.failsIfDifferent()) {
+      return answers.exitCode();
+    }
+    return answers != null && systems.isEmpty() && !answers.problems().isEmpty()
+        ? ExitCode.UNKNOWN
+        : ExitCode.VALID;
   }
 
   private static ExitCode verdict(List<SystemStatistics> systems, List<SlowdownLimits.Row> limits) {

@@ -6,6 +6,7 @@ import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryReader;
+import dev.faultline.results.compare.AnswerComparison;
 import dev.faultline.results.compare.ComparisonReport;
 import dev.faultline.results.compare.SystemComparison;
 import dev.faultline.results.compare.SystemStatistics;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.DataFormatException;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes {@code compare.html}, which shows a comparison's conclusion and the data behind it. One
@@ -30,7 +32,7 @@ import org.HdrHistogram.Histogram;
  */
 public final class ComparePage {
 
-  private static final List<String> SCRIPTS = List.of("elements.js", "compare.js");
+  private static final List<String> SCRIPTS = List.of("elements.js", "answers.js", "compare.js");
 
   /**
    * The highest index of a latency curve. It corresponds to one in a million, which is more than
@@ -54,7 +56,8 @@ public final class ComparePage {
       List<String> heads,
       List<SideBySideTable.Section> sections,
       List<Curve> curves,
-      List<TimeSeries> courses) {}
+      List<TimeSeries> courses,
+      @Nullable AnswerComparison answers) {}
 
   /**
    * The latency distribution of a system's successful operations.
@@ -105,10 +108,11 @@ public final class ComparePage {
             report.verdict(),
             report.sentences(),
             comparison.systems().stream().map(SystemStatistics::system).toList(),
-            report.table().headers(),
+            comparison.systems().stream().map(SystemStatistics::description).toList(),
             report.table().sections(),
             curves,
-            series);
+            series,
+            comparison.answers());
     String fallbackText = String.join("\n", report.sentences());
     new PageFile("Comparison", fallbackText, SCRIPTS, data, unused -> {}).write(file);
   }

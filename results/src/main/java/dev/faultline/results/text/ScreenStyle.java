@@ -24,7 +24,7 @@ public record ScreenStyle(int width, int height, boolean colour) {
 
   private static final Pattern VERDICT_PATTERN =
       Pattern.compile(
-          "\\b(VALID|INVALID|UNKNOWN|UNFINISHED|LIMIT MISSED|NOT READY|NOT STARTED)\\b");
+          "\\b(VALID|INVALID|UNKNOWN|UNFINISHED|DIFFERENT|LIMIT MISSED|NOT READY|NOT STARTED)\\b");
   private static final String RESET = "\u001b[0m";
 
   public ScreenStyle {

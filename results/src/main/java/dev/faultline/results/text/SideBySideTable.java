@@ -93,25 +93,36 @@ public final class SideBySideTable<T> {
    * its column wraps onto the next line.
    */
   public List<String> lines(int width) {
-    int cellWidth = Math.max(MIN_CELL_WIDTH, (width - LABEL_WIDTH) / headers.size() - GAP);
-    List<String> lines = new ArrayList<>(lines(new Row("", headers), cellWidth));
+    List<String> lines = new ArrayList<>(layOut("", LABEL_WIDTH, headers, width));
     for (Section section : sections) {
       if (section.brief() && !section.rows().isEmpty()) {
         lines.addAll(ScreenText.wrap("  ", section.title(), width));
-        section.rows().forEach(row -> lines.addAll(lines(row, cellWidth)));
+        section
+            .rows()
+            .forEach(
+                row -> lines.addAll(layOut("    " + row.label(), LABEL_WIDTH, row.cells(), width)));
       }
     }
     return lines;
   }
 
-  private static List<String> lines(Row row, int cellWidth) {
+  /**
+   * Lays out one row in {@code width} columns. A label that is wider than {@code labelWidth} gets a
+   * line of its own.
+   */
+  public static List<String> layOut(String label, int labelWidth, List<String> texts, int width) {
+    int cellWidth = Math.max(MIN_CELL_WIDTH, (width - labelWidth) / texts.size() - GAP);
     List<List<String>> cells =
-        row.cells().stream().map(cell -> ScreenText.hardWrap(cell, cellWidth)).toList();
+        texts.stream()
+            .map(cell -> ScreenText.hardWrap(keepRemarkTogether(cell), cellWidth))
+            .toList();
     int height = cells.stream().mapToInt(List::size).max().orElse(0);
     List<String> lines = new ArrayList<>();
+    if (label.length() > labelWidth) {
+      lines.add(label);
+    }
     for (int i = 0; i < height; i++) {
-      StringBuilder line =
-          new StringBuilder(padRight(i == 0 ? "    " + row.label() : "", LABEL_WIDTH));
+      StringBuilder line = new StringBuilder(padRight(lines.isEmpty() ? label : "", labelWidth));
       for (List<String> cell : cells) {
         line.append(" ".repeat(GAP))
             .append(padRight(i < cell.size() ? cell.get(i) : "", cellWidth));
@@ -119,6 +130,14 @@ public final class SideBySideTable<T> {
       lines.add(line.toString().stripTrailing());
     }
     return lines;
+  }
+
+  /** Makes a cell wrap before its trailing parenthesis rather than within it. */
+  private static String keepRemarkTogether(String cell) {
+    int start = cell.lastIndexOf(" (") + 1;
+    return start > 0 && cell.endsWith(")")
+        ? cell.substring(0, start) + ScreenText.nonBreaking(cell.substring(start))
+        : cell;
   }
 
   private static String padRight(String text, int width) {

@@ -10,7 +10,7 @@ const path = points => points.map((at, i) => at && `${points[i - 1] ? "L" : "M"}
 
 function head() {
   const [first, ...others] = story.sentences;
-  return $("header", {}, $("div", { class: "top" }, verdictMark(story.verdict), $("span", { class: "about" }, story.heads.join(" · "))),
+  return $("header", {}, $("div", { class: "top" }, verdictMark(story.verdict), $("span", { class: "about" }, (story.heads.length ? story.heads : Object.entries(story.answers.versions).map(each => each.join(" "))).join(" · "))),
     $("h1", { class: first.length > 130 && "long" }, first), others.map(sentence => $("p", { class: "why" }, cell(sentence))));
 }
 
@@ -119,6 +119,6 @@ function drawLatencies(host, f, condition) {
 
 (async () => {
   story = JSON.parse(new TextDecoder().decode(await unpack("story")));
-  document.getElementById("page").replaceChildren(...[head(), courses(), latencies(), sideBySide()].filter(Boolean));
+  document.getElementById("page").replaceChildren(...[head(), ...answerSections(story.answers), courses(), latencies(), story.systems.length && sideBySide()].filter(Boolean));
   noteWhenDrawn();
 })().catch(error => { document.getElementById("page").textContent = `This page could not be rendered: ${error}`; throw error; });

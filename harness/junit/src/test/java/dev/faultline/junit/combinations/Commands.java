@@ -89,6 +89,7 @@ final class Commands {
         "compare",
         seed(),
         "--runs=1",
+        "--requests=0",
         "--systems=" + contender(Setup.CORRECT) + "," + contender(setup));
   }
 

@@ -1,0 +1,165 @@
+package dev.faultline.harness.differential;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import dev.faultline.workloads.etcd.EtcdCall;
+import dev.faultline.workloads.etcd.RequestGenerator;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.Set;
+
+/**
+ * Names the calls and options that requests use, such as {@code Range}, {@code Range.limit} and
+ * {@code Range.sort_order=DESCEND}. They are the rows of the compatibility table, and the
+ * identifiers of differences depend on them.
+ */
+final class Features {
+
+  /** The prefix of a feature that another step of the sequence has. */
+  static final String AFTER = "after ";
+
+  /** The features whose effect shows only in later answers. */
+  private static final List<String> WITH_LATER_EFFECT =
+      List.of(
+          "Put.lease",
+          "Put.ignore_value",
+          "Put.ignore_lease",
+          "Put.value=large",
+          "DeleteRange",
+          "Compact",
+          "LeaseRevoke");
+
+  private Features() {}
+
+  static SequencedSet<String> of(Step step) {
+    SequencedSet<String> features = new LinkedHashSet<>();
+    if (step instanceof Step.Request(Message request)) {
+      add(request, "", features);
+    }
+    return features;
+  }
+
+  /**
+   * Returns the features of step {@code index}, and those of other steps that can affect its
+   * answer.
+   */
+  static SequencedSet<String> of(List<Step> steps, int index) {
+    SequencedSet<String> features = of(steps.get(index));
+    boolean isWatch = steps.get(index).sets("create_request");
+    for (int i = 0; i < (isWatch ? steps.size() : index); i++) {
+      if (steps.get(i) instanceof Step.Action action) {
+        if (i > index && action != Step.Action.AWAIT_EXPIRY) {
+          break;
+        }
+        features.add(AFTER + action.label);
+      }
+      of(steps.get(i)).stream()
+          .filter(WITH_LATER_EFFECT::contains)
+          .forEach(each -> features.add(AFTER + each));
+    }
+    return features;
+  }
+
+  /**
+   * Returns whether {@code feature} belongs to another request, rather than to the answered one or
+   * an action.
+   */
+  static boolean isOfOtherRequest(String feature) {
+    return feature.startsWith(AFTER)
+        && WITH_LATER_EFFECT.contains(feature.substring(AFTER.length()));
+  }
+
+  /** Returns the call of an option. Any other feature is returned unchanged. */
+  static String callOf(String feature) {
+    return feature.replaceFirst("\\..*", "");
+  }
+
+  /**
+   * Leaves out the features that another one implies, as {@code Range.limit} implies {@code Range}.
+   */
+  static List<String> mostSpecific(Collection<String> features) {
+    return features.stream()
+        .filter(each ->
+            features.stream()
+                .noneMatch(other -> other.length() > each.length() && other.startsWith(each)))
+        .toList();
+  }
+
+  private static void add(Message message, String parent, Set<String> features) {
+    Descriptor type = message.getDescriptorForType();
+    String owner =
+        EtcdCall.taking(type)
+            .map(EtcdCall::methodName)
+            .orElse(type.getName().equals("Compare") ? "Txn.compare" : parent);
+    features.add(owner);
+    if (type.findFieldByName("key") != null && !Messages.has(message, "key")) {
+      features.add(owner + ".key=empty");
+    }
+    message
+        .getAllFields()
+        .forEach((field, values) -> {
+          String option = owner + "." + field.getName();
+          for (Object value : Messages.elements(values)) {
+            switch (value) {
+              case Message unused
+                  when field.getName().equals("cancel_request")
+                      || field.getName().equals("progress_request") ->
+                  features.add(option);
+              case Message nested -> {
+                add(nested, owner, features);
+                if (field.getName().equals("request_txn")) {
+                  features.add("Txn.nested");
+                }
+              }
+              case EnumValueDescriptor constant -> features.add(option + "=" + constant.getName());
+              default -> {
+                if (field.getContainingOneof()
+                    == null) { // The operand of a comparison is no option.
+                  if (isOptional(message, field)) {
+                    features.add(option);
+                  }
+                  describeBoundary(message, field, value)
+                      .ifPresent(boundary -> features.add(option + "=" + boundary));
+                }
+              }
+            }
+          }
+        });
+  }
+
+  static boolean isOptional(Message message, FieldDescriptor field) {
+    return switch (field.getName()) {
+      case "key", "value", "TTL" -> false;
+      case "ID" ->
+          field.getContainingType().equals(EtcdCall.LEASE_GRANT.requestType())
+              && !Normalizer.asksForLeaseId(message);
+      case "revision" -> !field.getContainingType().equals(EtcdCall.COMPACT.requestType());
+      default -> true;
+    };
+  }
+
+  private static Optional<String> describeBoundary(
+      Message message, FieldDescriptor field, Object value) {
+    String text = value instanceof ByteString bytes ? bytes.toStringUtf8() : "";
+    if (value instanceof Long number && field.getName().equals("TTL")) {
+      return Optional.of("short").filter(unused -> number <= 2);
+    }
+    if (value instanceof Long number && number < 0) {
+      return Optional.of("negative");
+    }
+    if (text.equals(RequestGenerator.UNBOUNDED)) {
+      return Optional.of("unbounded");
+    }
+    if (field.getName().equals("range_end")
+        && text.compareTo(Messages.string(message, "key")) <= 0) {
+      return Optional.of("reversed");
+    }
+    return Optional.of("large").filter(unused -> Normalizer.LARGE_VALUE.matcher(text).matches());
+  }
+}

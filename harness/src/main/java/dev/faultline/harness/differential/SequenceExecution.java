@@ -1,0 +1,280 @@
+package dev.faultline.harness.differential;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.common.collect.Iterables;
+import com.google.protobuf.Message;
+import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.workloads.etcd.CallFailure;
+import dev.faultline.workloads.etcd.EtcdCall;
+import dev.faultline.workloads.etcd.EtcdSchema;
+import dev.faultline.workloads.etcd.WatchChannel;
+import io.etcd.jetcd.api.WatchRequest;
+import io.etcd.jetcd.api.WatchResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Executes one sequence on one cluster, a step at a time. Confined to the cluster's event loop. */
+final class SequenceExecution {
+
+  private static final Duration EXPIRY_TIMEOUT = Duration.ofSeconds(6);
+  private static final Duration EXPIRY_POLL_INTERVAL = Duration.ofMillis(50);
+
+  /** A write in the form that Kubernetes uses, which is the only one that some servers accept. */
+  private static final Message CREATE =
+      EtcdCall.TXN.request(
+          "compare{key:'/start' target:MOD mod_revision:0} success{request_put{key:'/start'}}");
+
+  private static final Message PUT = EtcdCall.PUT.request("key:'/start'");
+  private static final Message READ = EtcdCall.RANGE.request("key:'/start'");
+
+  private final LeaderConnection connection;
+  private final Scheduler loop;
+  private final Normalizer normalizer;
+  private final WatchTimeouts timeouts;
+  private final Transcript reference;
+  private final long startNanos;
+  private final List<Answer> answers = new ArrayList<>();
+  private final List<Integer> watchCounts = new ArrayList<>();
+  private WatchLog watches = new WatchLog();
+  private @Nullable WatchChannel stream;
+  private Runnable onWatchResponse = () -> {};
+  private long caughtUpNanos;
+  private long revision = 1;
+  private long lastGrantedSeconds;
+
+  /**
+   * How many of the reference's watch responses did not arrive in time. They are not awaited again.
+   */
+  private int missingResponses;
+
+  /**
+   * Prepares an execution.
+   *
+   * @param reference another server's transcript of the same sequence, which says how many watch
+   *     responses to wait for; may be empty
+   */
+  SequenceExecution(
+      LeaderConnection connection,
+      Normalizer normalizer,
+      WatchTimeouts timeouts,
+      Transcript reference) {
+    this.connection = connection;
+    this.loop = connection.loop();
+    this.normalizer = normalizer;
+    this.timeouts = timeouts;
+    this.reference = reference;
+    this.startNanos = loop.nowNanos();
+  }
+
+  CompletionStage<Transcript> execute(List<Step> steps, boolean isDisturbed) {
+    CompletionStage<?> done = findInitialRevision();
+    for (Step step : steps) {
+      done =
+          done.thenCompose(unused ->
+              hasLostAnswer() ? completedFuture(true) : execute(step).thenApply(answers::add));
+    }
+    return done.thenCompose(unused -> drainWatches())
+        .thenRun(this::closeWatches)
+        .thenCompose(unused -> connection.startKilledNodes())
+        .thenApply(
+            unused -> new Transcript(List.copyOf(answers), List.copyOf(watchCounts), isDisturbed));
+  }
+
+  private boolean hasLostAnswer() {
+    return !answers.isEmpty() && answers.getLast().isLost();
+  }
+
+  /**
+   * Writes a key, so that no earlier sequence has compacted the initial revision. Takes the median
+   * of three reports of that revision, so that one wrong field does not make all others look wrong.
+   */
+  private CompletionStage<?> findInitialRevision() {
+    return call(CREATE)
+        .thenCompose(created -> created.error().isEmpty() ? completedFuture(created) : call(PUT))
+        .thenCompose(write ->
+            call(READ)
+                .thenAccept(read -> {
+                  List<Long> reports =
+                      Stream.concat(
+                              Stream.of(write.revision(), read.revision()),
+                              read.responses().stream()
+                                  .flatMap(
+                                      range -> Messages.children(range, "kvs").stream().limit(1))
+                                  .map(kv -> Messages.number(kv, "mod_revision")))
+                          .filter(each -> each > 0)
+                          .sorted()
+                          .toList();
+                  normalizer.startAt(reports.isEmpty() ? 1 : reports.get(reports.size() / 2));
+                  revision = 1;
+                  if (write.isLost()) {
+                    answers.add(write);
+                  }
+                }));
+  }
+
+  private CompletionStage<Answer> execute(Step step) {
+    CompletionStage<?> ready = step.racesWithEvents() ? drainWatches() : completedFuture(step);
+    return ready.thenCompose(unused ->
+        switch (step) {
+          case Step.Request(Message request) ->
+              step.is(EtcdCall.WATCH)
+                  ? watch(request).thenApply(unused2 -> Answer.NONE)
+                  : call(request);
+          case Step.Action action -> perform(action).thenApply(unused2 -> Answer.NONE);
+        });
+  }
+
+  private CompletionStage<Answer> call(Message request) {
+    return connection
+        .send(normalizer.toServer(request))
+        .handle((response, failure) -> {
+          if (failure != null) {
+            return Answer.of(normalizer.fromServer(CallFailure.of(failure)));
+          }
+          Answer answer =
+              Answer.of(
+                  normalizer.fromServer(
+                      request, response, Duration.ofNanos(loop.nowNanos() - startNanos)));
+          revision = Math.max(revision, answer.revision());
+          if (Messages.has(request, "TTL")) {
+            lastGrantedSeconds = Messages.number(response, "TTL");
+          }
+          return answer;
+        });
+  }
+
+  private CompletionStage<?> perform(Step.Action action) {
+    if (action == Step.Action.AWAIT_EXPIRY) {
+      // etcd's shortest lease grows with its election timeout.
+      long seconds = Math.clamp(lastGrantedSeconds, 0, 30);
+      return awaitRevisionAfter(
+          revision, loop.nowNanos() + EXPIRY_TIMEOUT.plusSeconds(seconds).toNanos());
+    }
+    closeWatches();
+    return action == Step.Action.RESTART ? connection.restart() : connection.changeLeader();
+  }
+
+  private CompletionStage<?> awaitRevisionAfter(long before, long deadlineNanos) {
+    return revision > before || loop.nowNanos() >= deadlineNanos
+        ? completedFuture(revision)
+        : await(() -> false, EXPIRY_POLL_INTERVAL)
+            .thenCompose(unused -> call(READ))
+            .thenCompose(unused -> awaitRevisionAfter(before, deadlineNanos));
+  }
+
+  private CompletionStage<?> watch(Message request) {
+    int step = answers.size();
+    boolean creates = Messages.has(request, "create_request");
+    if (watches.hasEnded() || (stream == null && !creates)) {
+      return completedFuture(step);
+    }
+    watches.sent(step, request);
+    WatchRequest sent =
+        EtcdSchema.convert(normalizer.toServer(request), WatchRequest.getDefaultInstance());
+    if (stream == null) {
+      stream = connection.transport().openWatchChannel(sent, listenerFor(watches));
+    } else {
+      stream.send(sent);
+    }
+    if (!creates) {
+      return drainWatches();
+    }
+    long start = Messages.number(Messages.child(request, "create_request"), "start_revision");
+    return await(() -> watches.hasResponseTo(step) || watches.hasEnded(), timeouts.expected())
+        .thenRun(() -> {
+          if (start != 0 && start <= revision) {
+            caughtUpNanos = loop.nowNanos() + timeouts.catchUp().toNanos();
+          }
+        });
+  }
+
+  private WatchChannel.Listener listenerFor(WatchLog log) {
+    return new WatchChannel.Listener() {
+      @Override
+      public void received(WatchResponse response) {
+        loop.post(() -> {
+          log.received(
+              normalizer.fromServer(EtcdSchema.convert(response, EtcdCall.WATCH.emptyResponse())));
+          onWatchResponse.run();
+        });
+      }
+
+      @Override
+      public void ended(CallFailure failure) {
+        loop.post(() -> {
+          log.ended(normalizer.fromServer(failure));
+          onWatchResponse.run();
+        });
+      }
+    };
+  }
+
+  /**
+   * Waits until the stream has delivered as much as the reference's did, and has then been silent.
+   */
+  private CompletionStage<?> drainWatches() {
+    if (stream == null || hasLostAnswer()) {
+      return completedFuture(false);
+    }
+    int expected = Iterables.get(reference.watchCounts(), watchCounts.size(), 0);
+    return await(
+            () -> watches.count() + missingResponses >= expected || watches.hasEnded(),
+            timeouts.expected())
+        .thenCompose(unused ->
+            await(
+                watches::hasEnded, Duration.ofNanos(Math.max(0, caughtUpNanos - loop.nowNanos()))))
+        .thenCompose(unused -> call(READ)) // If the server has stalled, this waits for it.
+        .thenCompose(
+            unused -> awaitSilence(loop.nowNanos() + timeouts.quiet().multipliedBy(50).toNanos()))
+        .thenRun(() -> {
+          missingResponses = Math.max(0, expected - watches.count());
+          watchCounts.add(watches.count());
+        });
+  }
+
+  private CompletionStage<Boolean> awaitSilence(long deadlineNanos) {
+    int before = watches.count();
+    return await(() -> watches.count() > before, timeouts.quiet())
+        .thenCompose(hasMore ->
+            hasMore && loop.nowNanos() < deadlineNanos
+                ? awaitSilence(deadlineNanos)
+                : completedFuture(true));
+  }
+
+  /**
+   * Tests {@code condition} now and after each watch response. Completes with false after {@code
+   * timeout}.
+   */
+  private CompletionStage<Boolean> await(BooleanSupplier condition, Duration timeout) {
+    CompletableFuture<Boolean> isMet = new CompletableFuture<>();
+    // Posting lets responses that are already queued go first, in case this JVM has paused.
+    Scheduler.Timer timer =
+        loop.after(timeout.toNanos(), () -> loop.post(() -> isMet.complete(false)));
+    onWatchResponse =
+        () -> {
+          if (condition.getAsBoolean()) {
+            timer.cancel();
+            isMet.complete(true);
+          }
+        };
+    onWatchResponse.run();
+    return isMet;
+  }
+
+  private void closeWatches() {
+    if (stream != null) {
+      watches.copyTo(answers, revision);
+      stream.close();
+      stream = null;
+      watches = new WatchLog();
+      missingResponses = 0;
+    }
+  }
+}

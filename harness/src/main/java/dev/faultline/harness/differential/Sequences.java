@@ -1,0 +1,87 @@
+package dev.faultline.harness.differential;
+
+import com.google.common.io.Resources;
+import com.google.protobuf.Message;
+import dev.faultline.workloads.etcd.EtcdCall;
+import dev.faultline.workloads.etcd.RequestGenerator;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * Supplies the sequences of a comparison. The fixed ones vary one option at a time, and the random
+ * ones combine them.
+ */
+final class Sequences {
+
+  static final List<List<Step>> KUBERNETES = read("kubernetes.txt");
+  static final List<List<Step>> OPTIONS = read("options.txt");
+
+  private static final int RANDOM_STEPS = 40;
+  private static final List<Long> LEASES =
+      List.of(1L, 1L, 1L, 2L, Normalizer.FIRST_GENERATED_LEASE);
+
+  private Sequences() {}
+
+  static boolean isSlow(List<Step> steps) {
+    return steps.stream().anyMatch(Step.Action.class::isInstance);
+  }
+
+  static List<Step> random(RandomGenerator random) {
+    // Waiting for events is slow, so only some sequences have watches.
+    boolean hasWatches = random.nextInt(3) == 0;
+    List<EtcdCall> calls =
+        Stream.of(EtcdCall.values())
+            .flatMap(call ->
+                Collections.nCopies(
+                    switch (call) {
+                      case RANGE, TXN -> 9;
+                      case PUT -> 7;
+                      case WATCH -> hasWatches ? 8 : 0;
+                      case DELETE_RANGE -> 2;
+                      default -> 1;
+                    },
+                    call)
+                    .stream())
+            .toList();
+    List<Step> steps = new ArrayList<>(List.of(Step.parse("LeaseGrant ID:1 TTL:3600")));
+    List<Long> revisions = new ArrayList<>(List.of(1L));
+    long estimatedRevision = 1;
+    while (steps.size() < RANDOM_STEPS - 1) {
+      EtcdCall call = steps.size() <= 3 ? EtcdCall.PUT : calls.get(random.nextInt(calls.size()));
+      Message request = new RequestGenerator(random, revisions, LEASES).next(call);
+      steps.add(new Step.Request(request));
+      if (call == EtcdCall.PUT) {
+        // Rejected puts and writing transactions roughly cancel out.
+        revisions.add(++estimatedRevision);
+      } else if (call == EtcdCall.COMPACT) {
+        revisions.add(Math.clamp(Messages.number(request, "revision"), 1, estimatedRevision));
+      }
+    }
+    steps.add(Step.parse("Range key:'a' range_end:'z'"));
+    return steps;
+  }
+
+  /**
+   * Reads a script: a step per line, with indented continuation lines, and an empty line between
+   * sequences.
+   */
+  private static List<List<Step>> read(String name) {
+    try {
+      String script =
+          Resources.toString(Resources.getResource(Sequences.class, name), StandardCharsets.UTF_8);
+      return Stream.of(script.replace("\n  ", " ").split("\n\n"))
+          .map(block ->
+              block.lines().filter(line -> !line.startsWith("#")).map(Step::parse).toList())
+          .filter(steps -> !steps.isEmpty())
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

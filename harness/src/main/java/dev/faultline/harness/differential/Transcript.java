@@ -1,0 +1,20 @@
+package dev.faultline.harness.differential;
+
+import java.util.List;
+
+/**
+ * What one server answered to a sequence.
+ *
+ * @param answers one per step, up to the first that was lost
+ * @param watchCounts how much the watch stream had delivered at the end of each wait for it
+ * @param isDisturbed whether a request of an earlier sequence was lost, and may still have taken
+ *     effect during this one
+ */
+record Transcript(List<Answer> answers, List<Integer> watchCounts, boolean isDisturbed) {
+
+  static final Transcript EMPTY = new Transcript(List.of(), List.of(), false);
+
+  boolean hasLostAnswer() {
+    return answers.stream().anyMatch(Answer::isLost);
+  }
+}

@@ -1,0 +1,51 @@
+package dev.faultline.harness.differential;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class SequencesTest {
+
+  @Test
+  void theFixedSequencesTryEveryOptionThatTheGeneratorSets() {
+    SplittableRandom random = new SplittableRandom(1);
+    Set<String> generated =
+        AnswerSummary.featuresOf(
+            Stream.generate(() -> Sequences.random(random)).limit(100).toList());
+    generated.removeIf(feature -> feature.matches(".*=(negative|reversed|unbounded)"));
+
+    assertThat(generated).contains("Txn.compare.target=LEASE", "Watch.fragment", "LeaseLeases");
+    assertThat(AnswerSummary.featuresOf(Sequences.OPTIONS)).containsAll(generated);
+  }
+
+  @Test
+  void aPrintedStepSaysEverythingThatWasSent() {
+    assertThat(
+            Stream.of(
+                    Sequences.OPTIONS,
+                    Sequences.KUBERNETES,
+                    List.of(Sequences.random(new SplittableRandom(2))))
+                .flatMap(List::stream)
+                .flatMap(List::stream))
+        .isNotEmpty()
+        .allSatisfy(step -> assertThat(Step.parse(step.toString())).isEqualTo(step));
+  }
+
+  @Test
+  void etcdctlCommandsAreGivenOnlyIfTheyExpressEveryStep() {
+    Step grant = Step.parse("LeaseGrant ID:1 TTL:60");
+
+    assertThat(
+            EtcdctlCommands.of(
+                List.of(grant, Step.parse("Put key:'a' value:'1' lease:1 prev_kv:true"))))
+        .containsExactly(
+            "lease1=$(etcdctl lease grant 60 | cut -d' ' -f2)",
+            "etcdctl put a 1 --lease=$lease1 --prev-kv -w json");
+    assertThat(EtcdctlCommands.of(List.of(grant, Step.parse("Range key:'a' min_mod_revision:2"))))
+        .isEmpty();
+  }
+}

@@ -1,0 +1,80 @@
+package dev.faultline.harness.differential;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.faultline.workloads.etcd.EtcdCall;
+import dev.faultline.workloads.etcd.EtcdSchema;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class TrialTest {
+
+  private static final String EVENT_2 = "events{kv{key:'a' mod_revision:2}} ";
+  private static final String EVENT_3 = "events{kv{key:'a' mod_revision:3}} ";
+
+  @Test
+  void answersAfterAWriteWithAnotherEffectAreNotCompared() {
+    List<Step> steps = List.of(Step.parse("DeleteRange key:'a'"), Step.parse("Range key:'a'"));
+    Transcript expected =
+        transcript(answer(EtcdCall.DELETE_RANGE, "deleted:1"), answer(EtcdCall.RANGE, ""));
+    Transcript actual =
+        transcript(
+            Answer.of(new Answer.Status("UNIMPLEMENTED", "")), answer(EtcdCall.RANGE, "count:1"));
+
+    // Users store this identifier in accepted.yaml.
+    assertThat(new Trial(steps, expected, actual).mismatches())
+        .extracting(each -> each.signature().id("shim"))
+        .containsExactly("F-7584c308");
+  }
+
+  @Test
+  void anIdentifierAcceptsOnlyItsFieldOptionAndSystem() {
+    Set<String> accepted = Set.of(signature("limit:1", "count:1").id("mine"));
+
+    assertThat(signature("limit:2 keys_only:true", "count:2").findAccepted("mine", accepted))
+        .isPresent();
+    assertThat(signature("keys_only:true", "count:1").findAccepted("mine", accepted)).isEmpty();
+    assertThat(signature("limit:1", "more:true").findAccepted("mine", accepted)).isEmpty();
+    assertThat(signature("limit:1", "count:1").findAccepted("other", accepted)).isEmpty();
+  }
+
+  @Test
+  void eventsMayBeBatchedButARevisionMayNotBeSplit() {
+    assertThat(watch(EVENT_2 + EVENT_3)).isEqualTo(watch(EVENT_2, EVENT_3));
+    assertThat(watch(EVENT_2 + EVENT_2)).isEqualTo(watch(EVENT_2 + "fragment:true", EVENT_2));
+    assertThat(Symptom.between(watch(EVENT_2 + EVENT_2), watch(EVENT_2, EVENT_2))).isNotEmpty();
+  }
+
+  private static Answer watch(String... responses) {
+    WatchLog log = new WatchLog();
+    log.sent(0, EtcdCall.WATCH.request("create_request{key:'a' fragment:true}"));
+    Stream.concat(Stream.of("created:true"), Stream.of(responses))
+        .forEach(text ->
+            log.received(
+                answer(EtcdCall.WATCH, "header{revision:3} " + text).responses().getFirst()));
+    List<Answer> answers = new ArrayList<>(List.of(Answer.NONE));
+    log.copyTo(answers, 3);
+    return answers.getFirst();
+  }
+
+  private static Signature signature(String options, String response) {
+    return new Trial(
+            List.of(Step.parse("Range key:'a' " + options)),
+            transcript(answer(EtcdCall.RANGE, "")),
+            transcript(answer(EtcdCall.RANGE, response)))
+        .mismatches()
+        .getFirst()
+        .signature();
+  }
+
+  private static Answer answer(EtcdCall call, String text) {
+    return Answer.of(EtcdSchema.parse(call.emptyResponse().getDescriptorForType(), text));
+  }
+
+  private static Transcript transcript(Answer... answers) {
+    return new Transcript(List.of(answers), List.of(), false);
+  }
+}
