@@ -85,8 +85,17 @@ final class SimulatedEtcdTransport implements EtcdTransport {
   @Override
   public CompletionStage<Message> send(Message request) {
     EtcdCall call = EtcdCall.of(request);
+    return send(connection, toServerType(request), timeout)
+        .thenApply(response -> EtcdSchema.convert(response, call.emptyResponse()))
+        .exceptionally(failure -> {
+          throw toCallFailure(failure);
+        });
+  }
+
+  /** Converts a request of {@link EtcdSchema} to the class that the server takes. */
+  static Message toServerType(Message request) {
     Message prototype =
-        switch (call) {
+        switch (EtcdCall.of(request)) {
           case RANGE -> RangeRequest.getDefaultInstance();
           case PUT -> PutRequest.getDefaultInstance();
           case DELETE_RANGE -> DeleteRangeRequest.getDefaultInstance();
@@ -98,11 +107,7 @@ final class SimulatedEtcdTransport implements EtcdTransport {
           case LEASE_TIME_TO_LIVE -> LeaseTimeToLiveRequest.getDefaultInstance();
           case LEASE_LEASES, WATCH -> request;
         };
-    return send(connection, EtcdSchema.convert(request, prototype), timeout)
-        .thenApply(response -> EtcdSchema.convert(response, call.emptyResponse()))
-        .exceptionally(failure -> {
-          throw toCallFailure(failure);
-        });
+    return EtcdSchema.convert(request, prototype);
   }
 
   @Override
@@ -120,7 +125,7 @@ final class SimulatedEtcdTransport implements EtcdTransport {
     };
   }
 
-  private static CompletionStage<? extends Message> dispatch(EtcdService etcd, Message request) {
+  static CompletionStage<? extends Message> dispatch(EtcdService etcd, Message request) {
     return switch (request) {
       case RangeRequest range -> etcd.range(range);
       case PutRequest put -> etcd.put(put);
