@@ -59,7 +59,7 @@ final class CommonOptions implements Strategy {
                   "append", "append", "watch", "watch", "discovery", "lock", "election", "queue"))
           .toList();
 
-  /** The workload that exercises etcd's entire API. */
+  /** The workload that exercises etcd's KV and Lease services. */
   private static final String REQUESTS_WORKLOAD = "requests";
 
   /** One in this many runs uses the {@code requests} workload, if the system supports it. */

@@ -1,19 +1,25 @@
 package dev.faultline.workloads.requests;
 
+import com.google.protobuf.Message;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.etcd.EtcdCall;
+import dev.faultline.workloads.etcd.EtcdSchema;
+import dev.faultline.workloads.etcd.RequestGenerator;
 import dev.faultline.workloads.generator.Context;
 import dev.faultline.workloads.generator.Generator;
+import dev.faultline.workloads.generator.Invocation;
 import dev.faultline.workloads.generator.OnDemandGenerator;
 import dev.faultline.workloads.generator.OperationEvent;
 import dev.faultline.workloads.generator.Step;
-import dev.faultline.workloads.requests.StoreRequest.Condition;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Generates random requests for one group of keys. It uses few keys, values, leases and revisions,
@@ -22,10 +28,13 @@ import java.util.random.RandomGenerator;
  * @param excluded the types of request that are never made
  * @param leases the IDs of the leases that the group's clients hold
  * @param shortLease the ID of the short lease, until its key is put; otherwise 0
- * @param revisions recent revisions that the store has reported, newest last
+ * @param revisions recent revisions that the store has reported, newest last; initially 1
  * @param remaining the number of requests still to be made
  * @param indeterminate the number of indeterminate requests, each of which may have taken effect at
  *     any time since
+ * @param served the types of request that the store has responded to. Unchecked requests have only
+ *     these, so that they respect {@code --skip-operations}.
+ * @param probe the compaction that is to follow a read that was refused as compacted, if any
  */
 record RandomRequests(
     String group,
@@ -34,7 +43,9 @@ record RandomRequests(
     long shortLease,
     List<Long> revisions,
     int remaining,
-    int indeterminate)
+    int indeterminate,
+    List<String> served,
+    @Nullable Invocation probe)
     implements OnDemandGenerator {
 
   private static final int REQUESTS_PER_GROUP = 60;
@@ -51,55 +62,90 @@ record RandomRequests(
   private static final long SHORT_TTL_SECONDS = 2;
   private static final int MAX_RECENT_REVISIONS = 4;
 
-  private static final List<String> KEYS = List.of("a", "b", "c", "d");
-  private static final List<String> RANGE_ENDS =
-      List.of("a", "b", "c", "d", StoreRequest.RANGE_END);
-  private static final List<String> SORT_TARGETS =
-      List.of("key", "value", "version", "created", "modified");
-  private static final List<String> COMPARE_TARGETS =
-      List.of("value", "version", "created", "modified");
-  private static final List<String> OPERATORS = List.of("=", "=", "!", "<", ">");
+  /**
+   * One in this many requests that the model could check is unchecked, so that those keys exist
+   * too.
+   */
+  private static final int UNCHECKED_ONE_IN = 12;
+
+  /**
+   * etcd's members diverge if a transaction that writes is refused for a revision that it reads.
+   * Only one in this many transactions that invite this is sent, so that the known bug does not
+   * hide all others.
+   */
+  private static final int DIVERGING_TXN_ONE_IN = 20;
+
+  private static final List<EtcdCall> LEASE_CALLS =
+      List.of(
+          EtcdCall.LEASE_GRANT,
+          EtcdCall.LEASE_REVOKE,
+          EtcdCall.LEASE_KEEP_ALIVE,
+          EtcdCall.LEASE_TIME_TO_LIVE,
+          EtcdCall.LEASE_LEASES);
 
   static RandomRequests of(String group, Set<RequestType> excluded) {
-    return new RandomRequests(group, excluded, List.of(), 0, List.of(), REQUESTS_PER_GROUP, 0);
+    return new RandomRequests(
+        group, excluded, List.of(), 0, List.of(1L), REQUESTS_PER_GROUP, 0, List.of(), null);
   }
 
   @Override
   public Step next(Context context) {
+    if (probe != null && context.free().contains(probe.thread())) {
+      return new Step.Emit(
+          new Invocation(context.nowNanos(), probe.thread(), probe.operation()),
+          successor(shortLease, remaining, indeterminate, null));
+    }
     return remaining == 0 || indeterminate > MAX_INDETERMINATE
         ? Step.DONE
         : OnDemandGenerator.super.next(context);
   }
 
+  private RandomRequests successor(
+      long newShortLease, int newRemaining, int newIndeterminate, @Nullable Invocation newProbe) {
+    return new RandomRequests(
+        group,
+        excluded,
+        leases,
+        newShortLease,
+        revisions,
+        newRemaining,
+        newIndeterminate,
+        served,
+        newProbe);
+  }
+
   @Override
   public NextOperation draw(Context context, int thread) {
     return new NextOperation(
-        new RequestOperation(
-            group,
-            remaining == SHORT_LEASE_AT && !excluded.contains(RequestType.LEASE)
-                ? leaseGrant(SHORT_TTL_SECONDS)
-                : shortLease != 0 ? putShortLeaseKey() : allowedRequest(context.random())),
-        new RandomRequests(group, excluded, leases, 0, revisions, remaining - 1, indeterminate));
+        remaining == SHORT_LEASE_AT && !excluded.contains(RequestType.LEASE)
+            ? operation(StoreRequest.GRANT, SHORT_TTL_SECONDS)
+            : shortLease != 0 ? putShortLeaseKey() : allowedOperation(context.random()),
+        successor(0, remaining - 1, indeterminate, probe));
   }
 
   @Override
   public Generator afterCompletion(OperationEvent.Completed completed) {
-    if (!(completed.operation()
-            instanceof RequestOperation(String requestGroup, StoreRequest request))
-        || !requestGroup.equals(group)) {
+    if (!(completed.operation() instanceof RequestOperation operation)) {
+      return this;
+    }
+    StoreRequest request = operation.request();
+    if (completed.outcome() instanceof Outcome.Ok ok
+        && Refusal.COMPACTED.isIn(ok.value())
+        && !request.readRevisions().isEmpty()
+        && !excluded.contains(RequestType.COMPACT)) {
+      // If the revision is really gone, the same node must refuse to discard it again.
+      Operation compaction =
+          operation(StoreRequest.COMPACT, request.readRevisions().getFirst() + 1);
+      return successor(
+          shortLease, remaining, indeterminate, new Invocation(0, completed.thread(), compaction));
+    }
+    if (!operation.group().equals(group)) {
       return this;
     }
     if (!(completed.outcome() instanceof Outcome.Ok(Json.Obj response, var unused))) {
       boolean mayTakeEffect =
           completed.outcome() instanceof Outcome.Info && !request.hasMember("get");
-      return new RandomRequests(
-          group,
-          excluded,
-          leases,
-          shortLease,
-          revisions,
-          remaining,
-          indeterminate + (mayTakeEffect ? 1 : 0));
+      return successor(shortLease, remaining, indeterminate + (mayTakeEffect ? 1 : 0), probe);
     }
     List<Long> newLeases = new ArrayList<>(leases);
     List<Long> newRevisions = new ArrayList<>(revisions);
@@ -125,162 +171,105 @@ record RandomRequests(
             newRevisions.subList(
                 Math.max(0, newRevisions.size() - MAX_RECENT_REVISIONS), newRevisions.size())),
         remaining,
-        indeterminate);
+        indeterminate,
+        Stream.concat(served.stream(), Stream.of(request.type())).distinct().toList(),
+        probe);
   }
 
-  /** Draws requests until one is allowed. That ends soon, because puts cannot be excluded. */
-  private StoreRequest allowedRequest(RandomGenerator random) {
+  /** Draws operations until one is allowed. That ends soon, because puts cannot be excluded. */
+  private Operation allowedOperation(RandomGenerator random) {
     while (true) {
-      StoreRequest request = request(random);
-      if (excluded.stream().noneMatch(type -> type.occursIn(request))) {
-        return request;
+      Operation operation = randomOperation(random);
+      StoreRequest request = StoreRequest.of(operation.value());
+      String requiredType = request.queriesLeases() ? StoreRequest.GRANT : request.type();
+      boolean invitesDivergence =
+          request.writes()
+              && request.readRevisions().stream()
+                  .anyMatch(read -> read == 1 || !revisions.contains(read));
+      if (excluded.stream().noneMatch(type -> type.occursIn(request))
+          && (operation instanceof RequestOperation || served.contains(requiredType))
+          // A compaction without a revision can be neither checked nor kept to separate keys.
+          && (!request.hasMember(StoreRequest.COMPACT) || request.number(StoreRequest.COMPACT) > 0)
+          // An empty key has no prefix, so a server that accepts it would delete other groups'
+          // keys.
+          && request
+              .flatten()
+              .noneMatch(each -> each.hasMember(StoreRequest.DELETE) && each.hasEmptyKey())
+          && (!invitesDivergence || random.nextInt(DIVERGING_TXN_ONE_IN) == 0)) {
+        return operation;
       }
     }
   }
 
-  /** Returns a random request, which may be of an excluded type. */
-  private StoreRequest request(RandomGenerator random) {
-    return switch (random.nextInt(20)) {
-      case 0, 1, 2, 3, 4 -> randomPut(random);
-      case 5, 6, 7, 8, 9 -> randomGet(random);
-      case 10, 11 -> randomDelete(random);
-      case 12, 13 -> randomLeaseRequest(random);
-      case 14 ->
-          revisions.isEmpty() || random.nextInt(4) > 0
-              ? randomGet(random)
-              : request(StoreRequest.COMPACT, Json.of(pick(revisions, random)), Map.of());
-      default -> randomTransaction(random, 0);
+  /** Returns a random operation, which may be of an excluded type. */
+  private Operation randomOperation(RandomGenerator random) {
+    var generator = new RequestGenerator(random, revisions, UncheckedOperation.LEASES);
+    return switch (random.nextInt(24)) {
+      case 0, 1, 2, 3, 4 -> onKeys(generator.next(EtcdCall.PUT), random);
+      case 5, 6, 7, 8, 9 -> onKeys(generator.next(EtcdCall.RANGE), random);
+      case 10, 11 -> onKeys(generator.next(EtcdCall.DELETE_RANGE), random);
+      case 12, 13 -> randomLeaseOperation(random);
+      case 14 -> unchecked(generator.next(pick(LEASE_CALLS, random)));
+      case 15 ->
+          random.nextInt(4) == 0
+              ? checked(generator.next(EtcdCall.COMPACT))
+              : onKeys(distantRead(generator), random);
+      default -> onKeys(generator.next(EtcdCall.TXN), random);
     };
   }
 
-  /**
-   * Builds a request whose first JSON member is {@code typeName: value}, followed by {@code
-   * options}.
-   */
-  private static StoreRequest request(String typeName, Json value, Map<String, Json> options) {
-    Map<String, Json> members = new LinkedHashMap<>();
-    members.put(typeName, value);
-    members.putAll(options);
-    return new StoreRequest(new Json.Obj(members));
+  /** Returns a read of a revision that is probably compacted, or in the future. */
+  private Message distantRead(RequestGenerator generator) {
+    Message read = generator.next(EtcdCall.RANGE);
+    long revision =
+        generator.random().nextBoolean() ? revisions.getLast() / 2 : RequestGenerator.FAR_FUTURE;
+    return read.toBuilder().setField(EtcdSchema.field(read, "revision"), revision).build();
   }
 
-  private static <T> T pick(List<T> candidates, RandomGenerator random) {
-    return candidates.get(random.nextInt(candidates.size()));
-  }
-
-  private static Json randomKey(RandomGenerator random) {
-    return Json.of(pick(KEYS, random));
-  }
-
-  private static Json randomValue(RandomGenerator random) {
-    return Json.of(Integer.toString(random.nextInt(4)));
-  }
-
-  private StoreRequest randomPut(RandomGenerator random) {
-    Map<String, Json> options = new LinkedHashMap<>();
-    options.put("value", randomValue(random));
-    if (!leases.isEmpty() && random.nextInt(3) == 0) {
-      options.put("lease", Json.of(pick(leases, random)));
+  private Operation onKeys(Message message, RandomGenerator random) {
+    if (random.nextInt(UNCHECKED_ONE_IN) == 0
+        || !StoreModel.canCheck(RequestMessages.toStoreRequest(message))) {
+      return unchecked(message);
     }
-    maybeAddFlag("previous", 3, options, random);
-    return request(StoreRequest.PUT, randomKey(random), options);
+    List<Long> ownLeases = leases.isEmpty() ? List.of(0L) : leases;
+    return checked(
+        EtcdSchema.mapScalars(
+            message,
+            (field, value) -> EtcdSchema.isLease(field) ? pick(ownLeases, random) : value));
   }
 
-  private static void maybeAddFlag(
-      String name, int oneIn, Map<String, Json> options, RandomGenerator random) {
-    if (random.nextInt(oneIn) == 0) {
-      options.put(name, Json.of(true));
-    }
+  private Operation checked(Message message) {
+    StoreRequest request = RequestMessages.toStoreRequest(message);
+    return new RequestOperation(
+        group, request, RequestOperation.fitsJetcd(request) ? null : message);
   }
 
-  /** Returns a random read, usually of a range, with random options. */
-  private StoreRequest randomGet(RandomGenerator random) {
-    Map<String, Json> options = new LinkedHashMap<>();
-    if (random.nextInt(4) > 0) {
-      options.put("to", Json.of(pick(RANGE_ENDS, random)));
-      if (random.nextInt(2) == 0) {
-        options.put("limit", Json.of(1 + random.nextInt(3)));
-      }
-      if (random.nextInt(2) == 0) {
-        options.put("by", Json.of(pick(SORT_TARGETS, random)));
-        maybeAddFlag("descend", 2, options, random);
-      }
-      maybeAddFlag("keys-only", 6, options, random);
-      maybeAddFlag("count-only", 8, options, random);
-    }
-    if (!revisions.isEmpty() && random.nextInt(4) == 0) {
-      String revisionOption = random.nextBoolean() ? "at" : "least-modified";
-      options.put(revisionOption, Json.of(pick(revisions, random)));
-    }
-    return request(StoreRequest.GET, randomKey(random), options);
-  }
-
-  private static StoreRequest randomDelete(RandomGenerator random) {
-    Map<String, Json> options = new LinkedHashMap<>();
-    if (random.nextInt(3) == 0) {
-      options.put("to", Json.of(pick(RANGE_ENDS, random)));
-    }
-    maybeAddFlag("previous", 2, options, random);
-    return request(StoreRequest.DELETE, randomKey(random), options);
+  private static Operation unchecked(Message message) {
+    return new UncheckedOperation(RequestMessages.toStoreRequest(message), message);
   }
 
   /**
    * Returns a random lease request. These leases outlast the run, so only a revocation ends them.
    */
-  private StoreRequest randomLeaseRequest(RandomGenerator random) {
+  private Operation randomLeaseOperation(RandomGenerator random) {
     if (leases.isEmpty() || random.nextBoolean()) {
-      return leaseGrant(StoreModel.LONG_TTL_SECONDS);
+      return operation(StoreRequest.GRANT, StoreModel.LONG_TTL_SECONDS);
     }
-    String typeName = random.nextInt(3) == 0 ? StoreRequest.RENEW : StoreRequest.REVOKE;
-    return request(typeName, Json.of(pick(leases, random)), Map.of());
+    return operation(
+        random.nextInt(3) == 0 ? StoreRequest.RENEW : StoreRequest.REVOKE, pick(leases, random));
   }
 
-  private StoreRequest putShortLeaseKey() {
-    return request(
-        StoreRequest.PUT,
-        Json.of(StoreRequest.SHORT_LEASE_KEY),
-        Map.of("lease", Json.of(shortLease)));
+  private Operation putShortLeaseKey() {
+    Json.Obj put = new Json.Obj(Map.of(StoreRequest.PUT, Json.of(StoreRequest.SHORT_LEASE_KEY)));
+    return new RequestOperation(group, new StoreRequest(put.with("lease", Json.of(shortLease))));
   }
 
-  private static StoreRequest leaseGrant(long ttlSeconds) {
-    return request(StoreRequest.GRANT, Json.of(ttlSeconds), Map.of());
+  private Operation operation(String type, long argument) {
+    return new RequestOperation(
+        group, new StoreRequest(new Json.Obj(Map.of(type, Json.of(argument)))));
   }
 
-  private StoreRequest randomTransaction(RandomGenerator random, int nestingDepth) {
-    List<Json> conditions = new ArrayList<>();
-    for (int i = random.nextInt(3); i > 0; i--) {
-      conditions.add(randomCondition(random).json());
-    }
-    Map<String, Json> branches = new LinkedHashMap<>();
-    branches.put("then", randomBranchOperations(random, nestingDepth));
-    branches.put("else", randomBranchOperations(random, nestingDepth));
-    return request(StoreRequest.IF, new Json.Array(conditions), branches);
-  }
-
-  private Condition randomCondition(RandomGenerator random) {
-    String target = pick(COMPARE_TARGETS, random);
-    Json operand =
-        switch (target) {
-          case "value" -> randomValue(random);
-          case "version" -> Json.of(random.nextInt(3));
-          default ->
-              Json.of(revisions.isEmpty() || random.nextBoolean() ? 0 : pick(revisions, random));
-        };
-    return new Condition(target, pick(KEYS, random), pick(OPERATORS, random), operand);
-  }
-
-  private Json randomBranchOperations(RandomGenerator random, int nestingDepth) {
-    List<Json> operations = new ArrayList<>();
-    for (int i = random.nextInt(4); i > 0; i--) {
-      StoreRequest operation =
-          switch (random.nextInt(nestingDepth == 0 ? 7 : 6)) {
-            case 0, 1, 2 -> randomPut(random);
-            case 3, 4 -> randomGet(random);
-            case 5 -> randomDelete(random);
-            default -> randomTransaction(random, nestingDepth + 1);
-          };
-      operations.add(operation.json());
-    }
-    return new Json.Array(operations);
+  private static <T> T pick(List<T> candidates, RandomGenerator random) {
+    return candidates.get(random.nextInt(candidates.size()));
   }
 }

@@ -9,14 +9,17 @@ import dev.faultline.workloads.requests.Store.KeyState;
 import dev.faultline.workloads.requests.Store.Snapshot;
 import dev.faultline.workloads.requests.StoreRequest.Condition;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * Evaluates one request against a model state, and computes etcd's expected response and the next
@@ -26,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class RequestEvaluation {
 
-  /** The number of past snapshots that a state keeps. */
-  private static final int MAX_SNAPSHOTS = 4;
+  private static final List<String> REVISION_FILTERS =
+      List.of("least-modified", "max-mod-revision", "min-create-revision", "max-create-revision");
 
   private static final Json.Obj EMPTY_RESPONSE = new Json.Obj(Map.of());
 
@@ -49,8 +52,11 @@ final class RequestEvaluation {
 
   private boolean hasChangedKeys;
 
-  /** Whether the request refers to a lease that does not exist, and so has no effect. */
-  private boolean leaseMissing;
+  /** The reasons for which the request must be refused. The store may give any of them. */
+  private final Set<Refusal> refusals = EnumSet.noneOf(Refusal.class);
+
+  /** Whether a read names a revision. {@link RevisionBounds} checks whether it may be refused. */
+  private boolean readsRevision;
 
   /**
    * Starts an evaluation in the state {@code initialState}.
@@ -83,39 +89,45 @@ final class RequestEvaluation {
     keys.values().removeIf(keyState -> keyState.lease() == lease);
   }
 
-  /** Applies {@code request} and returns the expected response. Must be called at most once. */
-  Json evaluate(StoreRequest request) {
+  /**
+   * Applies {@code request} and returns the expected response, which is {@code actual} if that is a
+   * possible refusal. Must be called at most once.
+   */
+  Json evaluate(StoreRequest request, Json actual) {
     Json response = apply(request);
-    if (!leaseMissing) {
+    boolean isRefused =
+        (readsRevision && Refusal.isOutOfRange(actual))
+            || refusals.stream().anyMatch(refusal -> refusal.isIn(actual));
+    if (!isRefused && refusals.isEmpty()) {
       return response;
     }
     keys.clear();
     keys.putAll(keysBefore);
     hasChangedKeys = false;
-    return leaseNotFoundResponse();
+    return isRefused ? actual : refusals.iterator().next().response();
   }
 
-  static Json leaseNotFoundResponse() {
-    return new Json.Obj(Map.of("refused", Json.of("there is no such lease")));
+  /** Returns the lowest revision that the store can have after the request. */
+  long minRevision() {
+    return initialState.revision() + (hasChangedKeys ? 1 : 0);
   }
 
-  /** Returns the resulting state, or null if the revision in the actual response is too low. */
-  @Nullable Store end() {
-    long minRevision = initialState.revision() + (hasChangedKeys ? 1 : 0);
+  /** Returns the resulting state. */
+  Store result() {
+    List<Snapshot> past = initialState.past();
     if (reportedRevision == UNKNOWN) {
-      return new Store(keys, leases, minRevision, initialState.past());
+      return new Store(keys, leases, minRevision(), hasChangedKeys ? List.of() : past);
     }
-    if (reportedRevision < minRevision) {
-      return null;
+    if (hasChangedKeys || past.isEmpty()) {
+      past = Stream.concat(past.stream(), Stream.of(new Snapshot(reportedRevision, keys))).toList();
     }
-    List<Snapshot> past = new ArrayList<>(initialState.past());
-    past.removeIf(snapshot -> snapshot.revision() == reportedRevision);
-    past.add(new Snapshot(reportedRevision, keys));
-    return new Store(
-        keys,
-        leases,
-        reportedRevision,
-        List.copyOf(past.subList(Math.max(0, past.size() - MAX_SNAPSHOTS), past.size())));
+    return new Store(keys, leases, reportedRevision, past);
+  }
+
+  private void requireLease(long lease) {
+    if (!leases.containsKey(lease)) {
+      refusals.add(Refusal.NO_LEASE);
+    }
   }
 
   private Json apply(StoreRequest request) {
@@ -125,11 +137,11 @@ final class RequestEvaluation {
       case StoreRequest.DELETE -> applyDelete(request);
       case StoreRequest.IF -> transact(request);
       case StoreRequest.RENEW -> {
-        leaseMissing |= !leases.containsKey(request.number(StoreRequest.RENEW));
+        requireLease(request.number(StoreRequest.RENEW));
         yield EMPTY_RESPONSE;
       }
       case StoreRequest.REVOKE -> {
-        leaseMissing |= !leases.containsKey(request.number(StoreRequest.REVOKE));
+        requireLease(request.number(StoreRequest.REVOKE));
         int sizeBefore = keys.size();
         end(request.number(StoreRequest.REVOKE));
         hasChangedKeys |= keys.size() < sizeBefore;
@@ -147,17 +159,24 @@ final class RequestEvaluation {
   private Json applyPut(StoreRequest request) {
     String key = request.text(StoreRequest.PUT);
     long lease = request.number("lease");
-    leaseMissing |= lease != 0 && !leases.containsKey(lease);
+    if (lease != 0) {
+      requireLease(lease);
+    }
     KeyState previous = keys.get(key);
+    boolean keepsValue = request.hasMember("ignore-value");
+    boolean keepsLease = request.hasMember("ignore-lease");
+    if (previous == null && (keepsValue || keepsLease)) {
+      refusals.add(Refusal.NO_KEY);
+    }
     long revision = reportedRevision == UNKNOWN ? -(initialState.revision() + 1) : reportedRevision;
     keys.put(
         key,
         new KeyState(
-            request.text("value"),
+            previous != null && keepsValue ? previous.value() : request.text("value"),
             previous == null ? revision : previous.createRevision(),
             revision,
             previous == null ? 1 : previous.version() + 1,
-            lease));
+            previous != null && keepsLease ? previous.lease() : lease));
     hasChangedKeys = true;
     return previous == null || !request.hasMember("previous")
         ? EMPTY_RESPONSE
@@ -177,8 +196,12 @@ final class RequestEvaluation {
   /** Returns the entries that a request addresses: a single key, or a half-open range. */
   private static SortedMap<String, KeyState> range(
       SortedMap<String, KeyState> keys, StoreRequest request, String typeName) {
-    String from = request.text(typeName);
-    String to = request.hasMember("to") ? request.text("to") : from + '\0';
+    return range(keys, request.text(typeName), request.text("to"));
+  }
+
+  private static SortedMap<String, KeyState> range(
+      SortedMap<String, KeyState> keys, String from, String end) {
+    String to = end.isEmpty() ? from + '\0' : end;
     return from.compareTo(to) < 0 ? keys.subMap(from, to) : new TreeMap<>();
   }
 
@@ -188,10 +211,11 @@ final class RequestEvaluation {
     long revision = request.number("at");
     SortedMap<String, KeyState> visibleKeys = keys;
     if (revision != 0) {
+      readsRevision = true;
       Snapshot pastSnapshot =
           initialState.past().stream()
-              .filter(snapshot -> snapshot.revision() == revision)
-              .findFirst()
+              .filter(snapshot -> snapshot.revision() <= revision && revision <= reportedRevision)
+              .reduce((older, newer) -> newer)
               .orElse(null);
       if (pastSnapshot == null
           || range(pastSnapshot.keys(), request, StoreRequest.GET)
@@ -211,13 +235,11 @@ final class RequestEvaluation {
     boolean needsRevisions =
         sortTarget.equals("created")
             || sortTarget.equals("modified")
-            || request.hasMember("least-modified");
+            || REVISION_FILTERS.stream().anyMatch(request::hasMember);
     if (needsRevisions && found.stream().anyMatch(entry -> hasUnknownRevision(entry.getValue()))) {
       return response.with("more", Json.NULL).with("found", Json.NULL);
     }
-    if (request.hasMember("least-modified")) {
-      found.removeIf(entry -> entry.getValue().modRevision() < request.number("least-modified"));
-    }
+    found.removeIf(entry -> !passesFilters(entry.getValue(), request));
     if (!sortTarget.isEmpty()) {
       Comparator<Map.Entry<String, KeyState>> order = comparatorFor(sortTarget);
       found.sort(request.hasMember("descend") ? order.reversed() : order);
@@ -229,6 +251,20 @@ final class RequestEvaluation {
         .with(
             "found",
             keyValueJson(more ? found.subList(0, limit) : found, !request.hasMember("keys-only")));
+  }
+
+  private static boolean passesFilters(KeyState key, StoreRequest request) {
+    return isWithin(
+            key.modRevision(), request.number("least-modified"), request.number("max-mod-revision"))
+        && isWithin(
+            key.createRevision(),
+            request.number("min-create-revision"),
+            request.number("max-create-revision"));
+  }
+
+  /** A bound of 0 is no bound. */
+  private static boolean isWithin(long revision, long min, long max) {
+    return (min == 0 || revision >= min) && (max == 0 || revision <= max);
   }
 
   private static boolean hasUnknownRevision(KeyState keyState) {
@@ -276,7 +312,10 @@ final class RequestEvaluation {
   private Json transact(StoreRequest request) {
     boolean holds = true;
     for (Condition condition : request.conditions()) {
-      holds &= holds(condition, keysBefore.getOrDefault(condition.key(), KeyState.ABSENT));
+      Collection<KeyState> compared = range(keysBefore, condition.key(), condition.to()).values();
+      for (KeyState keyState : compared.isEmpty() ? List.of(KeyState.ABSENT) : compared) {
+        holds = holds && holds(condition, keyState);
+      }
     }
     List<Json> responses = new ArrayList<>();
     for (StoreRequest each : request.branchRequests(holds ? "then" : "else")) {
@@ -298,6 +337,10 @@ final class RequestEvaluation {
           && condition.operand() instanceof Json.Text(String value)
           && holds(condition.operator(), keyState.value().compareTo(value));
     }
+    long operand = condition.operand() instanceof Json.Int(long value) ? value : 0;
+    if (condition.of().equals("lease")) {
+      return holds(condition.operator(), Long.compare(keyState.lease(), operand));
+    }
     long number =
         switch (condition.of()) {
           case "version" -> keyState.version();
@@ -305,7 +348,6 @@ final class RequestEvaluation {
           case "modified" -> keyState.modRevision();
           default -> throw new IllegalArgumentException("unknown condition: " + condition);
         };
-    long operand = condition.operand() instanceof Json.Int(long value) ? value : 0;
     boolean isKnown = number >= 0 || operand < -number;
     return isKnown
         ? holds(condition.operator(), Long.compare(Math.abs(number), operand))

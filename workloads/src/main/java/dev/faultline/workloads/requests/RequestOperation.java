@@ -3,12 +3,14 @@ package dev.faultline.workloads.requests;
 import static dev.faultline.workloads.etcd.EtcdTransport.bytes;
 import static dev.faultline.workloads.etcd.EtcdTransport.text;
 
+import com.google.protobuf.Message;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.etcd.CallFailure;
 import dev.faultline.workloads.etcd.ErrorTable;
 import dev.faultline.workloads.etcd.EtcdOperation;
+import dev.faultline.workloads.etcd.EtcdSchema;
 import dev.faultline.workloads.etcd.EtcdTransport;
 import dev.faultline.workloads.requests.Store.KeyState;
 import dev.faultline.workloads.requests.StoreRequest.Condition;
@@ -16,6 +18,7 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.kv.DeleteResponse;
 import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.kv.PutResponse;
@@ -34,16 +37,37 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A request on a group of keys, executed through etcd's API.
  *
  * @param group the prefix of the group's keys
+ * @param message the request as it is sent, without that prefix; null if it is sent through jetcd
  */
-record RequestOperation(String group, StoreRequest request) implements EtcdOperation {
+record RequestOperation(String group, StoreRequest request, @Nullable Message message)
+    implements EtcdOperation {
 
   private static final Json.Obj EMPTY_OBJECT = new Json.Obj(Map.of());
+
+  RequestOperation(String group, StoreRequest request) {
+    this(group, request, null);
+  }
+
+  /**
+   * Returns whether {@code request} can be sent through jetcd, the only way to a shared cluster.
+   */
+  static boolean fitsJetcd(StoreRequest request) {
+    return request
+        .flatten()
+        .noneMatch(each ->
+            Stream.of("ignore-value", "ignore-lease", "physical", "default-order")
+                    .anyMatch(each::hasMember)
+                || each.conditions().stream()
+                    .anyMatch(
+                        condition -> condition.of().equals("lease") || !condition.to().isEmpty()));
+  }
 
   @Override
   public String f() {
@@ -67,7 +91,7 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
 
   @Override
   public boolean isClusterWide() {
-    return request.type().equals(StoreRequest.COMPACT);
+    return message != null || request.type().equals(StoreRequest.COMPACT);
   }
 
   @Override
@@ -75,19 +99,15 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
     return true;
   }
 
-  /**
-   * Executes the request. "Lease not found" is recorded as an {@code ok} result, so that the model
-   * checks it like any other response.
-   */
   @Override
   public CompletionStage<Outcome> perform(EtcdTransport etcd) {
-    return etcd.call(this::send)
+    return (message == null ? etcd.call(this::send) : sendMessage(etcd, message))
         .<Outcome>thenApply(result -> new Outcome.Ok(result, meta(result)))
         .exceptionally(error -> {
           CallFailure failure = CallFailure.of(error);
-          return ErrorTable.etcd().classify(failure).code().equals("not-found")
-              ? new Outcome.Ok(RequestEvaluation.leaseNotFoundResponse(), null)
-              : ErrorTable.etcd().outcome(this, failure);
+          return Refusal.of(ErrorTable.etcd().classify(failure))
+              .<Outcome>map(refusal -> new Outcome.Ok(refusal.response(), null))
+              .orElseGet(() -> ErrorTable.etcd().outcome(this, failure));
         });
   }
 
@@ -100,6 +120,34 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
             && !request.onlyCompares()
         ? EMPTY_OBJECT.with(StoreModel.REVISION, revision)
         : null;
+  }
+
+  private CompletionStage<Json> sendMessage(EtcdTransport etcd, Message unprefixed) {
+    return etcd.send(RequestMessages.inGroup(group, unprefixed))
+        .thenApply(reply ->
+            switch (request.type()) {
+              case StoreRequest.PUT -> {
+                var put =
+                    EtcdSchema.convert(reply, io.etcd.jetcd.api.PutResponse.getDefaultInstance());
+                yield withRevision(
+                    put.getHeader().getRevision(),
+                    responseJson(new PutResponse(put, ByteSequence.EMPTY)));
+              }
+              case StoreRequest.GET -> {
+                var range = EtcdSchema.convert(reply, RangeResponse.getDefaultInstance());
+                yield withRevision(
+                    range.getHeader().getRevision(),
+                    responseJson(request, new GetResponse(range, ByteSequence.EMPTY)));
+              }
+              case StoreRequest.IF -> {
+                var txn =
+                    EtcdSchema.convert(reply, io.etcd.jetcd.api.TxnResponse.getDefaultInstance());
+                yield withRevision(
+                    txn.getHeader().getRevision(),
+                    responseJson(request, new TxnResponse(txn, ByteSequence.EMPTY)));
+              }
+              default -> EMPTY_OBJECT; // A compaction. All other requests fit jetcd.
+            });
   }
 
   private CompletableFuture<Json> send(Client client) {
@@ -183,7 +231,10 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
             .withRevision(storeRequest.number("at"))
             .withKeysOnly(storeRequest.hasMember("keys-only"))
             .withCountOnly(storeRequest.hasMember("count-only"))
-            .withMinModRevision(storeRequest.number("least-modified"));
+            .withMinModRevision(storeRequest.number("least-modified"))
+            .withMaxModRevision(storeRequest.number("max-mod-revision"))
+            .withMinCreateRevision(storeRequest.number("min-create-revision"))
+            .withMaxCreateRevision(storeRequest.number("max-create-revision"));
     if (storeRequest.hasMember("to")) {
       option.withRange(prefixedKey(storeRequest, "to"));
     }

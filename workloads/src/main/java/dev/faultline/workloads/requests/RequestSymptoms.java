@@ -39,16 +39,20 @@ final class RequestSymptoms {
     }
     Optional<Inversion> inversion = RevisionOrder.firstInversion(history);
     int end = finding.events().isEmpty() ? 0 : finding.events().getLast();
+    boolean nodesDisagree =
+        RevisionBounds.reported(finding)
+            && finding.events().stream().map(history::node).distinct().count() > 1;
     for (int i = 0; i < end; i++) {
       if (history.type(i) == EventType.INVOKE && mayBeRejectedLocally(history, i)) {
         int transaction = i;
         boolean isInGroup =
             isRejectedAsOutOfRange(history, i) && Objects.equals(finding.key(), history.key(i));
         if (isInGroup
+            || (nodesDisagree && isRejectedAsOutOfRange(history, i))
             || inversion.filter(found -> follows(history, found, transaction)).isPresent()) {
           return finding.withSymptom(
               REJECTED_TXN_SYMPTOM,
-              "; earlier, %s received transaction #%d, which writes and reads a compacted revision"
+              "; earlier, %s received transaction #%d, which writes and reads a compacted or future revision"
                   .formatted(history.node(i), i));
         }
       }
@@ -57,15 +61,15 @@ final class RequestSymptoms {
   }
 
   private static Optional<StoreRequest> parseIfTransaction(History history, int invocationIndex) {
-    return history.f(invocationIndex).equals("txn")
-            && history.value(invocationIndex) instanceof Json.Obj request
+    return history.value(invocationIndex) instanceof Json.Obj request
             && request.members().containsKey(StoreRequest.IF)
         ? Optional.of(new StoreRequest(request))
         : Optional.empty();
   }
 
   private static boolean isStaleCompareOnlyResponse(History history, int eventIndex) {
-    if (history.type(eventIndex) != EventType.OK) {
+    if (history.type(eventIndex) != EventType.OK
+        || history.f(eventIndex).equals(UncheckedOperation.NAME)) {
       return false;
     }
     int invocationIndex = history.counterpart(eventIndex);
@@ -97,18 +101,17 @@ final class RequestSymptoms {
             || isRejectedAsOutOfRange(history, invocationIndex))
         && parseIfTransaction(history, invocationIndex)
             .filter(RequestType.PAST_READ::occursIn)
-            .filter(request ->
-                request
-                    .flatten()
-                    .anyMatch(each ->
-                        each.hasMember(StoreRequest.PUT) || each.hasMember(StoreRequest.DELETE)))
+            .filter(StoreRequest::writes)
             .isPresent();
   }
 
   private static boolean isRejectedAsOutOfRange(History history, int invocationIndex) {
     int completion = history.counterpart(invocationIndex);
     OperationError error = completion < 0 ? null : history.error(completion);
-    return error != null && error.code().equals("out-of-range");
+    // Earlier releases recorded the refusal as an error.
+    return error != null
+        ? error.code().equals("out-of-range")
+        : completion >= 0 && Refusal.isOutOfRange(history.value(completion));
   }
 
   /** Returns whether {@code inversion} involves the transaction's node, and comes soon after it. */

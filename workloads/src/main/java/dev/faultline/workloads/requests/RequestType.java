@@ -2,11 +2,12 @@ package dev.faultline.workloads.requests;
 
 import dev.faultline.workloads.Option;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** A type of request that a run can leave out, for example to avoid a known bug. */
 enum RequestType {
   DELETE,
-  /** Grants, renewals and revocations, and therefore also keys with leases. */
+  /** Any request that refers to leases. */
   LEASE,
   COMPACT,
   TXN,
@@ -31,7 +32,20 @@ enum RequestType {
   boolean occursIn(StoreRequest request) {
     return switch (this) {
       case DELETE -> request.flatten().anyMatch(each -> each.type().equals(StoreRequest.DELETE));
-      case LEASE -> request.type().equals(StoreRequest.GRANT);
+      case LEASE ->
+          request.queriesLeases()
+              || request
+                  .flatten()
+                  .anyMatch(each ->
+                      Stream.of(
+                                  StoreRequest.GRANT,
+                                  StoreRequest.RENEW,
+                                  StoreRequest.REVOKE,
+                                  "lease",
+                                  "ignore-lease")
+                              .anyMatch(each::hasMember)
+                          || each.conditions().stream()
+                              .anyMatch(condition -> condition.of().equals("lease")));
       case COMPACT -> request.type().equals(StoreRequest.COMPACT);
       case TXN -> request.type().equals(StoreRequest.IF);
       case NESTED_TXN -> request.flatten().filter(TXN::occursIn).count() > 1;

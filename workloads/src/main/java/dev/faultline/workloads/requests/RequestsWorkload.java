@@ -2,7 +2,6 @@ package dev.faultline.workloads.requests;
 
 import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.workloads.FinalReads;
 import dev.faultline.workloads.Workload;
 import dev.faultline.workloads.WorkloadFactory;
@@ -53,7 +52,16 @@ public final class RequestsWorkload implements Workload {
 
   @Override
   public List<String> functions() {
-    return List.of("put", "get", "delete", "txn", "grant", "renew", "revoke", "compact");
+    return List.of(
+        "put",
+        "get",
+        "delete",
+        "txn",
+        "grant",
+        "renew",
+        "revoke",
+        "compact",
+        UncheckedOperation.NAME);
   }
 
   @Override
@@ -63,8 +71,7 @@ public final class RequestsWorkload implements Workload {
 
   @Override
   public Checker checker() {
-    return new LinearizabilityChecker(new StoreModel().asModel())
-        .classifiedBy(RequestSymptoms::classify);
+    return new RequestsChecker();
   }
 
   @Override
@@ -81,6 +88,10 @@ public final class RequestsWorkload implements Workload {
             new Json.Obj(Map.of(StoreRequest.GET, Json.of("")))
                 .with("to", Json.of(StoreRequest.RANGE_END)));
     return FinalReads.onEachNode(
-        nodes.size(), groups.stream().map(group -> new RequestOperation(group, readAll)).toList());
+        nodes.size(),
+        groups.stream()
+            .filter(group -> !group.equals(UncheckedOperation.NAME))
+            .map(group -> new RequestOperation(group, readAll))
+            .toList());
   }
 }

@@ -9,7 +9,7 @@ import java.util.SortedMap;
  * @param keys the keys that exist
  * @param leases the live leases by ID; true for a short lease, which may expire at any time
  * @param revision a lower bound on the store's revision
- * @param past snapshots at recent known revisions, newest last
+ * @param past the keys after each change since the last one with an unknown revision, newest last
  */
 record Store(
     SortedMap<String, KeyState> keys,
@@ -34,6 +34,6 @@ record Store(
     static final KeyState ABSENT = new KeyState("", 0, 0, 0, 0);
   }
 
-  /** A snapshot of the keys at a revision. */
+  /** The keys from a revision on, until the next snapshot. */
   record Snapshot(long revision, SortedMap<String, KeyState> keys) {}
 }

@@ -20,6 +20,10 @@ record StoreRequest(Json.Obj json) {
   static final String RENEW = "renew";
   static final String COMPACT = "compact";
 
+  // These types occur only in unchecked requests.
+  static final String TIME_TO_LIVE = "time-to-live";
+  static final String LEASES = "leases";
+
   /** The only key that is attached to a short, expiring lease. It is put once. */
   static final String SHORT_LEASE_KEY = "e";
 
@@ -66,6 +70,29 @@ record StoreRequest(Json.Obj json) {
         && arrayMemberOrEmpty("else").isEmpty();
   }
 
+  /** Returns whether either branch, or the request itself, puts or deletes. */
+  boolean writes() {
+    return flatten().anyMatch(each -> each.hasMember(PUT) || each.hasMember(DELETE));
+  }
+
+  boolean queriesLeases() {
+    return hasMember(TIME_TO_LIVE) || hasMember(LEASES);
+  }
+
+  boolean hasEmptyKey() {
+    return Json.of("").equals(json.members().get(type()))
+        || conditions().stream().anyMatch(each -> each.key().isEmpty());
+  }
+
+  /** Returns the explicit revisions of this read or of all nested ones, in ascending order. */
+  List<Long> readRevisions() {
+    return flatten()
+        .map(each -> each.number("at"))
+        .filter(revision -> revision != 0)
+        .sorted()
+        .toList();
+  }
+
   /** Returns this request and all that are nested in it. */
   Stream<StoreRequest> flatten() {
     return Stream.concat(
@@ -78,24 +105,32 @@ record StoreRequest(Json.Obj json) {
   /**
    * A comparison that guards a transaction.
    *
-   * @param of the compared attribute of the key: value, version, created or modified
+   * @param of the compared attribute of the key: value, version, created, modified or lease
    * @param operator the operator, one of {@code = ! < >}
+   * @param to the end of a range whose keys must all satisfy the comparison; empty for a single key
    */
-  record Condition(String of, String key, String operator, Json operand) {
+  record Condition(String of, String key, String operator, Json operand, String to) {
 
     static Condition of(Json json) {
       if (json instanceof Json.Array(List<Json> parts)
-          && parts.size() == 4
+          && (parts.size() == 4 || parts.size() == 5)
           && parts.get(0) instanceof Json.Text(String of)
           && parts.get(1) instanceof Json.Text(String key)
           && parts.get(2) instanceof Json.Text(String operator)) {
-        return new Condition(of, key, operator, parts.get(3));
+        return new Condition(
+            of,
+            key,
+            operator,
+            parts.get(3),
+            parts.size() == 5 && parts.get(4) instanceof Json.Text(String to) ? to : "");
       }
       throw new IllegalArgumentException("invalid condition: " + json);
     }
 
     Json json() {
-      return Json.array(Json.of(of), Json.of(key), Json.of(operator), operand);
+      List<Json> parts =
+          List.of(Json.of(of), Json.of(key), Json.of(operator), operand, Json.of(to));
+      return new Json.Array(to.isEmpty() ? parts.subList(0, 4) : parts);
     }
   }
 

@@ -12,6 +12,10 @@
  * the model has not kept. If a comparison depends on such a revision, {@link
  * dev.faultline.workloads.requests.ChoiceEnumerator} explores both results. A short lease is
  * assumed to exist until a response shows that it has expired.
+ *
+ * <p>{@link dev.faultline.workloads.requests.RevisionBounds} checks the errors about revisions,
+ * which concern all groups. A request that the model does not define becomes an {@link
+ * dev.faultline.workloads.requests.UncheckedOperation}.
  */
 @NullMarked
 package dev.faultline.workloads.requests;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.Checker;
+import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
@@ -93,6 +94,49 @@ class KnownBugsTest {
     assertThat(symptoms()).containsExactly("stale transaction with only comparisons");
   }
 
+  @Test
+  void aRefusedUncheckedTransactionExplainsViolationsToo() {
+    history.append(
+        new Event(
+            time++,
+            0,
+            EventType.INVOKE,
+            "unchecked",
+            "unchecked",
+            json(READ_AND_DELETE),
+            "n1",
+            null,
+            null));
+    history.append(
+        new Event(
+            time++,
+            0,
+            EventType.OK,
+            "unchecked",
+            "unchecked",
+            Refusal.FUTURE.response(),
+            "n1",
+            null,
+            null));
+    put("n2", "r1", 8);
+    put("n1", "r1", 8);
+    assertThat(symptoms()).containsExactly("after a rejected transaction");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, compacted revision", "true, ''"})
+  void onlyARestartMayUndoACompaction(boolean restarts, String symptom) {
+    put("n1", "r0", 5);
+    call("n1", "r0", "{'compact':5}", "{}");
+    if (restarts) {
+      Json phase = json("{'phase':'%s','%s':['n2']}".formatted(Phase.POWER_FAILED, Phase.NODES));
+      history.append(
+          new Event(time++, Event.NEMESIS, EventType.INFO, "phase", null, phase, null, null, null));
+    }
+    call("n2", "r1", "{'get':'a','at':4,'count-only':true}", "{'count':0,'revision':5}");
+    assertThat(String.join(",", symptoms())).isEqualTo(symptom);
+  }
+
   @Tag("nightly")
   @ParameterizedTest
   @CsvSource(
@@ -100,7 +144,7 @@ class KnownBugsTest {
       quoteCharacter = '~',
       value = {
         "delete | .*\"delete\".*",
-        "lease | .*\"(grant|lease|renew|revoke)\".*",
+        "lease | .*\"(grant|leases?|renew|revoke|time-to-live)\".*",
         "compact | .*\"compact\".*",
         "txn | .*\"if\".*",
         "nested-txn | .*\"if\".*\"if\".*",

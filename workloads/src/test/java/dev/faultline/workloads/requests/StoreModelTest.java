@@ -61,6 +61,14 @@ class StoreModelTest {
     assertThat(takes("{'put': 'e', 'lease': 7}", REFUSED)).isTrue();
   }
 
+  @Test
+  void aLostTransactionMayHaveSeenAShortLeaseEnd() {
+    assertThat(takes("{'grant': 2}", "{'lease': 7, 'revision': 1}")).isTrue();
+    assertThat(takes("{'put': 'e', 'lease': 7}", "{'revision': 2}")).isTrue();
+    loses("{'if': [['version', 'a', '=', 0, 'z']], 'then': [{'put': 'a'}], 'else': []}");
+    assertThat(takes("{'get': 'a', 'count-only': true}", "{'count': 1, 'revision': 4}")).isTrue();
+  }
+
   private static final String REFUSED = "{'refused': 'there is no such lease'}";
 
   @Test
