@@ -42,7 +42,8 @@ class CombinationsIT {
     String selection = System.getProperty("combinations", "pairwise");
     return switch (selection) {
       case "pairwise" -> Cell.pairwise();
-      case "all" -> Cell.all();
+      case "sample" -> Cell.sample();
+case "all" -> Cell.all();
       default ->
           Cell.all().stream()
               .filter(cell -> Pattern.compile(selection).matcher(cell.toString()).find())
