@@ -119,7 +119,7 @@ final class CompareCommand extends FaultlineCommand {
       names = "--requests",
       paramLabel = "N",
       description =
-          "Compare the answers to at least N requests, without a time limit. 0 skips that step. Default: up to 3000, within 20 seconds.")
+          "Compare the answers to at least N requests, without a time limit. 0 skips that step. Default: up to 4000, within 20 seconds.")
   @Nullable Integer requests;
 
   @Mixin RunOptions options = new RunOptions();

@@ -48,6 +48,7 @@ final class SequenceExecution {
   private long caughtUpNanos;
   private long revision = 1;
   private long lastGrantedSeconds;
+private boolean hasLateWatch;
 
   /**
    * How many of the reference's watch responses did not arrive in time. They are not awaited again.
@@ -84,7 +85,7 @@ final class SequenceExecution {
         .thenRun(this::closeWatches)
         .thenCompose(unused -> connection.startKilledNodes())
         .thenApply(
-            unused -> new Transcript(List.copyOf(answers), List.copyOf(watchCounts), isDisturbed));
+            unused -> new Transcript(List.copyOf(answers), List.copyOf(watchCounts), isDisturbed || hasLateWatch));
   }
 
   private boolean hasLostAnswer() {
@@ -187,9 +188,7 @@ final class SequenceExecution {
       return drainWatches();
     }
     long start = Messages.number(Messages.child(request, "create_request"), "start_revision");
-    return await(() -> watches.hasResponseTo(step) || watches.hasEnded(), timeouts.expected())
-        .thenRun(() -> {
-          if (start != 0 && start <= revision) {
+    return await(() -> watches.hasResponseTo(step) || watches.hasEnded(), timeouts.expected()).thenAccept(isCreated -> { hasLateWatch |= !isCreated; if (start != 0 && start <= revision) {
             caughtUpNanos = loop.nowNanos() + timeouts.catchUp().toNanos();
           }
         });

@@ -7,8 +7,7 @@ import java.util.List;
  *
  * @param answers one per step, up to the first that was lost
  * @param watchCounts how much the watch stream had delivered at the end of each wait for it
- * @param isDisturbed whether a request of an earlier sequence was lost, and may still have taken
- *     effect during this one
+ * @param isDisturbed whether a request may have taken effect late: a lost one of an earlier sequence, or the creation of a watch
  */
 record Transcript(List<Answer> answers, List<Integer> watchCounts, boolean isDisturbed) {
 

@@ -155,7 +155,7 @@ final class Triage {
     if (best.mayDependOnTiming() || isMinimal) {
       // A mismatch that does not repeat is intermittent, so the remaining steps need not be its
       // cause.
-      boolean repeats = best.findIn(repeatSlowly(best)).isPresent();
+      boolean repeats = best.findIn(best.mayDependOnTiming() ? repeatSlowly(best) : trials.execute(List.of(best.evidence()), WatchTimeouts.SHORT).getFirst()).isPresent();
       isMinimal &= repeats;
       best = repeats || !best.mayDependOnTiming() ? best : mismatch;
     }

@@ -50,7 +50,7 @@ public record AnswerText(AnswerComparison answers) {
     sentences.addAll(same);
     if (answers.unexamined() > 0) {
       sentences.add(
-          "There was no time to examine %s; --requests 3000 lifts the time limit."
+          "There was no time to examine %s; --requests 4000 lifts the time limit."
               .formatted(NumberText.count(answers.unexamined(), "further unequal answer")));
     }
     return sentences;
