@@ -1,5 +1,7 @@
 package dev.faultline.harness.differential;
 
+import java.util.SequencedSet;
+import com.google.common.collect.Sets;
 import com.google.common.collect.LinkedHashMultiset;
 import com.google.common.collect.Multiset;
 import dev.faultline.results.compare.AnswerComparison;
@@ -13,25 +15,24 @@ import java.util.Set;
 final class FeatureCounts {
 
   private final Multiset<String> equal = LinkedHashMultiset.create();
-  private final Multiset<String> unequal = LinkedHashMultiset.create();
-  private final Multiset<String> unimplemented = LinkedHashMultiset.create();
+  
   private final Multiset<String> diverging = LinkedHashMultiset.create();
   private final Multiset<String> lost = LinkedHashMultiset.create();
 
   void add(Trial trial) {
     for (int i : trial.comparableSteps()) {
-      Set<String> features = Features.of(trial.steps(), i);
-      Set<Symptom> symptoms =
-          Symptom.between(trial.expected().answers().get(i), trial.actual().answers().get(i));
-      (symptoms.isEmpty() ? equal : unequal).addAll(features);
-      if (symptoms.stream().anyMatch(each -> each.kind() == Symptom.Kind.UNIMPLEMENTED)) {
-        unimplemented.addAll(features);
-      }
-    }
-    trial
-        .divergence()
-        .ifPresent(i ->
-            (trial.hasLostAnswer() ? lost : diverging).addAll(Features.of(trial.steps().get(i))));
+      if (trial.expected().answers().get(i).equals(trial.actual().answers().get(i))) {
+equal.addAll(ofCall(trial.steps().get(i)));
+equal.addAll(Sets.filter(Features.of(trial.steps(), i), each -> each.startsWith(Features.AFTER)));
+}
+}
+trial.divergence().ifPresent(i -> (trial.hasLostAnswer() ? lost : diverging).addAll(ofCall(trial.steps().get(i))));
+}
+
+/** Leaves out the features of a transaction's operations, whose branch may not be taken. */
+private static Set<String> ofCall(Step step) {
+SequencedSet<String> features = Features.of(step);
+return Sets.filter(features, each -> Features.callOf(each).equals(features.getFirst()));
   }
 
   /** Returns whether {@code step} would probably time out or crash a node. */
@@ -43,8 +44,7 @@ final class FeatureCounts {
    * Returns whether {@code step} would probably keep the rest of its sequence from being compared.
    */
   boolean isLikelyToDiverge(Step step) {
-    return Features.of(step).stream()
-        .anyMatch(each -> diverging.count(each) > 2 * equal.count(each));
+    return ofCall(step).stream().anyMatch(each -> diverging.count(each) > 2 * equal.count(each));
   }
 
   /**
@@ -52,20 +52,16 @@ final class FeatureCounts {
    * differences.
    */
   AnswerComparison.Support support(String feature, List<Signature> differences) {
-    if (unimplemented.count(feature) > equal.count(feature)
-        && (!equal.contains(feature)
-            || differences.stream()
-                .anyMatch(
-                    each -> Features.mostSpecific(each.features()).equals(List.of(feature))))) {
-      return AnswerComparison.Support.NOT_IMPLEMENTED;
-    }
+    for (Signature difference : differences) {
+List<String> causes = Features.mostSpecific(difference.features());
+if (difference.symptom().kind() == Symptom.Kind.UNIMPLEMENTED && causes.size() == 1 && feature.startsWith(causes.getFirst())) { return AnswerComparison.Support.NOT_IMPLEMENTED; }
+}
     boolean isInvolved =
         differences.stream()
             .anyMatch(each ->
                 Features.mostSpecific(each.features()).contains(feature)
                     || each.features().contains(Features.AFTER + feature));
-    if (isInvolved
-        || (!differences.isEmpty() && unequal.contains(feature) && !equal.contains(feature))) {
+    if (isInvolved) {
       return AnswerComparison.Support.DIFFERENT;
     }
     return equal.contains(feature)

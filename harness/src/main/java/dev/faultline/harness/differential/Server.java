@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Server implements Closeable {
 
-  private static final Duration MIN_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration MIN_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration EXIT_REPORT_DELAY = Duration.ofMillis(500);
 
   /**

@@ -129,6 +129,7 @@ function table(heads, rows, properties = () => ({})) {
 }
 
 const MARKS = {
+  DIFFERENT: ["circle", "M5 7h8M5 11h8M11 4l-4 10"],
   VALID: ["circle", "M5 9.5l3 3 5.5-6.5"],
   INVALID: ["square", "M5.8 5.8l6.4 6.4M12.2 5.8l-6.4 6.4"],
   UNKNOWN: ["circle", "M6.8 7a2.3 2.3 0 1 1 3.3 2.1c-.7.4-1.1.8-1.1 1.6M9 13.2v.1"]
