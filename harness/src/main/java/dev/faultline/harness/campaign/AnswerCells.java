@@ -78,7 +78,7 @@ final class AnswerCells {
     new ComparePage().write(directory.resolve("compare.html"), comparison);
     // A campaign's page links to this name.
     new ComparePage().write(new RunDirectory(directory).reportHtml(), comparison);
-    return RunOutcome.of(answers, campaign.path(), directory, started);
+    return RunOutcome.of(answers, accepted.keySet(), campaign.path(), directory, started);
   }
 
   private static ComparisonPlan plan(CampaignCell cell) {

@@ -47,7 +47,7 @@ public final class AnswerComparator {
   private static final Duration MIN_EXAMINATION_TIME = Duration.ofSeconds(2);
   private static final int DEFAULT_REQUESTS = 4_000;
   private static final int MAX_CONTINUATIONS = 12;
-private static final int MAX_REPETITIONS = 10;
+  private static final int MAX_REPETITIONS = 10;
 
   private final Seed seed;
   private final OptionalInt requestCount;
@@ -160,11 +160,21 @@ private static final int MAX_REPETITIONS = 10;
 
     RandomGenerator random = seed.fork("requests").random();
     int batches = 0;
-do {
- // Random requests reach some fields and errors too rarely to show an intermittent difference.
- Stream<List<Step>> repeated = batches++ < MAX_REPETITIONS ? Sequences.OPTIONS.stream().map(Sequences::withoutWaits) : Stream.empty();
- var unused = compare(Stream.concat(Stream.generate(() -> Sequences.random(random)).limit(prefersBatches ? 16 : 4), repeated).map(this::withoutDivergingSteps).toList());
-} while (sentRequests < requestCount.orElse(DEFAULT_REQUESTS)
+    do {
+      // Random requests reach some fields and errors too rarely to show an intermittent difference.
+      Stream<List<Step>> repeated =
+          batches++ < MAX_REPETITIONS
+              ? Sequences.OPTIONS.stream().map(Sequences::withoutWaits)
+              : Stream.empty();
+      var unused =
+          compare(
+              Stream.concat(
+                      Stream.generate(() -> Sequences.random(random))
+                          .limit(prefersBatches ? 16 : 4),
+                      repeated)
+                  .map(this::withoutDivergingSteps)
+                  .toList());
+    } while (sentRequests < requestCount.orElse(DEFAULT_REQUESTS)
         && isBefore(startNanos + RANDOM_TIME_LIMIT.toNanos()));
     examine(TIME_LIMIT, true);
   }

@@ -1,11 +1,11 @@
 package dev.faultline.harness.differential;
 
-import java.util.SequencedSet;
-import com.google.common.collect.Sets;
 import com.google.common.collect.LinkedHashMultiset;
 import com.google.common.collect.Multiset;
+import com.google.common.collect.Sets;
 import dev.faultline.results.compare.AnswerComparison;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.Set;
 
 /**
@@ -15,24 +15,28 @@ import java.util.Set;
 final class FeatureCounts {
 
   private final Multiset<String> equal = LinkedHashMultiset.create();
-  
+
   private final Multiset<String> diverging = LinkedHashMultiset.create();
   private final Multiset<String> lost = LinkedHashMultiset.create();
 
   void add(Trial trial) {
     for (int i : trial.comparableSteps()) {
       if (trial.expected().answers().get(i).equals(trial.actual().answers().get(i))) {
-equal.addAll(ofCall(trial.steps().get(i)));
-equal.addAll(Sets.filter(Features.of(trial.steps(), i), each -> each.startsWith(Features.AFTER)));
-}
-}
-trial.divergence().ifPresent(i -> (trial.hasLostAnswer() ? lost : diverging).addAll(ofCall(trial.steps().get(i))));
-}
+        equal.addAll(ofCall(trial.steps().get(i)));
+        equal.addAll(
+            Sets.filter(Features.of(trial.steps(), i), each -> each.startsWith(Features.AFTER)));
+      }
+    }
+    trial
+        .divergence()
+        .ifPresent(
+            i -> (trial.hasLostAnswer() ? lost : diverging).addAll(ofCall(trial.steps().get(i))));
+  }
 
-/** Leaves out the features of a transaction's operations, whose branch may not be taken. */
-private static Set<String> ofCall(Step step) {
-SequencedSet<String> features = Features.of(step);
-return Sets.filter(features, each -> Features.callOf(each).equals(features.getFirst()));
+  /** Leaves out the features of a transaction's operations, whose branch may not be taken. */
+  private static Set<String> ofCall(Step step) {
+    SequencedSet<String> features = Features.of(step);
+    return Sets.filter(features, each -> Features.callOf(each).equals(features.getFirst()));
   }
 
   /** Returns whether {@code step} would probably time out or crash a node. */
@@ -53,9 +57,13 @@ return Sets.filter(features, each -> Features.callOf(each).equals(features.getFi
    */
   AnswerComparison.Support support(String feature, List<Signature> differences) {
     for (Signature difference : differences) {
-List<String> causes = Features.mostSpecific(difference.features());
-if (difference.symptom().kind() == Symptom.Kind.UNIMPLEMENTED && causes.size() == 1 && feature.startsWith(causes.getFirst())) { return AnswerComparison.Support.NOT_IMPLEMENTED; }
-}
+      List<String> causes = Features.mostSpecific(difference.features());
+      if (difference.symptom().kind() == Symptom.Kind.UNIMPLEMENTED
+          && causes.size() == 1
+          && feature.startsWith(causes.getFirst())) {
+        return AnswerComparison.Support.NOT_IMPLEMENTED;
+      }
+    }
     boolean isInvolved =
         differences.stream()
             .anyMatch(each ->

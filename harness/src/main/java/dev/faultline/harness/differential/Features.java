@@ -1,5 +1,6 @@
 package dev.faultline.harness.differential;
 
+import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
@@ -35,7 +36,12 @@ final class Features {
           "Compact",
           "LeaseRevoke");
 
-  private Features() {}
+  /** These affect later requests on the same stream: the IDs of new watches, and whether progress is reported. */
+private static final String WATCH_ID = "Watch.watch_id";
+
+private static final String WATCH_START = "Watch.start_revision";
+
+private Features() {}
 
   static SequencedSet<String> of(Step step) {
     SequencedSet<String> features = new LinkedHashSet<>();
@@ -59,8 +65,8 @@ final class Features {
         }
         features.add(AFTER + action.label);
       }
-      of(steps.get(i)).stream()
-          .filter(WITH_LATER_EFFECT::contains)
+      boolean precedesOnStream = i < index && steps.get(index).is(EtcdCall.WATCH);
+of(steps.get(i)).stream().filter(each -> WITH_LATER_EFFECT.contains(each) || (precedesOnStream && (each.equals(WATCH_ID) || (each.equals(WATCH_START) && !isWatch))))
           .forEach(each -> features.add(AFTER + each));
     }
     return features;
@@ -72,7 +78,7 @@ final class Features {
    */
   static boolean isOfOtherRequest(String feature) {
     return feature.startsWith(AFTER)
-        && WITH_LATER_EFFECT.contains(feature.substring(AFTER.length()));
+        && Stream.of(Step.Action.values()).noneMatch(action -> feature.equals(AFTER + action.label));
   }
 
   /** Returns the call of an option. Any other feature is returned unchanged. */

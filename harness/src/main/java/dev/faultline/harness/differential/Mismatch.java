@@ -46,14 +46,18 @@ record Mismatch(Trial trial, int index, Signature signature) {
       return true;
     }
     Symptom symptom = signature.symptom();
-if (!step().is(EtcdCall.WATCH)) {
-  // If the leader has changed, a node that lags behind can answer these.
-  return (step().is(EtcdCall.LEASE_TIME_TO_LIVE) || step().is(EtcdCall.LEASE_KEEP_ALIVE)) && actual().error().equals(expected().error());
-}
-int common = Math.min(expected().responses().size(), actual().responses().size());
-boolean mayBeLate = expected().responses().subList(0, common).equals(actual().responses().subList(0, common));
-// See docs/findings/etcd-watch-prev-kv.md.
-boolean mayLackPrevious = signature.features().containsAll(List.of("Watch.start_revision", "Watch.prev_kv")) && symptom.kind() != Symptom.Kind.VALUE;
-return mayBeLate || mayLackPrevious || evidence().stream().anyMatch(Step::racesWithEvents);
-}
+    if (!step().is(EtcdCall.WATCH)) {
+      // If the leader has changed, a node that lags behind can answer these.
+      return (step().is(EtcdCall.LEASE_TIME_TO_LIVE) || step().is(EtcdCall.LEASE_KEEP_ALIVE))
+          && actual().error().equals(expected().error());
+    }
+    int common = Math.min(expected().responses().size(), actual().responses().size());
+    boolean mayBeLate =
+        expected().responses().subList(0, common).equals(actual().responses().subList(0, common));
+    // See docs/findings/etcd-watch-prev-kv.md.
+    boolean mayLackPrevious =
+        signature.features().containsAll(List.of("Watch.start_revision", "Watch.prev_kv"))
+            && symptom.kind() != Symptom.Kind.VALUE;
+    return mayBeLate || mayLackPrevious || evidence().stream().anyMatch(Step::racesWithEvents);
+  }
 }

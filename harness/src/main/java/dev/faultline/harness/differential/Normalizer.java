@@ -1,5 +1,7 @@
 package dev.faultline.harness.differential;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.faultline.workloads.etcd.CallFailure;
@@ -122,18 +124,8 @@ final class Normalizer {
                   ? withOwnKeys(response)
                   : response);
       case LEASE_TIME_TO_LIVE -> sorted(withFullTtl(fromServer(response), elapsed), "keys");
-      case LEASE_LEASES ->
-          sorted(
-              fromServer(
-                  Messages.with(
-                      response,
-                      "leases",
-                      Messages.children(response, "leases").stream()
-                          .filter(
-                              lease -> leasesByServerId.containsKey(Messages.number(lease, "ID")))
-                          .toList())),
-              "leases");
-      default -> fromServer(response);
+      case LEASE_LEASES -> sorted(fromServer(withOwnLeases(response)), "leases");
+default -> fromServer(response);
     };
   }
 
@@ -180,7 +172,13 @@ final class Normalizer {
             : text + " with hash " + value.hashCode());
   }
 
-  private Message withOwnKeys(Message range) {
+  /** Leaves out the leases that earlier sequences could not revoke, but not a repetition of one. */
+private Message withOwnLeases(Message list) {
+Set<Message> seen = new LinkedHashSet<>();
+return Messages.with(list, "leases", Messages.children(list, "leases").stream().filter(lease -> !seen.add(lease) || leasesByServerId.containsKey(Messages.number(lease, "ID"))).toList());
+}
+
+private Message withOwnKeys(Message range) {
     List<Message> all = Messages.children(range, "kvs");
     List<Message> own =
         all.stream().filter(kv -> Messages.string(kv, "key").startsWith(prefix)).toList();

@@ -1,5 +1,7 @@
 package dev.faultline.harness.differential;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.collect.Iterables;
@@ -42,13 +44,15 @@ final class SequenceExecution {
   private final long startNanos;
   private final List<Answer> answers = new ArrayList<>();
   private final List<Integer> watchCounts = new ArrayList<>();
-  private WatchLog watches = new WatchLog();
+  private final Set<Long> grantedLeases = new LinkedHashSet<>();
+private WatchLog watches = new WatchLog();
   private @Nullable WatchChannel stream;
   private Runnable onWatchResponse = () -> {};
   private long caughtUpNanos;
   private long revision = 1;
   private long lastGrantedSeconds;
-private boolean hasLateWatch;
+  private boolean hasLateWatch;
+private boolean hasLostRevocation;
 
   /**
    * How many of the reference's watch responses did not arrive in time. They are not awaited again.
@@ -58,7 +62,7 @@ private boolean hasLateWatch;
   /**
    * Prepares an execution.
    *
-   * @param reference another server's transcript of the same sequence, which says how many watch
+   * @param reference another server's transcript of the same sequence, which determines how many watch
    *     responses to wait for; may be empty
    */
   SequenceExecution(
@@ -82,13 +86,24 @@ private boolean hasLateWatch;
               hasLostAnswer() ? completedFuture(true) : execute(step).thenApply(answers::add));
     }
     return done.thenCompose(unused -> drainWatches())
-        .thenRun(this::closeWatches)
+        .thenRun(this::closeWatches).thenCompose(unused -> revokeLeases())
         .thenCompose(unused -> connection.startKilledNodes())
-        .thenApply(
-            unused -> new Transcript(List.copyOf(answers), List.copyOf(watchCounts), isDisturbed || hasLateWatch));
+        .thenApply(unused ->
+            new Transcript(
+                List.copyOf(answers), List.copyOf(watchCounts), isDisturbed || hasLateWatch));
   }
 
-  private boolean hasLostAnswer() {
+  /** Keeps this sequence's leases out of later lists, and from expiring during a later sequence. */
+private CompletionStage<?> revokeLeases() {
+return CompletableFuture.allOf(grantedLeases.stream().filter(unused -> !hasLostAnswer())
+ .map(id -> connection.send(EtcdCall.LEASE_REVOKE.request("ID:" + id)).handle((unused, failure) -> failure != null && Normalizer.isTransient(CallFailure.of(failure))).thenAccept(isLost -> hasLostRevocation |= isLost).toCompletableFuture())
+ .toArray(CompletableFuture[]::new));
+}
+
+/** Returns whether a revocation after the last step got no answer, and may still take effect. */
+boolean hasLostRevocation() { return hasLostRevocation; }
+
+private boolean hasLostAnswer() {
     return !answers.isEmpty() && answers.getLast().isLost();
   }
 
@@ -146,6 +161,7 @@ private boolean hasLateWatch;
           revision = Math.max(revision, answer.revision());
           if (Messages.has(request, "TTL")) {
             lastGrantedSeconds = Messages.number(response, "TTL");
+grantedLeases.add(Messages.number(response, "ID"));
           }
           return answer;
         });
@@ -188,7 +204,10 @@ private boolean hasLateWatch;
       return drainWatches();
     }
     long start = Messages.number(Messages.child(request, "create_request"), "start_revision");
-    return await(() -> watches.hasResponseTo(step) || watches.hasEnded(), timeouts.expected()).thenAccept(isCreated -> { hasLateWatch |= !isCreated; if (start != 0 && start <= revision) {
+    return await(() -> watches.hasResponseTo(step) || watches.hasEnded(), timeouts.expected())
+        .thenAccept(isCreated -> {
+          hasLateWatch |= !isCreated;
+          if (start != 0 && start <= revision) {
             caughtUpNanos = loop.nowNanos() + timeouts.catchUp().toNanos();
           }
         });

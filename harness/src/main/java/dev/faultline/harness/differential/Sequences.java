@@ -33,11 +33,15 @@ final class Sequences {
   }
 
   /** Leaves out the steps that take long: large values, and watches that have to catch up. */
-static List<Step> withoutWaits(List<Step> steps) {
- return steps.stream().filter(step -> Collections.disjoint(Features.of(step), List.of("Put.value=large", "Watch.start_revision"))).toList();
-}
+  static List<Step> withoutWaits(List<Step> steps) {
+    return steps.stream()
+        .filter(step ->
+            Collections.disjoint(
+                Features.of(step), List.of("Put.value=large", "Watch.start_revision")))
+        .toList();
+  }
 
-static List<Step> random(RandomGenerator random) {
+  static List<Step> random(RandomGenerator random) {
     // Waiting for events is slow, so only some sequences have watches.
     boolean hasWatches = random.nextInt(3) == 0;
     List<EtcdCall> calls =

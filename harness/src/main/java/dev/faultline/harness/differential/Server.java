@@ -181,10 +181,11 @@ final class Server implements Closeable {
       List<Step> steps, Transcript reference, WatchTimeouts timeouts) {
     LeaderConnection current = requireNonNull(connection);
     CompletableFuture<Transcript> result = new CompletableFuture<>();
-    return new SequenceExecution(current, new Normalizer(++executions), timeouts, reference)
+    SequenceExecution execution = new SequenceExecution(current, new Normalizer(++executions), timeouts, reference);
+return execution
         .execute(steps, isDisturbed)
         .thenCompose(transcript -> {
-          needsReconnect = transcript.hasLostAnswer();
+          needsReconnect = transcript.hasLostAnswer() || execution.hasLostRevocation();
           isDisturbed |= needsReconnect;
           // If the node has crashed, the report of its exit may still be on its way.
           current

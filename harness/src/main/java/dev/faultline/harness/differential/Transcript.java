@@ -3,11 +3,12 @@ package dev.faultline.harness.differential;
 import java.util.List;
 
 /**
- * What one server answered to a sequence.
+ * One server's answers to a sequence.
  *
  * @param answers one per step, up to the first that was lost
  * @param watchCounts how much the watch stream had delivered at the end of each wait for it
- * @param isDisturbed whether a request may have taken effect late: a lost one of an earlier sequence, or the creation of a watch
+ * @param isDisturbed whether a request may have taken effect late: a lost one of an earlier
+ *     sequence, or the creation of a watch
  */
 record Transcript(List<Answer> answers, List<Integer> watchCounts, boolean isDisturbed) {
 

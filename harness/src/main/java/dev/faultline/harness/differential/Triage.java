@@ -81,8 +81,8 @@ final class Triage {
       throws EnvironmentException, IOException {
     pending.sort(
         Comparator.comparing(Mismatch::mayDependOnTiming)
-            .thenComparing(each -> each.signature().features().size())
-            .thenComparing(each -> each.evidence().size()));
+            .thenComparingInt(each -> each.signature().features().size())
+            .thenComparingInt(each -> each.evidence().size()));
     while (!pending.isEmpty()) {
       Mismatch mismatch = pending.removeFirst();
       if (groups.stream().anyMatch(group -> group.signature.covers(mismatch.signature()))) {
@@ -155,7 +155,12 @@ final class Triage {
     if (best.mayDependOnTiming() || isMinimal) {
       // A mismatch that does not repeat is intermittent, so the remaining steps need not be its
       // cause.
-      boolean repeats = best.findIn(best.mayDependOnTiming() ? repeatSlowly(best) : trials.execute(List.of(best.evidence()), WatchTimeouts.SHORT).getFirst()).isPresent();
+      boolean repeats =
+          best.findIn(
+                  best.mayDependOnTiming()
+                      ? repeatSlowly(best)
+                      : trials.execute(List.of(best.evidence()), WatchTimeouts.SHORT).getFirst())
+              .isPresent();
       isMinimal &= repeats;
       best = repeats || !best.mayDependOnTiming() ? best : mismatch;
     }

@@ -19,6 +19,9 @@ final class WatchLog {
 
   private static final long NO_WATCH = -1;
 
+/** Replaces the revision in the header of events, if it is neither before them nor in the future. */
+static final long BATCH_REVISION = Long.MIN_VALUE + 1;
+
   private final Map<Integer, List<Message>> responsesByStep = new LinkedHashMap<>();
   private final Deque<Integer> unconfirmedCreations = new ArrayDeque<>();
   private final Map<Long, Integer> creationsById = new LinkedHashMap<>();
@@ -63,7 +66,7 @@ final class WatchLog {
     List<Message> responses = requireNonNull(responsesByStep.get(step));
     if (!responses.isEmpty()
         && asksFor(step, "fragment")
-        && Messages.has(responses.getLast(), "fragment")) {
+        && isOptionalFragment(responses.getLast())) {
       List<Message> events = new ArrayList<>(Messages.children(responses.removeLast(), "events"));
       events.addAll(Messages.children(response, "events"));
       responses.add(Messages.with(response, "events", events));
@@ -72,7 +75,12 @@ final class WatchLog {
     }
   }
 
-  private boolean asksFor(int step, String option) {
+  /** A server may divide any response if the watch allows that, but must divide one with large values. */
+private static boolean isOptionalFragment(Message response) {
+return Messages.has(response, "fragment") && !Normalizer.LARGE_VALUE.matcher(Messages.format(response)).find();
+}
+
+private boolean asksFor(int step, String option) {
     Message request = createRequests.get(step);
     return request != null && Messages.has(request, option);
   }
@@ -126,12 +134,9 @@ final class WatchLog {
     }
     // The header has the revision at which the batch was sent.
     long sentAt = Messages.headerRevision(response);
-    Message rest =
-        revision <= sentAt && sentAt <= storeRevision
-            ? Messages.without(response, "header")
-            : response;
+    boolean isPlausible = revision <= sentAt && sentAt <= storeRevision;
     return groups.isEmpty()
         ? List.of(response)
-        : groups.stream().map(events -> Messages.with(rest, "events", events)).toList();
+        : groups.stream().map(events -> Messages.with(isPlausible ? Messages.with(response, "header", Messages.with(Messages.child(response, "header"), "revision", BATCH_REVISION)) : response, "events", events)).toList();
   }
 }

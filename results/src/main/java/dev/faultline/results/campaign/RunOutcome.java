@@ -1,5 +1,6 @@
 package dev.faultline.results.campaign;
 
+import java.util.Set;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -76,7 +77,7 @@ public record RunOutcome(
   public static final String NOT_STARTED = "NOT STARTED";
 
   /**
-   * The checker of a finding that is a difference in answers. Its violation begins with its
+   * The checker of a finding that is a difference in answers. Its violation ends with its
    * identifier.
    */
   static final String ANSWERS = "answers";
@@ -115,20 +116,20 @@ public record RunOutcome(
   }
 
   /**
-   * Returns the outcome of a comparison of answers. Each difference that is not accepted is a
-   * finding.
+   * Returns the outcome of a comparison of answers. Each difference is a finding, unless Faultline itself accepts it.
+ *
+ * @param acceptedIds the identifiers that the campaign accepts
    */
   public static RunOutcome of(
-      AnswerComparison answers, Path campaignDirectory, Path directory, Instant started) {
-    ExitCode code = answers.unaccepted().isEmpty() ? answers.exitCode() : ExitCode.INVALID;
+      AnswerComparison answers, Set<String> acceptedIds, Path campaignDirectory, Path directory, Instant started) {
+    List<AnswerComparison.Difference> found = answers.exitCode() == ExitCode.UNKNOWN ? List.of() : answers.differences().stream()
+.filter(each -> each.acceptedBecause() == null || acceptedIds.contains(each.id())).toList();
+ExitCode code = found.isEmpty() ? answers.exitCode() : ExitCode.INVALID;
     ComparisonReport report = new ComparisonReport(SystemComparison.of(answers));
     return new RunOutcome(
         code.label(),
         code.status(),
-        report.headline(),
-        answers.unaccepted().stream()
-            .map(each -> new FindingKind(ANSWERS, each.id() + " " + each.summary()))
-            .toList(),
+        found.isEmpty() ? report.headline() : "Differs from " + answers.reference() + " in " + found.getFirst().summary(), found.stream().map(each -> new FindingKind(ANSWERS, each.summary() + " " + each.id())).toList(),
         null,
         started,
         answers.durationNanos(),

@@ -70,7 +70,7 @@ public final class WatchStream implements KvStateMachine.Listener {
   }
 
   /**
-   * As in etcd 3.5, a progress request is ignored if there is no watch, or one is compacted or
+   * As in etcd 3.5.22, a progress request is ignored if there is no watch, or one is compacted or
    * starts in the future.
    */
   private boolean canReportProgress() {

@@ -1,6 +1,5 @@
 package dev.faultline.junit.combinations;
 
-import java.util.function.Function;
 import dev.faultline.harness.cluster.ClusterKind;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -40,19 +40,27 @@ record Cell(Row row, Column column, ClusterKind cluster) {
 
   /** Returns the refusals, and enough other cells to contain each supported pair of values. */
   static List<Cell> pairwise() {
-return cheapestWithAll(Cell::pairsOf);
-}
+    return cheapestWithAll(Cell::pairsOf);
+  }
 
-/** Returns the refusals, and enough other cells to contain each row, and each column with each cluster kind. */
-static List<Cell> sample() {
-return cheapestWithAll(cells -> cells.filter(Cell::isSupported).flatMap(c -> Stream.of("row " + c.row, c.column + " " + c.cluster)).collect(Collectors.toSet()));
-}
+  /**
+   * Returns the refusals, and enough other cells to contain each row, and each column with each
+   * cluster kind.
+   */
+  static List<Cell> sample() {
+    return cheapestWithAll(cells ->
+        cells
+            .filter(Cell::isSupported)
+            .flatMap(c -> Stream.of("row " + c.row, c.column + " " + c.cluster))
+            .collect(Collectors.toSet()));
+  }
 
-private static List<Cell> cheapestWithAll(Function<Stream<Cell>, Set<String>> valuesOf) {
+  private static List<Cell> cheapestWithAll(Function<Stream<Cell>, Set<String>> valuesOf) {
     List<Cell> selected = new ArrayList<>(all());
     Comparator<Cell> byCost = Comparator.comparingInt(Cell::cost);
     for (Cell cell : all().stream().filter(Cell::isSupported).sorted(byCost.reversed()).toList()) {
-      if (valuesOf.apply(selected.stream().filter(other -> !other.equals(cell)))
+      if (valuesOf
+          .apply(selected.stream().filter(other -> !other.equals(cell)))
           .containsAll(valuesOf.apply(Stream.of(cell)))) {
         selected.remove(cell);
       }

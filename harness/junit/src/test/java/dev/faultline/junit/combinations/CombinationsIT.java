@@ -43,7 +43,7 @@ class CombinationsIT {
     return switch (selection) {
       case "pairwise" -> Cell.pairwise();
       case "sample" -> Cell.sample();
-case "all" -> Cell.all();
+      case "all" -> Cell.all();
       default ->
           Cell.all().stream()
               .filter(cell -> Pattern.compile(selection).matcher(cell.toString()).find())

@@ -42,6 +42,9 @@ final class SimulatedWatchChannel implements WatchChannel {
   private final Listener listener;
   private final NodeSide nodeSide = new NodeSide();
 
+/** Unless the client asks for fragments itself, this channel does, and reassembles them. */
+private final boolean hidesFragments;
+
   /** The events received so far for a fragmented response. */
   private final List<Event> fragments = new ArrayList<>();
 
@@ -71,7 +74,8 @@ final class SimulatedWatchChannel implements WatchChannel {
     this.connection = connection;
     this.timeout = timeout;
     this.listener = listener;
-    fetchResponse(node -> nodeSide.open(node, firstRequest));
+    this.hidesFragments = !firstRequest.getCreateRequest().getUnknownFields().hasField(REQUEST_FRAGMENT_FIELD);
+fetchResponse(node -> nodeSide.open(node, NodeSide.allowingFragments(firstRequest)));
   }
 
   private void fetchResponse(Function<SimulatedNode, CompletionStage<WatchResponse>> request) {
@@ -126,7 +130,7 @@ final class SimulatedWatchChannel implements WatchChannel {
 
   private void reassembleAndDeliver(WatchResponse response) {
     fragments.addAll(response.getEventsList());
-    if (!response.getUnknownFields().hasField(RESPONSE_FRAGMENT_FIELD)) {
+    if (!hidesFragments || !response.getUnknownFields().hasField(RESPONSE_FRAGMENT_FIELD)) {
       WatchResponse reassembled =
           response.toBuilder().clearEvents().addAllEvents(fragments).build();
       fragments.clear();
@@ -136,7 +140,7 @@ final class SimulatedWatchChannel implements WatchChannel {
 
   @Override
   public void send(WatchRequest request) {
-    unsentRequests.add(request);
+    unsentRequests.add(hidesFragments ? NodeSide.allowingFragments(request) : request);
     proceed();
   }
 
@@ -172,7 +176,7 @@ final class SimulatedWatchChannel implements WatchChannel {
           ((SimulatedServer.Node) servingNode)
               .store()
               .registerWatch(() -> hadUnsentResponses(opened));
-      opened.request(allowingFragments(firstRequest));
+      opened.request(firstRequest);
       return nextResponse(servingNode);
     }
 
@@ -216,7 +220,7 @@ final class SimulatedWatchChannel implements WatchChannel {
 
     CompletionStage<Boolean> handleRequest(SimulatedNode servingNode, WatchRequest request) {
       if (stream != null && servingNode.equals(node)) {
-        stream.request(allowingFragments(request));
+        stream.request(request);
       }
       return CompletableFuture.completedStage(true);
     }
