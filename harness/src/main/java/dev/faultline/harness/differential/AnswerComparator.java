@@ -1,5 +1,6 @@
 package dev.faultline.harness.differential;
 
+import com.google.common.collect.Iterables;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.collect.Lists;
@@ -41,9 +42,9 @@ import java.util.stream.Stream;
 public final class AnswerComparator {
 
   /** With the shutdown of the clusters, this makes 20 seconds. */
-  private static final Duration TIME_LIMIT = Duration.ofSeconds(18);
+  private static final Duration TIME_LIMIT = Duration.ofSeconds(19);
 
-  private static final Duration RANDOM_TIME_LIMIT = Duration.ofSeconds(16);
+  private static final Duration RANDOM_TIME_LIMIT = Duration.ofSeconds(17);
   private static final Duration MIN_EXAMINATION_TIME = Duration.ofSeconds(2);
   private static final int DEFAULT_REQUESTS = 4_000;
   private static final int MAX_CONTINUATIONS = 12;
@@ -121,6 +122,7 @@ public final class AnswerComparator {
     try (Closer closer = Closer.create()) {
       closer.register(reference);
       others.keySet().forEach(closer::register);
+closer.register(() -> Iterables.concat(List.of(reference), others.keySet()).forEach(Server::beginClosing));
       compareAll();
     } catch (EnvironmentException e) {
       problems.add(String.valueOf(e.getMessage()));
@@ -146,8 +148,8 @@ public final class AnswerComparator {
         Stream.concat(Sequences.OPTIONS.stream(), Sequences.KUBERNETES.stream()).toList();
     for (List<List<Step>> batch :
         Lists.partition(
-            fixed.stream().filter(steps -> !Sequences.isSlow(steps)).toList(),
-            prefersBatches ? fixed.size() : 8)) {
+            fixed.stream().filter(steps -> !Sequences.isSlow(steps)).map(Sequences::withoutPastReadsInWrites).toList(),
+            prefersBatches ? fixed.size() : 10)) {
       compareCompletely(batch);
     }
     if (reference.isEtcd()) {
@@ -174,7 +176,8 @@ public final class AnswerComparator {
                       repeated)
                   .map(this::withoutDivergingSteps)
                   .toList());
-    } while (sentRequests < requestCount.orElse(DEFAULT_REQUESTS)
+    if (requestCount.isPresent()) { examine(TIME_LIMIT, true); }
+} while (sentRequests < requestCount.orElse(DEFAULT_REQUESTS)
         && isBefore(startNanos + RANDOM_TIME_LIMIT.toNanos()));
     examine(TIME_LIMIT, true);
   }
@@ -223,7 +226,7 @@ public final class AnswerComparator {
                     .toList())
             .toList();
     sequences.forEach(steps -> sentRequests += Math.max(1, steps.size()));
-    Iterator<List<Trial>> results =
+Iterator<List<Trial>> results =
         execute(others.keySet(), sequences, WatchTimeouts.SHORT).iterator();
     List<Trial> all = new ArrayList<>();
     for (Map.Entry<Server, Triage> other : others.entrySet()) {
@@ -283,7 +286,7 @@ public final class AnswerComparator {
   }
 
   private void examine(Duration limit, boolean areRandom) throws EnvironmentException, IOException {
-    for (Triage triage : others.values()) {
+for (Triage triage : others.values()) {
       long deadlineNanos =
           Math.max(
               startNanos + limit.toNanos(), System.nanoTime() + MIN_EXAMINATION_TIME.toNanos());

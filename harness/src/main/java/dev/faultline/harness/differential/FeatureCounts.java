@@ -23,8 +23,7 @@ final class FeatureCounts {
     for (int i : trial.comparableSteps()) {
       if (trial.expected().answers().get(i).equals(trial.actual().answers().get(i))) {
         equal.addAll(ofCall(trial.steps().get(i)));
-        equal.addAll(
-            Sets.filter(Features.of(trial.steps(), i), each -> each.startsWith(Features.AFTER)));
+        for (Step earlier : trial.steps().subList(0, i)) { if (earlier instanceof Step.Action action) { equal.add(Features.AFTER + action.label); } }
       }
     }
     trial
@@ -41,14 +40,14 @@ final class FeatureCounts {
 
   /** Returns whether {@code step} would probably time out or crash a node. */
   boolean isLikelyLost(Step step) {
-    return Features.of(step).stream().anyMatch(each -> lost.count(each) > equal.count(each));
+    return !lost.isEmpty() && Features.of(step).stream().anyMatch(each -> lost.count(each) > equal.count(each));
   }
 
   /**
    * Returns whether {@code step} would probably keep the rest of its sequence from being compared.
    */
   boolean isLikelyToDiverge(Step step) {
-    return ofCall(step).stream().anyMatch(each -> diverging.count(each) > 2 * equal.count(each));
+    return !diverging.isEmpty() && ofCall(step).stream().anyMatch(each -> diverging.count(each) > 2 * equal.count(each));
   }
 
   /**

@@ -83,7 +83,7 @@ of(steps.get(i)).stream().filter(each -> WITH_LATER_EFFECT.contains(each) || (pr
 
   /** Returns the call of an option. Any other feature is returned unchanged. */
   static String callOf(String feature) {
-    return feature.replaceFirst("\\..*", "");
+    return feature.split("\\.", 2)[0];
   }
 
   /**

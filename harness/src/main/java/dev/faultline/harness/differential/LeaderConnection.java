@@ -126,9 +126,13 @@ final class LeaderConnection {
   }
 
   CompletionStage<?> restart() {
+return killAll().thenCompose(unused -> startKilledNodes());
+}
+
+CompletionStage<?> killAll() {
     List<String> victims = List.copyOf(liveNodes);
     liveNodes.clear();
-    return onEach(victims, cluster::kill).thenCompose(unused -> startKilledNodes());
+    return onEach(victims, cluster::kill);
   }
 
   CompletionStage<?> startKilledNodes() {

@@ -54,7 +54,8 @@ final class Server implements Closeable {
   private final Set<Step.Action> supportedActions = EnumSet.noneOf(Step.Action.class);
   private Optional<String> version = Optional.empty();
   private @Nullable LeaderConnection connection;
-  private int executions;
+  private Future<Boolean> closing = completedFuture(true);
+private int executions;
   private int handledExits;
   private boolean isDisturbed;
   private boolean needsReconnect;
@@ -104,7 +105,8 @@ final class Server implements Closeable {
   }
 
   List<NodeExit> exits() {
-    return session.exits();
+// The signal that interrupted Faultline may have reached the nodes too.
+return interruptions.isInterrupted() ? List.of() : session.exits();
   }
 
   /**
@@ -144,7 +146,7 @@ final class Server implements Closeable {
       expected.add(RunSeries.result(reference));
     }
     if (hasStopped || interruptions.isInterrupted()) {
-      throw new EnvironmentException("the comparison was interrupted", "Run it again.");
+      throw new EnvironmentException("it was interrupted.", "Run it again.");
     }
     if (exits().size() > handledExits) {
       closeCluster();
@@ -224,10 +226,24 @@ return execution
     session.close();
   }
 
-  @Override
-  public void close() throws IOException {
-    hasStopped = true;
-    thread.close();
-    closeCluster();
+  /** Abandons the remaining sequences, and stops the cluster in the background. */
+void beginClosing() {
+hasStopped = true;
+closing = thread.submit(() -> {
+ try {
+  LeaderConnection current = connection;
+  if (current != null && !session.isSimulated()) {
+   // A graceful shutdown can take seconds, and the data is not needed.
+   var unused = session.execute(running -> current.killAll().handle((unused2, unused3) -> true));
   }
+ } finally { closeCluster(); }
+ return true;
+});
+}
+
+/** Waits for {@link #beginClosing} to finish. */
+@Override
+public void close() throws IOException {
+try (thread) { var unused = RunSeries.result(closing); } catch (EnvironmentException e) { throw new IOException(e); }
+}
 }
