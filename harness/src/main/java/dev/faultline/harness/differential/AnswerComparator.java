@@ -1,8 +1,8 @@
 package dev.faultline.harness.differential;
 
-import com.google.common.collect.Iterables;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.io.Closer;
 import dev.faultline.harness.EnvironmentException;
@@ -122,7 +122,8 @@ public final class AnswerComparator {
     try (Closer closer = Closer.create()) {
       closer.register(reference);
       others.keySet().forEach(closer::register);
-closer.register(() -> Iterables.concat(List.of(reference), others.keySet()).forEach(Server::beginClosing));
+      closer.register(() ->
+          Iterables.concat(List.of(reference), others.keySet()).forEach(Server::beginClosing));
       compareAll();
     } catch (EnvironmentException e) {
       problems.add(String.valueOf(e.getMessage()));
@@ -148,7 +149,10 @@ closer.register(() -> Iterables.concat(List.of(reference), others.keySet()).forE
         Stream.concat(Sequences.OPTIONS.stream(), Sequences.KUBERNETES.stream()).toList();
     for (List<List<Step>> batch :
         Lists.partition(
-            fixed.stream().filter(steps -> !Sequences.isSlow(steps)).map(Sequences::withoutPastReadsInWrites).toList(),
+            fixed.stream()
+                .filter(steps -> !Sequences.isSlow(steps))
+                .map(Sequences::withoutPastReadsInWrites)
+                .toList(),
             prefersBatches ? fixed.size() : 10)) {
       compareCompletely(batch);
     }
@@ -176,8 +180,10 @@ closer.register(() -> Iterables.concat(List.of(reference), others.keySet()).forE
                       repeated)
                   .map(this::withoutDivergingSteps)
                   .toList());
-    if (requestCount.isPresent()) { examine(TIME_LIMIT, true); }
-} while (sentRequests < requestCount.orElse(DEFAULT_REQUESTS)
+      if (requestCount.isPresent()) {
+        examine(TIME_LIMIT, true);
+      }
+    } while (sentRequests < requestCount.orElse(DEFAULT_REQUESTS)
         && isBefore(startNanos + RANDOM_TIME_LIMIT.toNanos()));
     examine(TIME_LIMIT, true);
   }
@@ -226,7 +232,7 @@ closer.register(() -> Iterables.concat(List.of(reference), others.keySet()).forE
                     .toList())
             .toList();
     sequences.forEach(steps -> sentRequests += Math.max(1, steps.size()));
-Iterator<List<Trial>> results =
+    Iterator<List<Trial>> results =
         execute(others.keySet(), sequences, WatchTimeouts.SHORT).iterator();
     List<Trial> all = new ArrayList<>();
     for (Map.Entry<Server, Triage> other : others.entrySet()) {
@@ -286,7 +292,7 @@ Iterator<List<Trial>> results =
   }
 
   private void examine(Duration limit, boolean areRandom) throws EnvironmentException, IOException {
-for (Triage triage : others.values()) {
+    for (Triage triage : others.values()) {
       long deadlineNanos =
           Math.max(
               startNanos + limit.toNanos(), System.nanoTime() + MIN_EXAMINATION_TIME.toNanos());

@@ -69,7 +69,7 @@ record AnswerSummary(Server reference, Map<Server, Triage> others, Map<String, S
     List<String> calls = Stream.of(EtcdCall.values()).map(EtcdCall::methodName).toList();
     return Sets.union(featuresOf(Sequences.OPTIONS), kubernetes).stream()
         .sorted(
-            Comparator.comparing((String each) ->
+            Comparator.comparingInt((String each) ->
                     each.startsWith(Features.AFTER)
                         ? calls.size()
                         : calls.indexOf(Features.callOf(each)))

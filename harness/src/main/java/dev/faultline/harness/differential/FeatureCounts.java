@@ -23,7 +23,11 @@ final class FeatureCounts {
     for (int i : trial.comparableSteps()) {
       if (trial.expected().answers().get(i).equals(trial.actual().answers().get(i))) {
         equal.addAll(ofCall(trial.steps().get(i)));
-        for (Step earlier : trial.steps().subList(0, i)) { if (earlier instanceof Step.Action action) { equal.add(Features.AFTER + action.label); } }
+        for (Step earlier : trial.steps().subList(0, i)) {
+          if (earlier instanceof Step.Action action) {
+            equal.add(Features.AFTER + action.label);
+          }
+        }
       }
     }
     trial
@@ -40,14 +44,16 @@ final class FeatureCounts {
 
   /** Returns whether {@code step} would probably time out or crash a node. */
   boolean isLikelyLost(Step step) {
-    return !lost.isEmpty() && Features.of(step).stream().anyMatch(each -> lost.count(each) > equal.count(each));
+    return !lost.isEmpty()
+        && Features.of(step).stream().anyMatch(each -> lost.count(each) > equal.count(each));
   }
 
   /**
    * Returns whether {@code step} would probably keep the rest of its sequence from being compared.
    */
   boolean isLikelyToDiverge(Step step) {
-    return !diverging.isEmpty() && ofCall(step).stream().anyMatch(each -> diverging.count(each) > 2 * equal.count(each));
+    return !diverging.isEmpty()
+        && ofCall(step).stream().anyMatch(each -> diverging.count(each) > 2 * equal.count(each));
   }
 
   /**

@@ -1,6 +1,5 @@
 package dev.faultline.harness.differential;
 
-import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Names the calls and options that requests use, such as {@code Range}, {@code Range.limit} and
@@ -36,12 +36,15 @@ final class Features {
           "Compact",
           "LeaseRevoke");
 
-  /** These affect later requests on the same stream: the IDs of new watches, and whether progress is reported. */
-private static final String WATCH_ID = "Watch.watch_id";
+  /**
+   * These affect later requests on the same stream: the IDs of new watches, and whether progress is
+   * reported.
+   */
+  private static final String WATCH_ID = "Watch.watch_id";
 
-private static final String WATCH_START = "Watch.start_revision";
+  private static final String WATCH_START = "Watch.start_revision";
 
-private Features() {}
+  private Features() {}
 
   static SequencedSet<String> of(Step step) {
     SequencedSet<String> features = new LinkedHashSet<>();
@@ -66,7 +69,11 @@ private Features() {}
         features.add(AFTER + action.label);
       }
       boolean precedesOnStream = i < index && steps.get(index).is(EtcdCall.WATCH);
-of(steps.get(i)).stream().filter(each -> WITH_LATER_EFFECT.contains(each) || (precedesOnStream && (each.equals(WATCH_ID) || (each.equals(WATCH_START) && !isWatch))))
+      of(steps.get(i)).stream()
+          .filter(each ->
+              WITH_LATER_EFFECT.contains(each)
+                  || (precedesOnStream
+                      && (each.equals(WATCH_ID) || (each.equals(WATCH_START) && !isWatch))))
           .forEach(each -> features.add(AFTER + each));
     }
     return features;
@@ -78,7 +85,8 @@ of(steps.get(i)).stream().filter(each -> WITH_LATER_EFFECT.contains(each) || (pr
    */
   static boolean isOfOtherRequest(String feature) {
     return feature.startsWith(AFTER)
-        && Stream.of(Step.Action.values()).noneMatch(action -> feature.equals(AFTER + action.label));
+        && Stream.of(Step.Action.values())
+            .noneMatch(action -> feature.equals(AFTER + action.label));
   }
 
   /** Returns the call of an option. Any other feature is returned unchanged. */

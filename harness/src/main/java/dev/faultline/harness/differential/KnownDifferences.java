@@ -1,10 +1,9 @@
 package dev.faultline.harness.differential;
 
-import java.util.TreeSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
@@ -41,8 +40,13 @@ final class KnownDifferences {
         "LeaseGrant.TTL=short",
         "the shortest lease does not depend on the election timeout",
         reasons);
-    add(Symptom.Kind.RESPONSE, "nothing instead of progress", "Watch.progress_request, after Watch.start_revision", "ignored until all watches have started, as by etcd 3.5.22 and later", reasons);
-if (BEFORE_3_5_13.matcher(etcdVersion).matches()) {
+    add(
+        Symptom.Kind.RESPONSE,
+        "nothing instead of progress",
+        "Watch.progress_request, after Watch.start_revision",
+        "ignored until all watches have started, as by etcd 3.5.22 and later",
+        reasons);
+    if (BEFORE_3_5_13.matcher(etcdVersion).matches()) {
       add(
           Symptom.Kind.RESPONSE,
           "nothing instead of progress",
@@ -60,6 +64,9 @@ if (BEFORE_3_5_13.matcher(etcdVersion).matches()) {
       String reason,
       Map<String, String> reasons) {
     BUNDLED_SYSTEMS.forEach(system ->
-        reasons.put(new Signature(new Symptom(kind, subject), new TreeSet<>(List.of(features.split(", ")))).id(system), reason));
+        reasons.put(
+            new Signature(new Symptom(kind, subject), new TreeSet<>(List.of(features.split(", "))))
+                .id(system),
+            reason));
   }
 }

@@ -126,10 +126,10 @@ final class LeaderConnection {
   }
 
   CompletionStage<?> restart() {
-return killAll().thenCompose(unused -> startKilledNodes());
-}
+    return killAll().thenCompose(unused -> startKilledNodes());
+  }
 
-CompletionStage<?> killAll() {
+  CompletionStage<?> killAll() {
     List<String> victims = List.copyOf(liveNodes);
     liveNodes.clear();
     return onEach(victims, cluster::kill);

@@ -67,8 +67,10 @@ final class Messages {
    * written as {@code name{…}*N}.
    */
   static String format(Object value) {
-    if (value.equals(WatchLog.BATCH_REVISION)) { return "<recent>"; }
-if (value.equals(Normalizer.FOREIGN)) {
+    if (value.equals(WatchLog.BATCH_REVISION)) {
+      return "<recent>";
+    }
+    if (value.equals(Normalizer.FOREIGN)) {
       return "<not of this sequence>";
     }
     if (value instanceof ByteString bytes) {

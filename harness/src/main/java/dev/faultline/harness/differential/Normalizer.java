@@ -1,7 +1,5 @@
 package dev.faultline.harness.differential;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.faultline.workloads.etcd.CallFailure;
@@ -13,9 +11,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -125,7 +125,7 @@ final class Normalizer {
                   : response);
       case LEASE_TIME_TO_LIVE -> sorted(withFullTtl(fromServer(response), elapsed), "keys");
       case LEASE_LEASES -> sorted(fromServer(withOwnLeases(response)), "leases");
-default -> fromServer(response);
+      default -> fromServer(response);
     };
   }
 
@@ -173,12 +173,18 @@ default -> fromServer(response);
   }
 
   /** Leaves out the leases that earlier sequences could not revoke, but not a repetition of one. */
-private Message withOwnLeases(Message list) {
-Set<Message> seen = new LinkedHashSet<>();
-return Messages.with(list, "leases", Messages.children(list, "leases").stream().filter(lease -> !seen.add(lease) || leasesByServerId.containsKey(Messages.number(lease, "ID"))).toList());
-}
+  private Message withOwnLeases(Message list) {
+    Set<Message> seen = new LinkedHashSet<>();
+    return Messages.with(
+        list,
+        "leases",
+        Messages.children(list, "leases").stream()
+            .filter(lease ->
+                !seen.add(lease) || leasesByServerId.containsKey(Messages.number(lease, "ID")))
+            .toList());
+  }
 
-private Message withOwnKeys(Message range) {
+  private Message withOwnKeys(Message range) {
     List<Message> all = Messages.children(range, "kvs");
     List<Message> own =
         all.stream().filter(kv -> Messages.string(kv, "key").startsWith(prefix)).toList();

@@ -1,7 +1,5 @@
 package dev.faultline.harness.differential;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.collect.Iterables;
@@ -15,7 +13,9 @@ import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -45,14 +45,14 @@ final class SequenceExecution {
   private final List<Answer> answers = new ArrayList<>();
   private final List<Integer> watchCounts = new ArrayList<>();
   private final Set<Long> grantedLeases = new LinkedHashSet<>();
-private WatchLog watches = new WatchLog();
+  private WatchLog watches = new WatchLog();
   private @Nullable WatchChannel stream;
   private Runnable onWatchResponse = () -> {};
   private long caughtUpNanos;
   private long revision = 1;
   private long lastGrantedSeconds;
   private boolean hasLateWatch;
-private boolean hasLostRevocation;
+  private boolean hasLostRevocation;
 
   /**
    * How many of the reference's watch responses did not arrive in time. They are not awaited again.
@@ -62,8 +62,8 @@ private boolean hasLostRevocation;
   /**
    * Prepares an execution.
    *
-   * @param reference another server's transcript of the same sequence, which determines how many watch
-   *     responses to wait for; may be empty
+   * @param reference another server's transcript of the same sequence, which determines how many
+   *     watch responses to wait for; may be empty
    */
   SequenceExecution(
       LeaderConnection connection,
@@ -86,7 +86,8 @@ private boolean hasLostRevocation;
               hasLostAnswer() ? completedFuture(true) : execute(step).thenApply(answers::add));
     }
     return done.thenCompose(unused -> drainWatches())
-        .thenRun(this::closeWatches).thenCompose(unused -> revokeLeases())
+        .thenRun(this::closeWatches)
+        .thenCompose(unused -> revokeLeases())
         .thenCompose(unused -> connection.startKilledNodes())
         .thenApply(unused ->
             new Transcript(
@@ -94,16 +95,26 @@ private boolean hasLostRevocation;
   }
 
   /** Keeps this sequence's leases out of later lists, and from expiring during a later sequence. */
-private CompletionStage<?> revokeLeases() {
-return CompletableFuture.allOf(grantedLeases.stream().filter(unused -> !hasLostAnswer())
- .map(id -> connection.send(EtcdCall.LEASE_REVOKE.request("ID:" + id)).handle((unused, failure) -> failure != null && Normalizer.isTransient(CallFailure.of(failure))).thenAccept(isLost -> hasLostRevocation |= isLost).toCompletableFuture())
- .toArray(CompletableFuture[]::new));
-}
+  private CompletionStage<?> revokeLeases() {
+    return CompletableFuture.allOf(
+        grantedLeases.stream()
+            .filter(unused -> !hasLostAnswer())
+            .map(id ->
+                connection
+                    .send(EtcdCall.LEASE_REVOKE.request("ID:" + id))
+                    .handle((unused, failure) ->
+                        failure != null && Normalizer.isTransient(CallFailure.of(failure)))
+                    .thenAccept(isLost -> hasLostRevocation |= isLost)
+                    .toCompletableFuture())
+            .toArray(CompletableFuture[]::new));
+  }
 
-/** Returns whether a revocation after the last step got no answer, and may still take effect. */
-boolean hasLostRevocation() { return hasLostRevocation; }
+  /** Returns whether a revocation after the last step got no answer, and may still take effect. */
+  boolean hasLostRevocation() {
+    return hasLostRevocation;
+  }
 
-private boolean hasLostAnswer() {
+  private boolean hasLostAnswer() {
     return !answers.isEmpty() && answers.getLast().isLost();
   }
 
@@ -161,7 +172,7 @@ private boolean hasLostAnswer() {
           revision = Math.max(revision, answer.revision());
           if (Messages.has(request, "TTL")) {
             lastGrantedSeconds = Messages.number(response, "TTL");
-grantedLeases.add(Messages.number(response, "ID"));
+            grantedLeases.add(Messages.number(response, "ID"));
           }
           return answer;
         });

@@ -41,12 +41,17 @@ final class Sequences {
         .toList();
   }
 
-  /** Leaves out the transactions that make the replicas of some etcd versions diverge, which a change of leader would expose. See {@code docs/findings/etcd-refused-transaction.md}. */
-static List<Step> withoutPastReadsInWrites(List<Step> steps) {
-return steps.stream().filter(step -> !Features.of(step).containsAll(List.of("Put", "Range.revision"))).toList();
-}
+  /**
+   * Leaves out the transactions that make the replicas of some etcd versions diverge, which a
+   * change of leader would expose. See {@code docs/findings/etcd-refused-transaction.md}.
+   */
+  static List<Step> withoutPastReadsInWrites(List<Step> steps) {
+    return steps.stream()
+        .filter(step -> !Features.of(step).containsAll(List.of("Put", "Range.revision")))
+        .toList();
+  }
 
-static List<Step> random(RandomGenerator random) {
+  static List<Step> random(RandomGenerator random) {
     // Waiting for events is slow, so only some sequences have watches.
     boolean hasWatches = random.nextInt(3) == 0;
     List<EtcdCall> calls =

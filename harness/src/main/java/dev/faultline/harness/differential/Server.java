@@ -55,7 +55,7 @@ final class Server implements Closeable {
   private Optional<String> version = Optional.empty();
   private @Nullable LeaderConnection connection;
   private Future<Boolean> closing = completedFuture(true);
-private int executions;
+  private int executions;
   private int handledExits;
   private boolean isDisturbed;
   private boolean needsReconnect;
@@ -105,8 +105,8 @@ private int executions;
   }
 
   List<NodeExit> exits() {
-// The signal that interrupted Faultline may have reached the nodes too.
-return interruptions.isInterrupted() ? List.of() : session.exits();
+    // The signal that interrupted Faultline may have reached the nodes too.
+    return interruptions.isInterrupted() ? List.of() : session.exits();
   }
 
   /**
@@ -183,8 +183,9 @@ return interruptions.isInterrupted() ? List.of() : session.exits();
       List<Step> steps, Transcript reference, WatchTimeouts timeouts) {
     LeaderConnection current = requireNonNull(connection);
     CompletableFuture<Transcript> result = new CompletableFuture<>();
-    SequenceExecution execution = new SequenceExecution(current, new Normalizer(++executions), timeouts, reference);
-return execution
+    SequenceExecution execution =
+        new SequenceExecution(current, new Normalizer(++executions), timeouts, reference);
+    return execution
         .execute(steps, isDisturbed)
         .thenCompose(transcript -> {
           needsReconnect = transcript.hasLostAnswer() || execution.hasLostRevocation();
@@ -227,23 +228,31 @@ return execution
   }
 
   /** Abandons the remaining sequences, and stops the cluster in the background. */
-void beginClosing() {
-hasStopped = true;
-closing = thread.submit(() -> {
- try {
-  LeaderConnection current = connection;
-  if (current != null && !session.isSimulated()) {
-   // A graceful shutdown can take seconds, and the data is not needed.
-   var unused = session.execute(running -> current.killAll().handle((unused2, unused3) -> true));
+  void beginClosing() {
+    hasStopped = true;
+    closing =
+        thread.submit(() -> {
+          try {
+            LeaderConnection current = connection;
+            if (current != null && !session.isSimulated()) {
+              // A graceful shutdown can take seconds, and the data is not needed.
+              var unused =
+                  session.execute(running -> current.killAll().handle((unused2, unused3) -> true));
+            }
+          } finally {
+            closeCluster();
+          }
+          return true;
+        });
   }
- } finally { closeCluster(); }
- return true;
-});
-}
 
-/** Waits for {@link #beginClosing} to finish. */
-@Override
-public void close() throws IOException {
-try (thread) { var unused = RunSeries.result(closing); } catch (EnvironmentException e) { throw new IOException(e); }
-}
+  /** Waits for {@link #beginClosing} to finish. */
+  @Override
+  public void close() throws IOException {
+    try (thread) {
+      var unused = RunSeries.result(closing);
+    } catch (EnvironmentException e) {
+      throw new IOException(e);
+    }
+  }
 }

@@ -130,8 +130,13 @@ record Symptom(Kind kind, String subject) {
     }
     for (FieldDescriptor field : type.getFields()) {
       // A field that is left out usually has another cause than one with a wrong value.
-boolean isLeftOut = !field.isRepeated() && field.getType() != FieldDescriptor.Type.BOOL && expected.hasField(field) && !actual.hasField(field);
-if (isLeftOut || (field.hasPresence() && actual.hasField(field) && !expected.hasField(field))) {
+      boolean isLeftOut =
+          !field.isRepeated()
+              && field.getType() != FieldDescriptor.Type.BOOL
+              && expected.hasField(field)
+              && !actual.hasField(field);
+      if (isLeftOut
+          || (field.hasPresence() && actual.hasField(field) && !expected.hasField(field))) {
         symptoms.add(
             new Symptom(
                 expected.hasField(field) ? Kind.MISSING : Kind.EXTRA, path + field.getName()));

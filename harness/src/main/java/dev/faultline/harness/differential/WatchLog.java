@@ -19,8 +19,10 @@ final class WatchLog {
 
   private static final long NO_WATCH = -1;
 
-/** Replaces the revision in the header of events, if it is neither before them nor in the future. */
-static final long BATCH_REVISION = Long.MIN_VALUE + 1;
+  /**
+   * Replaces the revision in the header of events, if it is neither before them nor in the future.
+   */
+  static final long BATCH_REVISION = Long.MIN_VALUE + 1;
 
   private final Map<Integer, List<Message>> responsesByStep = new LinkedHashMap<>();
   private final Deque<Integer> unconfirmedCreations = new ArrayDeque<>();
@@ -75,12 +77,16 @@ static final long BATCH_REVISION = Long.MIN_VALUE + 1;
     }
   }
 
-  /** A server may divide any response if the watch allows that, but must divide one with large values. */
-private static boolean isOptionalFragment(Message response) {
-return Messages.has(response, "fragment") && !Normalizer.LARGE_VALUE.matcher(Messages.format(response)).find();
-}
+  /**
+   * A server may divide any response if the watch allows that, but must divide one with large
+   * values.
+   */
+  private static boolean isOptionalFragment(Message response) {
+    return Messages.has(response, "fragment")
+        && !Normalizer.LARGE_VALUE.matcher(Messages.format(response)).find();
+  }
 
-private boolean asksFor(int step, String option) {
+  private boolean asksFor(int step, String option) {
     Message request = createRequests.get(step);
     return request != null && Messages.has(request, option);
   }
@@ -137,6 +143,18 @@ private boolean asksFor(int step, String option) {
     boolean isPlausible = revision <= sentAt && sentAt <= storeRevision;
     return groups.isEmpty()
         ? List.of(response)
-        : groups.stream().map(events -> Messages.with(isPlausible ? Messages.with(response, "header", Messages.with(Messages.child(response, "header"), "revision", BATCH_REVISION)) : response, "events", events)).toList();
+        : groups.stream()
+            .map(events ->
+                Messages.with(
+                    isPlausible
+                        ? Messages.with(
+                            response,
+                            "header",
+                            Messages.with(
+                                Messages.child(response, "header"), "revision", BATCH_REVISION))
+                        : response,
+                    "events",
+                    events))
+            .toList();
   }
 }

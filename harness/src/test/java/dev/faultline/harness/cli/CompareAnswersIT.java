@@ -84,8 +84,8 @@ class CompareAnswersIT {
             .toList());
     Ran second = run("campaign", file.toString(), "--seed=2", "--out=" + directory);
     assertThat(second.status()).as(second.out() + second.err()).isZero();
-assertThat(first.out()).doesNotContain("shrink");
-assertThat(second.out()).contains("accepted finding").doesNotContain("not seen");
+    assertThat(first.out()).doesNotContain("shrink");
+    assertThat(second.out()).contains("accepted finding").doesNotContain("not seen");
   }
 
   private Ran compare(String options) {

@@ -23,13 +23,17 @@ class SequencesTest {
   }
 
   @Test
-void noTransactionThatMakesEtcdDivergePrecedesTheChangeOfLeader() {
-assertThat(Stream.concat(Sequences.OPTIONS.stream(), Sequences.KUBERNETES.stream()).map(Sequences::withoutPastReadsInWrites).flatMap(List::stream).map(Step::toString))
- .anyMatch(line -> line.contains("request_put"))
- .noneMatch(line -> line.contains(" revision:") && line.matches(".*request_(put|delete).*"));
-}
+  void noTransactionThatMakesEtcdDivergePrecedesTheChangeOfLeader() {
+    assertThat(
+            Stream.concat(Sequences.OPTIONS.stream(), Sequences.KUBERNETES.stream())
+                .map(Sequences::withoutPastReadsInWrites)
+                .flatMap(List::stream)
+                .map(Step::toString))
+        .anyMatch(line -> line.contains("request_put"))
+        .noneMatch(line -> line.contains(" revision:") && line.matches(".*request_(put|delete).*"));
+  }
 
-@Test
+  @Test
   void aPrintedStepSaysEverythingThatWasSent() {
     assertThat(
             Stream.of(

@@ -1,12 +1,12 @@
 package dev.faultline.harness.differential;
 
-import dev.faultline.results.compare.AnswerComparison;
-import java.time.Duration;
-import com.google.protobuf.Message;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Message;
+import dev.faultline.results.compare.AnswerComparison;
 import dev.faultline.workloads.etcd.EtcdCall;
 import dev.faultline.workloads.etcd.EtcdSchema;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -52,37 +52,56 @@ class TrialTest {
   }
 
   @Test
-void aLargeResponseMustArriveInFragments() {
-String large = "events{kv{key:'a' mod_revision:2 value:'<1500000 bytes>'}} ";
+  void aLargeResponseMustArriveInFragments() {
+    String large = "events{kv{key:'a' mod_revision:2 value:'<1500000 bytes>'}} ";
 
-assertThat(Symptom.between(watch(large + "fragment:true", large), watch(large + large))).isNotEmpty();
-}
+    assertThat(Symptom.between(watch(large + "fragment:true", large), watch(large + large)))
+        .isNotEmpty();
+  }
 
-@Test
-void aMissingValueIsNotTheSameDifferenceAsAWrongOne() {
-Answer expected = answer(EtcdCall.RANGE, "count:3");
+  @Test
+  void aMissingValueIsNotTheSameDifferenceAsAWrongOne() {
+    Answer expected = answer(EtcdCall.RANGE, "count:3");
 
-assertThat(Symptom.between(expected, answer(EtcdCall.RANGE, "count:1"))).doesNotContainAnyElementsOf(Symptom.between(expected, answer(EtcdCall.RANGE, "")));
-}
+    assertThat(Symptom.between(expected, answer(EtcdCall.RANGE, "count:1")))
+        .doesNotContainAnyElementsOf(Symptom.between(expected, answer(EtcdCall.RANGE, "")));
+  }
 
-@Test
-void aRepeatedLeaseOfAnotherSequenceIsNotNormalizedAway() {
-Message list = answer(EtcdCall.LEASE_LEASES, "leases{ID:5} leases{ID:5} leases{ID:6}").responses().getFirst();
+  @Test
+  void aRepeatedLeaseOfAnotherSequenceIsNotNormalizedAway() {
+    Message list =
+        answer(EtcdCall.LEASE_LEASES, "leases{ID:5} leases{ID:5} leases{ID:6}")
+            .responses()
+            .getFirst();
 
-assertThat(Messages.children(new Normalizer(1).fromServer(EtcdCall.LEASE_LEASES.request(""), list, Duration.ZERO), "leases")).hasSize(1);
-}
+    assertThat(
+            Messages.children(
+                new Normalizer(1)
+                    .fromServer(EtcdCall.LEASE_LEASES.request(""), list, Duration.ZERO),
+                "leases"))
+        .hasSize(1);
+  }
 
-@Test
-void theTableBlamesOnlyTheOptionThatADifferenceNeeds() {
-List<Signature> differences = List.of(new Signature(new Symptom(Symptom.Kind.UNIMPLEMENTED, ""), Set.of("Range", "Range.keys_only")));
-FeatureCounts counts = new FeatureCounts();
-counts.add(new Trial(List.of(Step.parse("Range key:'a' keys_only:true limit:1")), transcript(answer(EtcdCall.RANGE, "")), transcript(Answer.of(new Answer.Status("UNIMPLEMENTED", "")))));
+  @Test
+  void theTableBlamesOnlyTheOptionThatADifferenceNeeds() {
+    List<Signature> differences =
+        List.of(
+            new Signature(
+                new Symptom(Symptom.Kind.UNIMPLEMENTED, ""), Set.of("Range", "Range.keys_only")));
+    FeatureCounts counts = new FeatureCounts();
+    counts.add(
+        new Trial(
+            List.of(Step.parse("Range key:'a' keys_only:true limit:1")),
+            transcript(answer(EtcdCall.RANGE, "")),
+            transcript(Answer.of(new Answer.Status("UNIMPLEMENTED", "")))));
 
-assertThat(counts.support("Range.keys_only", differences)).isEqualTo(AnswerComparison.Support.NOT_IMPLEMENTED);
-assertThat(counts.support("Range.limit", differences)).isEqualTo(AnswerComparison.Support.NOT_TESTED);
-}
+    assertThat(counts.support("Range.keys_only", differences))
+        .isEqualTo(AnswerComparison.Support.NOT_IMPLEMENTED);
+    assertThat(counts.support("Range.limit", differences))
+        .isEqualTo(AnswerComparison.Support.NOT_TESTED);
+  }
 
-private static Answer watch(String... responses) {
+  private static Answer watch(String... responses) {
     WatchLog log = new WatchLog();
     log.sent(0, EtcdCall.WATCH.request("create_request{key:'a' fragment:true}"));
     Stream.concat(Stream.of("created:true"), Stream.of(responses))

@@ -105,11 +105,15 @@ public record CampaignFinding(
     }
 
     /** Returns whether this finding is from a comparison of answers, which has no history. */
-boolean isDifference() { return kind.checker().equals(RunOutcome.ANSWERS) && kind.violation().contains(" F-"); }
+    boolean isDifference() {
+      return kind.checker().equals(RunOutcome.ANSWERS) && kind.violation().contains(" F-");
+    }
 
-/** Returns a short, stable identifier, suitable for tickets: {@code F-3f2a91c0}. */
+    /** Returns a short, stable identifier, suitable for tickets: {@code F-3f2a91c0}. */
     public String shortName() {
-      if (isDifference()) { return kind.violation().substring(kind.violation().lastIndexOf(' ') + 1); }
+      if (isDifference()) {
+        return kind.violation().substring(kind.violation().lastIndexOf(' ') + 1);
+      }
       return shortName(withoutVersion(system), workloadScope(), kind.violation());
     }
 

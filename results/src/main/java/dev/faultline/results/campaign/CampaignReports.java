@@ -111,7 +111,10 @@ public final class CampaignReports {
   /** Returns the commands that reproduce and minimize an open finding. */
   private static List<String> commands(CampaignFinding finding) {
     List<String> commands = new ArrayList<>();
-    if (finding.status().isOpen() && finding.otherMainFinding().isEmpty() && !finding.identity().isDifference()) { Optional.ofNullable(CampaignText.exampleOutcome(finding).reproduceCommand())
+    if (finding.status().isOpen()
+        && finding.otherMainFinding().isEmpty()
+        && !finding.identity().isDifference()) {
+      Optional.ofNullable(CampaignText.exampleOutcome(finding).reproduceCommand())
           .ifPresent(commands::add);
       finding
           .directory()

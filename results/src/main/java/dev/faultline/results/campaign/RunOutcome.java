@@ -1,6 +1,5 @@
 package dev.faultline.results.campaign;
 
-import java.util.Set;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -28,6 +27,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -116,20 +116,34 @@ public record RunOutcome(
   }
 
   /**
-   * Returns the outcome of a comparison of answers. Each difference is a finding, unless Faultline itself accepts it.
- *
- * @param acceptedIds the identifiers that the campaign accepts
+   * Returns the outcome of a comparison of answers. Each difference is a finding, unless Faultline
+   * itself accepts it.
+   *
+   * @param acceptedIds the identifiers that the campaign accepts
    */
   public static RunOutcome of(
-      AnswerComparison answers, Set<String> acceptedIds, Path campaignDirectory, Path directory, Instant started) {
-    List<AnswerComparison.Difference> found = answers.exitCode() == ExitCode.UNKNOWN ? List.of() : answers.differences().stream()
-.filter(each -> each.acceptedBecause() == null || acceptedIds.contains(each.id())).toList();
-ExitCode code = found.isEmpty() ? answers.exitCode() : ExitCode.INVALID;
+      AnswerComparison answers,
+      Set<String> acceptedIds,
+      Path campaignDirectory,
+      Path directory,
+      Instant started) {
+    List<AnswerComparison.Difference> found =
+        answers.exitCode() == ExitCode.UNKNOWN
+            ? List.of()
+            : answers.differences().stream()
+                .filter(each -> each.acceptedBecause() == null || acceptedIds.contains(each.id()))
+                .toList();
+    ExitCode code = found.isEmpty() ? answers.exitCode() : ExitCode.INVALID;
     ComparisonReport report = new ComparisonReport(SystemComparison.of(answers));
     return new RunOutcome(
         code.label(),
         code.status(),
-        found.isEmpty() ? report.headline() : "Differs from " + answers.reference() + " in " + found.getFirst().summary(), found.stream().map(each -> new FindingKind(ANSWERS, each.summary() + " " + each.id())).toList(),
+        found.isEmpty()
+            ? report.headline()
+            : "Differs from " + answers.reference() + " in " + found.getFirst().summary(),
+        found.stream()
+            .map(each -> new FindingKind(ANSWERS, each.summary() + " " + each.id()))
+            .toList(),
         null,
         started,
         answers.durationNanos(),

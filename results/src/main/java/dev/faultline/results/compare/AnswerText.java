@@ -109,8 +109,10 @@ public record AnswerText(AnswerComparison answers) {
     for (int i = 0; i < difference.requests().size(); i++) {
       lines.addAll(ScreenText.wrap("%5s ".formatted(i + 1), difference.requests().get(i), width));
     }
-    if (!difference.minimal()) { lines.add("      (intermittent, or not fully minimized)"); }
-String title = "answer to " + (difference.answered() + 1);
+    if (!difference.minimal()) {
+      lines.add("      (intermittent, or not fully minimized)");
+    }
+    String title = "answer to " + (difference.answered() + 1);
     int pathWidth =
         Math.clamp(
             difference.fields().stream().mapToInt(each -> each.path().length()).max().orElse(0),

@@ -83,8 +83,10 @@ public final class ComparisonReport {
         .forEach(sentence -> screen.lines(style.wrap("  ", sentence)));
     answerText().ifPresent(answers -> screen.lines(answers.lines(style.width())));
     if (!systems.isEmpty()) {
-      if (comparison.answers() != null) { screen.lines(List.of("")); }
-screen.lines(table.lines(style.width()).stream().map(style::colourVerdicts).toList());
+      if (comparison.answers() != null) {
+        screen.lines(List.of(""));
+      }
+      screen.lines(table.lines(style.width()).stream().map(style::colourVerdicts).toList());
     }
     return screen.endWith("report", ShellCommand.portablePath(directory.resolve("compare.html")));
   }

@@ -116,7 +116,10 @@ final class ComparisonTable {
 
   private void addOperationsSection() {
     table.section("operations; rates are the median (min–max) of all rounds");
-    addRow("outcomes", system -> system.allOperations().format().replaceAll(" (?=\\d)", ScreenText.nonBreaking(" ")));
+    addRow(
+        "outcomes",
+        system ->
+            system.allOperations().format().replaceAll(" (?=\\d)", ScreenText.nonBreaking(" ")));
     addRow("ok per second", system -> formatThroughput(system, MAIN_PHASE));
     addRow("  without faults", system -> formatThroughput(system, OUTSIDE_FAULTS));
     addRow("failed with", system -> errors(system.errors(), true));

@@ -42,8 +42,8 @@ final class SimulatedWatchChannel implements WatchChannel {
   private final Listener listener;
   private final NodeSide nodeSide = new NodeSide();
 
-/** Unless the client asks for fragments itself, this channel does, and reassembles them. */
-private final boolean hidesFragments;
+  /** Unless the client asks for fragments itself, this channel does, and reassembles them. */
+  private final boolean hidesFragments;
 
   /** The events received so far for a fragmented response. */
   private final List<Event> fragments = new ArrayList<>();
@@ -74,8 +74,9 @@ private final boolean hidesFragments;
     this.connection = connection;
     this.timeout = timeout;
     this.listener = listener;
-    this.hidesFragments = !firstRequest.getCreateRequest().getUnknownFields().hasField(REQUEST_FRAGMENT_FIELD);
-fetchResponse(node -> nodeSide.open(node, NodeSide.allowingFragments(firstRequest)));
+    this.hidesFragments =
+        !firstRequest.getCreateRequest().getUnknownFields().hasField(REQUEST_FRAGMENT_FIELD);
+    fetchResponse(node -> nodeSide.open(node, NodeSide.allowingFragments(firstRequest)));
   }
 
   private void fetchResponse(Function<SimulatedNode, CompletionStage<WatchResponse>> request) {
