@@ -3,7 +3,6 @@ package dev.faultline.harness.cli;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.campaign.AcceptedFindings;
-import dev.faultline.harness.cli.FaultlineCommand.GracefulExit;
 import dev.faultline.harness.cli.RunCommand.RunOptions;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.compare.AnswerStep;

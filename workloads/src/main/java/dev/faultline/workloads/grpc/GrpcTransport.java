@@ -1,7 +1,6 @@
 package dev.faultline.workloads.grpc;
 
 import com.google.protobuf.Message;
-import dev.faultline.harness.linux.task.Call;
 import dev.faultline.workloads.etcd.CallFailure;
 import dev.faultline.workloads.etcd.ChannelWatches;
 import dev.faultline.workloads.etcd.EtcdCall;
