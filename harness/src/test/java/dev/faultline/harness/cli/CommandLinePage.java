@@ -94,7 +94,7 @@ final class CommandLinePage {
           "INVALID: a guarantee was violated, a node crashed, or the cluster did not recover.";
       case UNKNOWN ->
           "UNKNOWN: the test was inconclusive. See [Troubleshooting](../troubleshooting.md).";
-      case LIMIT_MISSED -> "Every run was VALID, but a performance limit was exceeded.";
+      case LIMIT_MISSED -> "Every run was VALID, but a limit was missed or answers differ.";
       case NOT_READY -> "The environment is not ready, for example because a program is missing.";
       case INTERRUPTED -> "Interrupted.";
       case BAD_INPUT -> "An option, a configuration file or a history is invalid.";
