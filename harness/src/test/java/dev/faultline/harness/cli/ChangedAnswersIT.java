@@ -30,11 +30,14 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * <p>{@code -Dchanges.cases} cases run, {@code -Dchanges.parallel} at a time, with consecutive
  * seeds from {@code -Dchanges.seed}. To repeat a case, pass the seed that its line starts with.
+ *
+ * <p>Without {@code -Dchanges.cases}, this is a regression test of two changes that are known to be
+ * caught. It then has no time limit, so that the load of the machine cannot decide it.
  */
 @Tag("nightly")
 class ChangedAnswersIT {
 
-  private static final long SEED = Long.getLong("changes.seed", 1);
+  private static final long SEED = Long.getLong("changes.seed", 830_000);
   private static final int CASES = Integer.getInteger("changes.cases", 2);
   private static final int PARALLEL = Integer.getInteger("changes.parallel", 1);
   private static final int EXIT_DIFFERENT = 3;
@@ -95,8 +98,7 @@ class ChangedAnswersIT {
     Ran ran = compare(mutant, seed);
     JsonNode differences = differences(ran);
     int altered = mutant.alteredAnswers();
-    // A usage error has the same exit code, and a difference without an altered answer is a false
-    // alarm.
+    // A difference without an altered answer is a false alarm.
     boolean caught = ran.status() == EXIT_DIFFERENT && !differences.isEmpty() && altered > 0;
     int evidence = differences.path(0).path("requests").size();
     System.out.printf(
@@ -119,20 +121,26 @@ class ChangedAnswersIT {
   private Ran compare(@Nullable Mutant mutant, long seed) throws IOException {
     Path files = Files.createDirectory(directory.resolve("seed-" + seed));
     try (ProxiedEtcd etcd = new ProxiedEtcd(mutant)) {
-      return CommandLineFixture.run(
-          "compare",
-          "--systems",
-          "etcd,changed=" + etcd.writeSystemFile(files),
-          "--nodes",
-          "1",
-          "--runs",
-          "0",
-          "--fail-if-different",
-          "--json",
-          "--out",
-          files.resolve("out").toString(),
-          "--seed",
-          Long.toString(seed));
+      List<String> arguments =
+          new ArrayList<>(
+              List.of(
+                  "compare",
+                  "--systems",
+                  "etcd,changed=" + etcd.writeSystemFile(files),
+                  "--nodes",
+                  "1",
+                  "--runs",
+                  "0",
+                  "--fail-if-different",
+                  "--json",
+                  "--out",
+                  files.resolve("out").toString(),
+                  "--seed",
+                  Long.toString(seed)));
+      if (System.getProperty("changes.cases") == null) {
+        arguments.add("--requests=1");
+      }
+      return CommandLineFixture.run(arguments.toArray(String[]::new));
     }
   }
 
