@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +31,7 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * <p>{@code -Dchanges.cases} cases run, {@code -Dchanges.parallel} at a time, with consecutive
  * seeds from {@code -Dchanges.seed}. To repeat a case, pass the seed that its line starts with.
+ * {@code -Dchanges.only} skips the changes whose description lacks that text.
  *
  * <p>Without {@code -Dchanges.cases}, this is a regression test of two changes that are known to be
  * caught. It then has no time limit, so that the load of the machine cannot decide it.
@@ -37,9 +39,10 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("nightly")
 class ChangedAnswersIT {
 
-  private static final long SEED = Long.getLong("changes.seed", 830_000);
+  private static final long SEED = Long.getLong("changes.seed", 1_003);
   private static final int CASES = Integer.getInteger("changes.cases", 2);
   private static final int PARALLEL = Integer.getInteger("changes.parallel", 1);
+  private static final String ONLY = System.getProperty("changes.only", "");
   private static final int EXIT_DIFFERENT = 3;
 
   @TempDir Path directory;
@@ -63,11 +66,12 @@ class ChangedAnswersIT {
   void changedAnswersAreCaughtWithShortEvidence() throws Exception {
     List<Outcome> outcomes = new ArrayList<>();
     try (ExecutorService pool = Executors.newFixedThreadPool(PARALLEL)) {
-      List<Future<Outcome>> cases = new ArrayList<>();
-      for (int i = 0; i < CASES; i++) {
-        long seed = SEED + i;
-        cases.add(pool.submit(() -> runCase(seed)));
-      }
+      List<Future<Outcome>> cases =
+          LongStream.range(SEED, SEED + 1_000L * CASES)
+              .filter(seed -> Mutant.of(seed).toString().contains(ONLY))
+              .limit(CASES)
+              .mapToObj(seed -> pool.submit(() -> runCase(seed)))
+              .toList();
       for (Future<Outcome> running : cases) {
         outcomes.add(running.get());
       }

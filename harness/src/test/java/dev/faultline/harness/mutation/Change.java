@@ -1,7 +1,8 @@
 package dev.faultline.harness.mutation;
 
 /** What a mutant does to the answers of one method. */
-sealed interface Change permits FieldChange, Change.ErrorChange, Change.SuccessToError {
+sealed interface Change
+    permits FieldChange, Limit, Change.NoFragments, Change.ErrorChange, Change.SuccessToError {
 
   String describe();
 
@@ -17,6 +18,14 @@ sealed interface Change permits FieldChange, Change.ErrorChange, Change.SuccessT
     @Override
     public String describe() {
       return "error '" + text + "' " + edit;
+    }
+  }
+
+  /** Joins the fragments of a watch response. */
+  record NoFragments() implements Change {
+    @Override
+    public String describe() {
+      return "without fragments";
     }
   }
 

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Changes one field of a response, in every element of the lists on its path. Unknown fields are
@@ -37,6 +36,7 @@ record FieldChange(List<FieldDescriptor> path, Edit edit) implements Change {
   }
 
   private static final List<String> NORMALIZED = List.of("cluster_id", "member_id", "raft_term");
+  private static final List<String> UNORDERED = List.of("keys", "leases");
 
   /** Returns all changes of a response, down to those of a transaction within a transaction. */
   static List<FieldChange> all(Descriptor response) {
@@ -84,13 +84,11 @@ record FieldChange(List<FieldDescriptor> path, Edit edit) implements Change {
     return name() + " " + edit;
   }
 
-  /**
-   * Returns whether no client could notice this change in requests that set {@code option}, if any.
-   */
-  boolean isEquivalent(@Nullable FieldDescriptor option) {
+  /** Returns whether no client could notice this change in requests that set {@code options}. */
+  boolean isEquivalent(List<FieldDescriptor> options) {
     String name = name();
-    boolean countOnly = option != null && option.getName().equals("count_only");
-    boolean keysOnly = option != null && option.getName().equals("keys_only");
+    boolean countOnly = options.stream().anyMatch(option -> option.getName().equals("count_only"));
+    boolean keysOnly = options.stream().anyMatch(option -> option.getName().equals("keys_only"));
     boolean alwaysEmpty =
         name.equals("error")
             || name.endsWith("response_txn.header.revision")
@@ -98,7 +96,7 @@ record FieldChange(List<FieldDescriptor> path, Edit edit) implements Change {
             || (keysOnly && name.equals("kvs.value"));
     return (alwaysEmpty && edit == Edit.CLEAR)
         || (countOnly && name.startsWith("kvs"))
-        || (name.equals("keys") && edit == Edit.SWAP_LAST_TWO); // A lease's keys have no order.
+        || (UNORDERED.contains(name) && edit == Edit.SWAP_LAST_TWO);
   }
 
   Message apply(Message response) {

@@ -3,6 +3,7 @@ package dev.faultline.harness.mutation;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import dev.faultline.workloads.etcd.EtcdCall;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.Status;
@@ -19,7 +20,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /** One change to etcd's answers, and the condition under which it happens. Thread-safe. */
 public final class Mutant {
@@ -29,40 +29,61 @@ public final class Mutant {
 
   private final Rpc rpc;
   private final Change change;
-  private final @Nullable FieldDescriptor option;
+  private final List<FieldDescriptor> requiredOptions;
   private final int period;
   private final AtomicInteger opportunities = new AtomicInteger();
 
-  private Mutant(Rpc rpc, Change change, @Nullable FieldDescriptor option, int period) {
+  private Mutant(Rpc rpc, Change change, List<FieldDescriptor> requiredOptions, int period) {
     this.rpc = rpc;
     this.change = change;
-    this.option = option;
+    this.requiredOptions = requiredOptions;
     this.period = period;
   }
 
   /**
-   * Returns the mutant of a seed. About 60% change a field, 20% an error and 20% a watch event.
-   * About 15% do so only if a request option is set, and 15% only every nth time.
+   * Returns the mutant of a seed. One in eight affects only large answers. Of the others, about 60%
+   * change a field, 20% an error and 20% a watch event. About 15% do so only if one or two request
+   * options are set, and 15% only every nth time.
    */
   public static Mutant of(long seed) {
     RandomGenerator random = new SplittableRandom(seed);
+    if (random.nextInt(8) == 0) {
+      return ofLargeAnswers(random);
+    }
     int kind = random.nextInt(5);
     int condition = random.nextInt(100);
     boolean needsOption = condition < 15;
     int period = condition >= 85 ? random.nextInt(2, MAX_PERIOD + 1) : 1;
     while (true) {
       Rpc rpc = kind == 0 ? Rpc.WATCH : pickRpc(random);
-      FieldDescriptor option = needsOption ? pick(random, options(rpc)) : null;
+      List<FieldDescriptor> shuffled = new ArrayList<>(options(rpc));
+      Collections.shuffle(shuffled, random);
+      // Some options of a put exclude each other.
+      int count = condition < 5 && !rpc.name().equals("KV/Put") ? 2 : 1;
+      List<FieldDescriptor> required = shuffled.stream().limit(needsOption ? count : 0).toList();
       Change change =
           switch (kind) {
             case 0 -> pickEventChange(random);
             case 1 -> pickErrorChange(random, rpc, needsOption);
             default -> pick(random, fieldChanges(rpc, name -> !name.startsWith("events")));
           };
-      if (!(change instanceof FieldChange field && field.isEquivalent(option))) {
-        return new Mutant(rpc, change, option, period);
+      if (!(change instanceof FieldChange field && field.isEquivalent(required))) {
+        return new Mutant(rpc, change, required, period);
       }
     }
+  }
+
+  private static Mutant ofLargeAnswers(RandomGenerator random) {
+    List<Mutant> all =
+        new ArrayList<>(List.of(new Mutant(Rpc.WATCH, new Change.NoFragments(), List.of(), 1)));
+    for (Rpc rpc : Rpc.ALL) {
+      fieldChanges(rpc, name -> true).stream()
+          .map(change -> change.path().getLast().getName())
+          .distinct()
+          .filter(Limit.HIGHEST::containsKey)
+          .forEach(name -> all.add(new Mutant(rpc, Limit.random(name, random), List.of(), 1)));
+    }
+    return pick(random, all);
   }
 
   /** Weights methods by the square root of their number of changes, or Txn would get most cases. */
@@ -119,7 +140,9 @@ public final class Mutant {
     return rpc.name()
         + " "
         + change.describe()
-        + (option == null ? "" : " if " + option.getName() + " is set")
+        + (requiredOptions.isEmpty()
+            ? ""
+            : " with " + requiredOptions.stream().map(FieldDescriptor::getName).toList())
         + (period == 1 ? "" : " once in " + period);
   }
 
@@ -138,6 +161,7 @@ public final class Mutant {
   private final class Call implements GrpcProxy.Filter {
     private final Queue<Message> unanswered = new ArrayDeque<>();
     private final Map<Long, Message> watches = new HashMap<>();
+    private final Message.Builder fragments = EtcdCall.WATCH.emptyResponse().toBuilder();
 
     @Override
     public synchronized void request(byte[] request) {
@@ -161,6 +185,13 @@ public final class Mutant {
               field.name().equals("events") && ((WatchResponse) changed).getEventsCount() == 0;
           return new GrpcProxy.Reply(dropped ? List.of() : List.of(changed.toByteArray()), null);
         }
+      } else if (change instanceof Limit limit) {
+        Message changed = limit.apply(response);
+        if (!changed.equals(response) && triggers(request)) {
+          return new GrpcProxy.Reply(List.of(changed.toByteArray()), null);
+        }
+      } else if (change instanceof Change.NoFragments) {
+        return new GrpcProxy.Reply(joinFragments(bytes, request), null);
       } else if (change instanceof Change.SuccessToError && triggers(request)) {
         return new GrpcProxy.Reply(List.of(), Status.INTERNAL.withDescription("internal error"));
       }
@@ -184,6 +215,18 @@ public final class Mutant {
       return GrpcProxy.Filter.super.close(status);
     }
 
+    private List<byte[]> joinFragments(byte[] bytes, Message request) {
+      Message part = parse(fragments.getDefaultInstanceForType(), bytes);
+      FieldDescriptor isFragment = part.getDescriptorForType().findFieldByName("fragment");
+      fragments.mergeFrom(part).clearField(isFragment);
+      if (part.hasField(isFragment) && triggers(request)) {
+        return List.of();
+      }
+      byte[] whole = fragments.build().toByteArray();
+      fragments.clear();
+      return List.of(whole);
+    }
+
     private Message requestOf(Message response) {
       if (!(response instanceof WatchResponse watch)) {
         return nextRequest();
@@ -204,7 +247,7 @@ public final class Mutant {
 
     /** Counts an answer that the change would alter, and returns whether to alter it. */
     private boolean triggers(Message request) {
-      return (option == null || request.getAllFields().containsKey(option))
+      return request.getAllFields().keySet().containsAll(requiredOptions)
           && opportunities.incrementAndGet() % period == 0;
     }
   }

@@ -1,6 +1,7 @@
 package dev.faultline.harness.mutation;
 
 import com.google.protobuf.Message;
+import dev.faultline.workloads.etcd.EtcdCall;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.CompactionResponse;
 import io.etcd.jetcd.api.DeleteRangeRequest;
@@ -105,6 +106,12 @@ record Rpc(String name, Message options, Message response, List<String> errors) 
               "Lease/LeaseTimeToLive",
               LeaseTimeToLiveRequest.getDefaultInstance(),
               LeaseTimeToLiveResponse.getDefaultInstance(),
+              List.of()),
+          // jetcd lacks this method.
+          new Rpc(
+              "Lease/LeaseLeases",
+              EtcdCall.LEASE_LEASES.request(""),
+              EtcdCall.LEASE_LEASES.emptyResponse(),
               List.of()),
           WATCH);
 }
