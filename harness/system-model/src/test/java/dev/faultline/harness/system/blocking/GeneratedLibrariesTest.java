@@ -1,0 +1,138 @@
+package dev.faultline.harness.system.blocking;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.faultline.workloads.client.ClientFactory;
+import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.client.Outcome;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests {@link BlockingClients} with client libraries whose calls pile up during an outage. */
+@Timeout(120)
+class GeneratedLibrariesTest {
+
+  private static final int OPERATIONS = 1_500;
+  private static final Map<String, InetSocketAddress> NODES =
+      Map.of(
+          "failing",
+          InetSocketAddress.createUnresolved("failing", 1),
+          "healthy",
+          InetSocketAddress.createUnresolved("healthy", 1));
+
+  private enum Call {
+    CONNECT,
+    PERFORM,
+    DISCONNECT
+  }
+
+  static IntStream seeds() {
+    return IntStream.range(0, 2 * Call.values().length);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void anOutageLeavesABoundedBacklogAndNoNodeUnreachable(int seed) {
+    Library library = new Library(Call.values()[seed / 2]);
+    boolean callsEverReturn = seed % 2 == 0;
+    int concurrency = new SplittableRandom(seed).nextInt(20, 60);
+    try (ClientFactory clients =
+        new BlockingClients<>(
+            library, library, Set.of(Operation.Write.class), NODES, Duration.ofMillis(20))) {
+      long mayHaveWritten = 0;
+      for (int sent = 0; sent < OPERATIONS; sent += concurrency) {
+        var batch = Stream.generate(() -> write(clients, "failing")).limit(concurrency).toList();
+        mayHaveWritten +=
+            batch.stream().filter(each -> !(each.join() instanceof Outcome.Fail)).count();
+      }
+      assertThat(library.blockedCalls).hasValueBetween(1, OPERATIONS / 3);
+      assertThat((long) library.writes.get()).isLessThanOrEqualTo(mayHaveWritten);
+      awaitSuccess(clients, "healthy");
+
+      library.isInOutage = false;
+      if (callsEverReturn) {
+        library.release.complete(true);
+      }
+      awaitSuccess(clients, "failing");
+    }
+  }
+
+  private static void awaitSuccess(ClientFactory clients, String node) {
+    assertThat(
+            Stream.generate(() -> write(clients, node).join())
+                .limit(1_000)
+                .anyMatch(Outcome.Ok.class::isInstance))
+        .as("a write through the %s node succeeds", node)
+        .isTrue();
+  }
+
+  private static CompletableFuture<Outcome> write(ClientFactory clients, String node) {
+    return clients
+        .open(node)
+        .thenCompose(client -> client.invoke(new Operation.Write("k", 1)))
+        .toCompletableFuture();
+  }
+
+  private record Connection(boolean isBroken, CompletableFuture<Boolean> closed) {}
+
+  private static final class Library implements BlockingClients.Adapter<Connection> {
+    final Call blockingCall;
+    final CompletableFuture<Boolean> release = new CompletableFuture<>();
+    final AtomicInteger blockedCalls = new AtomicInteger();
+    final AtomicInteger writes = new AtomicInteger();
+    volatile boolean isInOutage = true;
+
+    Library(Call blockingCall) {
+      this.blockingCall = blockingCall;
+    }
+
+    @Override
+    public Connection connect(InetSocketAddress node) {
+      Connection connection =
+          new Connection(
+              isInOutage && node.equals(NODES.get("failing")), new CompletableFuture<>());
+      enter(Call.CONNECT, connection);
+      return connection;
+    }
+
+    @Override
+    public Outcome perform(Connection connection, Operation operation, BlockingClients.Gate gate) {
+      gate.pass();
+      writes.incrementAndGet();
+      enter(Call.PERFORM, connection);
+      if (connection.isBroken) {
+        connection.closed.join();
+      }
+      return new Outcome.Ok(operation.value(), null);
+    }
+
+    @Override
+    public void disconnect(Connection connection) {
+      if (connection.closed.complete(true)) {
+        enter(Call.DISCONNECT, connection);
+      }
+    }
+
+    @Override
+    public void close() {
+      release.complete(true);
+    }
+
+    private void enter(Call call, Connection connection) {
+      if (call == blockingCall && connection.isBroken) {
+        blockedCalls.incrementAndGet();
+        release.join();
+      }
+    }
+  }
+}
