@@ -121,12 +121,18 @@ public final class BlockingClients<C> implements ClientFactory {
     ABANDONED
   }
 
+  private static final Outcome NOT_SENT =
+      new Outcome.Fail(
+          new OperationError(
+              "timeout", "not sent, because earlier calls to the node are still blocked", true));
+
   private final Object driver;
   private final Adapter<C> adapter;
   private final Set<Class<? extends Operation>> operations;
   private final Map<String, InetSocketAddress> nodes;
   private final Duration timeout;
   private final ExecutorService threads;
+  private final CircuitBreaker breaker = new CircuitBreaker();
 
   public BlockingClients(
       Object driver,
@@ -188,10 +194,15 @@ public final class BlockingClients<C> implements ClientFactory {
    */
   private void disconnect(C connection) {
     try {
-      threads.execute(() -> adapter.disconnect(connection));
+      abandon(CompletableFuture.runAsync(() -> adapter.disconnect(connection), threads));
     } catch (RejectedExecutionException unused) {
       adapter.disconnect(connection);
     }
+  }
+
+  private void abandon(CompletableFuture<?> call) {
+    breaker.callAbandoned();
+    var unused = call.whenComplete((result, failure) -> breaker.abandonedCallReturned());
   }
 
   /** Sends the operations of one process to one node, one after the other. */
@@ -208,9 +219,22 @@ public final class BlockingClients<C> implements ClientFactory {
     public CompletionStage<Outcome> invoke(Operation operation) {
       Attempt attempt = new Attempt(this, operation);
       latestAttempt = attempt;
-      return CompletableFuture.supplyAsync(attempt::perform, threads)
+      if (reusableConnection.get() == null && !breaker.tryAcquire(node)) {
+        return new CompletableFuture<Outcome>()
+            .completeOnTimeout(NOT_SENT, timeout.toNanos(), TimeUnit.NANOSECONDS);
+      }
+      CompletableFuture<Outcome> call = CompletableFuture.supplyAsync(attempt::perform, threads);
+      return call.copy()
           .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)
-          .thenApply(outcome -> outcome == null ? attempt.onTimeout() : outcome);
+          .thenApply(outcome -> {
+            if (outcome != null) {
+              breaker.answered(node);
+              return outcome;
+            }
+            abandon(call);
+            breaker.timedOut(node);
+            return attempt.onTimeout();
+          });
     }
 
     @Override
