@@ -6,6 +6,7 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.compare.AnswerStep;
 import dev.faultline.harness.compare.ComparedSystem;
 import dev.faultline.harness.compare.ComparisonPlan;
+import dev.faultline.harness.differential.AnswerComparator;
 import dev.faultline.harness.run.lifecycle.Interruptions;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
@@ -30,7 +31,8 @@ import java.util.OptionalInt;
 
 /**
  * Executes the runs of a campaign that compare a system's answers with another's, as {@code compare
- * --runs 0 --fail-if-different} does.
+ * --runs 0 --fail-if-different} does. They have no time limit, because the machine's load would
+ * then decide which findings are new or gone.
  */
 final class AnswerCells {
 
@@ -71,7 +73,8 @@ final class AnswerCells {
     Instant started = Instant.now();
     Path directory = Files.createDirectories(campaign.runs().resolve(cell.name()));
     AnswerComparison answers =
-        new AnswerStep(plan(cell), OptionalInt.empty(), accepted, true)
+        new AnswerStep(
+                plan(cell), OptionalInt.of(AnswerComparator.DEFAULT_REQUESTS), accepted, true)
             .execute(directory.resolve(WORKLOAD), interruptions);
     SystemComparison comparison = SystemComparison.of(answers);
     comparison.write(directory.resolve("compare.json"));

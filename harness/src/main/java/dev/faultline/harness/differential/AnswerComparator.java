@@ -41,12 +41,15 @@ import java.util.stream.Stream;
  */
 public final class AnswerComparator {
 
+  /** How many requests are sent by default, if time permits. */
+  public static final int DEFAULT_REQUESTS = 4_000;
+
   /** With the shutdown of the clusters, this makes 20 seconds. */
   private static final Duration TIME_LIMIT = Duration.ofSeconds(19);
 
   private static final Duration RANDOM_TIME_LIMIT = Duration.ofSeconds(17);
   private static final Duration MIN_EXAMINATION_TIME = Duration.ofSeconds(2);
-  private static final int DEFAULT_REQUESTS = 4_000;
+
   private static final int MAX_CONTINUATIONS = 12;
   private static final int MAX_REPETITIONS = 10;
 

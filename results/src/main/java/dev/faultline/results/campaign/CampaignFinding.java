@@ -109,6 +109,11 @@ public record CampaignFinding(
       return kind.checker().equals(RunOutcome.ANSWERS) && kind.violation().contains(" F-");
     }
 
+    /** Returns the title of the kind, without the identifier that a difference ends with. */
+    String title() {
+      return kind.title().replace(" " + shortName(), "");
+    }
+
     /** Returns a short, stable identifier, suitable for tickets: {@code F-3f2a91c0}. */
     public String shortName() {
       if (isDifference()) {

@@ -215,7 +215,7 @@ public final class CampaignText {
   static String claim(CampaignFinding finding) {
     return finding
         .otherMainFinding()
-        .map(main -> finding.identity().kind().title() + ", in the same run as " + main.shortName())
+        .map(main -> finding.identity().title() + ", in the same run as " + main.shortName())
         .orElseGet(() -> exampleOutcome(finding).headline());
   }
 
