@@ -1,5 +1,6 @@
 package dev.faultline.harness.differential;
 
+import com.google.common.base.Ascii;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -9,6 +10,7 @@ import dev.faultline.results.compare.AnswerComparison;
 import dev.faultline.workloads.etcd.EtcdCall;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 record AnswerSummary(Server reference, Map<Server, Triage> others, Map<String, String> accepted) {
 
   private static final String ABSENT = "–";
+  private static final int MAX_LISTED_ELEMENTS = 12;
+  private static final int MAX_MESSAGE_LENGTH = 400;
 
   AnswerComparison build(
       Seed seed,
@@ -149,7 +153,16 @@ record AnswerSummary(Server reference, Map<Server, Triage> others, Map<String, S
       @Nullable Object actual,
       List<AnswerComparison.Field> fields) {
     if (expected instanceof List<?> left && actual instanceof List<?> right) {
-      for (int i = 0; i < Math.max(left.size(), right.size()); i++) {
+      int from = 0;
+      int to = Math.max(left.size(), right.size());
+      if (to > MAX_LISTED_ELEMENTS) { // Only the lengths, and the first element that differs.
+        fields.add(
+            new AnswerComparison.Field(
+                path, left.size() + " elements", right.size() + " elements"));
+        from = Arrays.mismatch(left.toArray(), right.toArray());
+        to = from < 0 ? from : from + 1;
+      }
+      for (int i = from; i < to; i++) {
         add(
             path + "[" + i + "]",
             i < left.size() ? left.get(i) : null,
@@ -179,8 +192,11 @@ record AnswerSummary(Server reference, Map<Server, Triage> others, Map<String, S
   }
 
   private static String format(@Nullable Object value) {
-    return value == null
-        ? ABSENT
-        : value instanceof Message ? "{" + Messages.format(value) + "}" : Messages.format(value);
+    return switch (value) {
+      case null -> ABSENT;
+      case Message message ->
+          "{" + Ascii.truncate(Messages.format(message), MAX_MESSAGE_LENGTH, "…") + "}";
+      default -> Messages.format(value);
+    };
   }
 }

@@ -32,6 +32,8 @@ final class Features {
           "Put.ignore_value",
           "Put.ignore_lease",
           "Put.value=large",
+          "Put.key=large",
+          "Put.key=many",
           "DeleteRange",
           "Compact",
           "LeaseRevoke");
@@ -119,7 +121,7 @@ final class Features {
         .getAllFields()
         .forEach((field, values) -> {
           String option = owner + "." + field.getName();
-          for (Object value : Messages.elements(values)) {
+          for (Object value : new LinkedHashSet<>(Messages.elements(values))) {
             switch (value) {
               case Message unused
                   when field.getName().equals("cancel_request")
@@ -169,6 +171,9 @@ final class Features {
     }
     if (text.equals(RequestGenerator.UNBOUNDED)) {
       return Optional.of("unbounded");
+    }
+    if (text.contains(Normalizer.COUNTER)) {
+      return Optional.of("many");
     }
     if (field.getName().equals("range_end")
         && text.compareTo(Messages.string(message, "key")) <= 0) {

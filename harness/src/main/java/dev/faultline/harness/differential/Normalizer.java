@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -31,8 +32,11 @@ final class Normalizer {
    */
   static final long FIRST_GENERATED_LEASE = 100;
 
-  /** A value of this form stands for that many bytes. */
+  /** A key or value of this form stands for that many bytes. */
   static final Pattern LARGE_VALUE = Pattern.compile("<(\\d+) bytes>");
+
+  /** In the keys of a request, this stands for 1, 2, 3 and so on. */
+  static final String COUNTER = "<n>";
 
   /** Replaces a revision or a lease ID that does not belong to this sequence. */
   static final long FOREIGN = Long.MIN_VALUE;
@@ -71,6 +75,7 @@ final class Normalizer {
   }
 
   Message toServer(Message request) {
+    AtomicInteger counter = new AtomicInteger();
     return EtcdSchema.mapScalars(
         asksForLeaseId(request) ? Messages.without(request, "ID") : request,
         (field, value) ->
@@ -82,7 +87,10 @@ final class Normalizer {
                 leasesByServerId.putIfAbsent(id, lease);
                 yield id;
               }
-              case ByteString bytes -> EtcdSchema.isKey(field) ? withPrefix(bytes) : expand(bytes);
+              case ByteString bytes ->
+                  EtcdSchema.isKey(field)
+                      ? withPrefix(expand(numbered(bytes, counter)))
+                      : expand(bytes);
               default -> value;
             });
   }
@@ -97,6 +105,14 @@ final class Normalizer {
     return text.equals(RequestGenerator.UNBOUNDED)
         ? key
         : ByteString.copyFromUtf8(text.startsWith("/") ? pathPrefix : prefix).concat(key);
+  }
+
+  private static ByteString numbered(ByteString key, AtomicInteger counter) {
+    String text = key.toStringUtf8();
+    return text.contains(COUNTER)
+        ? ByteString.copyFromUtf8(
+            text.replace(COUNTER, Integer.toString(counter.incrementAndGet())))
+        : key;
   }
 
   private static ByteString expand(ByteString value) {
@@ -139,11 +155,13 @@ final class Normalizer {
                   revision > revisionOffset ? revision - revisionOffset : FOREIGN;
               case Long lease when EtcdSchema.isLease(field) && lease > 0 ->
                   leasesByServerId.getOrDefault(lease, FOREIGN);
-              case ByteString bytes when bytes.size() > MAX_SHOWN_BYTES -> abbreviate(bytes);
+
               case ByteString bytes when EtcdSchema.isKey(field) ->
-                  ByteString.copyFrom(
-                      withoutPrefix(bytes.toString(StandardCharsets.ISO_8859_1)),
-                      StandardCharsets.ISO_8859_1);
+                  abbreviate(
+                      ByteString.copyFrom(
+                          withoutPrefix(bytes.toString(StandardCharsets.ISO_8859_1)),
+                          StandardCharsets.ISO_8859_1));
+              case ByteString bytes -> abbreviate(bytes);
               case String text -> withoutPrefix(text);
               default -> value;
             });
@@ -165,6 +183,9 @@ final class Normalizer {
   }
 
   private static ByteString abbreviate(ByteString value) {
+    if (value.size() <= MAX_SHOWN_BYTES) {
+      return value;
+    }
     String text = "<" + value.size() + " bytes>";
     return ByteString.copyFromUtf8(
         value.equals(expand(ByteString.copyFromUtf8(text)))

@@ -32,12 +32,16 @@ final class Sequences {
     return steps.stream().anyMatch(Step.Action.class::isInstance);
   }
 
-  /** Leaves out the steps that take long: large values, and watches that have to catch up. */
+  /**
+   * Leaves out the steps that take long: large values, many keys, and watches that have to catch
+   * up.
+   */
   static List<Step> withoutWaits(List<Step> steps) {
     return steps.stream()
         .filter(step ->
             Collections.disjoint(
-                Features.of(step), List.of("Put.value=large", "Watch.start_revision")))
+                Features.of(step),
+                List.of("Put.value=large", "Put.key=many", "Watch.start_revision")))
         .toList();
   }
 

@@ -74,7 +74,7 @@ sealed interface Step {
 
   static Step parse(String line) {
     String expanded =
-        Pattern.compile("(\\S+)\\*(\\d+)")
+        Pattern.compile("((?:\\w+\\{)+[^{}]*}+)\\*(\\d+)")
             .matcher(line)
             .replaceAll(run -> "$1 ".repeat(Integer.parseInt(run.group(2))));
     for (EtcdCall call : EtcdCall.values()) {
