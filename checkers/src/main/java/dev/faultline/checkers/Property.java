@@ -28,7 +28,7 @@ public record Property(
   /** This many failed attempts without a success, in one run or in a series, are not chance. */
   public static final int MIN_CONCLUSIVE_ATTEMPTS = 50;
 
-  /** What a run counts for if its attempts are not counted, so that ten runs are conclusive. */
+  /** The weight of a run whose attempts are not counted, so that ten runs are conclusive. */
   private static final int ATTEMPTS_PER_RUN = MIN_CONCLUSIVE_ATTEMPTS / 10;
 
   /** The key in the details of a {@link CheckResult} under which it lists its properties. */

@@ -20,7 +20,7 @@ record LoadProperties(History history, FaultWindows faults) {
   private static final String ENOUGH = "enough operations succeed";
   private static final String BEFORE_FAULTS = "service before faults";
 
-  /** Test commands may last for the whole run, so one success is all that they must have. */
+  /** Test commands may last for the whole run, so they need only one success. */
   List<Property> all(boolean usesTestCommands) {
     long successes = successesWithin(0, history.size());
     if (successes == 0) {

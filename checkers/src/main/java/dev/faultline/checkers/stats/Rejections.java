@@ -6,7 +6,7 @@ import dev.faultline.checkers.history.OperationError;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Recognizes the errors with which a working system says no, as opposed to failing. */
+/** Recognizes the errors with which a working system rejects a request, as opposed to failing. */
 public final class Rejections {
   private static final Set<String> BUILT_IN_CODES =
       Set.of(

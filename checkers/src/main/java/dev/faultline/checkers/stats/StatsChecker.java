@@ -113,7 +113,7 @@ public final class StatsChecker implements Checker {
     properties.addAll(new FaultProperties(history, faults).all(requestedFaults));
     nemesisEvents(history, Property.EVENT_FUNCTION)
         .forEach(event -> properties.add(Property.of(history.value(event))));
-    // What the run recorded replaces what the operations suggest.
+    // Recorded properties replace those derived from the operations.
     Map<String, Property> byName = new LinkedHashMap<>();
     properties.forEach(property -> byName.put(property.name(), property));
     return List.copyOf(byName.values());

@@ -357,7 +357,9 @@ public final class RecordedHistory {
         .map(kind -> "no " + kind.getKey() + " succeeded, so it was not tested" + kind.getValue());
   }
 
-  /** Transactions that write are a kind of their own, since read-only ones say nothing of them. */
+  /**
+   * Transactions that write are a separate kind, since they can fail while read-only ones succeed.
+   */
   private static String kindOf(String f, Json argument) {
     boolean writes =
         f.equals("txn")

@@ -239,9 +239,7 @@ public record ComparisonPlan(
    * names of the systems.
    */
   public String name() {
-    return options
-        .text(Scenario.NAME)
-        .orElseGet(() -> String.join("-", systemNames()).replaceAll("[^A-Za-z0-9._+-]", "-"));
+    return options.text(Scenario.NAME).orElseGet(() -> toFileName(String.join("-", systemNames())));
   }
 
   /**
@@ -277,7 +275,7 @@ public record ComparisonPlan(
     GivenOptions given =
         Objects.requireNonNull(systems.get(systemName), systemName)
             .applyTo(options)
-            .with(Scenario.NAME, systemName.replaceAll("[^A-Za-z0-9._+-]", "-"))
+            .with(Scenario.NAME, toFileName(systemName))
             .withValue(FaultSettings.FAULTS, List.of())
             .withValue(FaultSettings.PLAN, Optional.empty());
     Scenario scenario = Scenario.resolve(given);
@@ -290,6 +288,10 @@ public record ComparisonPlan(
         List.of());
   }
 
+  private static String toFileName(String name) {
+    return name.replaceAll("[^A-Za-z0-9._+-]", "-");
+  }
+
   Seed seedOf(int round) {
     return seed.fork("round " + round);
   }
@@ -300,7 +302,7 @@ public record ComparisonPlan(
             .map(each -> each.generate(roundSeed))
             .orElse(GivenOptions.NONE)
             .withValue(Scenario.SEED, roundSeed)
-            .with(Scenario.NAME, systemName.replaceAll("[^A-Za-z0-9._+-]", "-"));
+            .with(Scenario.NAME, toFileName(systemName));
     return prepare(systemName, overrides, runsDirectory);
   }
 

@@ -126,7 +126,7 @@ final class Triage {
     Trial repetition = repeatSlowly(mismatch);
     if (isNew) {
       counts.add(repetition);
-      // Late events may have hidden another symptom. It needs a repetition of its own.
+      // Late events may have hidden another symptom. It needs a separate repetition.
       for (Mismatch other : repetition.mismatches()) {
         if (other.findIn(mismatch.trial()).isEmpty()
             && other

@@ -28,7 +28,7 @@ record Trial(List<Step> steps, Transcript expected, Transcript actual) {
     return OptionalInt.empty();
   }
 
-  /** Returns what the answer to a write says about the new state. */
+  /** Returns the fields of the answer to a write that describe the new state. */
   private static List<Object> effectOf(Answer answer) {
     List<Object> effect = new ArrayList<>(List.of(answer.error().isPresent(), answer.revision()));
     answer.responses().forEach(response -> addEffect(response, effect));

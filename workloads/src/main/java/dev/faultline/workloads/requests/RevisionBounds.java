@@ -36,7 +36,8 @@ final class RevisionBounds {
   private static final long UNBOUNDED = Long.MAX_VALUE;
 
   /**
-   * What one response implies. The minimums hold after the request, and the maximums before it.
+   * The bounds that one response implies. The minimums hold after the request, and the maximums
+   * before it.
    *
    * @param event the completion
    * @param action what the client did or saw, for a finding

@@ -44,7 +44,9 @@ public record Positions(Map<String, Long> applied, long committed, long term) {
     return new Positions(applied, 0, 0);
   }
 
-  /** Tells {@code members} which nodes have applied entries, and leaves out possible witnesses. */
+  /**
+   * Reports to {@code members} which nodes have applied entries, and leaves out possible witnesses.
+   */
   public Positions withoutWitnesses(MemberKinds members) {
     Maps.filterValues(applied, position -> position > 0).keySet().forEach(members::holdsData);
     return new Positions(

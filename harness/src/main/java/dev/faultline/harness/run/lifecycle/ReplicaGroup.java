@@ -66,7 +66,7 @@ record ReplicaGroup(String name, List<String> nodes, RoleDescription role, boole
     return Replication.of(role).requires(check) && Replication.missingFields(role, check).isEmpty();
   }
 
-  /** Tells {@code members} what the system declares about these nodes. */
+  /** Passes the system's declarations about these nodes to {@code members}. */
   void declareTo(MemberKinds members) {
     Replication replication = Replication.of(role);
     for (String node : nodes) {

@@ -29,7 +29,7 @@ public final class IgnoredOptions {
   private static final List<ScenarioKey<?>> OVERRIDES =
       List.of(ClusterSettings.SYSTEM, ClusterSettings.CLUSTER, FaultSettings.PLAN);
 
-  /** These say where the nodes run, so nothing is left untested if they run elsewhere. */
+  /** These specify where the nodes run, so nothing is left untested if they run elsewhere. */
   private static final List<String> PLACEMENT =
       List.of("nodes", "hosts", "endpoints", "chaos-file", "chaos-command", "simulated-as");
 
