@@ -1,5 +1,6 @@
 package dev.faultline.harness.mutation;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.stream.Collectors.joining;
 
 import com.google.protobuf.ByteString;
@@ -11,6 +12,7 @@ import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +31,9 @@ record FieldChange(List<FieldDescriptor> path, Edit edit) implements Change {
     MINUS_ONE,
     FLIP,
     APPEND_BYTE,
+    TRIM,
+    TO_LOWER_CASE,
+    TO_UTF8,
     DROP_FIRST,
     DROP_LAST,
     DUPLICATE_LAST,
@@ -68,7 +73,9 @@ record FieldChange(List<FieldDescriptor> path, Edit edit) implements Change {
     return switch (field.getJavaType()) {
       case LONG -> List.of(Edit.CLEAR, Edit.PLUS_ONE, Edit.MINUS_ONE);
       case BOOLEAN, ENUM -> List.of(Edit.CLEAR, Edit.FLIP);
-      case STRING, BYTE_STRING -> List.of(Edit.CLEAR, Edit.APPEND_BYTE);
+      case STRING -> List.of(Edit.CLEAR, Edit.APPEND_BYTE);
+      case BYTE_STRING ->
+          List.of(Edit.CLEAR, Edit.APPEND_BYTE, Edit.TRIM, Edit.TO_LOWER_CASE, Edit.TO_UTF8);
       case MESSAGE -> List.of(Edit.CLEAR);
       case INT, FLOAT, DOUBLE ->
           throw new IllegalArgumentException("no edits for " + field.getFullName());
@@ -94,7 +101,8 @@ record FieldChange(List<FieldDescriptor> path, Edit edit) implements Change {
             || name.endsWith("response_txn.header.revision")
             || (countOnly && name.equals("more"))
             || (keysOnly && name.equals("kvs.value"));
-    return (alwaysEmpty && edit == Edit.CLEAR)
+    return (alwaysEmpty
+            && List.of(Edit.CLEAR, Edit.TRIM, Edit.TO_LOWER_CASE, Edit.TO_UTF8).contains(edit))
         || (countOnly && name.startsWith("kvs"))
         || (UNORDERED.contains(name) && edit == Edit.SWAP_LAST_TWO);
   }
@@ -135,6 +143,12 @@ record FieldChange(List<FieldDescriptor> path, Edit edit) implements Change {
       case EnumValueDescriptor constant ->
           constant.getType().getValues().get(constant.getIndex() == 0 ? 1 : 0);
       case String text -> text + "x";
+      case ByteString bytes when edit == Edit.TRIM ->
+          ByteString.copyFrom(bytes.toString(ISO_8859_1).strip(), ISO_8859_1);
+      case ByteString bytes when edit == Edit.TO_LOWER_CASE ->
+          ByteString.copyFrom(bytes.toString(ISO_8859_1).toLowerCase(Locale.ROOT), ISO_8859_1);
+      case ByteString bytes when edit == Edit.TO_UTF8 ->
+          ByteString.copyFromUtf8(bytes.toStringUtf8());
       case ByteString bytes -> bytes.concat(ByteString.copyFromUtf8("x"));
       case List<?> list -> list.isEmpty() ? list : editedList(list);
       default -> throw new IllegalStateException(describe());
@@ -148,7 +162,7 @@ record FieldChange(List<FieldDescriptor> path, Edit edit) implements Change {
       case DROP_LAST -> list.removeLast();
       case DUPLICATE_LAST -> list.add(list.getLast());
       case SWAP_LAST_TWO -> Collections.swap(list, Math.max(0, list.size() - 2), list.size() - 1);
-      case CLEAR, PLUS_ONE, MINUS_ONE, FLIP, APPEND_BYTE ->
+      case CLEAR, PLUS_ONE, MINUS_ONE, FLIP, APPEND_BYTE, TRIM, TO_LOWER_CASE, TO_UTF8 ->
           throw new IllegalStateException(describe());
     }
     return list;

@@ -26,6 +26,8 @@ record Behavior(What what, Where where, When when, int variant, Set<Oddity> oddi
     /** Answers HTTP 409, as an application does when it is sold out. */
     REJECTS,
     HANGS,
+    /** Answers only the first few requests on each connection. */
+    HANGS_ON_USED_CONNECTIONS,
     EXITS,
     STOPS_REPLICATING,
     /** The store is correct, but its driver has a bug. */

@@ -111,7 +111,8 @@ public final class GeneratedSystem implements SimulatedSystem {
       machine.at(machine.nowNanos() + 250_000_000, this::tick);
     }
 
-    CompletionStage<List<Store.Reply>> handle(List<Store.Request> requests) {
+    CompletionStage<List<Store.Reply>> handle(List<Store.Request> requests, int connectionUses) {
+      shared.store.connectionUses = connectionUses;
       long now = machine.trueTimeNanos();
       requests.forEach(shared.answers::received);
       shared.store.isMisbehaving = shared.isDue(now);

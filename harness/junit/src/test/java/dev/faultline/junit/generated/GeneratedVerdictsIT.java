@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -21,11 +22,13 @@ import org.junit.jupiter.api.io.TempDir;
  * not misbehave.
  *
  * <p>The system properties {@code verdicts.seed}, {@code verdicts.cases} and {@code
- * verdicts.upgrades} set the first seed and the numbers of cases.
+ * verdicts.upgrades} set the first seed and the numbers of cases. The regular expression {@code
+ * verdicts.only} selects simulated stores by their {@link Behavior}.
  */
 @Tag("nightly")
 class GeneratedVerdictsIT {
   private static final long FIRST_SEED = Long.getLong("verdicts.seed", 1);
+  private static final Pattern ONLY = Pattern.compile(System.getProperty("verdicts.only", ""));
 
   private final List<String> wrongAnswers = new ArrayList<>();
   private final Map<String, Integer> counts = new TreeMap<>();
@@ -37,6 +40,9 @@ class GeneratedVerdictsIT {
   void simulatedStoresGetTheRightVerdict() throws IOException {
     int cases = Integer.getInteger("verdicts.cases", 80);
     for (long seed = FIRST_SEED; seed < FIRST_SEED + cases; seed++) {
+      if (!ONLY.matcher(Behavior.of(seed, false).toString()).find()) {
+        continue;
+      }
       Path files = Files.createDirectory(directory.resolve("case-" + seed));
       int wrongBefore = wrongAnswers.size();
       GeneratedCase generated = new GeneratedCase(seed, files);

@@ -54,6 +54,8 @@ record StoreClients(Map<String, SimulatedConnection> connections, Duration timeo
     /** Null until a request of this client has reached a node. */
     private GeneratedSystem.@Nullable SharedState shared;
 
+    private int connectionUses;
+
     StoreClient(SimulatedConnection connection, Duration timeout) {
       this.connection = connection;
       this.timeout = timeout;
@@ -68,13 +70,15 @@ record StoreClients(Map<String, SimulatedConnection> connections, Duration timeo
           .call(
               node -> {
                 shared = ((GeneratedSystem.Node) node).shared();
-                return ((GeneratedSystem.Node) node).handle(requests);
+                return ((GeneratedSystem.Node) node).handle(requests, connectionUses);
               },
               timeout)
-          .handle((replies, failure) ->
-              failure == null
-                  ? outcome(operation, requests, sent, replies)
-                  : error(operation, "timeout", false));
+          .handle((replies, failure) -> {
+            connectionUses = failure == null ? connectionUses + 1 : 0;
+            return failure == null
+                ? outcome(operation, requests, sent, replies)
+                : error(operation, "timeout", false);
+          });
     }
 
     private Outcome outcome(

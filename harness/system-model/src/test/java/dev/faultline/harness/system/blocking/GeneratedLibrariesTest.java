@@ -12,6 +12,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Timeout;
@@ -23,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class GeneratedLibrariesTest {
 
   private static final int OPERATIONS = 1_500;
+  private static final Duration TIMEOUT = Duration.ofMillis(20);
   private static final Map<String, InetSocketAddress> NODES =
       Map.of(
           "failing",
@@ -36,6 +39,12 @@ class GeneratedLibrariesTest {
     DISCONNECT
   }
 
+  private enum Locking {
+    NONE,
+    MONITOR,
+    LOCK
+  }
+
   static IntStream seeds() {
     return IntStream.range(0, 2 * Call.values().length);
   }
@@ -43,12 +52,10 @@ class GeneratedLibrariesTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void anOutageLeavesABoundedBacklogAndNoNodeUnreachable(int seed) {
-    Library library = new Library(Call.values()[seed / 2]);
+    Library library = new Library(Call.values()[seed / 2], Locking.NONE);
     boolean callsEverReturn = seed % 2 == 0;
     int concurrency = new SplittableRandom(seed).nextInt(20, 60);
-    try (ClientFactory clients =
-        new BlockingClients<>(
-            library, library, Set.of(Operation.Write.class), NODES, Duration.ofMillis(20))) {
+    try (ClientFactory clients = clientsOf(library)) {
       long mayHaveWritten = 0;
       for (int sent = 0; sent < OPERATIONS; sent += concurrency) {
         var batch = Stream.generate(() -> write(clients, "failing")).limit(concurrency).toList();
@@ -65,6 +72,32 @@ class GeneratedLibrariesTest {
       }
       awaitSuccess(clients, "failing");
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void aTimeoutBehindAGlobalLockIsAttributedToTheDriver(int seed) {
+    Library library =
+        new Library(Call.values()[seed / 2], seed % 2 == 0 ? Locking.MONITOR : Locking.LOCK);
+    try (ClientFactory clients = clientsOf(library)) {
+      while (library.blockedCalls.get() == 0) {
+        write(clients, "failing").join();
+      }
+      assertThat(
+              Stream.generate(() -> write(clients, "healthy").join())
+                  .limit(100)
+                  .filter(GeneratedLibrariesTest::blamesDriver)
+                  .findFirst())
+          .hasValueSatisfying(outcome -> assertThat(outcome.toString()).contains("Library.enter"));
+    }
+  }
+
+  private static boolean blamesDriver(Outcome outcome) {
+    return outcome instanceof Outcome.Fail fail && fail.error().code().equals("driver-timeout");
+  }
+
+  private static ClientFactory clientsOf(Library library) {
+    return new BlockingClients<>(library, library, Set.of(Operation.Write.class), NODES, TIMEOUT);
   }
 
   private static void awaitSuccess(ClientFactory clients, String node) {
@@ -87,12 +120,15 @@ class GeneratedLibrariesTest {
 
   private static final class Library implements BlockingClients.Adapter<Connection> {
     final Call blockingCall;
+    final Locking locking;
+    final Lock lock = new ReentrantLock();
     final CompletableFuture<Boolean> release = new CompletableFuture<>();
     final AtomicInteger blockedCalls = new AtomicInteger();
     final AtomicInteger writes = new AtomicInteger();
     volatile boolean isInOutage = true;
 
-    Library(Call blockingCall) {
+    Library(Call blockingCall, Locking locking) {
+      this.locking = locking;
       this.blockingCall = blockingCall;
     }
 
@@ -129,6 +165,25 @@ class GeneratedLibrariesTest {
     }
 
     private void enter(Call call, Connection connection) {
+      switch (locking) {
+        case NONE -> blockIfDue(call, connection);
+        case MONITOR -> {
+          synchronized (this) {
+            blockIfDue(call, connection);
+          }
+        }
+        case LOCK -> {
+          lock.lock();
+          try {
+            blockIfDue(call, connection);
+          } finally {
+            lock.unlock();
+          }
+        }
+      }
+    }
+
+    private void blockIfDue(Call call, Connection connection) {
       if (call == blockingCall && connection.isBroken) {
         blockedCalls.incrementAndGet();
         release.join();
