@@ -77,6 +77,10 @@ final class GeneratedCase {
     options.put("seed", Long.toString(seed));
     options.put("nodes", random.nextInt(3) == 0 ? "1" : "3");
     options.put("rate", random.nextBoolean() ? "15" : "40");
+    if (build.behavior.what() == What.HANGS_ON_USED_CONNECTIONS) {
+      // This is evident only after many successes before the first fault.
+      options.put("rate", "120");
+    }
     options.put("duration", GeneratedSystem.RUN_DURATION.toSeconds() + "s");
     options.put("faults", "kill");
     options.put("every", "3s");

@@ -9,7 +9,9 @@ import dev.faultline.harness.interpreter.InterpreterSettings.ClientSource;
 import dev.faultline.harness.loop.Defects;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.TimedCall;
+import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.objects.ObjectOperation;
 import dev.faultline.workloads.rules.NamedOperation;
 import java.time.Duration;
@@ -63,6 +65,9 @@ final class RepeatedRequest {
   private final Map<String, Integer> streaksByNode = new LinkedHashMap<>();
   private int rounds;
 
+  /** Kept until an error, because a node may answer only the first requests on a connection. */
+  private final Map<String, CompletionStage<Client>> clientsByNode = new LinkedHashMap<>();
+
   /** Whether the key must first get the value that a compare-and-set expects. */
   private boolean needsExpectedValue;
 
@@ -95,7 +100,8 @@ final class RepeatedRequest {
   /** Completes with the property that was not shown, or empty if the operation succeeded. */
   CompletionStage<Optional<Property>> run() {
     startRound();
-    return result;
+    return result.whenComplete(
+        (unused, unused2) -> List.copyOf(clientsByNode.keySet()).forEach(this::disconnect));
   }
 
   private void startRound() {
@@ -162,16 +168,24 @@ final class RepeatedRequest {
         clients.operationDeadline(),
         "no answer within ",
         () ->
-            clients
-                .factory()
-                .open(node)
-                .thenCompose(client ->
-                    client.invoke(request).whenComplete((unused, unused2) -> client.close())),
+            clientsByNode
+                .computeIfAbsent(node, clients.factory()::open)
+                .thenCompose(client -> client.invoke(request)),
         (outcome, thrown) -> {
+          if (outcome instanceof Outcome.Info) {
+            disconnect(node);
+          }
           onAnswer(
               node, outcome == null ? Optional.of(originalError) : ServiceTracker.errorOf(outcome));
           next();
         });
+  }
+
+  private void disconnect(String node) {
+    CompletionStage<Client> client = clientsByNode.remove(node);
+    if (client != null) {
+      var unused = client.thenCompose(Client::close);
+    }
   }
 
   private void onAnswer(String node, Optional<OperationError> error) {
@@ -194,6 +208,7 @@ final class RepeatedRequest {
         round.addFirst(node);
       }
     } else {
+      disconnect(node);
       failures++;
       nodesWithErrors.add(node);
       streaksByNode.remove(node);

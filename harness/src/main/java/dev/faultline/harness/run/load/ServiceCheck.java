@@ -146,9 +146,10 @@ public final class ServiceCheck {
         Math.pow(
             Math.clamp(usualFailureRate, followerShare, MAX_FAILURE_RATE),
             (double) counts.failures());
-    boolean mostlyFails =
-        counts.relapses() >= MIN_RELAPSES && counts.failures() > 2 * counts.successes();
-    if (chance > SIGNIFICANCE || !(kind.isFailing(startNanos) || mostlyFails)) {
+    boolean keepsRelapsing =
+        counts.relapses() >= MIN_RELAPSES
+            && (kind.connectionsMayHang() || counts.failures() > 2 * counts.successes());
+    if (chance > SIGNIFICANCE || !(kind.isFailing(startNanos) || keepsRelapsing)) {
       return;
     }
     List<String> failingNodes = new ArrayList<>(nodes);

@@ -35,6 +35,12 @@ final class ServiceRecord {
   /** Whether a system that did not fail before the faults has failed since it recovered. */
   private boolean mustShowReliability;
 
+  /**
+   * Whether a request has timed out since the recovery, and no single client has had a streak
+   * since. New connections can give a node a streak although each of them soon hangs.
+   */
+  private boolean connectionsMayHang;
+
   /** The failures that followed a success through the same node. */
   private long relapses;
 
@@ -147,10 +153,19 @@ final class ServiceRecord {
     mustShowReliability = true;
   }
 
+  void setConnectionsMayHang(boolean mayHang) {
+    connectionsMayHang = mayHang;
+  }
+
+  boolean connectionsMayHang() {
+    return connectionsMayHang;
+  }
+
   /** Returns whether occasional successes may hide that most requests now fail. */
   boolean isUnreliable() {
     return mustShowReliability
-        && streaksByNode.values().stream().allMatch(streak -> streak < RELIABLE_STREAK);
+        && (connectionsMayHang
+            || streaksByNode.values().stream().allMatch(streak -> streak < RELIABLE_STREAK));
   }
 
   long relapses() {

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks which kinds of operation, and which keys, are failing. Confined to the scheduler's thread.
@@ -52,6 +53,10 @@ public final class ServiceTracker {
   private final Map<String, Integer> successesBeforeFaults = new LinkedHashMap<>();
 
   private final Set<String> unreliableNodes = new LinkedHashSet<>();
+
+  /** The successes of each client since the recovery and its latest timeout. */
+  private final Map<Integer, Integer> successesByProcess = new LinkedHashMap<>();
+
   private long recoveredNanos = Long.MAX_VALUE;
   private boolean haveFaultsBegun;
   private final Map<Integer, Long> pendingSinceNanosByProcess = new LinkedHashMap<>();
@@ -70,7 +75,19 @@ public final class ServiceTracker {
       pendingSinceNanosByProcess.put(event.process(), event.timeNanos());
     } else {
       pendingSinceNanosByProcess.remove(event.process());
+      if (isTimeout(event.error())) {
+        successesByProcess.remove(event.process());
+      } else if (event.timeNanos() >= recoveredNanos
+          && event.type() == EventType.OK
+          && successesByProcess.merge(event.process(), 1, Integer::sum)
+              >= ServiceRecord.RELIABLE_STREAK) {
+        byKind.values().forEach(kind -> kind.setConnectionsMayHang(false));
+      }
     }
+  }
+
+  private static boolean isTimeout(@Nullable OperationError error) {
+    return error != null && error.code().equals("timeout");
   }
 
   /** Takes an operation of the workload into account. */
@@ -106,6 +123,9 @@ public final class ServiceTracker {
           && successesBeforeFaults.values().stream()
               .anyMatch(count -> count >= MIN_SUCCESSES_OF_RELIABLE_NODE)) {
         record.requireReliability();
+        if (isTimeout(error.get()) && successesBeforeFaults.containsKey(finished.node())) {
+          record.setConnectionsMayHang(true);
+        }
       }
       return;
     }
