@@ -93,6 +93,7 @@ public final class ProgressMonitor {
   private final MembershipAgreement membership;
   private final MemberKinds members;
   private final Trickle trickle;
+  private final DriverStalls driverStalls = new DriverStalls();
   private final Duration limit;
   private final LivenessJudge judge;
   private final Set<String> nodesBeingProbed = new HashSet<>();
@@ -199,6 +200,9 @@ public final class ProgressMonitor {
 
   /** Takes a write into account; {@code outcome} is null if it had none in time. */
   public void writeFinished(@Nullable Outcome outcome) {
+    if (outcome != null) {
+      driverStalls.observe(outcome);
+    }
     if (outcome instanceof Outcome.Ok) {
       lastWriteNanos = scheduler.nowNanos();
       judge.served(lastWriteNanos);
@@ -322,6 +326,7 @@ public final class ProgressMonitor {
         majority.unreachable().isEmpty() || states.size() == majority.nodes().size()
             ? judgment
                 .excuse()
+                .or(driverStalls::excuse)
                 .or(() -> members.excuseStall(majority.nodes(), majority.unreachable()))
             : Optional.of(
                 Excuse.Kind.UNSETTLED.because(

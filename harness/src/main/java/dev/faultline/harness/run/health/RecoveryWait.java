@@ -72,6 +72,7 @@ public final class RecoveryWait {
   private final ServiceBaseline baseline;
   private final Scheduler scheduler;
   private final Trickle trickle;
+  private final DriverStalls driverStalls = new DriverStalls();
 
   /** The nodes that the last unmet condition concerns. */
   private final Set<String> unrecovered = new LinkedHashSet<>();
@@ -148,6 +149,7 @@ public final class RecoveryWait {
   public void observe(FinishedOperation finished) {
     if (finished.invokedNanos() >= healedNanos) {
       clients.observe(finished);
+      driverStalls.observe(finished.outcome());
       if (!finished.operation().isReadOnly() && !(finished.outcome() instanceof Outcome.Fail)) {
         wasLastWriteUnanswered = finished.outcome() instanceof Outcome.Info;
         if (wasLastWriteUnanswered && leaderJudge != null) {
@@ -212,10 +214,12 @@ public final class RecoveryWait {
   /** Returns why the last failed check is inconclusive, or empty if it is conclusive. */
   public Optional<Excuse> excuse() {
     // If clients with an open connection still get answers, a backlog does not explain the probe.
-    return excuse.or(() ->
-        leaderJudge != null && wasLastWriteUnanswered && wasLastProbeUnanswered
-            ? leaderJudge.judgeService(scheduler.nowNanos()).excuse()
-            : Optional.empty());
+    return excuse
+        .or(driverStalls::excuse)
+        .or(() ->
+            leaderJudge != null && wasLastWriteUnanswered && wasLastProbeUnanswered
+                ? leaderJudge.judgeService(scheduler.nowNanos()).excuse()
+                : Optional.empty());
   }
 
   /** Returns the nodes that the last failed check concerns. */
@@ -445,6 +449,9 @@ public final class RecoveryWait {
         .thenApply(outcomes -> {
           Map<String, ProbeResult> results = new LinkedHashMap<>();
           outcomes.forEach((node, outcome) -> results.put(node, toProbeResult(operation, outcome)));
+          outcomes.values().stream()
+              .filter(outcome -> !outcome.isCompletedExceptionally())
+              .forEach(outcome -> driverStalls.observe(outcome.resultNow()));
           wasLastProbeUnanswered = !nodesServingBelow(ServiceLevel.RESPONDS, results).isEmpty();
           return results;
         });

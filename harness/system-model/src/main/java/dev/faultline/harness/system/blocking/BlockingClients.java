@@ -121,10 +121,15 @@ public final class BlockingClients<C> implements ClientFactory {
     ABANDONED
   }
 
+  /** The error code of an operation that was held back because too many calls are blocked. */
+  public static final String NOT_SENT_CODE = "not-sent";
+
   private static final Outcome NOT_SENT =
       new Outcome.Fail(
           new OperationError(
-              "timeout", "not sent, because earlier calls to the node are still blocked", true));
+              NOT_SENT_CODE,
+              "not sent, because earlier calls to the node are still blocked",
+              true));
 
   private final Object driver;
   private final Adapter<C> adapter;
@@ -257,6 +262,7 @@ public final class BlockingClients<C> implements ClientFactory {
     private final NodeClient client;
     private final Operation operation;
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.BEFORE_GATE);
+    private volatile @Nullable Thread thread;
     private volatile @Nullable C connection;
     private volatile @Nullable String redirectedTo;
 
@@ -267,17 +273,25 @@ public final class BlockingClients<C> implements ClientFactory {
 
     /** Handles a timeout. If the operation has not passed the gate yet, it never will. */
     Outcome onTimeout() {
-      Phase reached = phase.getAndSet(Phase.ABANDONED);
+      boolean isDefinite = phase.getAndSet(Phase.ABANDONED) == Phase.BEFORE_GATE;
+      Optional<String> lockWait = Optional.ofNullable(thread).flatMap(LockWait::of);
       C current = connection;
       if (current != null) {
         disconnect(current);
       }
       return errorOutcome(
           operation,
-          new OperationError("timeout", "no answer in time", reached == Phase.BEFORE_GATE));
+          lockWait
+              .map(method ->
+                  new OperationError(
+                      Defects.DRIVER_TIMEOUT_CODE,
+                      "the driver was waiting for a lock in " + method,
+                      isDefinite))
+              .orElse(new OperationError("timeout", "no answer in time", isDefinite)));
     }
 
     Outcome perform() {
+      thread = Thread.currentThread();
       try {
         C current = client.reusableConnection.getAndSet(null);
         if (current == null) {
