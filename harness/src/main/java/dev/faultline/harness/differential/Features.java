@@ -131,6 +131,8 @@ final class Features {
                 add(nested, owner, features);
                 if (field.getName().equals("request_txn")) {
                   features.add("Txn.nested");
+                } else if (field.getName().equals("failure")) {
+                  features.add(option);
                 }
               }
               case EnumValueDescriptor constant -> features.add(option + "=" + constant.getName());

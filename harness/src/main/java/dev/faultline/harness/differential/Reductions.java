@@ -18,6 +18,10 @@ final class Reductions {
   /** A longer list tests a limit, and is only removed as a whole. */
   private static final int MAX_REDUCED_LIST = 8;
 
+  /** Selects the failure branch without using an option. */
+  private static final List<Message> FALSE_COMPARISON =
+      Messages.children(EtcdCall.TXN.request("compare{key:'a' version:99}"), "compare");
+
   private final List<Step> steps;
   private final int index;
 
@@ -128,6 +132,9 @@ final class Reductions {
               message.getDefaultInstanceForType(),
               "success",
               Messages.children(message, "failure")));
+      if (!Messages.children(message, "compare").equals(FALSE_COMPARISON)) {
+        simpler.add(Messages.with(message, "compare", FALSE_COMPARISON));
+      }
     }
     message
         .getAllFields()

@@ -241,8 +241,7 @@ public final class CampaignText {
         .filter(finding -> finding.status().isOpen())
         .map(CampaignFinding::identity)
         .map(finding ->
-            "%s: # %s: %s"
-                .formatted(finding.shortName(), finding.workloadScope(), finding.kind().title()))
+            "%s: # %s: %s".formatted(finding.shortName(), finding.workloadScope(), finding.title()))
         .map(line -> ScreenText.truncate(line.replaceAll("\\s+", " "), ScreenText.WIDTH))
         .toList();
   }

@@ -94,8 +94,10 @@ public record AnswerText(AnswerComparison answers) {
       lines.addAll(
           ScreenText.wrap(
               "  ",
-              "To accept a difference, add '%s: REASON' to accepted.yaml."
-                      .formatted(answers.unaccepted().getFirst().id())
+              "Sent %s; more, with --requests, may show further differences. To accept one, add '%s: REASON' to accepted.yaml."
+                      .formatted(
+                          NumberText.count(answers.requests(), "request"),
+                          answers.unaccepted().getFirst().id())
                   + (answers.failsIfDifferent()
                       ? ""
                       : " Differences fail the comparison only with --fail-if-different."),
