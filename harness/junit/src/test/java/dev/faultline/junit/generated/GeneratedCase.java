@@ -77,8 +77,10 @@ final class GeneratedCase {
     options.put("seed", Long.toString(seed));
     options.put("nodes", random.nextInt(3) == 0 ? "1" : "3");
     options.put("rate", random.nextBoolean() ? "15" : "40");
-    if (build.behavior.what() == What.HANGS_ON_USED_CONNECTIONS) {
-      // This is evident only after many successes before the first fault.
+    if (build.behavior.what() == What.HANGS_ON_USED_CONNECTIONS
+        && !build.behavior.has(Behavior.Oddity.SELLS_OUT)) {
+      // This is evident only after many successes before the first fault. A store that sells
+      // out has too few successes for such a rate.
       options.put("rate", "120");
     }
     options.put("duration", GeneratedSystem.RUN_DURATION.toSeconds() + "s");

@@ -23,6 +23,7 @@ final class ServiceRecord {
 
   private static final Duration TURN_WINDOW = Duration.ofSeconds(5);
   private static final int MAX_TURNS = 64;
+  private static final int SUSPICIOUS_ISOLATED_TIMEOUTS = 3;
 
   /** The successes in a row that show that a node no longer fails most requests. */
   static final int RELIABLE_STREAK = 10;
@@ -40,6 +41,9 @@ final class ServiceRecord {
    * since. New connections can give a node a streak although each of them soon hangs.
    */
   private boolean connectionsMayHang;
+
+  /** The timeouts during which a reliable node answered a later request. */
+  private int isolatedTimeouts;
 
   /** The failures that followed a success through the same node. */
   private long relapses;
@@ -91,6 +95,7 @@ final class ServiceRecord {
     relapses += streaksByNode.remove(finished.node()) == null ? 0 : 1;
     if (finished.invokedNanos()
         < successNanosByNode.getOrDefault(finished.node(), Long.MIN_VALUE)) {
+      lastFailure = Objects.requireNonNullElse(lastFailure, finished);
       return;
     }
     consecutiveFailures++;
@@ -153,6 +158,10 @@ final class ServiceRecord {
     mustShowReliability = true;
   }
 
+  void countIsolatedTimeout() {
+    isolatedTimeouts++;
+  }
+
   void setConnectionsMayHang(boolean mayHang) {
     connectionsMayHang = mayHang;
   }
@@ -163,6 +172,9 @@ final class ServiceRecord {
 
   /** Returns whether occasional successes may hide that most requests now fail. */
   boolean isUnreliable() {
+    if (isolatedTimeouts >= SUSPICIOUS_ISOLATED_TIMEOUTS) {
+      return true;
+    }
     return mustShowReliability
         && (connectionsMayHang
             || streaksByNode.values().stream().allMatch(streak -> streak < RELIABLE_STREAK));

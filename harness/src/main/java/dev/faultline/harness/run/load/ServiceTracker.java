@@ -86,6 +86,14 @@ public final class ServiceTracker {
     }
   }
 
+  private boolean isIsolatedTimeout(FinishedOperation finished) {
+    return errorOf(finished.outcome()).filter(ServiceTracker::isTimeout).isPresent()
+        && successesBeforeFaults.getOrDefault(finished.node(), 0) >= MIN_SUCCESSES_OF_RELIABLE_NODE
+        && byKind.values().stream()
+            .anyMatch(
+                kind -> kind.nodesServingSince(finished.invokedNanos()).contains(finished.node()));
+  }
+
   private static boolean isTimeout(@Nullable OperationError error) {
     return error != null && error.code().equals("timeout");
   }
@@ -114,6 +122,10 @@ public final class ServiceTracker {
         }
       }
       record.failed(finished);
+      // The load after the recovery may be too short to meet an intermittent hang again.
+      if (haveFaultsBegun && RepeatedRequest.supports(operation) && isIsolatedTimeout(finished)) {
+        record.countIsolatedTimeout();
+      }
       if (!haveFaultsBegun
           && successesBeforeFaults.getOrDefault(finished.node(), 0) < MIN_SUCCESSES_OF_RELIABLE_NODE
           && successesBeforeFaults.remove(finished.node()) != null) {
