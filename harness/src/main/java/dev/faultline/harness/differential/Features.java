@@ -25,6 +25,8 @@ final class Features {
   /** The prefix of a feature that another step of the sequence has. */
   static final String AFTER = "after ";
 
+  static final String MANY_KEYS = "Put.key=many";
+
   /** The features whose effect shows only in later answers. */
   private static final List<String> WITH_LATER_EFFECT =
       List.of(
@@ -33,7 +35,7 @@ final class Features {
           "Put.ignore_lease",
           "Put.value=large",
           "Put.key=large",
-          "Put.key=many",
+          MANY_KEYS,
           "DeleteRange",
           "Compact",
           "LeaseRevoke");

@@ -155,7 +155,6 @@ final class Normalizer {
                   revision > revisionOffset ? revision - revisionOffset : FOREIGN;
               case Long lease when EtcdSchema.isLease(field) && lease > 0 ->
                   leasesByServerId.getOrDefault(lease, FOREIGN);
-
               case ByteString bytes when EtcdSchema.isKey(field) ->
                   abbreviate(
                       ByteString.copyFrom(

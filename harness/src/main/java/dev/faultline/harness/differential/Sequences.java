@@ -41,7 +41,7 @@ final class Sequences {
         .filter(step ->
             Collections.disjoint(
                 Features.of(step),
-                List.of("Put.value=large", "Put.key=many", "Watch.start_revision")))
+                List.of("Put.value=large", Features.MANY_KEYS, "Watch.start_revision")))
         .toList();
   }
 

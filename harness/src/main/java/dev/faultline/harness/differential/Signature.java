@@ -22,11 +22,20 @@ record Signature(Symptom symptom, Set<String> features) {
     return symptom.equals(other.symptom) && other.features.containsAll(features);
   }
 
-  /** Leaves out the features of other requests, for a mismatch that is not known to need them. */
+  /**
+   * Leaves out the features of other requests, for a mismatch that is not known to need them. The
+   * number of keys stays, so that accepting a size limit does not accept wrong answers for few
+   * keys.
+   */
   Signature withoutOtherRequests() {
     return new Signature(
         symptom,
-        new LinkedHashSet<>(Sets.filter(features, each -> !Features.isOfOtherRequest(each))));
+        new LinkedHashSet<>(
+            Sets.filter(
+                features,
+                each ->
+                    !Features.isOfOtherRequest(each)
+                        || each.equals(Features.AFTER + Features.MANY_KEYS))));
   }
 
   /**

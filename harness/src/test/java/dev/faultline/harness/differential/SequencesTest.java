@@ -47,6 +47,17 @@ class SequencesTest {
   }
 
   @Test
+  void aSizeLimitThatWasNotMinimizedDoesNotCoverSmallRanges() {
+    Symptom missing = new Symptom(Symptom.Kind.MISSING, "RangeResponse.kvs");
+    Step range = Step.parse("Range key:'a' range_end:'z'");
+    List<Step> many = List.of(Step.parse("Txn success{request_put{key:'a<n>'}}*128"), range);
+
+    Signature limit = new Signature(missing, Features.of(many, 1)).withoutOtherRequests();
+
+    assertThat(limit.covers(new Signature(missing, Features.of(range)))).isFalse();
+  }
+
+  @Test
   void etcdctlCommandsAreGivenOnlyIfTheyExpressEveryStep() {
     Step grant = Step.parse("LeaseGrant ID:1 TTL:60");
 
