@@ -36,10 +36,16 @@ final class FeatureCounts {
             i -> (trial.hasLostAnswer() ? lost : diverging).addAll(ofCall(trial.steps().get(i))));
   }
 
-  /** Leaves out the features of a transaction's operations, whose branch may not be taken. */
+  /**
+   * Leaves out the features of a transaction's operations, whose branch may not be taken. The
+   * transactions that create many keys are unconditional.
+   */
   private static Set<String> ofCall(Step step) {
     SequencedSet<String> features = Features.of(step);
-    return Sets.filter(features, each -> Features.callOf(each).equals(features.getFirst()));
+    return Sets.filter(
+        features,
+        each ->
+            Features.callOf(each).equals(features.getFirst()) || each.equals(Features.MANY_KEYS));
   }
 
   /** Returns whether {@code step} would probably time out or crash a node. */
