@@ -82,7 +82,7 @@ class CompareAnswersIT {
             .map(id -> id.group() + ": known")
             .distinct()
             .toList());
-    Ran second = run("campaign", file.toString(), "--seed=1", "--out=" + directory);
+    Ran second = run("campaign", file.toString(), "--seed=2", "--out=" + directory);
     assertThat(second.status()).as(second.out() + second.err()).isZero();
     assertThat(first.out()).doesNotContain("shrink");
     assertThat(second.out()).contains("accepted finding").doesNotContain("not seen");
