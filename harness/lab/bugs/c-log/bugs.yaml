@@ -1,0 +1,21 @@
+language: C
+origin: planted
+buggy: --system=system.yaml --program=bin/{bug}
+fixed: --system=system.yaml --program=bin/correct
+reached: 'canary: {bug} reached'
+triggered: 'canary: {bug} triggered'
+bugs:
+  missing-directory-sync:
+    what: Compaction empties the log without syncing the directory in which it has renamed the snapshot.
+  rename-before-sync:
+    what: Compaction renames the new snapshot into place before it syncs the contents.
+  torn-tail-kept:
+    what: Recovery does not truncate a torn record, so the next recovery drops everything that was appended after it.
+  ignored-write-error:
+    what: A batch is acknowledged although writing it to the log failed.
+  double-replay:
+    what: After a crash during compaction, recovery replays records that the snapshot already contains.
+  cas-race:
+    what: Compare-and-set releases the lock between the comparison and the write.
+  snapshot-race:
+    what: The writer releases the lock between choosing a snapshot's sequence number and copying the table.
