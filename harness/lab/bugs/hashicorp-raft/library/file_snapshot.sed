@@ -1,0 +1,3 @@
+# Bug in finalize: skip the sync.
+465i if !canary("unsynced-snapshot", false) {
+467a }
