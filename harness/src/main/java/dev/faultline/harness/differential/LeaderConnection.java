@@ -38,11 +38,13 @@ final class LeaderConnection {
   private final ClusterSession.Running running;
   private final ManagedCluster cluster;
   private final ClusterWatch watch;
+  private final Duration probeTimeout;
   private final List<String> liveNodes;
   private String leader;
   private @Nullable EtcdTransport transport;
 
-  LeaderConnection(ClusterSession.Running running) {
+  LeaderConnection(ClusterSession.Running running, Duration probeTimeout) {
+    this.probeTimeout = probeTimeout;
     this.running = running;
     this.cluster = running.cluster();
     this.watch = new ClusterWatch(running.loop(), cluster);
@@ -70,8 +72,13 @@ final class LeaderConnection {
   }
 
   /** Sends a unary request. The stage completes on the event loop. */
-  CompletionStage<Message> send(Message request) {
-    return onLoop("a request", () -> transport().send(request));
+  CompletionStage<Message> send(Message request, Duration timeout) {
+    return TimedCall.withTimeout(loop(), timeout, "a request", () -> transport().send(request))
+        .exceptionallyCompose(failure ->
+            CompletableFuture.failedFuture(
+                failure instanceof TimedCall.OverdueException
+                    ? new CallFailure("DEADLINE_EXCEEDED", "", /* sent= */ true)
+                    : failure));
   }
 
   /** Finds the leader, connects to it, and waits until it answers. */
@@ -81,7 +88,7 @@ final class LeaderConnection {
             findLeader()
                 .thenCompose(unused -> open())
                 .thenCompose(unused ->
-                    send(READ)
+                    send(READ, probeTimeout)
                         .handle((unused2, failure) ->
                             failure == null || !Normalizer.isTransient(CallFailure.of(failure)))),
         running.start().readyTimeout(),

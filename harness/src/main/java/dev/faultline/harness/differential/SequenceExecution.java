@@ -39,6 +39,7 @@ final class SequenceExecution {
   private final LeaderConnection connection;
   private final Scheduler loop;
   private final Normalizer normalizer;
+  private final Duration answerTimeout;
   private final WatchTimeouts timeouts;
   private final Transcript reference;
   private final long startNanos;
@@ -68,11 +69,13 @@ final class SequenceExecution {
   SequenceExecution(
       LeaderConnection connection,
       Normalizer normalizer,
+      Duration answerTimeout,
       WatchTimeouts timeouts,
       Transcript reference) {
     this.connection = connection;
     this.loop = connection.loop();
     this.normalizer = normalizer;
+    this.answerTimeout = answerTimeout;
     this.timeouts = timeouts;
     this.reference = reference;
     this.startNanos = loop.nowNanos();
@@ -101,7 +104,7 @@ final class SequenceExecution {
             .filter(unused -> !hasLostAnswer())
             .map(id ->
                 connection
-                    .send(EtcdCall.LEASE_REVOKE.request("ID:" + id))
+                    .send(EtcdCall.LEASE_REVOKE.request("ID:" + id), answerTimeout)
                     .handle((unused, failure) ->
                         failure != null && Normalizer.isTransient(CallFailure.of(failure)))
                     .thenAccept(isLost -> hasLostRevocation |= isLost)
@@ -160,7 +163,7 @@ final class SequenceExecution {
 
   private CompletionStage<Answer> call(Message request) {
     return connection
-        .send(normalizer.toServer(request))
+        .send(normalizer.toServer(request), answerTimeout)
         .handle((response, failure) -> {
           if (failure != null) {
             return Answer.of(normalizer.fromServer(CallFailure.of(failure)));

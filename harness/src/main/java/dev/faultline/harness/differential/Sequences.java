@@ -28,6 +28,10 @@ final class Sequences {
 
   private Sequences() {}
 
+  static boolean writesBulkData(Step step) {
+    return !Collections.disjoint(Features.of(step), List.of("Put.value=large", Features.MANY_KEYS));
+  }
+
   static boolean isSlow(List<Step> steps) {
     return steps.stream().anyMatch(Step.Action.class::isInstance);
   }
@@ -38,10 +42,8 @@ final class Sequences {
    */
   static List<Step> withoutWaits(List<Step> steps) {
     return steps.stream()
-        .filter(step ->
-            Collections.disjoint(
-                Features.of(step),
-                List.of("Put.value=large", Features.MANY_KEYS, "Watch.start_revision")))
+        .filter(
+            step -> !writesBulkData(step) && !Features.of(step).contains("Watch.start_revision"))
         .toList();
   }
 

@@ -36,6 +36,10 @@ import org.jspecify.annotations.Nullable;
 final class Server implements Closeable {
 
   private static final Duration MIN_TIMEOUT = Duration.ofSeconds(5);
+
+  /** A correct server on a busy machine can need many seconds for megabytes of data. */
+  private static final int BULK_TIMEOUT_FACTOR = 6;
+
   private static final Duration EXIT_REPORT_DELAY = Duration.ofMillis(500);
 
   /**
@@ -47,6 +51,7 @@ final class Server implements Closeable {
   private final String name;
   private final RunRequest request;
   private final Interruptions interruptions;
+  private final Duration answerTimeout;
   private final ClusterSession session;
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(
@@ -65,11 +70,9 @@ final class Server implements Closeable {
     this.name = name;
     this.request = request;
     this.interruptions = interruptions;
+    this.answerTimeout = Collections.max(List.of(MIN_TIMEOUT, request.scenario().load().timeout()));
     this.session =
-        new ClusterSession(
-            request,
-            Collections.max(List.of(MIN_TIMEOUT, request.scenario().load().timeout())),
-            interruptions);
+        new ClusterSession(request, answerTimeout.multipliedBy(BULK_TIMEOUT_FACTOR), interruptions);
   }
 
   /** Returns the system's label in the comparison. */
@@ -184,7 +187,13 @@ final class Server implements Closeable {
     LeaderConnection current = requireNonNull(connection);
     CompletableFuture<Transcript> result = new CompletableFuture<>();
     SequenceExecution execution =
-        new SequenceExecution(current, new Normalizer(++executions), timeouts, reference);
+        new SequenceExecution(
+            current,
+            new Normalizer(++executions),
+            answerTimeout.multipliedBy(
+                steps.stream().anyMatch(Sequences::writesBulkData) ? BULK_TIMEOUT_FACTOR : 1),
+            timeouts,
+            reference);
     return execution
         .execute(steps, isDisturbed)
         .thenCompose(transcript -> {
@@ -206,7 +215,7 @@ final class Server implements Closeable {
           ? connection.connect().thenRun(() -> needsReconnect = false)
           : completedFuture(connection);
     }
-    LeaderConnection opened = new LeaderConnection(running);
+    LeaderConnection opened = new LeaderConnection(running, answerTimeout);
     connection = opened;
     isDisturbed = false;
     Stream.of(Step.Action.values()).filter(opened::supports).forEach(supportedActions::add);

@@ -10,6 +10,7 @@ import dev.faultline.harness.system.file.EtcdSystem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -17,7 +18,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,8 +55,8 @@ class ChangedAnswersIT {
   }
 
   @Test
-  void unchangedAnswersAreTheSame() throws IOException {
-    Ran ran = compare(null, SEED);
+  void unchangedAnswersAreTheSameEvenIfLargeOnesAreSlow() throws IOException {
+    Ran ran = compare(ProxiedEtcd.withSlowLargeAnswers(Duration.ofSeconds(6)), SEED);
     System.out.println("control: exit " + ran.status());
     assertThat(ran.status()).as("%s%s", ran.out(), ran.err()).isZero();
     assertThat(differences(ran).size()).as(ran.out()).isZero();
@@ -99,7 +99,7 @@ class ChangedAnswersIT {
   private Outcome runCase(long seed) throws IOException {
     Mutant mutant = Mutant.of(seed);
     long startNanos = System.nanoTime();
-    Ran ran = compare(mutant, seed);
+    Ran ran = compare(new ProxiedEtcd(mutant), seed);
     JsonNode differences = differences(ran);
     int altered = mutant.alteredAnswers();
     // A difference without an altered answer is a false alarm.
@@ -122,9 +122,9 @@ class ChangedAnswersIT {
     return new Outcome(caught, altered, evidence);
   }
 
-  private Ran compare(@Nullable Mutant mutant, long seed) throws IOException {
+  private Ran compare(ProxiedEtcd etcd, long seed) throws IOException {
     Path files = Files.createDirectory(directory.resolve("seed-" + seed));
-    try (ProxiedEtcd etcd = new ProxiedEtcd(mutant)) {
+    try (etcd) {
       List<String> arguments =
           new ArrayList<>(
               List.of(

@@ -2,6 +2,7 @@ package dev.faultline.harness.mutation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -12,10 +13,10 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A system of one etcd node whose client port is served by a proxy in this JVM.
@@ -42,9 +43,27 @@ public final class ProxiedEtcd implements AutoCloseable {
   private final List<IOException> failures = new CopyOnWriteArrayList<>();
   private final Function<String, GrpcProxy.Filter> filters;
 
-  /** Creates a system with the mutant's answers, or with etcd's own if it is null. */
-  public ProxiedEtcd(@Nullable Mutant mutant) throws IOException {
-    filters = method -> mutant == null ? new GrpcProxy.Filter() {} : mutant.filter(method);
+  /** Creates a system with the mutant's answers. */
+  public ProxiedEtcd(Mutant mutant) throws IOException {
+    this(mutant::filter);
+  }
+
+  /** Creates a system with etcd's own answers, which delays deletions that return megabytes. */
+  public static ProxiedEtcd withSlowLargeAnswers(Duration delay) throws IOException {
+    return new ProxiedEtcd(method ->
+        new GrpcProxy.Filter() {
+          @Override
+          public GrpcProxy.Reply response(byte[] response) {
+            if (method.endsWith("/DeleteRange") && response.length > 1_000_000) {
+              Uninterruptibles.sleepUninterruptibly(delay);
+            }
+            return GrpcProxy.Filter.super.response(response);
+          }
+        });
+  }
+
+  private ProxiedEtcd(Function<String, GrpcProxy.Filter> filters) throws IOException {
+    this.filters = filters;
     Thread.ofPlatform().daemon().start(this::acceptNodes);
   }
 
