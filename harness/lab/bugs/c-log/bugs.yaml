@@ -2,6 +2,7 @@ language: C
 origin: planted
 buggy: --system=system.yaml --program=bin/{bug}
 fixed: --system=system.yaml --program=bin/correct
+random: --faults=kill,pause,disk:lost-writes
 reached: 'canary: {bug} reached'
 triggered: 'canary: {bug} triggered'
 bugs:

@@ -8,7 +8,7 @@ replication: consensus
 options: {snapshot-entries: 200, append-entries: 64}
 variants:
   snapshot-entries: [30, 200, 8192]
-  append-entries: [2, 8, 64]
+  append-entries: [1, 8, 64]
 snapshot-after:
   - {writes: 200, arguments: [snapshot-entries=30]}
 http:

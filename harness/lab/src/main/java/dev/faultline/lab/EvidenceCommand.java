@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
       SoundnessCampaign.class,
       DetectionCampaign.class,
       PlantedCampaign.class,
-      EtcdBugsCampaign.class
+      BugsCampaign.class
     })
 public final class EvidenceCommand implements Runnable, MaintainersCommand {
 
@@ -28,6 +28,6 @@ public final class EvidenceCommand implements Runnable, MaintainersCommand {
   @Override
   public void run() {
     throw new CommandLine.ParameterException(
-        spec.commandLine(), "missing campaign; choose soundness, detection, planted or etcd-bugs");
+        spec.commandLine(), "missing campaign; choose soundness, detection, planted or bugs");
   }
 }

@@ -75,19 +75,23 @@ final class PlantedCampaign extends LabCommand {
       Path directory = Files.createDirectories(out.resolve(bug.getKey()));
       Path classes = directory.resolve("classes");
       bug.getValue().compile(bug.getKey(), classes);
-      Map<String, String> environment =
-          Map.of("FAULTLINE_FIRST_CLASSES", classes.toAbsolutePath().toString());
+      Launcher launcher =
+          new Launcher(
+              PlantedBug.checkoutDirectory(),
+              Path.of(""),
+              Map.of("FAULTLINE_FIRST_CLASSES", classes.toAbsolutePath().toString()));
       MeteredHunt hunt =
           MeteredHunt.run(
+              launcher,
               directory,
-              environment,
               Duration.ofSeconds(seconds),
-              List.of("--until-found", "--seed=" + seed));
+              List.of("--until-found", "--seed=" + seed),
+              (saved, cpuTime) -> true);
       List<String> kinds = hunt.violations().stream().map(HuntFinding::kind).toList();
       found += kinds.isEmpty() ? 0 : 1;
       if (shrinkTime != null && !kinds.isEmpty()) {
-        MeteredHunt.start(
-                directory, environment, List.of("shrink", "latest", "--time-limit=" + shrinkTime))
+        launcher
+            .start(directory, List.of("shrink", "latest", "--time-limit=" + shrinkTime))
             .waitFor();
       }
       out()

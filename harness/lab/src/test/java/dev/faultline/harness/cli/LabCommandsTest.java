@@ -21,7 +21,9 @@ class LabCommandsTest {
           bench check --help            | 0   | Benchmark the linearizability checker
           bench                         | 254 | server, endurance or generate
           bench server --rounds 0       | 254 | one round are required
-          evidence                      | 254 | planted or etcd-bugs
+          evidence                      | 254 | planted or bugs
+          evidence bugs no-such         | 254 | no such program or bug
+          evidence bugs c-raft          | 254 | is reserved
           evidence detection no-such    | 254 | unknown deviation
           evidence planted no-such      | 254 | no such bug
           evidence soundness --at-once 0 | 254 | must be at least 1

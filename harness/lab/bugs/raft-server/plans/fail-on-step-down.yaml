@@ -1,0 +1,12 @@
+# A leader can send but not receive, so its successor commits its writes.
+cluster: simulated
+seed: 1
+nodes: 3
+workload: append
+rate: 100
+duration: 5s
+election: 300ms
+heartbeat: 60ms
+every: 1600ms
+for: 1200ms
+faults: [partition:deaf-leader]

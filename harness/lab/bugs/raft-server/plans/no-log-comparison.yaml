@@ -1,0 +1,12 @@
+# Nodes that have missed writes take part in elections.
+cluster: simulated
+seed: 1
+nodes: 3
+workload: append
+rate: 100
+duration: 8s
+election: 300ms
+heartbeat: 60ms
+every: 700ms
+for: 1200ms
+faults: [kill, pause]

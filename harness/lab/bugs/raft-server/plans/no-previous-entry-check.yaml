@@ -1,0 +1,12 @@
+# An isolated leader returns with uncommitted entries.
+cluster: simulated
+seed: 1
+nodes: 3
+workload: append
+rate: 100
+duration: 5s
+election: 300ms
+heartbeat: 60ms
+every: 1600ms
+for: 1200ms
+faults: [partition:isolate-leader]

@@ -1,0 +1,193 @@
+package dev.faultline.lab;
+
+import com.google.common.base.Splitter;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import com.google.common.io.MoreFiles;
+import dev.faultline.harness.ExternalCommand;
+import dev.faultline.harness.FileTree;
+import dev.faultline.harness.YamlNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A directory of {@code harness/lab/bugs}; the README there describes its files.
+ *
+ * @param isReserved whether it is held out, so that the search is not tuned for it
+ * @param fixedOptions select the build without the bugs
+ * @param randomFaultOptions restrict a hunt to plain random faults
+ */
+record BenchmarkProgram(
+    Path source,
+    boolean isReserved,
+    List<String> fixedOptions,
+    List<String> randomFaultOptions,
+    List<BenchmarkBug> bugs) {
+
+  private static final String FILE_NAME = "bugs.yaml";
+  private static final String RANDOM_FAULTS =
+      "--nodes=3 --faults=kill,pause,partition,slow,reset,disk:lost-writes";
+  private static final Duration INSTALL_TIMEOUT = Duration.ofMinutes(30);
+
+  /** Returns all programs, by name. */
+  static List<BenchmarkProgram> all() throws IOException {
+    List<BenchmarkProgram> programs = new ArrayList<>();
+    for (Path directory :
+        MoreFiles.listFiles(PlantedBug.checkoutDirectory().resolve("harness/lab/bugs"))) {
+      if (Files.exists(directory.resolve(FILE_NAME))) {
+        programs.add(read(directory));
+      }
+    }
+    programs.sort(Comparator.comparing(BenchmarkProgram::name));
+    return programs;
+  }
+
+  static BenchmarkProgram read(Path directory) throws IOException {
+    YamlNode.Mapping file =
+        YamlNode.read(directory.resolve(FILE_NAME))
+            .mapping(
+                FILE_NAME,
+                List.of(
+                    "language",
+                    "origin",
+                    "reserved",
+                    "buggy",
+                    "fixed",
+                    "random",
+                    "reached",
+                    "triggered",
+                    "bugs"));
+    List<BenchmarkBug> bugs = new ArrayList<>();
+    file.childMapping("bugs", List.of())
+        .entries()
+        .forEach((name, entry) -> bugs.add(readBug(name, entry.value(), file)));
+    return new BenchmarkProgram(
+        directory,
+        isTrue(file, "reserved"),
+        split(file.required("fixed", "every program needs this key").value()),
+        split(file.text("random").map(YamlNode.Text::value).orElse(RANDOM_FAULTS)),
+        bugs);
+  }
+
+  private static BenchmarkBug readBug(String name, YamlNode node, YamlNode.Mapping file) {
+    YamlNode.Mapping bug =
+        node.mapping(name, List.of("what", "buggy", "reached", "triggered", "kind", "only-logged"));
+    Function<String, Optional<Pattern>> pattern =
+        key ->
+            bug.text(key)
+                .or(() -> file.text(key))
+                .map(text -> Pattern.compile(text.value().replace("{bug}", name)));
+    return new BenchmarkBug(
+        name,
+        split(
+            bug.text("buggy")
+                .orElseGet(() -> file.required("buggy", "every program needs this key"))
+                .value()
+                .replace("{bug}", name)),
+        pattern.apply("reached"),
+        pattern.apply("triggered"),
+        pattern.apply("kind").orElseGet(() -> Pattern.compile("")),
+        isTrue(bug, "only-logged"));
+  }
+
+  private static boolean isTrue(YamlNode.Mapping mapping, String key) {
+    return mapping
+        .text(key)
+        .map(text -> text.choice(List.of(true, false), String::valueOf))
+        .orElse(false);
+  }
+
+  private static List<String> split(String options) {
+    return Splitter.on(' ').omitEmptyStrings().splitToList(options);
+  }
+
+  String name() {
+    return String.valueOf(source.getFileName());
+  }
+
+  String qualifiedName(BenchmarkBug bug) {
+    return name() + "/" + bug.name();
+  }
+
+  Path plan(BenchmarkBug bug) {
+    return source.resolve("plans").resolve(bug.name() + ".yaml").toAbsolutePath();
+  }
+
+  BenchmarkProgram withOnly(Predicate<BenchmarkBug> isSelected) {
+    return new BenchmarkProgram(
+        source,
+        isReserved,
+        fixedOptions,
+        randomFaultOptions,
+        bugs.stream().filter(isSelected).toList());
+  }
+
+  /** Returns the groups of bugs that are in one build. */
+  Collection<List<BenchmarkBug>> bugsByBuild() {
+    return bugs.stream()
+        .collect(
+            Collectors.groupingBy(BenchmarkBug::options, LinkedHashMap::new, Collectors.toList()))
+        .values();
+  }
+
+  /**
+   * Builds the program below {@code parent} unless that is up to date, and returns its directory.
+   */
+  Path install(Path parent) throws IOException {
+    List<Path> inputs;
+    try (Stream<Path> files = Files.walk(source)) {
+      inputs =
+          files
+              .filter(Files::isRegularFile)
+              .map(source::relativize)
+              .filter(file -> !file.startsWith("plans"))
+              .sorted()
+              .toList();
+    }
+    Hasher checksum = Hashing.sha256().newHasher();
+    for (Path input : inputs) {
+      checksum
+          .putUnencodedChars(input.toString())
+          .putBytes(Files.readAllBytes(source.resolve(input)));
+    }
+    Path directory = parent.resolve(name()).toAbsolutePath();
+    Path marker = directory.resolve("installed-" + checksum.hash());
+    if (Files.exists(marker)) {
+      return directory;
+    }
+    FileTree.delete(directory);
+    Files.createDirectories(directory);
+    for (Path input : inputs) {
+      MoreFiles.createParentDirectories(directory.resolve(input));
+      Files.copy(source.resolve(input), directory.resolve(input));
+    }
+    if (Files.exists(directory.resolve("install"))) {
+      ExternalCommand.Result result =
+          new ExternalCommand(List.of("sh", "install"), INSTALL_TIMEOUT)
+              .directory(directory)
+              .cancellable()
+              .run();
+      if (result.exitCode() != 0) {
+        throw new IOException(
+            name()
+                + " cannot be built; has harness/lab/bugs/install-packages run?\n"
+                + result.output());
+      }
+    }
+    Files.createFile(marker);
+    return directory;
+  }
+}

@@ -1,0 +1,226 @@
+package dev.faultline.lab;
+
+import com.google.common.collect.Comparators;
+import dev.faultline.harness.FileTree;
+import dev.faultline.harness.UserError;
+import dev.faultline.nemeses.NearestName;
+import dev.faultline.results.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The bug benchmark: measures how soon default hunts report known bugs of unmodified programs. */
+@Command(
+    name = "bugs",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Measure how soon hunts report the bugs in harness/lab/bugs.",
+      "By default, runs the quick tier: one seed, and at most 20 CPU minutes for each column."
+    })
+final class BugsCampaign extends LabCommand {
+  private static final Duration QUICK_TIER_BUDGET = Duration.ofMinutes(20);
+  private static final Duration FULL_HUNT_BUDGET = Duration.ofMinutes(5);
+  private static final int FULL_TIER_SEEDS = 3;
+  private static final JsonMapper MAPPER = new JsonMapper();
+
+  @Parameters(arity = "0..*", paramLabel = "PROGRAM[/BUG]", description = "test only these")
+  List<String> selected = List.of();
+
+  @Option(names = "--full", description = "use three seeds, and five CPU minutes for each hunt")
+  boolean isFull;
+
+  @Option(names = "--reserved", description = "test the held-out programs instead of the others")
+  boolean isReserved;
+
+  @Option(
+      names = "--baseline",
+      paramLabel = "DIR",
+      description = "add columns for this checkout and for plain random faults")
+  @Nullable Path baseline;
+
+  @Option(
+      names = "--check-plans",
+      description = "do not hunt; check that each plan shows its bug, and passes without it")
+  boolean checksPlans;
+
+  @Option(names = "--seed", description = "the first seed. Default: 1")
+  long firstSeed = 1;
+
+  @Option(
+      names = "--resume",
+      description = "reuse the finished hunts; the builds must be unchanged")
+  boolean resumes;
+
+  @Option(
+      names = "--out",
+      paramLabel = "DIR",
+      description = "where the directory bug-benchmark is kept. Default: target")
+  Path parentDirectory = Path.of("target");
+
+  /** A column of the table. */
+  private record Search(String name, Launcher launcher, List<String> options) {}
+
+  /** Exits with 1 for a false alarm or a plan that fails its check. A miss is only a result. */
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    require(
+        baseline == null || Files.isExecutable(baseline.resolve("faultline")),
+        "--baseline must be a checkout of Faultline");
+    List<BenchmarkProgram> all = BenchmarkProgram.all();
+    List<BenchmarkProgram> programs = select(all);
+    boolean passed = checksPlans ? checkPlans(programs) : measure(programs, quickBudgetPerBug(all));
+    return (passed ? ExitCode.VALID : ExitCode.INVALID).status();
+  }
+
+  private List<BenchmarkProgram> select(List<BenchmarkProgram> all) {
+    Map<String, BenchmarkProgram> byName = new TreeMap<>();
+    for (BenchmarkProgram program : all) {
+      byName.put(program.name(), program);
+      program.bugs().forEach(bug -> byName.put(program.qualifiedName(bug), program));
+    }
+    for (String name : selected) {
+      BenchmarkProgram program = byName.get(name);
+      if (program == null) {
+        throw new UserError(
+            name, "no such program or bug" + NearestName.hint(name, byName.keySet()));
+      }
+      require(
+          isEligible(program),
+          name + (isReserved ? " is not reserved" : " is reserved; add --reserved to measure it"));
+    }
+    return all.stream()
+        .filter(this::isEligible)
+        .map(program ->
+            program.withOnly(bug ->
+                selected.isEmpty()
+                    || selected.contains(program.name())
+                    || selected.contains(program.qualifiedName(bug))))
+        .filter(program -> !program.bugs().isEmpty())
+        .toList();
+  }
+
+  private boolean isEligible(BenchmarkProgram program) {
+    return checksPlans || program.isReserved() == isReserved;
+  }
+
+  /** Each control gets as much time as a bug. Selecting bugs does not change their share. */
+  private Duration quickBudgetPerBug(List<BenchmarkProgram> all) {
+    return QUICK_TIER_BUDGET
+        .dividedBy(
+            all.stream()
+                .filter(this::isEligible)
+                .mapToInt(program -> program.bugs().size() + 1)
+                .sum())
+        .truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  private boolean checkPlans(List<BenchmarkProgram> programs)
+      throws IOException, InterruptedException {
+    boolean passed = true;
+    for (BenchmarkProgram program : programs) {
+      Launcher launcher = launcher(PlantedBug.checkoutDirectory(), program);
+      for (BenchmarkBug bug : program.bugs()) {
+        String name = program.qualifiedName(bug);
+        Optional<String> problem =
+            new PlanCheck(launcher, program, bug).findProblem(directory("plans").resolve(name));
+        out().printf("%-50s %s%n", name, problem.orElse("admitted")).flush();
+        passed &= problem.isEmpty();
+      }
+    }
+    out().printf("runs: %s%n", directory("plans")).flush();
+    return passed;
+  }
+
+  /** The searches take turns, so that a change in the machine's load affects them alike. */
+  private boolean measure(List<BenchmarkProgram> programs, Duration quickBudgetPerBug)
+      throws IOException, InterruptedException {
+    BugTable table = new BugTable();
+    for (BenchmarkProgram program : programs) {
+      List<Search> searches = searches(program);
+      List<List<BenchmarkBug>> builds = new ArrayList<>(program.bugsByBuild());
+      builds.addFirst(List.of()); // The control comes first, since it fills the caches.
+      for (List<BenchmarkBug> bugs : builds) {
+        Duration budget =
+            isFull
+                ? FULL_HUNT_BUDGET
+                : Comparators.min(
+                    FULL_HUNT_BUDGET, quickBudgetPerBug.multipliedBy(Math.max(1, bugs.size())));
+        for (long seed = firstSeed; seed < firstSeed + (isFull ? FULL_TIER_SEEDS : 1); seed++) {
+          for (Search search : searches) {
+            table.add(search.name, program, hunt(search, program, bugs, seed, budget));
+          }
+        }
+      }
+    }
+    out().println(table.toMarkdown());
+    table.otherFindings().forEach(out()::println);
+    out().printf("hunts: %s%n", directory("hunts")).flush();
+    return !table.hasFalseAlarm();
+  }
+
+  private List<Search> searches(BenchmarkProgram program) throws IOException {
+    Search current =
+        new Search("current", launcher(PlantedBug.checkoutDirectory(), program), List.of());
+    return baseline == null
+        ? List.of(current)
+        : List.of(
+            current,
+            new Search("baseline", launcher(baseline, program), List.of()),
+            new Search("random", current.launcher, program.randomFaultOptions()));
+  }
+
+  private Launcher launcher(Path checkout, BenchmarkProgram program) throws IOException {
+    Launcher launcher = new Launcher(checkout, program.install(directory("programs")), Map.of());
+    launcher.prepare();
+    return launcher;
+  }
+
+  private HuntScore hunt(
+      Search search, BenchmarkProgram program, List<BenchmarkBug> bugs, long seed, Duration budget)
+      throws IOException, InterruptedException {
+    List<String> names = bugs.stream().map(BenchmarkBug::name).toList();
+    String build =
+        switch (names.size()) {
+          case 0 -> "control";
+          case 1 -> names.getFirst();
+          default -> "shared";
+        };
+    String name = "%s/%s/%s-%s".formatted(program.name(), build, search.name, seed);
+    Path directory = directory("hunts").resolve(name);
+    Path scoreFile = directory.resolve("score.json");
+    if (resumes && Files.exists(scoreFile)) {
+      HuntScore earlier = MAPPER.readValue(scoreFile, HuntScore.class);
+      if (earlier.bugs().equals(names) && Math.round(earlier.budget()) == budget.toSeconds()) {
+        return earlier;
+      }
+    }
+    FileTree.delete(directory);
+    List<String> options = new ArrayList<>(List.of("--seed=" + seed, "--time-limit=999h"));
+    options.addAll(bugs.isEmpty() ? program.fixedOptions() : bugs.getFirst().options());
+    options.addAll(search.options);
+    try (HuntScorer scorer = new HuntScorer(directory, bugs)) {
+      HuntScore score =
+          scorer.score(
+              MeteredHunt.run(search.launcher, directory, budget, options, scorer), budget);
+      MAPPER.writeValue(scoreFile, score);
+      spec.commandLine().getErr().printf("%s: %s%n", name, score.describe()).flush();
+      return score;
+    }
+  }
+
+  private Path directory(String name) {
+    return parentDirectory.resolve("bug-benchmark").resolve(name);
+  }
+}
