@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What one hunt of the benchmark achieved. Times are CPU seconds. Each map has the time at which a
+ * The result of one hunt of the benchmark. Times are CPU seconds. Each map has the time at which a
  * bug first got that far, by the bug's name.
  *
  * @param bugs the bugs of the hunted build; empty for a control
