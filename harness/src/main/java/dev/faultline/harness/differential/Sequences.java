@@ -80,7 +80,11 @@ final class Sequences {
     while (steps.size() < RANDOM_STEPS - 1) {
       EtcdCall call = steps.size() <= 3 ? EtcdCall.PUT : calls.get(random.nextInt(calls.size()));
       Message request = new RequestGenerator(random, revisions, LEASES).next(call);
-      steps.add(new Step.Request(request));
+      Step step = new Step.Request(request);
+      if (mayCrashEtcd(step)) {
+        continue;
+      }
+      steps.add(step);
       if (call == EtcdCall.PUT) {
         // Rejected puts and writing transactions roughly cancel out.
         revisions.add(++estimatedRevision);
@@ -90,6 +94,14 @@ final class Sequences {
     }
     steps.add(Step.parse("Range key:'a' range_end:'z'"));
     return steps;
+  }
+
+  /**
+   * etcd fails to reject a transaction that puts a key which it also deletes with an unbounded
+   * range (etcd issue 22445). It then panics if the put keeps the key's value or lease.
+   */
+  private static boolean mayCrashEtcd(Step step) {
+    return Features.of(step).containsAll(List.of("DeleteRange.range_end=unbounded", "Put"));
   }
 
   /**

@@ -34,6 +34,20 @@ class SequencesTest {
   }
 
   @Test
+  void noRandomTransactionCanCrashEtcdByOverwritingAnUnboundedDeletion() {
+    SplittableRandom random = new SplittableRandom(1);
+    assertThat(
+            Stream.generate(() -> Sequences.random(random))
+                .limit(300)
+                .flatMap(List::stream)
+                .map(Step::toString)
+                .filter(
+                    line -> line.matches(".*request_delete_range\\{[^}]*range_end:\"\\\\000\".*")))
+        .isNotEmpty()
+        .noneMatch(line -> line.contains("request_put"));
+  }
+
+  @Test
   void aPrintedStepSaysEverythingThatWasSent() {
     assertThat(
             Stream.of(
