@@ -82,7 +82,7 @@ record MeteredHunt(HuntRecord record, Duration cpuTime) {
       hunt.waitFor();
       Runtime.getRuntime().removeShutdownHook(stopOnExit);
     }
-    if (!wasStopped && hunt.exitValue() > ExitCode.UNKNOWN.status()) {
+    if (!wasStopped && (hunt.exitValue() > ExitCode.UNKNOWN.status() || !Files.exists(huntFile))) {
       throw new IOException(
           "the hunt failed: " + Files.readString(Launcher.output(directory, arguments)));
     }
