@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * @param kinds the kinds of call fault that the system should tolerate; empty if no role uses
  *     another
  */
-record CallFaults(List<FaultSpec> kinds) implements Strategy {
+record CallFaults(List<FaultSpec> kinds) {
 
   static final List<FaultSpec> KINDS =
       Stream.of(StandardFault.values()).filter(FaultKind::isCallFault).map(FaultKind::any).toList();
@@ -40,25 +40,37 @@ record CallFaults(List<FaultSpec> kinds) implements Strategy {
             : KINDS.stream().filter(fault -> allowed.test(fault.kind())).toList());
   }
 
-  @Override
-  public void apply(RunDraft run) {
-    if (kinds.isEmpty()) {
-      return;
+  /** A system without rules is more likely a store, which needs the other faults as well. */
+  List<Recipe> recipes() {
+    return kinds.isEmpty()
+        ? List.of()
+        : List.of(
+            Recipe.of("call-faults", run -> !hasRules(run), this::plan),
+            Recipe.of("application-call-faults", CallFaults::hasRules, this::plan));
+  }
+
+  /** The modifier that gives an application a light load, whatever its faults are. */
+  void fitApplicationLoad(RunDraft run) {
+    if (!kinds.isEmpty() && hasRules(run) && !run.hasEndCondition()) {
+      useLightLoad(run, run.random("application load"));
     }
-    RandomGenerator random = run.random("call faults");
-    // A system without rules is more likely a store, which needs the other faults as well.
-    boolean hasRules = run.space().workloads().containsKey(RulesWorkload.NAME);
-    boolean hitsCalls = random.nextInt(3) < (hasRules ? 2 : 1);
-    if (hitsCalls || hasRules) {
-      run.choose(LoadSettings.RATE, random, 20.0, 20.0, 50.0);
-      run.choose(LoadSettings.CONCURRENCY, random, 4, 8);
-      run.set(LoadSettings.DURATION, ofSeconds(15));
-    }
-    if (hitsCalls) {
-      run.setFaults(
-          random.nextInt(ONE_KIND_ONE_IN) == 0 ? List.of(RunDraft.pickOne(kinds, random)) : kinds);
-      run.set(FaultSettings.EVERY, ofMillis(500));
-      run.choose(FaultSettings.FAULT_DURATION, random, ofMillis(500), ofSeconds(1));
-    }
+  }
+
+  private static boolean hasRules(RunDraft run) {
+    return run.space().workloads().containsKey(RulesWorkload.NAME);
+  }
+
+  private void plan(RunDraft run, RandomGenerator random) {
+    useLightLoad(run, random);
+    run.setFaults(
+        random.nextInt(ONE_KIND_ONE_IN) == 0 ? List.of(RunDraft.pickOne(kinds, random)) : kinds);
+    run.set(FaultSettings.EVERY, ofMillis(500));
+    run.choose(FaultSettings.FAULT_DURATION, random, ofMillis(500), ofSeconds(1));
+  }
+
+  private static void useLightLoad(RunDraft run, RandomGenerator random) {
+    run.choose(LoadSettings.RATE, random, 20.0, 20.0, 50.0);
+    run.choose(LoadSettings.CONCURRENCY, random, 4, 8);
+    run.set(LoadSettings.DURATION, ofSeconds(15));
   }
 }

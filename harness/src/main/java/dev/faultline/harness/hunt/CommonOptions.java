@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * Chooses a first value for every option that hunts vary. The order of the random draws determines
  * the runs that a hunt's seed produces, so it must not change.
  */
-final class CommonOptions implements Strategy {
+final class CommonOptions implements Modifier {
 
   static final ScenarioKey<Boolean> PROGRESS_REQUESTS =
       Workloads.keyOf(WatchWorkload.PROGRESS_REQUESTS);

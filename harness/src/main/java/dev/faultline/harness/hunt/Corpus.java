@@ -139,8 +139,9 @@ public final class Corpus {
    * @param number the run's number
    * @param seed the run's seed
    * @param minAge the minimum age of the entry, in runs
+   * @param probability that of a branch, if an entry is eligible
    */
-  Optional<GivenOptions> chooseBranch(long number, Seed seed, int minAge) {
+  Optional<GivenOptions> chooseBranch(long number, Seed seed, int minAge, double probability) {
     List<CorpusEntry> eligible =
         entries.stream()
             .filter(corpusEntry ->
@@ -149,7 +150,7 @@ public final class Corpus {
                     && blockIndexOf(corpusEntry.number()) == blockIndexOf(number))
             .toList();
     RandomGenerator random = seed.fork("lead").random();
-    if (eligible.isEmpty() || random.nextBoolean()) {
+    if (eligible.isEmpty() || Integer.toUnsignedLong(random.nextInt()) >= probability * 0x1p32) {
       return Optional.empty();
     }
     CorpusEntry corpusEntry = eligible.get(random.nextInt(eligible.size()));

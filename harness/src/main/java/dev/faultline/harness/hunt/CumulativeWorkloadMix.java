@@ -15,10 +15,9 @@ import java.util.random.RandomGenerator;
  *
  * @param workloads the replacements; empty if the system has none, or declares its own weights
  */
-record CumulativeWorkloadMix(List<String> workloads) implements Strategy {
+record CumulativeWorkloadMix(List<String> workloads) implements Modifier {
   private static final List<String> ALL =
       List.of("write-once", "ordered-list", "counter", "unique-ids");
-  private static final int REGISTER_ONE_IN = 3;
 
   /** Retiring a key early preserves no evidence here, and each key costs a final read per node. */
   private static final int REPLICATED_OPS_PER_KEY = 150;
@@ -48,12 +47,12 @@ record CumulativeWorkloadMix(List<String> workloads) implements Strategy {
             .map("register"::equals)
             .orElse(true);
     RandomGenerator random = run.random("cumulative workloads");
-    if (!usesRegister || random.nextInt(REGISTER_ONE_IN) == 0) {
+    if (!usesRegister || workloads.isEmpty() || !run.draws("cumulative-workloads")) {
       return;
     }
     if (run.hasOneNode() || run.space().sequences().isEmpty()) {
       run.chooseWorkload(random, workloads);
-    } else if (!workloads.isEmpty()) {
+    } else {
       run.chooseWorkload(
           random,
           workloads.stream()

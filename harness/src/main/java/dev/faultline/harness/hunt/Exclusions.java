@@ -25,9 +25,9 @@ import java.util.stream.Stream;
  * workload, a fault, a fault sequence or a maintenance operation, or has the form {@code
  * WORKLOAD:OPERATION}.
  *
- * <p>As a strategy, it replaces an excluded workload, and skips the excluded operations.
+ * <p>As a modifier, it replaces an excluded workload, and skips the excluded operations.
  */
-record Exclusions(List<String> names) implements Strategy {
+record Exclusions(List<String> names) implements Modifier {
 
   private static final String EXCLUDE_OPTION = "--exclude";
 

@@ -299,7 +299,12 @@ public final class Hunt {
             shard,
             lastCompletedRunNumber,
             maxRunNumber,
-            new RunPlanner.Guidance(corpus, sites, SiteSearch.of(generator.space())),
+            new RunPlanner.Guidance(
+                corpus,
+                sites,
+                SiteSearch.of(generator.space()),
+                generator.weights(),
+                commonOptions),
             runsPrograms);
     RunQueue queue = new RunQueue(planner, IgnoredOptions.unusedSettings(common), runsPrograms);
     startTimer();
@@ -352,15 +357,17 @@ public final class Hunt {
 
     private Optional<HuntedRun> execute(RunPlanner.PlannedRun run)
         throws IOException, EnvironmentException {
-      return stopSignal.isDone()
-          ? Optional.empty()
-          : executeRun(
-              run.number(),
-              run.guidedOptions()
-                  // With a new seed, the sequences of an earlier run have other lengths.
-                  .map(guided -> SequenceMix.fit(generator.space().given(), guided))
-                  .orElseGet(() -> generator.generate(run.seed()).withoutAll(ignored::contains)),
-              commonOptions);
+      if (stopSignal.isDone()) {
+        return Optional.empty();
+      }
+      RunPlan plan = run.derived().orElseGet(() -> generator.plan(run.seed(), run.factors()));
+      // With a new seed, the sequences of an earlier run have other lengths.
+      GivenOptions options =
+          run.derived().isPresent()
+              ? SequenceMix.fit(generator.space().given(), plan.options())
+              : plan.options().withoutAll(ignored::contains);
+      return executeRun(run.number(), options, commonOptions)
+          .map(each -> each.plannedBy(plan.parts()));
     }
 
     /** Runs after the finding that ends the hunt were started only because cores were idle. */

@@ -14,6 +14,7 @@ import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.run.worker.WorkerLostException;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.harness.simulation.sites.SiteCount;
 import dev.faultline.results.FindingKind;
 import dev.faultline.results.SeriesEvidence;
 import dev.faultline.results.campaign.CampaignFinding.Identity;
@@ -39,6 +40,7 @@ import java.util.TreeMap;
  * @param triage which of its violations are accepted
  * @param isAfterGap whether an earlier run was abandoned, so that the hunt must resume before this
  *     one
+ * @param parts the parts of the planner that made it; see {@link RunPlan}
  */
 public record HuntedRun(
     long number,
@@ -48,7 +50,8 @@ public record HuntedRun(
     Optional<String> baselineOutcome,
     ExercisedCounts exercised,
     Triage triage,
-    boolean isAfterGap) {
+    boolean isAfterGap,
+    List<String> parts) {
   /** The stored name of the determinism check, which is part of the kind of its finding. */
   private static final String DETERMINISM_CHECKER = "repetition";
 
@@ -63,12 +66,21 @@ public record HuntedRun(
         Optional.empty(),
         ExercisedCounts.EMPTY,
         Triage.NONE,
-        false);
+        false,
+        List.of());
   }
 
   HuntedRun storedIn(Optional<Path> directory, Optional<String> baselineSummary) {
     return new HuntedRun(
-        number, generatedOptions, run, directory, baselineSummary, exercised, triage, isAfterGap);
+        number,
+        generatedOptions,
+        run,
+        directory,
+        baselineSummary,
+        exercised,
+        triage,
+        isAfterGap,
+        parts);
   }
 
   HuntedRun with(ExercisedCounts newExercised, Triage newTriage) {
@@ -80,12 +92,42 @@ public record HuntedRun(
         baselineOutcome,
         newExercised,
         newTriage,
-        isAfterGap);
+        isAfterGap,
+        parts);
+  }
+
+  HuntedRun plannedBy(List<String> newParts) {
+    return new HuntedRun(
+        number,
+        generatedOptions,
+        run,
+        storedDirectory,
+        baselineOutcome,
+        exercised,
+        triage,
+        isAfterGap,
+        newParts);
+  }
+
+  /**
+   * Estimates the run's work by the events in its history, and its nodes' sends and calls on files.
+   * Unlike a time, that is the same on every machine.
+   */
+  long cost() {
+    return run.history().size() + run.sites().stream().mapToLong(SiteCount::total).sum();
   }
 
   HuntedRun afterGap() {
     return new HuntedRun(
-        number, generatedOptions, run, storedDirectory, baselineOutcome, exercised, triage, true);
+        number,
+        generatedOptions,
+        run,
+        storedDirectory,
+        baselineOutcome,
+        exercised,
+        triage,
+        true,
+        parts);
   }
 
   /**
@@ -214,7 +256,8 @@ public record HuntedRun(
         baselineOutcome,
         exercised,
         triage,
-        isAfterGap);
+        isAfterGap,
+        parts);
   }
 
   /**

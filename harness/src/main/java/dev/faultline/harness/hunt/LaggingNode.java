@@ -30,42 +30,29 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** Makes some runs cut off a node until it has missed so many writes that it needs a snapshot. */
-record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
-
-  /** One in this many eligible runs has a lagging node. */
-  private static final int LAG_ONE_IN = 5;
+/** The recipe that cuts off a node until it has missed so many writes that it needs a snapshot. */
+record LaggingNode(SnapshotRule rule, Roles roles) {
 
   /** In one of this many such runs, the node falls behind again while it installs a snapshot. */
   private static final int REPEATED_ONE_IN = 6;
-
-  /** From this many writes on, a run has time for only one snapshot. */
-  static final int MANY_WRITES = 1_000;
-
-  /** The writes per second that a simulated Linux program can be expected to acknowledge. */
-  private static final int WRITE_RATE = 2_000;
-
-  /** The same for Java servers, whose drivers send one write at a time on each connection. */
-  private static final int JAVA_WRITE_RATE = 125;
 
   private static final Duration DEFAULT_SNAPSHOT_GAP = Duration.ofSeconds(45);
 
   /** The time in which the node falls behind for the second time, and catches up. */
   private static final Duration SECOND_LAG_TIME = Duration.ofSeconds(25);
 
-  @Override
-  public void apply(RunDraft run) {
-    RandomGenerator random = run.random("lagging node");
-    if (random.nextInt(LAG_ONE_IN) != 0 || run.hasOneNode() || !run.choosesFaults()) {
-      return;
-    }
+  Recipe recipe() {
+    return Recipe.of("lagging-node", run -> !run.hasOneNode() && run.choosesFaults(), this::plan);
+  }
+
+  private void plan(RunDraft run, RandomGenerator random) {
     rule.arguments().forEach(run::addArgument);
     run.set(FaultSettings.UNTIL, Optional.of(new EndCondition.Writes(rule.writes())));
     run.set(
         LoadSettings.CLIENTS, ClientRouting.PINNED); // Watchers must stay with the node that lags.
     run.set(LoadSettings.RATE, 100.0);
     HuntProfile profile = run.space().variants().profile();
-    run.set(ClusterSettings.ELECTION, Collections.min(Themes.electionTimeouts(profile)));
+    run.set(ClusterSettings.ELECTION, Collections.min(run.space().electionTimeouts()));
     run.heartbeatsPerTimeout = 5;
     if (random.nextInt(4) > 0) { // Otherwise any workload, so that snapshots also hold leases.
       run.chooseWorkload(random, List.of("watch"));
@@ -76,9 +63,9 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
         List.of(new FaultSpec(PARTITION, PartitionShape.ISOLATE_ONE)),
         List.of(new FaultSpec(PAUSE, Target.ONE)),
         List.of(new FaultSpec(KILL, Target.ONE)));
-    int seconds = lagSeconds(rule, run.space());
+    int seconds = run.space().lagSeconds(rule);
     run.set(FaultSettings.FAULT_DURATION, ofSeconds(seconds));
-    if (rule.writes() < MANY_WRITES) {
+    if (rule.writes() < SearchSpace.MANY_WRITES) {
       run.set(FaultSettings.EVERY, ofSeconds(seconds));
       run.set(LoadSettings.DURATION, ofSeconds(3L * seconds));
     } else {
@@ -91,24 +78,12 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
               SimulatorFault.DELAY,
               SimulatorFault.STALL,
               SimulatorFault.POWER_LOSS));
-      run.remove(FaultSettings.FAILPOINT);
       run.set(FaultSettings.EVERY, ofSeconds(2L * seconds));
       run.set(LoadSettings.DURATION, ofSeconds(5L * seconds / 2));
     }
     if (random.nextInt(REPEATED_ONE_IN) == 0 && allowsSnapshotRenameStall(run.space())) {
       lagTwice(run, profile.snapshotGap().orElse(DEFAULT_SNAPSHOT_GAP), random);
     }
-  }
-
-  /** Returns how long the system may take to acknowledge the writes of {@code rule}. */
-  static int lagSeconds(SnapshotRule rule, SearchSpace space) {
-    int rate =
-        space
-            .variants()
-            .profile()
-            .writeRate()
-            .orElse(space.isLinuxProgram() ? WRITE_RATE : JAVA_WRITE_RATE);
-    return 1 + Math.ceilDiv(rule.writes(), rate);
   }
 
   private boolean allowsSnapshotRenameStall(SearchSpace space) {

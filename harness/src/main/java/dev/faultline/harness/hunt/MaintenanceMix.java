@@ -11,10 +11,7 @@ import java.util.random.RandomGenerator;
  * Adds one or two of a system's maintenance operations to some runs. They are most likely in runs
  * with crashes or snapshots, since the plan then makes those coincide with them.
  */
-record MaintenanceMix(List<FaultSpec> operations) implements Strategy {
-
-  private static final double PROBABILITY_WITH_CRASHES = 0.6;
-  private static final double DEFAULT_PROBABILITY = 0.2;
+record MaintenanceMix(List<FaultSpec> operations) implements Modifier {
 
   @Override
   public void apply(RunDraft run) {
@@ -33,7 +30,7 @@ record MaintenanceMix(List<FaultSpec> operations) implements Strategy {
             || faults.contains(KILL.any())
             || faults.contains(SearchSpace.POWER_CUT)
             || run.hasEndCondition();
-    if (random.nextDouble() < (mayCoincide ? PROBABILITY_WITH_CRASHES : DEFAULT_PROBABILITY)) {
+    if (run.draws(mayCoincide ? "maintenance-with-crashes" : "maintenance")) {
       random
           .ints(2, 0, operations.size())
           .distinct()

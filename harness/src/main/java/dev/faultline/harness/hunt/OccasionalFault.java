@@ -10,19 +10,16 @@ import java.util.function.Predicate;
 /**
  * A kind of fault that a hunt adds to some runs of every system whose simulator supports it.
  *
- * @param stream the name of its dedicated random stream, which leaves the other choices of a run
- *     unchanged
- * @param oneIn one in this many runs gets the fault, if it suits them
+ * @param part its name in {@link Weights}
  * @param suits whether a correct system would pass a run with the fault added
  */
-record OccasionalFault(FaultKind kind, String stream, int oneIn, Predicate<RunDraft> suits)
-    implements Strategy {
+record OccasionalFault(FaultKind kind, String part, Predicate<RunDraft> suits) implements Modifier {
   static final List<OccasionalFault> ALL =
-      List.of(new OccasionalFault(MEMBER, "members", 6, OccasionalFault::mayChangeMembers));
+      List.of(new OccasionalFault(MEMBER, "members", OccasionalFault::mayChangeMembers));
 
   @Override
   public void apply(RunDraft run) {
-    if (run.random(stream).nextInt(oneIn) == 0 && suits.test(run)) {
+    if (run.choosesFaults() && suits.test(run) && run.draws(part)) {
       run.addFault(kind.any());
     }
   }

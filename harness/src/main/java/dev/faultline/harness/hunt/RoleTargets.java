@@ -31,10 +31,7 @@ import java.util.stream.Stream;
  *
  * @param faults the faults with targets that the system supports and should tolerate
  */
-record RoleTargets(List<FaultSpec> faults) implements Strategy {
-
-  /** One in this many runs keeps the faults that earlier strategies chose. */
-  private static final int UNTARGETED_ONE_IN = 4;
+record RoleTargets(List<FaultSpec> faults) {
 
   /** Returns the roles of the system that {@code space} is for. */
   static Roles rolesOf(SearchSpace space) {
@@ -64,12 +61,11 @@ record RoleTargets(List<FaultSpec> faults) implements Strategy {
     return new RoleTargets(faults);
   }
 
-  @Override
-  public void apply(RunDraft run) {
-    RandomGenerator random = run.random("role targets");
-    if (faults.isEmpty() || random.nextInt(UNTARGETED_ONE_IN) == 0) {
-      return;
-    }
+  Recipe recipe() {
+    return Recipe.of("role-targets", unused -> !faults.isEmpty(), this::plan);
+  }
+
+  private void plan(RunDraft run, RandomGenerator random) {
     run.setFaults(
         Stream.of(RunDraft.pickOne(faults, random), RunDraft.pickOne(faults, random))
             .distinct()

@@ -6,7 +6,9 @@ import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.scenario.Workloads;
+import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.plan.FaultSequence;
@@ -23,12 +25,18 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * The options of one run while {@linkplain Strategy strategies} choose them. A strategy may set any
- * option: those that the user gave, or that the run does not use, are dropped afterwards.
+ * The options of one run while its {@link Recipe} and {@link Modifier}s choose them. Those that the
+ * user gave, or that the run does not use, are dropped afterwards.
  */
 final class RunDraft {
 
+  private static final List<SimulatorFault> STALLS =
+      List.of(SimulatorFault.LOCK_STALLS, SimulatorFault.ACCESS_STALLS);
+  private static final int MAX_CONTENDED_KEYS = 2;
+
   private final SearchSpace space;
+  private final Weights weights;
+  private final List<String> parts = new ArrayList<>();
   private final Seed seed;
 
   private final Set<ScenarioKey<?>> pinnedKeys = new HashSet<>();
@@ -49,13 +57,33 @@ final class RunDraft {
   /** Whether the load is so light that bugs arise mainly in background work, like compaction. */
   boolean isNearlyIdle;
 
-  RunDraft(SearchSpace space, Seed seed) {
+  RunDraft(SearchSpace space, Weights weights, Seed seed) {
+    this.weights = weights;
     this.space = space;
     this.seed = seed;
   }
 
   SearchSpace space() {
     return space;
+  }
+
+  Weights weights() {
+    return weights;
+  }
+
+  /** Returns true with the probability of the modifier {@code part}, and then records it. */
+  boolean draws(String part) {
+    return weights.draws(part, random(part)) && parts.add(part);
+  }
+
+  void apply(Recipe recipe) {
+    parts.addFirst(recipe.name());
+    recipe.plan().accept(this, random(recipe.name()));
+  }
+
+  /** Returns the names of the recipe and of the modifiers that were drawn. */
+  List<String> parts() {
+    return List.copyOf(parts);
   }
 
   /** Returns this run's random stream called {@code name}. */
@@ -82,7 +110,7 @@ final class RunDraft {
     options = options.withValue(key, value);
   }
 
-  /** Withdraws the value that an earlier strategy has chosen. */
+  /** Withdraws the value that an earlier part has chosen. */
   void remove(ScenarioKey<?> key) {
     options = options.without(key);
   }
@@ -102,7 +130,7 @@ final class RunDraft {
     setClientsPerNode(choices[random.nextInt(choices.length)]);
   }
 
-  /** Sets an option to a value that later strategies cannot change. */
+  /** Sets an option to a value that later parts cannot change. */
   <T> void pin(ScenarioKey<T> key, T value) {
     set(key, value);
     pinnedKeys.add(key);
@@ -189,11 +217,39 @@ final class RunDraft {
     return get(FaultSettings.SEQUENCES).orElse(List.of()).contains(sequence);
   }
 
+  /** Returns whether the cluster is large enough to replace its leader. */
+  boolean canFailOver() {
+    return get(ClusterSettings.NODES).orElse(0) >= FaultSequence.MIN_NODES;
+  }
+
+  /** Enables an optional simulator fault, unless the user has disabled it. */
+  void enable(SimulatorFault fault) {
+    if (!space.given().value(SimulatorFaultOptions.WITHOUT).contains(fault)) {
+      replace(
+          SimulatorFaultOptions.WITH,
+          Stream.concat(options.value(SimulatorFaultOptions.WITH).stream(), Stream.of(fault))
+              .distinct()
+              .toList());
+    }
+  }
+
+  /** Stalls the threads of a Linux program, and makes the clients contend for keys. */
+  void stallThreads() {
+    STALLS.forEach(this::enable);
+    concurrentKeys = Math.min(concurrentKeys, MAX_CONTENDED_KEYS);
+  }
+
+  boolean stallsThreads() {
+    return Stream.of(space.given(), options)
+        .flatMap(each -> each.value(SimulatorFaultOptions.WITH).stream())
+        .anyMatch(STALLS::contains);
+  }
+
   boolean hasOneNode() {
     return get(ClusterSettings.NODES).orElse(0) == 1;
   }
 
-  /** Returns whether strategies decide on the faults, because the user has not. */
+  /** Returns whether the hunt decides on the faults, because the user has not. */
   boolean choosesFaults() {
     return space.given().text(FaultSettings.FAULTS).isEmpty()
         && space.given().text(FaultSettings.PLAN).isEmpty();

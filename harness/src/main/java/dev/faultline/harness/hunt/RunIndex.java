@@ -21,6 +21,7 @@ import java.util.SequencedMap;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipException;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -35,7 +36,12 @@ public final class RunIndex {
   private static final String FILE_NAME = "hunt-runs.ndjson.gz";
   private static final JsonMapper MAPPER = new JsonMapper();
 
-  private record Line(long run, LinkedHashMap<ScenarioKey<?>, String> options) {}
+  /** Earlier releases recorded neither parts nor costs. */
+  private record Line(
+      long run,
+      LinkedHashMap<ScenarioKey<?>, String> options,
+      @Nullable List<String> parts,
+      @Nullable Long cost) {}
 
   private final Path file;
   private final List<Line> unwritten = new ArrayList<>();
@@ -53,7 +59,9 @@ public final class RunIndex {
   /** Adds a run, unless it repeats one of an earlier hunt and so has no number. */
   public void add(HuntedRun run) {
     if (run.number() > 0) {
-      unwritten.add(new Line(run.number(), new LinkedHashMap<>(run.generatedOptions())));
+      unwritten.add(
+          new Line(
+              run.number(), new LinkedHashMap<>(run.generatedOptions()), run.parts(), run.cost()));
     }
   }
 

@@ -1,11 +1,15 @@
 package dev.faultline.harness.hunt;
 
+import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.results.campaign.Shard;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Chooses the runs of one shard of a hunt. Not thread-safe.
@@ -22,17 +26,28 @@ final class RunPlanner {
   private static final int MAX_PROGRAM_LAG = 32;
   private static final int RUNS_PER_LAG_STEP = 4;
 
+  /** The first runs of a hunt only collect call sites. */
+  private static final int COLLECTING_RUNS = 6;
+
   /**
    * A run that is ready to start.
    *
-   * @param guidedOptions its options if it follows an earlier run; empty if they are to be
-   *     generated
+   * @param derived its plan if it follows an earlier run; empty if it is to be generated
+   * @param factors scale the weights of the recipes if it is generated
    */
-  record PlannedRun(long number, Seed seed, Optional<GivenOptions> guidedOptions) {}
+  record PlannedRun(
+      long number, Seed seed, Optional<RunPlan> derived, Map<String, Double> factors) {}
 
-  /** The feedback from a hunt's earlier runs, and its strategy for targeting call sites. */
-  record Guidance(Corpus corpus, SiteCoverage sites, SiteSearch siteSearch) {}
+  /** The feedback from a hunt's earlier runs, and what the planner needs to use it. */
+  record Guidance(
+      Corpus corpus,
+      SiteCoverage sites,
+      SiteSearch siteSearch,
+      Weights weights,
+      GivenOptions common) {}
 
+  private final List<Mutator> mutators;
+  private final RecipeScheduler scheduler;
   private final Seed seed;
   private final Shard shard;
   private final Guidance guidance;
@@ -57,7 +72,29 @@ final class RunPlanner {
     this.lastPosition = runsUpTo(lastNumber, shard);
     this.finishedPosition = runsUpTo(lastFinished, shard);
     this.plannedPosition = finishedPosition;
+    this.scheduler = new RecipeScheduler(guidance.weights);
+    this.mutators =
+        List.of(
+            new Mutator(
+                "branch",
+                (position, runSeed) ->
+                    guidance.corpus.chooseBranch(
+                        position, runSeed, lag(position), guidance.weights.of("branch"))),
+            atCallSites(
+                "follow-up",
+                runSeed -> guidance.siteSearch.followUp(runSeed, guidance.sites, guidance.common)),
+            atCallSites(
+                "aimed-failpoints", runSeed -> guidance.siteSearch.aim(runSeed, guidance.sites)));
     planAhead();
+  }
+
+  private Mutator atCallSites(String name, Function<Seed, Optional<GivenOptions>> search) {
+    return new Mutator(
+        name,
+        (position, runSeed) ->
+            position > COLLECTING_RUNS && guidance.weights.draws(name, runSeed.fork(name).random())
+                ? search.apply(runSeed)
+                : Optional.empty());
   }
 
   private static long runsUpTo(long number, Shard shard) {
@@ -73,6 +110,10 @@ final class RunPlanner {
   void add(HuntedRun run) {
     guidance.corpus.add(++finishedPosition, run);
     guidance.sites.add(run);
+    if (runsPrograms && !run.parts().isEmpty()) {
+      scheduler.add(
+          run.parts().getFirst(), run.cost(), run.run().verdict() instanceof Verdict.Invalid);
+    }
     planAhead();
   }
 
@@ -86,16 +127,18 @@ final class RunPlanner {
       long position = ++plannedPosition;
       long number = (position - 1) * shard.shardCount() + shard.number();
       Seed runSeed = seed.fork("run " + number);
-      ready.add(
-          new PlannedRun(
-              number,
-              runSeed,
-              guidance
-                  .corpus
-                  .chooseBranch(position, runSeed, lag(position))
-                  .or(() ->
-                      guidance.siteSearch.targetedOptions(position, runSeed, guidance.sites))));
+      ready.add(new PlannedRun(number, runSeed, derive(position, runSeed), scheduler.factors()));
     }
+  }
+
+  private Optional<RunPlan> derive(long position, Seed runSeed) {
+    for (Mutator mutator : mutators) {
+      Optional<GivenOptions> options = mutator.derivation().derive(position, runSeed);
+      if (options.isPresent()) {
+        return Optional.of(new RunPlan(options.get(), List.of(mutator.name())));
+      }
+    }
+    return Optional.empty();
   }
 
   private int lag(long position) {

@@ -24,9 +24,10 @@ import dev.faultline.nemeses.fault.FaultSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.random.RandomGenerator;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
@@ -34,8 +35,9 @@ import java.util.stream.Stream;
  * timing: for example few nodes, a light load, short election timeouts, small requests, or a single
  * kind of fault.
  *
- * <p>A list of {@linkplain Strategy strategies} proposes the options. This class then makes them
- * consistent with each other and with those that the user gave.
+ * <p>A run starts with default options, gets one {@link Recipe}, and then passes the {@link
+ * Modifier}s. This class then makes the options consistent with each other and with those that the
+ * user gave.
  */
 public final class ScenarioGenerator {
   /** Overrides the cluster kind of a scenario file. */
@@ -44,69 +46,81 @@ public final class ScenarioGenerator {
 
   private static final List<FaultSpec> SINGLE_NODE_FAULTS = specs(KILL, PAUSE);
 
-  private static final List<SimulatorFault> JAVA_SERVER_FAULTS =
-      List.of(
-          SimulatorFault.THREAD_STALLS,
-          SimulatorFault.CRASH_AFTER_WRITE,
-          SimulatorFault.STATIC_FIELD_RACES);
-
-  private static final List<SimulatorFault> IN_PROCESS_FAULTS =
-      List.of(
-          SimulatorFault.IDLE_CLIENTS,
-          SimulatorFault.CRASH_AFTER_WRITE,
-          SimulatorFault.CONCURRENT_RECONFIGURATION,
-          SimulatorFault.LEADER_CHURN);
+  /** Keeps the default faults. It also serves if no other recipe has a weight. */
+  private static final Recipe RANDOM_FAULTS =
+      Recipe.of("random-faults", run -> !run.space().usesThemes(), (run, random) -> {});
 
   private final SearchSpace space;
-  private final List<Strategy> strategies;
+  private final Weights weights;
+  private final List<Modifier> defaults;
+  private final List<Recipe> recipes;
+  private final List<Modifier> modifiers;
 
   /** Whether all systems that get these runs are unmodified programs. */
   private final boolean runsOnlyPrograms;
 
-  private ScenarioGenerator(SearchSpace space, Exclusions exclusions, boolean runsOnlyPrograms) {
+  private ScenarioGenerator(
+      SearchSpace whole, Exclusions exclusions, Weights weights, boolean runsOnlyPrograms) {
     this.runsOnlyPrograms = runsOnlyPrograms;
-    this.space = exclusions.applyTo(space);
-    this.strategies = new ArrayList<>(strategies(this.space));
-    if (!exclusions.names().isEmpty()) {
-      strategies.add(exclusions);
-    }
+    this.weights = weights;
+    this.space = exclusions.applyTo(whole);
+    Roles roles = RoleTargets.rolesOf(space);
+    this.defaults =
+        List.of(
+            new CommonOptions(), space.variants(), new ProfileDefaults(), CorruptionMix::fitNodes);
+    this.recipes = recipes(space, roles, weights);
+    this.modifiers = modifiers(space, roles, exclusions, runsOnlyPrograms);
   }
 
-  /** Returns the strategies in the order in which they apply. Later ones override earlier ones. */
-  static List<Strategy> strategies(SearchSpace space) {
-    List<Strategy> all = new ArrayList<>();
-    all.add(new CommonOptions());
-    all.add(space.variants());
-    all.add(CorruptionStrategy::fitNodes);
-    all.add(new CorruptionStrategy());
-    if (space.variants().usesThemes(space.isLinuxProgram())) {
-      all.add(new Themes(space.variants().profile()));
+  private static List<Recipe> recipes(SearchSpace space, Roles roles, Weights weights) {
+    if (!space.given().value(FaultSettings.SEQUENCES).isEmpty()) {
+      return List.of(SequenceMix.givenSequences());
     }
-    Roles roles = RoleTargets.rolesOf(space);
-    all.add(RoleTargets.of(roles, space::allows));
-    all.add(CallFaults.of(roles, space::allows));
-    space.variants().snapshotRule().ifPresent(rule -> all.add(new LaggingNode(rule, roles)));
-    all.add(new SequenceMix());
-    if (space.isLinuxProgram() && space.hasWatchStreams()) {
-      all.add(new WatchOptions());
+    List<Recipe> all = new ArrayList<>(List.of(RANDOM_FAULTS));
+    if (space.usesThemes()) {
+      all.addAll(new Themes(space.variants().profile()).recipes());
     }
+    space
+        .variants()
+        .snapshotRule()
+        .ifPresent(rule -> all.add(new LaggingNode(rule, roles).recipe()));
+    all.addAll(SequenceMix.recipes(space, weights));
+    all.addAll(SingleNodeRecipes.of(space, roles));
+    all.add(RoleTargets.of(roles, space::allows).recipe());
+    all.addAll(CallFaults.of(roles, space::allows).recipes());
+    return all;
+  }
+
+  /** Returns the modifiers in the order in which they apply. */
+  private static List<Modifier> modifiers(
+      SearchSpace space, Roles roles, Exclusions exclusions, boolean runsOnlyPrograms) {
+    List<Modifier> all = new ArrayList<>();
+    all.add(CallFaults.of(roles, space::allows)::fitApplicationLoad);
+    all.add(new CorruptionMix());
     if (!space.maintenance().isEmpty()) {
       all.add(new MaintenanceMix(space.maintenance()));
     }
-    all.add(CumulativeWorkloadMix.of(space));
     all.addAll(space.occasionalFaults());
+    all.add(CumulativeWorkloadMix.of(space));
+    if (!exclusions.names().isEmpty()) {
+      all.add(exclusions);
+    }
     if (space.isLinuxProgram()) {
+      if (space.hasWatchStreams()) {
+        all.add(new WatchOptions());
+      }
       all.add(new ThreadRaces());
-    }
-    if (FailoverTuning.appliesTo(space)) {
-      all.add(new FailoverTuning());
-    }
-    if (space.isLinuxProgram() && space.allows(KILL)) {
-      all.add(ScenarioGenerator::enableFinalRestartIfFilesRewritten);
+      if (!space.usableSequences().isEmpty()) {
+        all.addAll(List.of(new LongFaults(), new LightLoad()));
+      }
+      if (space.allows(KILL)) {
+        all.add(ScenarioGenerator::enableFinalRestartIfFilesRewritten);
+      }
     }
     if (space.checksProgress()) {
       all.add(new ProgressChecks());
     }
+    all.add(new SimulatorFaultMix(runsOnlyPrograms));
     return all;
   }
 
@@ -119,8 +133,12 @@ public final class ScenarioGenerator {
    * Like {@link #of(GivenOptions)}, but never chooses the {@linkplain Exclusions excluded} names.
    */
   static ScenarioGenerator of(GivenOptions requested, List<String> excluded) {
+    return of(requested, excluded, Weights.fromEnvironment());
+  }
+
+  static ScenarioGenerator of(GivenOptions requested, List<String> excluded, Weights weights) {
     SearchSpace space = SearchSpace.of(requested);
-    return new ScenarioGenerator(space, new Exclusions(excluded), !space.isInProcess());
+    return new ScenarioGenerator(space, new Exclusions(excluded), weights, !space.isInProcess());
   }
 
   /**
@@ -131,6 +149,7 @@ public final class ScenarioGenerator {
     return new ScenarioGenerator(
         space.inCommonWith(other.space),
         new Exclusions(List.of()),
+        weights,
         runsOnlyPrograms && other.runsOnlyPrograms);
   }
 
@@ -183,8 +202,7 @@ public final class ScenarioGenerator {
     }
     Scenario scenario = Scenario.resolve(simulated);
     List<FaultKind> kinds = new ArrayList<>();
-    if (space.variants().usesThemes(space.isLinuxProgram())
-        || !SequenceMix.usable(space).isEmpty()) {
+    if (space.usesThemes() || !space.usableSequences().isEmpty()) {
       space.diskFaults().forEach(fault -> kinds.add(fault.kind()));
     }
     if (!space.faultsDisabled() && scenario.cluster().nodes() > 1) {
@@ -197,14 +215,34 @@ public final class ScenarioGenerator {
         .toList();
   }
 
+  Weights weights() {
+    return weights;
+  }
+
   SearchSpace space() {
     return space;
   }
 
   /** Returns the generated options for the run with {@code seed}, in display order. */
   public GivenOptions generate(Seed seed) {
-    RunDraft run = new RunDraft(space, seed);
-    strategies.forEach(strategy -> strategy.apply(run));
+    return plan(seed, Map.of()).options();
+  }
+
+  /** Plans a run, with the weights of some recipes multiplied by {@code factors}. */
+  RunPlan plan(Seed seed, Map<String, Double> factors) {
+    RunDraft run = new RunDraft(space, weights, seed);
+    defaults.forEach(each -> each.apply(run));
+    ToDoubleFunction<Recipe> weight =
+        recipe -> recipe.weight().applyAsDouble(run) * factors.getOrDefault(recipe.name(), 1.0);
+    List<Recipe> suitable =
+        recipes.stream().filter(each -> weight.applyAsDouble(each) > 0).toList();
+    run.apply(
+        suitable.isEmpty() ? RANDOM_FAULTS : Weights.pick(suitable, weight, run.random("recipe")));
+    modifiers.forEach(each -> each.apply(run));
+    return new RunPlan(consistentOptions(run, seed), run.parts());
+  }
+
+  private GivenOptions consistentOptions(RunDraft run, Seed seed) {
     GivenOptions given = space.given();
     if (!space.workloads().containsKey(run.options().value(Workloads.WORKLOAD))) {
       run.remove(Workloads.WORKLOAD);
@@ -215,15 +253,8 @@ public final class ScenarioGenerator {
         withArguments(
             run.options().withoutAll(key -> given.text(key).isPresent()), run.addedArguments());
 
-    if (run.hasSequences() && given.text(SimulatorFaultOptions.WITHOUT).isPresent()) {
-      generatedOptions =
-          generatedOptions.withValue(
-              SimulatorFaultOptions.WITHOUT,
-              Stream.of(given, run.options())
-                  .flatMap(each -> each.value(SimulatorFaultOptions.WITHOUT).stream())
-                  .distinct()
-                  .toList());
-    }
+    generatedOptions = withUnion(SimulatorFaultOptions.WITHOUT, run, generatedOptions);
+
     // The remaining options must be consistent with the given and the generated ones.
     Scenario scenario =
         Scenario.resolve(given.overlaidWith(generatedOptions).overlaidWith(SIMULATED));
@@ -242,39 +273,24 @@ public final class ScenarioGenerator {
       generatedOptions = withOnlyMaintenance(run, generatedOptions);
     }
     generatedOptions = withoutUnused(scenario, generatedOptions);
-    // ThreadRaces chooses the optional simulator faults of Linux programs.
-    if (!space.isLinuxProgram() && given.text(SimulatorFaultOptions.WITH).isEmpty()) {
-      generatedOptions =
-          generatedOptions.withValue(SimulatorFaultOptions.WITH, simulatorFaults(run));
-    }
-    if (runsOnlyPrograms
-        && !space.faultsDisabled()
-        && given.text(SimulatorFaultOptions.WITH).isEmpty()) {
-      generatedOptions = withPowerLossEffects(run, generatedOptions);
-    }
+    generatedOptions =
+        withUnion(
+            SimulatorFaultOptions.WITH, run, generatedOptions.without(SimulatorFaultOptions.WITH));
     GivenOptions all = SIMULATED.overlaidWith(generatedOptions.without(ClusterSettings.CLUSTER));
     GivenOptions seeded =
         all.withoutAll(key -> all.text(key).isEmpty()).withValue(Scenario.SEED, seed);
     return SequenceMix.fit(given, seeded);
   }
 
-  /**
-   * Randomly adds the simulator faults that make a power loss harsher. Some runs lack them, because
-   * peers that notice a failure at once get through more failovers in the same time.
-   */
-  private static GivenOptions withPowerLossEffects(RunDraft run, GivenOptions options) {
-    RandomGenerator random = run.random("power loss effects");
-    List<SimulatorFault> faults = new ArrayList<>(options.value(SimulatorFaultOptions.WITH));
-    if (random.nextInt(4) > 0) {
-      faults.add(SimulatorFault.WRITE_REORDERING);
-    }
-    if (random.nextBoolean()) {
-      faults.add(SimulatorFault.HALF_OPEN_CONNECTIONS);
-    }
-    if (random.nextBoolean()) {
-      faults.add(SimulatorFault.LOST_RENAMES);
-    }
-    return options.withValue(SimulatorFaultOptions.WITH, faults);
+  /** Adds the run's list of simulator faults to the user's, which would otherwise replace it. */
+  private GivenOptions withUnion(
+      ScenarioKey<List<SimulatorFault>> key, RunDraft run, GivenOptions generatedOptions) {
+    List<SimulatorFault> chosen = run.options().value(key);
+    return chosen.isEmpty()
+        ? generatedOptions
+        : generatedOptions.withValue(
+            key,
+            Stream.concat(space.given().value(key).stream(), chosen.stream()).distinct().toList());
   }
 
   /** Appends the generated arguments to the user's, except those that the user has set. */
@@ -317,27 +333,13 @@ public final class ScenarioGenerator {
         run.hasEndCondition()
             || run.addedFaults().stream().anyMatch(run.space().maintenance()::contains);
     boolean hasOnlyMaintenanceAdded = run.space().maintenance().containsAll(run.addedFaults());
-    if (rewritesFiles && hasOnlyMaintenanceAdded && run.choosesFaults()) {
+    if (rewritesFiles
+        && hasOnlyMaintenanceAdded
+        && run.choosesFaults()
+        && run.draws("final-restart")) {
       run.set(FaultSettings.FINAL_RESTART, true);
       run.set(FaultSettings.AWAIT_CATCH_UP, true);
     }
-  }
-
-  /**
-   * Randomly chooses the optional simulator faults. Each is more likely for Java servers, which get
-   * few runs.
-   */
-  private List<SimulatorFault> simulatorFaults(RunDraft run) {
-    RandomGenerator random = run.random("asked for");
-    List<SimulatorFault> all = space.isInProcess() ? IN_PROCESS_FAULTS : JAVA_SERVER_FAULTS;
-    int oneIn = space.isInProcess() ? 4 : 2;
-    return all.stream()
-        .filter(unused -> random.nextInt(oneIn) == 0)
-        .filter(fault ->
-            fault != SimulatorFault.CONCURRENT_RECONFIGURATION || space.allowsMembershipChanges())
-        .filter(fault -> fault != SimulatorFault.CRASH_AFTER_WRITE || !space.faultsDisabled())
-        .filter(fault -> fault == SimulatorFault.IDLE_CLIENTS || !run.isLong)
-        .toList();
   }
 
   /**

@@ -28,17 +28,24 @@ import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.HuntProfile;
 import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.PeerRouting;
+import dev.faultline.harness.system.Variants.SnapshotRule;
 import dev.faultline.harness.system.model.Replication;
+import dev.faultline.nemeses.Failpoint;
+import dev.faultline.nemeses.Failpoint.Action;
+import dev.faultline.nemeses.Failpoint.Timing;
+import dev.faultline.nemeses.SiteCall;
 import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.Variant.DiskShape;
 import dev.faultline.nemeses.plan.FaultSequence;
 import dev.faultline.workloads.revisions.WatchStyle;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -57,7 +64,7 @@ import java.util.stream.Stream;
  * @param variants the configurations that the system declares
  * @param maintenance its maintenance operations that work in simulation
  * @param isLinuxProgram whether the nodes run in the simulator for Linux programs
- * @param sequences the fault sequences that its simulator can run; see {@link SequenceMix#usable}
+ * @param sequences the fault sequences that its simulator can run; see {@link #usableSequences}
  * @param checksProgress whether runs may get {@link ProgressChecks}
  * @param workloads the usable workloads: the option names of each, by workload name
  */
@@ -91,6 +98,18 @@ record SearchSpace(
 
   /** The node count from which a system is assumed to support larger clusters too. */
   private static final int MIN_REPLICATED_NODES = 3;
+
+  /** From this many writes on, a run has time for only one snapshot. */
+  static final int MANY_WRITES = 1_000;
+
+  /** The writes per second that a simulated Linux program can be expected to acknowledge. */
+  private static final int WRITE_RATE = 2_000;
+
+  /** The same for Java servers, whose drivers send one write at a time on each connection. */
+  private static final int JAVA_WRITE_RATE = 125;
+
+  private static final List<Duration> ELECTION_TIMEOUTS =
+      Stream.of(500, 500, 1_000).map(Duration::ofMillis).toList();
 
   /** Finds out what is possible for runs that have the options {@code requested} in common. */
   static SearchSpace of(GivenOptions requested) {
@@ -290,7 +309,7 @@ record SearchSpace(
     if (!remaining.isEmpty()) {
       return remaining;
     }
-    // Only CorruptionStrategy adds corruption.
+    // Only CorruptionMix adds corruption.
     return faults.values().stream()
         .flatMap(List::stream)
         .filter(fault -> fault.kind() != CORRUPT)
@@ -317,9 +336,80 @@ record SearchSpace(
         maintenance.stream().filter(other.maintenance::contains).toList(),
         isLinuxProgram && other.isLinuxProgram,
         occasionalFaults.stream().filter(other.occasionalFaults::contains).toList(),
-        SequenceMix.usable(other).stream().filter(sequences::contains).toList(),
+        other.usableSequences().stream().filter(sequences::contains).toList(),
         checksProgress && other.checksProgress,
         workloads);
+  }
+
+  boolean usesThemes() {
+    return variants.usesThemes(isLinuxProgram);
+  }
+
+  /** Returns the usual election timeouts, repeated according to their weight. */
+  List<Duration> electionTimeouts() {
+    List<Duration> declared = variants.profile().electionTimeouts();
+    return declared.isEmpty() ? ELECTION_TIMEOUTS : declared;
+  }
+
+  /** Returns how long the system may take to acknowledge the writes of {@code rule}. */
+  int lagSeconds(SnapshotRule rule) {
+    int rate = variants.profile().writeRate().orElse(isLinuxProgram ? WRITE_RATE : JAVA_WRITE_RATE);
+    return 1 + Math.ceilDiv(rule.writes(), rate);
+  }
+
+  /** Returns the sequences that the system supports, given the faults that it must tolerate. */
+  List<FaultSequence> usableSequences() {
+    if (!allows(KILL) || !allows(PARTITION) || variants.keys().contains(FaultSettings.FAULTS)) {
+      return List.of();
+    }
+    return sequences.stream()
+        .filter(each -> each != FaultSequence.MEMBERSHIP || allowsMembershipChanges())
+        .filter(each -> each != FaultSequence.FAILED_MAINTENANCE || !maintenance.isEmpty())
+        .filter(each -> each != FaultSequence.SNAPSHOT || cheapSnapshots().isPresent())
+        .filter(each -> each != FaultSequence.GENERATED || allows(PAUSE))
+        .toList();
+  }
+
+  /** Returns the snapshot rule if a run has time for several snapshots. */
+  Optional<SnapshotRule> cheapSnapshots() {
+    return variants
+        .snapshotRule()
+        .filter(rule -> rule.writes() < MANY_WRITES && given.text(FaultSettings.UNTIL).isEmpty());
+  }
+
+  /**
+   * Returns what the system should tolerate at a call on a file. That is nothing if the user has
+   * chosen the faults.
+   */
+  List<Action> failpointActions() {
+    if (hasGivenFaults()) {
+      return List.of();
+    }
+    List<Action> actions = new ArrayList<>();
+    if (allows(PAUSE)) {
+      actions.add(Action.STALL);
+    }
+    if (allows(KILL)) {
+      actions.add(Action.CRASH);
+      if (diskFaults.contains(POWER_CUT)) {
+        actions.add(Action.POWER_LOSS);
+      }
+      actions.add(Action.ERROR);
+    }
+    return actions;
+  }
+
+  boolean hasGivenFaults() {
+    return Stream.of(FaultSettings.FAULTS, FaultSettings.PLAN, FaultSettings.FAILPOINT)
+        .anyMatch(key -> given.text(key).isPresent());
+  }
+
+  /** Returns whether a failpoint is possible, differs from the others, and should be survived. */
+  static boolean isUsefulFailpoint(Action action, Timing timing, SiteCall call) {
+    boolean takesTime = call == SiteCall.WRITE || call == SiteCall.FSYNC;
+    // A sync that fails midway drops data, which hardly any program can recover from.
+    return (action == Action.ERROR ? timing == Timing.BEFORE : timing != Timing.DURING || takesTime)
+        && Failpoint.isPossible(action, timing, call);
   }
 
   boolean allowsMembershipChanges() {

@@ -11,7 +11,6 @@ import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.system.HuntProfile;
 import dev.faultline.harness.system.Variants.SnapshotRule;
-import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.plan.EndCondition;
 import dev.faultline.nemeses.plan.FaultSequence;
 import java.time.Duration;
@@ -23,8 +22,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** Replaces the randomly timed faults of many runs with {@link FaultSequence}s. */
-final class SequenceMix implements Strategy {
+/** The recipes whose faults are {@link FaultSequence}s. */
+final class SequenceMix {
   private static final int SEQUENCES_PER_RUN = 3;
 
   /** The duration of a run in election timeouts, which is usually enough for its sequences. */
@@ -40,70 +39,62 @@ final class SequenceMix implements Strategy {
 
   private static final Duration MAX_DURATION = Duration.ofMinutes(1);
 
-  /** Returns the sequences that the system supports, given the faults that it must tolerate. */
-  static List<FaultSequence> usable(SearchSpace space) {
-    if (!space.allows(StandardFault.KILL)
-        || !space.allows(StandardFault.PARTITION)
-        || space.variants().keys().contains(FaultSettings.FAULTS)) {
-      return List.of();
-    }
-    return space.sequences().stream()
-        .filter(each -> each != FaultSequence.MEMBERSHIP || space.allowsMembershipChanges())
-        .filter(each -> each != FaultSequence.FAILED_MAINTENANCE || !space.maintenance().isEmpty())
-        .filter(each -> each != FaultSequence.SNAPSHOT || cheapSnapshots(space).isPresent())
-        .toList();
+  private SequenceMix() {}
+
+  static List<Recipe> recipes(SearchSpace space, Weights weights) {
+    List<FaultSequence> usable = space.usableSequences();
+    List<FaultSequence> named =
+        usable.stream().filter(each -> weights.of(each.label()) > 0).toList();
+    return List.of(
+        Recipe.of(
+            "sequences",
+            run -> !named.isEmpty() && suits(run),
+            (run, random) -> planNamed(run, named, random)),
+        Recipe.of(
+            "generated-chains",
+            run -> usable.contains(FaultSequence.GENERATED) && suits(run),
+            (run, random) -> {
+              run.set(FaultSettings.SEQUENCES, List.of(FaultSequence.GENERATED));
+              configure(run, drawRounds(run), random);
+            }));
   }
 
-  private static Optional<SnapshotRule> cheapSnapshots(SearchSpace space) {
-    return space
-        .variants()
-        .snapshotRule()
-        .filter(rule ->
-            rule.writes() < LaggingNode.MANY_WRITES
-                && space.given().text(FaultSettings.UNTIL).isEmpty());
+  /** Returns the recipe for the sequences that the user has named. */
+  static Recipe givenSequences() {
+    return new Recipe(
+        "sequences",
+        unused -> 1,
+        (run, random) -> {
+          if (run.requireNodes(FaultSequence.MIN_NODES)) {
+            configure(run, 1, random);
+          }
+        });
   }
 
-  /** Sequences with more variants need more runs. */
-  private static int weight(FaultSequence sequence) {
-    return switch (sequence) {
-      case CRASH_AFTER_REPAIR, FULL_OUTAGE -> 2;
-      case LEADER_CHURN, SNAPSHOT -> 3;
-      case QUORUM_SWAP, LATE_REPLY, RECOVERY, MEMBERSHIP -> 2;
-      case FAILED_MAINTENANCE, SLOW_TAKEOVER, VOTER_CRASH, SPLIT_VOTE, MINIMAL_QUORUM -> 1;
-    };
+  private static boolean suits(RunDraft run) {
+    return run.choosesFaults() && run.canFailOver() && !isTooShort(run) && !run.hasEndCondition();
   }
 
-  @Override
-  public void apply(RunDraft run) {
-    RandomGenerator random = run.random("sequences");
-    if (run.space().given().text(FaultSettings.SEQUENCES).isPresent()) {
-      if (run.hasSequences() && run.requireNodes(FaultSequence.MIN_NODES)) {
-        configure(run, random);
-      }
-      return;
-    }
-    List<FaultSequence> weighted =
-        usable(run.space()).stream()
-            .flatMap(each -> Collections.nCopies(weight(each), each).stream())
-            .toList();
-    if (weighted.isEmpty()
-        || keepsRandomFaults(run, random)
-        || !run.choosesFaults()
-        || isTooShort(run)
-        || run.hasEndCondition()
-        || !run.addedFaults().isEmpty()
-        || run.get(ClusterSettings.NODES).orElse(0) < FaultSequence.MIN_NODES) {
-      return;
-    }
+  /**
+   * Starting the nodes and the final checks cost as much as a sequence, so long runs are cheaper.
+   */
+  private static int drawRounds(RunDraft run) {
+    return run.draws("long-sequences") ? 2 : 1;
+  }
+
+  private static void planNamed(RunDraft run, List<FaultSequence> usable, RandomGenerator random) {
+    int rounds = drawRounds(run);
     List<FaultSequence> drawn =
-        Stream.generate(() -> RunDraft.pickOne(weighted, random)).limit(SEQUENCES_PER_RUN).toList();
+        Stream.generate(() -> Weights.pick(usable, each -> run.weights().of(each.label()), random))
+            .limit((long) rounds * SEQUENCES_PER_RUN)
+            .toList();
     run.set(
         FaultSettings.SEQUENCES,
         drawn.stream()
             .filter(each -> !(mayOverrun(each) && drawn.contains(FaultSequence.MEMBERSHIP)))
             .sorted(Comparator.comparing(SequenceMix::testsCatchingUp))
             .toList());
-    configure(run, random);
+    configure(run, rounds, random);
   }
 
   /**
@@ -111,7 +102,9 @@ final class SequenceMix implements Strategy {
    * erased. That can break a correct system.
    */
   private static boolean mayOverrun(FaultSequence sequence) {
-    return sequence == FaultSequence.QUORUM_SWAP || sequence == FaultSequence.CRASH_AFTER_REPAIR;
+    return sequence == FaultSequence.QUORUM_SWAP
+        || sequence == FaultSequence.CRASH_AFTER_REPAIR
+        || sequence == FaultSequence.GENERATED;
   }
 
   /**
@@ -153,27 +146,22 @@ final class SequenceMix implements Strategy {
     return sequence == FaultSequence.RECOVERY || sequence == FaultSequence.SNAPSHOT;
   }
 
-  private static boolean keepsRandomFaults(RunDraft run, RandomGenerator random) {
-    return FailoverTuning.appliesTo(run.space()) ? random.nextInt(3) == 0 : random.nextBoolean();
-  }
-
   private static boolean isTooShort(RunDraft run) {
     return run.space().given().text(LoadSettings.DURATION).isPresent()
         && run.get(LoadSettings.DURATION).orElseThrow().compareTo(MIN_DURATION) < 0;
   }
 
-  private static void configure(RunDraft run, RandomGenerator random) {
+  private static void configure(RunDraft run, int rounds, RandomGenerator random) {
     SearchSpace space = run.space();
     HuntProfile profile = space.variants().profile();
     run.setFaults(List.of());
-    run.remove(FaultSettings.FAILPOINT);
-    run.isNearlyIdle = false;
-    run.set(ClusterSettings.ELECTION, Collections.min(Themes.electionTimeouts(profile)));
+
+    run.set(ClusterSettings.ELECTION, Collections.min(space.electionTimeouts()));
     run.heartbeatsPerTimeout = 5;
     Duration election = run.get(ClusterSettings.ELECTION).orElseThrow();
     boolean replacesMember =
         run.get(FaultSettings.SEQUENCES).orElseThrow().contains(FaultSequence.MEMBERSHIP);
-    int timeouts = RUN_TIMEOUTS + (replacesMember ? MEMBERSHIP_TIMEOUTS : 0);
+    int timeouts = rounds * RUN_TIMEOUTS + (replacesMember ? MEMBERSHIP_TIMEOUTS : 0);
     run.set(LoadSettings.DURATION, Comparators.min(election.multipliedBy(timeouts), MAX_DURATION));
     if (profile.rates().isEmpty()) {
       run.set(LoadSettings.RATE, 100.0);
@@ -197,16 +185,15 @@ final class SequenceMix implements Strategy {
     Optional<SnapshotRule> rule =
         needsSnapshots
             ? space.variants().snapshotRule()
-            : cheapSnapshots(space)
+            : space
+                .cheapSnapshots()
                 .filter(unused ->
                     random.nextInt(3) < (replacesMember ? 2 : 1)
                         || run.hasSequence(FaultSequence.QUORUM_SWAP));
     if (rule.isPresent()) {
       rule.get().arguments().forEach(run::addArgument);
       run.set(FaultSettings.UNTIL, Optional.of(new EndCondition.Writes(rule.get().writes())));
-      run.set(
-          FaultSettings.FAULT_DURATION,
-          Duration.ofSeconds(LaggingNode.lagSeconds(rule.get(), space)));
+      run.set(FaultSettings.FAULT_DURATION, Duration.ofSeconds(space.lagSeconds(rule.get())));
     }
     if (random.nextInt(3) > 0) { // A restart would free a node that is stuck.
       run.pin(FaultSettings.FINAL_RESTART, false);

@@ -1,21 +1,22 @@
 package dev.faultline.harness.hunt;
 
-import static dev.faultline.nemeses.fault.StandardFault.KILL;
-import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
 import static dev.faultline.nemeses.fault.StandardFault.RESET;
 
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.hunt.SiteCoverage.Site;
+import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.Failpoint.Action;
 import dev.faultline.nemeses.Failpoint.Timing;
 import dev.faultline.nemeses.SiteCall;
 import dev.faultline.nemeses.SitePattern;
+import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.plan.FailpointText;
+import dev.faultline.nemeses.plan.FaultSequence;
+import dev.faultline.nemeses.plan.FollowUp;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,14 +38,12 @@ import java.util.stream.Stream;
  *
  * @param actions what the system should tolerate at a call on a file
  * @param sendActions what it should tolerate at a send
+ * @param followUps what it should tolerate after a failpoint
  */
-record SiteSearch(List<Action> actions, List<Action> sendActions) {
+record SiteSearch(List<Action> actions, List<Action> sendActions, List<FollowUp> followUps) {
 
-  /** The first runs of a hunt only collect sites. */
-  private static final int COLLECTING_RUNS = 6;
-
-  /** The share of later runs that are aimed. The others find new scenarios, and so new sites. */
-  private static final double TARGETED_FRACTION = 0.4;
+  /** A site is rare if at most one in this many runs has reached it. */
+  private static final int RARE_ONE_IN = 2;
 
   /** Runs take seconds, so each one tries several sites. */
   private static final int FAILPOINTS_PER_RUN = 3;
@@ -62,41 +61,62 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
    * the user has chosen the faults.
    */
   static SiteSearch of(SearchSpace space) {
-    GivenOptions given = space.given();
-    List<Action> actions = new ArrayList<>();
-    List<Action> sendActions = new ArrayList<>();
-    if (Stream.of(FaultSettings.FAULTS, FaultSettings.PLAN, FaultSettings.FAILPOINT)
-        .anyMatch(key -> given.text(key).isPresent())) {
-      return new SiteSearch(actions, sendActions);
-    }
-    if (space.allows(PAUSE)) {
-      actions.add(Action.STALL);
-    }
-    if (space.allows(KILL)) {
-      actions.add(Action.CRASH);
-      if (!Scenario.resolve(given)
-          .simulatorFaults()
-          .disabled()
-          .contains(SimulatorFault.POWER_LOSS)) {
-        actions.add(Action.POWER_LOSS);
-      }
-    }
-    sendActions.addAll(actions);
-    if (space.allows(KILL)) {
-      actions.add(Action.ERROR);
-    }
-    if (space.allows(RESET)) {
+    List<Action> actions = space.failpointActions();
+    List<Action> sendActions = new ArrayList<>(actions);
+    sendActions.remove(Action.ERROR);
+    if (space.allows(RESET) && !space.hasGivenFaults()) {
       sendActions.add(Action.ERROR);
     }
-    return new SiteSearch(actions, sendActions);
+    List<FollowUp> followUps =
+        Stream.of(FollowUp.values())
+            .filter(each -> actions.contains(Action.CRASH))
+            .filter(each -> !each.needsLeader() || !space.usableSequences().isEmpty())
+            .toList();
+    return new SiteSearch(actions, sendActions, followUps);
   }
 
-  /** Returns the options of run {@code number} if it is an aimed run. */
-  Optional<GivenOptions> targetedOptions(long number, Seed seed, SiteCoverage coverage) {
-    RandomGenerator random = seed.fork("call sites").random();
-    if (number <= COLLECTING_RUNS || random.nextDouble() >= TARGETED_FRACTION) {
+  /**
+   * Repeats a passing run, with its seed, up to a call from a rare site. The cluster is then made
+   * to depend on the node that made the call, before a peer can repair it.
+   */
+  Optional<GivenOptions> followUp(Seed seed, SiteCoverage coverage, GivenOptions common) {
+    RandomGenerator random = seed.fork("rare sites").random();
+    List<Map.Entry<String, Site>> rare = new ArrayList<>(coverage.sites().entrySet());
+    long mostRuns = rare.stream().mapToLong(each -> each.getValue().runs()).max().orElse(0);
+    rare.removeIf(each ->
+        RARE_ONE_IN * each.getValue().runs() > mostRuns
+            || !coverage.example(each.getValue()).valid());
+    if (rare.isEmpty() || followUps.isEmpty()) {
       return Optional.empty();
     }
+    Map.Entry<String, Site> site = Weights.pick(rare, SiteSearch::siteSelectionWeight, random);
+    GivenOptions options = GivenOptions.ofOptions(coverage.example(site.getValue()).options());
+    Scenario parent = Scenario.resolve(common.overlaidWith(options));
+    // A node that lacks its data must not be made part of a bare majority.
+    if (RunSetup.isRequested(StandardFault.MEMBER, parent)
+        || RunSetup.isRequested(StandardFault.CORRUPT, parent)) {
+      return Optional.empty();
+    }
+    FollowUp followUp =
+        parent.cluster().nodes() < FaultSequence.MIN_NODES
+            ? FollowUp.RESTART
+            : RunDraft.pickOne(followUps, random);
+    // A brief stall only marks the call.
+    Action action =
+        actions.contains(Action.STALL) && random.nextInt(3) > 0 ? Action.STALL : Action.CRASH;
+    Failpoint marker =
+        new Failpoint(
+            action, Timing.AFTER, SitePattern.parse(site.getKey()), 1, /* isOptional= */ true);
+    List<FailpointText> failpoints = new ArrayList<>(options.value(FaultSettings.FAILPOINT));
+    failpoints.removeIf(each -> each.followUp().isPresent()); // Two would disturb each other.
+    failpoints.add(
+        new FailpointText(marker, "", Duration.ZERO, DOWNTIMES.getFirst(), Optional.of(followUp)));
+    return Optional.of(options.withValue(FaultSettings.FAILPOINT, failpoints));
+  }
+
+  /** Returns the options of an aimed run; empty if there is no site to aim at. */
+  Optional<GivenOptions> aim(Seed seed, SiteCoverage coverage) {
+    RandomGenerator random = seed.fork("call sites").random();
     List<Map.Entry<String, Site>> candidates = new ArrayList<>(coverage.sites().entrySet());
     candidates.removeIf(site -> actionsAt(SitePattern.parse(site.getKey()).call()).isEmpty());
     if (candidates.isEmpty()) {
@@ -167,16 +187,13 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
     boolean wasMissed = site.attempts() > 0 && site.hits().isEmpty();
     int call =
         wasMissed ? 1 : 1 + random.nextInt(Math.clamp(site.exampleCalls(), 1, Integer.MAX_VALUE));
-    boolean takesTime = name.call() == SiteCall.WRITE || name.call() == SiteCall.FSYNC;
+
     List<Failpoint> kinds = new ArrayList<>();
     for (Action action : actionsAt(name.call())) {
       for (Timing timing : Timing.values()) {
-        // A sync that fails midway drops data, which hardly any program can recover from.
-        boolean isUseful =
-            action == Action.ERROR ? timing == Timing.BEFORE : timing != Timing.DURING || takesTime;
         // A site may never make a write that can be torn.
         boolean isLikelyToMiss = timing == Timing.INSIDE && wasMissed;
-        if (isUseful && !isLikelyToMiss && Failpoint.isPossible(action, timing, name.call())) {
+        if (!isLikelyToMiss && SearchSpace.isUsefulFailpoint(action, timing, name.call())) {
           kinds.add(new Failpoint(action, timing, name, call, /* isOptional= */ true));
         }
       }
@@ -197,12 +214,8 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
   /** Removes and returns a random element, with a probability in proportion to its weight. */
   private static <T> T removeWeighted(
       List<T> from, ToDoubleFunction<T> weight, RandomGenerator random) {
-    double remainingWeight = random.nextDouble() * from.stream().mapToDouble(weight).sum();
-    int index = 0;
-    while (index < from.size() - 1
-        && (remainingWeight -= weight.applyAsDouble(from.get(index))) >= 0) {
-      index++;
-    }
-    return from.remove(index);
+    T chosen = Weights.pick(from, weight, random);
+    from.remove(chosen);
+    return chosen;
   }
 }

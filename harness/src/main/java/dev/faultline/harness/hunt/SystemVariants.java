@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  */
 record SystemVariants(
     List<Setting> settings, Optional<SnapshotRule> snapshotRule, HuntProfile profile)
-    implements Strategy {
+    implements Modifier {
 
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(30);
 
@@ -178,7 +178,9 @@ record SystemVariants(
 
   /** Returns whether runs get {@link Themes}. Linux programs do even without a profile. */
   boolean usesThemes(boolean isLinuxProgram) {
-    return isLinuxProgram || !profile.equals(HuntProfile.NONE);
+    return isLinuxProgram
+        || !profile.themes().isEmpty()
+        || profile.shortElectionTimeout().isPresent();
   }
 
   /** Returns the run options that are variants. */

@@ -12,7 +12,6 @@ import static dev.faultline.nemeses.fault.StandardFault.SLOW;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
-import com.google.common.collect.ImmutableMultiset;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.LoadSettings;
@@ -28,72 +27,57 @@ import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.Variant.Target;
 import dev.faultline.nemeses.plan.FailpointText;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Gives each run a <em>theme</em>: faults, timings and a load that together provoke one class of
+ * The recipes called <em>themes</em>: faults, timings and a load that together provoke one class of
  * bugs. Choosing each option independently would rarely give such a combination, and runs of
  * unmodified servers take seconds each. The weights and timings come from the system's profile.
  */
-record Themes(HuntProfile profile) implements Strategy {
-
-  // Changing a default changes the runs that a seed gives for every system that relies on it.
-
-  private static final List<Theme> DEFAULT_THEMES =
-      ImmutableMultiset.<Theme>builder()
-          .addCopies(Theme.CRASHES, 4)
-          .addCopies(Theme.POWER_CUTS, 3)
-          .addCopies(Theme.IDLE_CRASHES, 2)
-          .addCopies(Theme.BAD_LINKS, 3)
-          .addCopies(Theme.STALE_LEADERS, 2)
-          .addCopies(Theme.ELECTIONS, 1)
-          .addCopies(Theme.LEASES, 1)
-          .build()
-          .asList();
-
-  /** Watches observe every change on every node, so they notice the most. */
-  private static final List<String> DEFAULT_WORKLOADS =
-      ImmutableMultiset.<String>builder()
-          .addCopies("watch", 7)
-          .addCopies("register", 3)
-          .add("append")
-          .addCopies("requests", 2)
-          .add("discovery", "lock", "election", "queue")
-          .build()
-          .asList();
-
-  private static final List<Integer> DEFAULT_RATES = List.of(100, 200);
-  private static final List<Duration> DEFAULT_DURATIONS =
-      Stream.of(6, 6, 8).map(Duration::ofSeconds).toList();
-  private static final List<Duration> DEFAULT_ELECTION_TIMEOUTS =
-      Stream.of(500, 500, 1_000).map(Duration::ofMillis).toList();
+record Themes(HuntProfile profile) {
   private static final Duration DEFAULT_SHORT_ELECTION_TIMEOUT = Duration.ofMillis(200);
 
   /** The workloads whose clients rely on leases. */
   private static final List<String> LEASE_WORKLOADS = List.of("discovery", "election", "lock");
 
-  @Override
-  public void apply(RunDraft run) {
-    RandomGenerator random = run.random("theme");
-    run.choose(ClusterSettings.NODES, random, 3, 3, 3, 5);
-    run.chooseWorkload(random, orDefault(profile.workloads(), DEFAULT_WORKLOADS));
-    run.set(
-        LoadSettings.RATE,
-        RunDraft.pickOne(orDefault(profile.rates(), DEFAULT_RATES), random).doubleValue());
-    run.set(
-        LoadSettings.DURATION,
-        RunDraft.pickOne(orDefault(profile.durations(), DEFAULT_DURATIONS), random));
-    run.chooseClientsPerNode(random, 2, 4, 4);
-    run.set(ClusterSettings.ELECTION, RunDraft.pickOne(electionTimeouts(profile), random));
-    run.heartbeatsPerTimeout = RunDraft.pickOne(List.of(5, 5, 10), random);
-    List<Theme> usable =
-        orDefault(profile.themes(), DEFAULT_THEMES).stream()
-            .filter(theme -> applies(theme, run))
-            .toList();
-    switch (usable.isEmpty() ? Theme.CRASHES : RunDraft.pickOne(usable, random)) {
+  List<Recipe> recipes() {
+    return Stream.of(Theme.values())
+        .map(theme ->
+            new Recipe(
+                label(theme),
+                run -> run.weights().of("themes") * share(theme, run),
+                (run, random) -> plan(theme, run, random)))
+        .toList();
+  }
+
+  private static String label(Theme theme) {
+    return theme.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  private double share(Theme theme, RunDraft run) {
+    double total = Stream.of(Theme.values()).mapToDouble(each -> weight(each, run)).sum();
+    if (total == 0) {
+      return theme == Theme.CRASHES ? 1 : 0;
+    }
+    return weight(theme, run) / total;
+  }
+
+  private double weight(Theme theme, RunDraft run) {
+    if (!applies(theme, run)) {
+      return 0;
+    }
+    return profile.themes().isEmpty()
+        ? run.weights().of(label(theme))
+        : Collections.frequency(profile.themes(), theme);
+  }
+
+  private void plan(Theme theme, RunDraft run, RandomGenerator random) {
+    switch (theme) {
       case CRASHES -> configureCrashes(run, random);
       case POWER_CUTS -> configurePowerCuts(run, random);
       case IDLE_CRASHES -> configureIdleCrashes(run, random);
@@ -104,17 +88,8 @@ record Themes(HuntProfile profile) implements Strategy {
     }
   }
 
-  /** Returns the usual election timeouts of a system. */
-  static List<Duration> electionTimeouts(HuntProfile profile) {
-    return orDefault(profile.electionTimeouts(), DEFAULT_ELECTION_TIMEOUTS);
-  }
-
   private Duration shortElectionTimeout() {
     return profile.shortElectionTimeout().orElse(DEFAULT_SHORT_ELECTION_TIMEOUT);
-  }
-
-  private static <T> List<T> orDefault(List<T> declared, List<T> defaults) {
-    return declared.isEmpty() ? defaults : declared;
   }
 
   private static boolean applies(Theme theme, RunDraft run) {

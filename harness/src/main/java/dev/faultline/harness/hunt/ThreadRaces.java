@@ -5,25 +5,16 @@ import static dev.faultline.nemeses.fault.StandardFault.PARTITION;
 import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
 
 import dev.faultline.harness.scenario.FaultSettings;
-import dev.faultline.harness.scenario.SimulatorFaultOptions;
-import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.nemeses.plan.EndCondition;
 import dev.faultline.nemeses.plan.FaultSequence;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /** Stalls the threads of a Linux program in some runs, and makes the clients contend for keys. */
-final class ThreadRaces implements Strategy {
-
-  private static final int ONE_IN = 3;
-
-  /** A single node has no protocol to test, so races are a larger share of its bugs. */
-  private static final int SINGLE_NODE_ONE_IN = 2;
+final class ThreadRaces implements Modifier {
 
   private static final int SINGLE_NODE_CLIENTS = 8;
-  private static final int MAX_CONCURRENT_KEYS = 2;
 
   @Override
   public void apply(RunDraft run) {
@@ -34,18 +25,10 @@ final class ThreadRaces implements Strategy {
     if (!isTolerated
         || needsManyWrites(run)
         || replacesMember(run)
-        || run.space().given().text(SimulatorFaultOptions.WITH).isPresent()
-        || random.nextInt(run.hasOneNode() ? SINGLE_NODE_ONE_IN : ONE_IN) != 0) {
+        || !run.draws("thread-stalls")) {
       return;
     }
-    List<SimulatorFault> stalls =
-        new ArrayList<>(List.of(SimulatorFault.LOCK_STALLS, SimulatorFault.ACCESS_STALLS));
-    run.get(SimulatorFaultOptions.WITHOUT).ifPresent(stalls::removeAll);
-    if (stalls.isEmpty()) {
-      return;
-    }
-    run.set(SimulatorFaultOptions.WITH, stalls);
-    run.concurrentKeys = Math.min(run.concurrentKeys, MAX_CONCURRENT_KEYS);
+    run.stallThreads();
     if (run.hasOneNode()) {
       run.setClientsPerNode(SINGLE_NODE_CLIENTS);
       run.choose(CommonOptions.READERS, random, 0, 50);
@@ -57,7 +40,7 @@ final class ThreadRaces implements Strategy {
     return run.get(FaultSettings.UNTIL)
         .flatMap(until -> until)
         .filter(until ->
-            until instanceof EndCondition.Writes(int count) && count >= LaggingNode.MANY_WRITES)
+            until instanceof EndCondition.Writes(int count) && count >= SearchSpace.MANY_WRITES)
         .isPresent();
   }
 

@@ -24,13 +24,16 @@ import java.util.random.RandomGenerator;
  * together: a watch from a compacted revision needs compactions, and a watch that has to survive a
  * long partition must not be cancelled by one.
  */
-final class WatchOptions implements Strategy {
+final class WatchOptions implements Modifier {
 
   static final ScenarioKey<Set<WatchStyle>> STYLES = Workloads.keyOf(WatchStyle.OPTION);
   static final ScenarioKey<Set<WatchTraffic>> TRAFFIC = Workloads.keyOf(WatchTraffic.OPTION);
 
   @Override
   public void apply(RunDraft run) {
+    if (!run.get(Workloads.WORKLOAD).orElse("").equals("watch") || !run.draws("watch-options")) {
+      return;
+    }
     RandomGenerator random = run.random("watch options");
     boolean needsSnapshot = run.hasEndCondition();
     if (needsSnapshot && random.nextInt(4) > 0) {

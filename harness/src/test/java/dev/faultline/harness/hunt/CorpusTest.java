@@ -57,7 +57,7 @@ class CorpusTest {
   /** Returns what the runs with these numbers follow; some are fresh all the same. */
   private List<SequencedMap<ScenarioKey<?>, String>> followed(long from, long to) {
     return LongStream.rangeClosed(from, to)
-        .mapToObj(number -> corpus.chooseBranch(number, new Seed(number), Corpus.MAX_LAG_RUNS))
+        .mapToObj(number -> corpus.chooseBranch(number, new Seed(number), Corpus.MAX_LAG_RUNS, 0.5))
         .flatMap(Optional::stream)
         .map(GivenOptions::texts)
         .toList();
@@ -107,7 +107,7 @@ class CorpusTest {
       Seed seed = hunt.fork("run " + number);
       SequencedMap<ScenarioKey<?>, String> options =
           corpus
-              .chooseBranch(number, seed, 1)
+              .chooseBranch(number, seed, 1, 0.5)
               .map(GivenOptions::texts)
               .orElseGet(() -> new LinkedHashMap<>(Map.of(Scenario.SEED, seed.toString())));
       BestGuidance nearest = walk(options);

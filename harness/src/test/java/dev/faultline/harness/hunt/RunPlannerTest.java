@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.hunt.RunPlanner.PlannedRun;
+import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.results.campaign.Shard;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,11 @@ class RunPlannerTest {
             lastFinished,
             50,
             new RunPlanner.Guidance(
-                new Corpus(), new SiteCoverage(), new SiteSearch(List.of(), List.of())),
+                new Corpus(),
+                new SiteCoverage(),
+                new SiteSearch(List.of(), List.of(), List.of()),
+                new Weights(""),
+                GivenOptions.NONE),
             true);
     List<PlannedRun> started = new ArrayList<>();
     for (int finished = 0; planner.unfinishedRuns() > 0; finished++) {
@@ -29,7 +34,9 @@ class RunPlannerTest {
         planner.next().ifPresent(started::add);
       }
       long number = started.get(finished).number();
-      planner.add(CorpusTest.run(number, Map.of("point " + number, number)));
+      planner.add(
+          CorpusTest.run(number, Map.of("point " + number, number))
+              .plannedBy(List.of("recipe " + number % 7)));
     }
     return started;
   }
@@ -37,7 +44,7 @@ class RunPlannerTest {
   @Test
   void guidedRunsDoNotDependOnTheParallelism() {
     assertThat(plan(Shard.UNSHARDED, 0, 1))
-        .anyMatch(run -> run.guidedOptions().isPresent())
+        .anyMatch(run -> run.derived().isPresent())
         .isEqualTo(plan(Shard.UNSHARDED, 0, 16));
   }
 

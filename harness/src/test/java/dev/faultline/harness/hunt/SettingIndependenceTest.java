@@ -1,24 +1,26 @@
 package dev.faultline.harness.hunt;
 
-import org.junit.jupiter.api.condition.OS;
-import static org.junit.jupiter.params.provider.Arguments.arguments;
-import dev.faultline.harness.scenario.ClusterSettings;
-import java.nio.file.Files;
-import dev.faultline.harness.scenario.GivenOptions;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.params.provider.Arguments;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
 import dev.faultline.harness.Seed;
-import org.junit.jupiter.api.Tag;
-import java.util.ArrayList;
-import org.junit.jupiter.params.provider.MethodSource;
-import java.util.List;
+import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
 /**
  * A setting changes only what it names. The reference is the same hunt without the setting, which
  * must give the same runs in every other respect.
@@ -59,14 +61,16 @@ class SettingIndependenceTest {
             ? store(system).with(Scenario.keyNamed(words[0]), words[1])
             : store(system + "\n" + setting);
 
-    assertThat(choicesExcept(named, changed)).hasSameElementsAs(choicesExcept(named, store(system)));
+    assertThat(choicesExcept(named, changed))
+        .hasSameElementsAs(choicesExcept(named, store(system)));
   }
 
   private GivenOptions store(String keys) throws IOException {
     Path file =
         Files.writeString(
             Files.createTempFile(directory, "store", ".yaml"),
-            "name: store\nhttp: {read: 'GET /{key}', write: 'PUT /{key} {value}', leads: GET /leads}\n" + keys);
+            "name: store\nhttp: {read: 'GET /{key}', write: 'PUT /{key} {value}', leads: GET /leads}\n"
+                + keys);
     return GivenOptions.NONE.with(ClusterSettings.SYSTEM, file.toString());
   }
 

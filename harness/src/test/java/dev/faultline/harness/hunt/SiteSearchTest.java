@@ -19,6 +19,7 @@ import dev.faultline.harness.simulation.sites.SiteCount;
 import dev.faultline.nemeses.Failpoint.Action;
 import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.plan.FailpointText;
+import dev.faultline.nemeses.plan.FollowUp;
 import dev.faultline.results.campaign.Shard;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -42,7 +43,7 @@ class SiteSearchTest {
   private static final String LOG = "fsync:N.wal:run/save@aaaaaa";
   private static final String DEFRAG = "rename:db:defrag@bbbbbb";
   private static final SiteSearch SEARCH =
-      new SiteSearch(List.of(Action.CRASH, Action.STALL), List.of());
+      new SiteSearch(List.of(Action.CRASH, Action.STALL), List.of(), List.of(FollowUp.values()));
 
   private final HuntRecord record = new HuntRecord();
   private final SiteCoverage coverage = record.callSites();
@@ -88,7 +89,7 @@ class SiteSearchTest {
   private static List<SequencedMap<ScenarioKey<?>, String>> aimed(
       SiteSearch search, SiteCoverage at) {
     return LongStream.range(100, 600)
-        .mapToObj(number -> search.targetedOptions(number, new Seed(number), at))
+        .mapToObj(number -> search.aim(new Seed(number), at))
         .flatMap(Optional::stream)
         .map(GivenOptions::texts)
         .toList();
@@ -110,7 +111,7 @@ class SiteSearchTest {
                 run -> Objects.requireNonNull(run.get(FaultSettings.FAILPOINT)).contains(DEFRAG))
             .toList();
 
-    assertThat(runs).hasSizeBetween(150, 250);
+    assertThat(runs).hasSize(500);
     assertThat(runs).map(run -> run.get(Scenario.SEED)).doesNotHaveDuplicates();
     assertThat(atDefrag).hasSizeGreaterThan(runs.size() * 9 / 10).hasSizeLessThan(runs.size());
     assertThat(atDefrag)
@@ -122,6 +123,24 @@ class SiteSearchTest {
     assertThat(runs.stream().flatMap(run -> failpoints(run).stream()))
         .map(text -> text.failpoint().action())
         .containsOnly(Action.CRASH, Action.STALL);
+  }
+
+  @Test
+  void aFollowUpRepeatsThePassingRunThatReachedARareSite() {
+    coverage.add(run(1, Verdict.valid(), Map.of(LOG, 500L)));
+    coverage.add(run(2, Verdict.invalid(), Map.of(LOG, 500L, DEFRAG, 2L)));
+    assertThat(SEARCH.followUp(new Seed(9), coverage, GivenOptions.NONE)).isEmpty();
+    coverage.add(run(3, Verdict.valid(), Map.of(LOG, 500L, DEFRAG, 2L)));
+    coverage.add(run(4, Verdict.valid(), Map.of(LOG, 500L)));
+
+    var options = SEARCH.followUp(new Seed(9), coverage, GivenOptions.NONE).orElseThrow().texts();
+
+    assertThat(options).containsEntry(Scenario.SEED, "3").containsEntry(LoadSettings.RATE, "300");
+    assertThat(failpoints(options)).singleElement().asString().contains(DEFRAG, " then ");
+    assertThat(
+            SEARCH.followUp(
+                new Seed(9), coverage, GivenOptions.NONE.with(FaultSettings.FAULTS, "member")))
+        .isEmpty();
   }
 
   @Test
@@ -198,7 +217,10 @@ class SiteSearchTest {
   void aPowerLossIsPreferredAtARename() {
     coverage.add(run(1, Verdict.valid(), Map.of(DEFRAG, 2L)));
 
-    var runs = aimed(new SiteSearch(List.of(Action.CRASH, Action.POWER_LOSS), List.of()), coverage);
+    var runs =
+        aimed(
+            new SiteSearch(List.of(Action.CRASH, Action.POWER_LOSS), List.of(), List.of()),
+            coverage);
 
     assertThat(runs)
         .filteredOn(run -> failpoints(run).getFirst().failpoint().action() == Action.POWER_LOSS)

@@ -24,7 +24,7 @@ import java.util.random.RandomGenerator;
  */
 record CrashSequences(SequenceSteps steps, SequencePlan.Settings settings, RandomGenerator random) {
   /** A fault must last until the next step has selected its nodes among those without a fault. */
-  private static final double DOWNTIME = 0.2;
+  static final double DOWNTIME = 0.2;
 
   /**
    * Makes a node repair its files, append to them and crash. A faulty repair, such as a torn record
@@ -54,7 +54,7 @@ record CrashSequences(SequenceSteps steps, SequencePlan.Settings settings, Rando
    * forms a majority with those that were down. The power loss counts the node's messages, so that
    * it follows the restart however long that takes, and usually precedes the next compaction.
    */
-  private double relyOnDiskOf(TargetOf node) {
+  double relyOnDiskOf(TargetOf node) {
     int minority = settings.minority();
     TargetOf stale =
         steps.add(steps.afterStart(node, 0), steps.crash(several(minority, FOLLOWER)), UNTIL_EVENT);

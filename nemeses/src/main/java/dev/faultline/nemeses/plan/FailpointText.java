@@ -11,24 +11,36 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A failpoint as it is written on the command line: {@code ACTION TIMING SITE [call N] [on NODE]
- * [from TIME] [for TIME] [optional]}.
+ * [from TIME] [for TIME] [optional] [then FOLLOW-UP]}.
  *
  * @param node a node or a role; empty for whichever node makes the call first
  * @param from when it is armed, since the start of the main phase
  * @param duration how long the node stays down or the thread stalls; after an error, how long until
  *     the node is restarted
  */
-public record FailpointText(Failpoint failpoint, String node, Duration from, Duration duration) {
+public record FailpointText(
+    Failpoint failpoint,
+    String node,
+    Duration from,
+    Duration duration,
+    Optional<FollowUp> followUp) {
 
   /** The duration of a failpoint that specifies none. */
   public static final Duration DEFAULT_DURATION = Duration.ofSeconds(2);
 
-  private static final List<String> KEYWORDS = List.of("call", "on", "from", "for", "optional");
+  private static final List<String> KEYWORDS =
+      List.of("call", "on", "from", "for", "optional", "then");
   private static final String EXAMPLE_REMEDY =
       "For example, write 'crash after fsync:db:defrag call 2 on n1 for 1s'.";
+
+  /** Creates a failpoint without a follow-up. */
+  public FailpointText(Failpoint failpoint, String node, Duration from, Duration duration) {
+    this(failpoint, node, from, duration, Optional.empty());
+  }
 
   /**
    * Parses a failpoint.
@@ -46,6 +58,7 @@ public record FailpointText(Failpoint failpoint, String node, Duration from, Dur
     Duration from = Duration.ZERO;
     Duration duration = DEFAULT_DURATION;
     boolean isOptional = false;
+    Optional<FollowUp> followUp = Optional.empty();
     for (Iterator<String> tokens = parts.listIterator(3); tokens.hasNext(); ) {
       String token = tokens.next();
       switch (token) {
@@ -54,6 +67,7 @@ public record FailpointText(Failpoint failpoint, String node, Duration from, Dur
         case "from" -> from = HumanDuration.parse(nextValue(token, tokens));
         case "for" -> duration = HumanDuration.parse(nextValue(token, tokens));
         case "optional" -> isOptional = true;
+        case "then" -> followUp = Optional.of(FollowUp.parse(nextValue(token, tokens)));
         default ->
             throw new PlanException(
                 "unknown word '" + token + "' in a failpoint" + NearestName.hint(token, KEYWORDS),
@@ -67,7 +81,7 @@ public record FailpointText(Failpoint failpoint, String node, Duration from, Dur
             SitePattern.parse(parts.get(2)),
             call,
             isOptional);
-    return new FailpointText(failpoint, node, from, duration);
+    return new FailpointText(failpoint, node, from, duration, followUp);
   }
 
   private static Failpoint.Action parseAction(String label) {
@@ -121,6 +135,7 @@ public record FailpointText(Failpoint failpoint, String node, Duration from, Dur
         + (node.isEmpty() ? "" : " on " + node)
         + (from.isZero() ? "" : " from " + HumanDuration.format(from))
         + (duration.equals(DEFAULT_DURATION) ? "" : " for " + HumanDuration.format(duration))
-        + (failpoint.isOptional() ? " optional" : "");
+        + (failpoint.isOptional() ? " optional" : "")
+        + followUp.map(each -> " then " + each.label()).orElse("");
   }
 }

@@ -32,7 +32,9 @@ public enum FaultSequence {
   /** A second fault hits while a node takes, receives or installs a snapshot. */
   SNAPSHOT,
   /** A second fault hits while a member is removed or added. */
-  MEMBERSHIP;
+  MEMBERSHIP,
+  /** A random chain of events, faults and related nodes. */
+  GENERATED;
 
   /** A smaller cluster cannot replace its leader. */
   public static final int MIN_NODES = 3;

@@ -83,7 +83,7 @@ public final class SequencePlan {
     do {
       FaultSequence sequence = sequences.get(Math.min(count++, sequences.size() - 1));
       Trigger start = new Trigger.At(time);
-      steps.begin(sequence);
+      steps.begin(sequence.label());
       double length =
           switch (sequence) {
             case LEADER_CHURN -> elections.leaderChurn(start);
@@ -96,6 +96,7 @@ public final class SequencePlan {
             case FULL_OUTAGE -> crashes.fullOutage(start);
             case QUORUM_SWAP -> liveness.quorumSwap(start);
             case FAILED_MAINTENANCE -> liveness.failedMaintenance(start, maintenance);
+            case GENERATED -> new GeneratedChains(steps, settings, random).chain(start);
             case RECOVERY -> catchUp.recovery(start);
             case SNAPSHOT -> catchUp.snapshot(start);
             case MEMBERSHIP ->

@@ -48,9 +48,9 @@ final class SequenceSteps {
     this.random = random;
   }
 
-  /** Names the following steps after {@code sequence}. */
-  void begin(FaultSequence sequence) {
-    idPrefix = sequence.label() + "-";
+  /** Starts the ids of the following steps with {@code name}. */
+  void begin(String name) {
+    idPrefix = name + "-";
   }
 
   List<FaultStep> toList() {

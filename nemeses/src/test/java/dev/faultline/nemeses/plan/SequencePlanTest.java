@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.faultline.nemeses.Capability;
+import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +50,24 @@ class SequencePlanTest {
       check(plan, nodes);
       assertThat(json.read(json.write(plan), "plan")).isEqualTo(plan);
       check(plan.withoutSteps(List.of(plan.steps().get(seed % plan.steps().size()).id())), nodes);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4, 5, 6, 7})
+  void followUpsAreValidAndDisappearWithTheirFailpoint(int nodes) {
+    for (int seed = 0; seed < 60; seed++) {
+      FollowUp followUp = FollowUp.values()[seed % FollowUp.values().length];
+      FailpointText failpoint = FailpointText.parse("crash after rename then " + followUp.label());
+      List<FaultStep> steps =
+          new ArrayList<>(
+              followUp.stepsAfter("p", nodes, Duration.ofSeconds(1), new SplittableRandom(seed)));
+      steps.addFirst(failpoint.toStep("p", Roles.single(List.of("n1"))));
+
+      assertThat(FailpointText.parse(failpoint.toString()).followUp()).contains(followUp);
+      check(new FaultPlan(steps), nodes);
+      assertThat(steps).hasSizeGreaterThan(1);
+      assertThat(new FaultPlan(steps).withoutSteps(List.of("p")).steps()).isEmpty();
     }
   }
 

@@ -35,9 +35,11 @@ import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.fault.Variant.Target;
+import dev.faultline.nemeses.plan.FailpointText;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultSequence;
 import dev.faultline.nemeses.plan.FaultStep;
+import dev.faultline.nemeses.plan.FollowUp;
 import dev.faultline.nemeses.plan.MaintenancePlan;
 import dev.faultline.nemeses.plan.PlanGenerator;
 import dev.faultline.nemeses.plan.SequencePlan;
@@ -381,7 +383,10 @@ record FaultSetup(
             scenario.seed().fork("maintenance").random());
     List<FaultStep> steps = new ArrayList<>(plan.steps());
     for (int i = 0; i < faultSettings.failpoints().size(); i++) {
-      steps.add(faultSettings.failpoints().get(i).toStep("p" + (i + 1), supported.roles()));
+      FailpointText failpoint = faultSettings.failpoints().get(i);
+      String id = "p" + (i + 1);
+      steps.add(failpoint.toStep(id, supported.roles()));
+      failpoint.followUp().ifPresent(each -> steps.addAll(followUpSteps(each, id, supported)));
     }
     if (!faultSettings.sequences().isEmpty()) {
       steps.addAll(sequenceSteps(supported, maintenance, warnings));
@@ -390,6 +395,20 @@ record FaultSetup(
       steps.add(finalRestartStep());
     }
     return new FaultPlan(steps);
+  }
+
+  private List<FaultStep> followUpSteps(FollowUp followUp, String id, SupportedFaults supported) {
+    Optional<String> reason = FaultSequence.unsupportedReason(supported);
+    if (followUp.needsLeader() && reason.isPresent()) {
+      throw new UserError("failpoint", "the follow-ups quorum and lead " + reason.get());
+    }
+    ClusterSettings cluster = scenario.cluster();
+    return withoutUnsupportedStalls(
+        followUp.stepsAfter(
+            id,
+            cluster.nodes(),
+            cluster.options().electionTimeout(),
+            scenario.seed().fork(id).random()));
   }
 
   private List<FaultStep> sequenceSteps(
@@ -413,12 +432,14 @@ record FaultSetup(
           "these sequences do not fit into --duration and are skipped: "
               + generated.omitted().stream().map(FaultSequence::label).toList());
     }
+    return withoutUnsupportedStalls(generated.steps());
+  }
+
+  private List<FaultStep> withoutUnsupportedStalls(List<FaultStep> steps) {
     boolean stallsAtLocks =
         platform() == Platform.LINUX_SIMULATOR
             && !scenario.simulatorFaults().disabled().contains(SimulatorFault.LOCK_STALLS);
-    return generated.steps().stream()
-        .filter(step -> stallsAtLocks || instructionSite(step).isEmpty())
-        .toList();
+    return steps.stream().filter(step -> stallsAtLocks || instructionSite(step).isEmpty()).toList();
   }
 
   private FaultStep finalRestartStep() {

@@ -411,7 +411,8 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
     }
   }
 
-  static boolean isRequested(FaultKind kind, Scenario scenario) {
+  /** Returns whether the faults or the sequences of {@code scenario} ask for {@code kind}. */
+  public static boolean isRequested(FaultKind kind, Scenario scenario) {
     return scenario.faults().kinds().stream().anyMatch(spec -> spec.kind().equals(kind))
         || (kind == StandardFault.MEMBER
             && scenario.faults().sequences().contains(FaultSequence.MEMBERSHIP));

@@ -11,10 +11,7 @@ import java.util.Objects;
  * Adds the fault {@code corrupt} to some runs of a system whose file lists it among its faults.
  * Other systems get it only on request, because few of them checksum all their files.
  */
-final class CorruptionStrategy implements Strategy {
-
-  /** One in this many runs gets the fault, unless it is the system's only one. */
-  private static final int CORRUPTION_ONE_IN = 4;
+final class CorruptionMix implements Modifier {
 
   /** The smallest cluster that has a minority. */
   private static final int MIN_NODES = 3;
@@ -24,7 +21,8 @@ final class CorruptionStrategy implements Strategy {
     SearchSpace space = run.space();
     if (run.choosesFaults()
         && space.faults().containsKey(CORRUPT)
-        && (space.faults().size() == 1 || run.random("corruption").nextInt(CORRUPTION_ONE_IN) == 0)
+        && !run.hasSequences()
+        && (space.faults().size() == 1 || run.draws("corruption"))
         && run.requireNodes(MIN_NODES)) {
       Objects.requireNonNull(space.faults().get(CORRUPT)).forEach(run::addFault);
     }

@@ -1,0 +1,86 @@
+package dev.faultline.nemeses.plan;
+
+import dev.faultline.nemeses.PlanException;
+import dev.faultline.nemeses.fault.NodeSelector.TargetOf;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * The faults that test a node after a failpoint has hit it. A damaged state does no harm while the
+ * node keeps running and only follows.
+ */
+public enum FollowUp {
+  /** The node works for a moment, and then restarts from its files. */
+  RESTART,
+  /** The node restarts, and then has the only reachable copy of the latest writes. */
+  QUORUM,
+  /** The leader commits with a bare majority that includes the node, and is then isolated. */
+  LEAD;
+
+  /** Returns its name, as users write it. */
+  public String label() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns whether it has the requirements of a {@link FaultSequence}. */
+  public boolean needsLeader() {
+    return this != RESTART;
+  }
+
+  static FollowUp parse(String label) {
+    return Stream.of(values())
+        .filter(each -> each.label().equals(label))
+        .findFirst()
+        .orElseThrow(() ->
+            new PlanException(
+                "unknown follow-up '" + label + "'",
+                "After 'then', write restart, quorum or lead."));
+  }
+
+  /**
+   * Returns the steps that follow the failpoint with the id {@code step}. They cut no power.
+   *
+   * @throws PlanException if the cluster is too small
+   */
+  public List<FaultStep> stepsAfter(
+      String step, int nodes, Duration electionTimeout, RandomGenerator random) {
+    if (needsLeader() && nodes < FaultSequence.MIN_NODES) {
+      throw new PlanException(
+          "'then " + label() + "' needs at least " + FaultSequence.MIN_NODES + " nodes",
+          "Use more nodes, or 'then restart'.");
+    }
+    SequencePlan.Settings settings =
+        new SequencePlan.Settings(
+            nodes,
+            electionTimeout,
+            Duration.ZERO,
+            /* mayLosePower= */ false,
+            Optional.empty(),
+            Duration.ZERO);
+    SequenceSteps steps = new SequenceSteps(settings, random);
+    steps.begin(step + "-" + label());
+    var unused = add(new TargetOf(step), steps, settings, random);
+    return steps.toList();
+  }
+
+  /** Adds the steps, and returns about how many election timeouts they take. */
+  double add(
+      TargetOf node, SequenceSteps steps, SequencePlan.Settings settings, RandomGenerator random) {
+    Trigger recovered = steps.afterEnd(node, steps.oneOf(0.2, 0.5, 1.0));
+    return switch (this) {
+      case RESTART -> {
+        steps.add(recovered, steps.crash(node), SequenceSteps.BRIEFLY);
+        yield 1;
+      }
+      case QUORUM ->
+          1
+              + new CrashSequences(steps, settings, random)
+                  .relyOnDiskOf(steps.add(recovered, steps.isolate(node), CrashSequences.DOWNTIME));
+      case LEAD -> 1 + new CatchUpSequences(steps, settings, random).takeOver(recovered, node);
+    };
+  }
+}
