@@ -81,7 +81,15 @@ public class RatisServer extends BaseStateMachine {
   @Override
   public void reinitialize() throws IOException {
     getLifeCycle().transition(LifeCycle.State.STARTING);
-    files.loadLatestSnapshot();
+    try {
+      SimpleStateMachineStorage.class.getMethod("loadLatestSnapshot").invoke(files);
+    } catch (NoSuchMethodException e) { // Before Ratis 3.1, only a new instance rereads the directory.
+      SimpleStateMachineStorage reread = new SimpleStateMachineStorage();
+      reread.init(getServer().join().getDivision(GROUP).getRaftStorage());
+      files.updateLatestSnapshot(reread.getLatestSnapshot());
+    } catch (ReflectiveOperationException e) {
+      throw new IOException(e);
+    }
     load();
     getLifeCycle().transition(LifeCycle.State.RUNNING);
   }
