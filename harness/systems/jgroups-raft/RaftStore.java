@@ -15,6 +15,8 @@ public class RaftStore {
 
   private RaftStore(JChannel channel) {
     raft = channel.getProtocolStack().findProtocol(RAFT.class);
+    // Older releases default to LevelDB, whose native code the Java simulator cannot run.
+    raft.logClass("org.jgroups.protocols.raft.FileBasedLog");
     map = new ReplicatedStateMachine<String, String>(channel).timeout(2_000);
   }
 
@@ -55,7 +57,7 @@ public class RaftStore {
 
   private void snapshot(HttpExchange exchange) throws IOException {
     try {
-      raft.snapshotAsync().get();
+      raft.snapshot();
       answer(exchange, 200, "");
     } catch (Exception e) {
       answer(exchange, 500, e.toString());
