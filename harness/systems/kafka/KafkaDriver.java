@@ -1,5 +1,6 @@
 import dev.faultline.harness.system.*;
-import java.io.IOException;
+import java.io.PrintStream;
+import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.nio.file.*;
 import java.time.Duration;
@@ -20,15 +21,37 @@ public class KafkaDriver implements LogDriver {
   /** Starts a node, which is broker and controller, in a directory that it formats first. */
   public static class Node {
 
-    /** Takes the node's directory, the version of transactions, and the lines of a configuration. */
-    public static void main(String[] words) throws IOException {
+    /** Takes the node's directory, the versions of Kafka and of transactions, and the lines of a configuration. */
+    public static void main(String[] words) throws Exception {
       Path file = Files.createDirectories(Path.of(words[0])).resolve("server.properties");
-      Files.write(file, Arrays.asList(words).subList(2, words.length));
-      StorageTool.execute(
-          new String[] {"format", "--ignore-formatted", "--cluster-id", "ZmF1bHRsaW5lZmF1bHRsaQ",
-            "--config", file.toString(), "--feature", "transaction.version=" + words[1]},
-          System.out);
+      Files.write(file, Arrays.asList(words).subList(3, words.length));
+      List<String> format = new ArrayList<>(List.of(
+          "format", "--ignore-formatted", "--cluster-id", "ZmF1bHRsaW5lZmF1bHRsaQ", "--config", file.toString()));
+      if (words[1].startsWith("3.")) {
+        formatKafka3(format.toArray(new String[0]));
+      } else {
+        format.addAll(List.of("--feature", "transaction.version=" + words[2]));
+        StorageTool.class.getMethod("execute", String[].class, PrintStream.class)
+            .invoke(null, format.toArray(new String[0]), System.out);
+      }
       Kafka.main(new String[] {file.toString()});
+    }
+
+    /** Runs the tool's main method, the only entry point of all 3.x releases, and cancels its exit on success. */
+    private static void formatKafka3(String[] arguments) throws ReflectiveOperationException {
+      Class<?> exit = Class.forName("org.apache.kafka.common.utils.Exit"); // Moved in Kafka 4.4.
+      Class<?>[] procedure = {Class.forName(exit.getName() + "$Procedure")};
+      Object cancel = Proxy.newProxyInstance(exit.getClassLoader(), procedure, (proxy, method, status) -> {
+        throw status[0].equals(0)
+            ? new CancellationException()
+            : new IllegalStateException("formatting failed: " + Arrays.toString(status));
+      });
+      exit.getMethod("setExitProcedure", procedure).invoke(null, cancel);
+      try {
+        StorageTool.main(arguments);
+      } catch (CancellationException formatted) {
+        exit.getMethod("resetExitProcedure").invoke(null);
+      }
     }
   }
 

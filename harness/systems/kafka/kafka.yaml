@@ -22,6 +22,7 @@ arguments:
   - "{libraries}/*:{driver}"
   - KafkaDriver$Node
   - "{data}"
+  - "{version}"
   - "{transactions}"
   - process.roles=broker,controller
   - node.id={index}
