@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The systems that come with Faultline, as they are released, in virtual time. */
 @Tag("deterministic")
@@ -57,6 +58,25 @@ class SimulatedGalleryIT {
     }
     assertThat(history(second, system, beside.start()))
         .hasSameBinaryContentAs(history(first, system, other));
+  }
+
+  /** The options for Ratis make a restarted server install the leader's snapshot. */
+  @ParameterizedTest
+  @Tag("scheduled")
+  @ValueSource(
+      strings = {
+        "jgroups-raft:1.0.11.Final",
+        "kafka:3.3.2",
+        "ratis:3.0.0 --readers=0 --arguments=raft.server.snapshot.auto.trigger.threshold=3,raft.server.log.segment.size.max=1KB"
+      })
+  void theOldestSupportedReleasesRecoverFromKills(String systemAndOptions) throws Exception {
+    List<String> words = new ArrayList<>(List.of("run", "--cluster=simulated", "--system"));
+    words.addAll(List.of(systemAndOptions.split(" ", -1)));
+    words.addAll(List.of("--faults=kill:one", "--every=5s", "--for=1s", "--duration=7s"));
+    words.addAll(List.of("--rate=10", "--concurrency=3", "--keys=1", "--seed=7"));
+    words.addAll(List.of("--without=power-loss,stall,delay,loss,race", "--out=" + directory));
+    var ended = HarnessProcess.toItsEnd(words);
+    assertThat(ended.status()).as(ended.screen()).isZero();
   }
 
   /** Histories, what nodes print, and all calls with what is written. */
