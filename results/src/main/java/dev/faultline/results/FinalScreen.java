@@ -10,6 +10,7 @@ import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Members;
+import dev.faultline.checkers.logs.LogsChecker;
 import dev.faultline.checkers.replicas.ReplicaAnomaly;
 import dev.faultline.checkers.stats.RequestRate;
 import dev.faultline.results.text.FullDisk;
@@ -224,7 +225,13 @@ final class FinalScreen {
     boolean areOperations = finding.is(CommandsChecker.Failure.INVALID_HISTORY);
     int count =
         Math.min(areOperations ? FindingEvidence.MAX_OPERATIONS : MAX_DETAIL_LINES, lines.size());
-    return isLog ? lines.subList(lines.size() - count, lines.size()) : lines.subList(0, count);
+    // A stack trace begins with its message and innermost frame, except in Python.
+    boolean beginsWithCause =
+        finding.is(LogsChecker.LogAnomaly.PROGRAMMING_ERROR)
+            && lines.stream().noneMatch(line -> line.contains("Traceback ("));
+    return isLog && !beginsWithCause
+        ? lines.subList(lines.size() - count, lines.size())
+        : lines.subList(0, count);
   }
 
   private void addUnknownDetails() {

@@ -58,6 +58,13 @@ public record FindingKind(
       List.of("revisions", "linearizable", "replicas");
 
   private static final String EXITED = LogsChecker.LogAnomaly.EXITED.word();
+
+  /** Kinds whose subject is a place in the code or a user's pattern, and so needs no masking. */
+  private static final List<String> LOGGED_BUGS =
+      List.of(
+          LogsChecker.LogAnomaly.PROGRAMMING_ERROR.word(),
+          LogsChecker.LogAnomaly.FATAL_LINE.word());
+
   private static final String RECORDED_HISTORY_VIOLATION =
       CommandsChecker.Failure.INVALID_HISTORY.word();
   private static final String NOT_RECOVERED = RecoveryChecker.Failure.NOT_RECOVERED.word();
@@ -119,6 +126,9 @@ public record FindingKind(
 
   private static FindingKind of(CheckResult result, Finding finding) {
     String subject = finding.about().which();
+    if (isLoggedBug(result.checker(), finding.kind())) {
+      return new FindingKind(result.checker(), finding.kind() + ": " + subject);
+    }
     String kind =
         finding.kind().isEmpty()
             ? LegacyKinds.deriveName(result, finding)
@@ -183,7 +193,10 @@ public record FindingKind(
 
   /** Reports whether this kind names a likely cause, or the message of a crash. */
   public boolean hasSymptom() {
-    return !symptom().isEmpty() || hasExitCause(ExitCause.MESSAGE) || hasHiddenCrash();
+    return !symptom().isEmpty()
+        || hasExitCause(ExitCause.MESSAGE)
+        || hasHiddenCrash()
+        || isLoggedBug(checker, anomaly());
   }
 
   /** Reports whether this kind says so little that unrelated bugs are likely to share it. */
@@ -194,9 +207,16 @@ public record FindingKind(
         || exitCause().filter(cause -> !cause.isSpecific()).isPresent();
   }
 
-  /** Reports whether this kind names an invariant or a crash, which any workload can trigger. */
+  /**
+   * Reports whether this kind names an invariant, a crash or a logged bug, which any workload can
+   * trigger.
+   */
   public boolean appliesToAllWorkloads() {
-    return exitCause().filter(ExitCause::isSpecific).isPresent();
+    return exitCause().filter(ExitCause::isSpecific).isPresent() || isLoggedBug(checker, anomaly());
+  }
+
+  private static boolean isLoggedBug(String checker, String anomaly) {
+    return checker.equals("logs") && LOGGED_BUGS.contains(anomaly);
   }
 
   private Optional<ExitCause> exitCause() {

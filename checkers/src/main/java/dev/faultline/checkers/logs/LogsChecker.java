@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reports node crashes, violations of the simulator's invariants and internal errors as INVALID,
- * and panics and stack traces in the nodes' logs as warnings.
+ * and panics and stack traces in the nodes' logs as warnings. {@link LogRules} can make programming
+ * errors and other lines violations.
  *
  * <p>The simulator stops a node when an invariant is violated, so the history records both as an
  * exit, and both are stored with the kind {@link LogAnomaly#EXITED}.
@@ -49,7 +50,11 @@ public final class LogsChecker implements Checker {
     /** A node answered a request with an exception that indicates a bug in the node. */
     INTERNAL_ERROR("Internal error"),
     /** A log contains a panic, a stack trace or a fatal message. */
-    LOGGED_ERROR("Error in log");
+    LOGGED_ERROR("Error in log"),
+    /** A log contains an error that indicates a bug. {@link About#which} is its type and place. */
+    PROGRAMMING_ERROR("Programming error"),
+    /** A log line matches one of the system's fatal patterns, which is {@link About#which}. */
+    FATAL_LINE("Fatal log line");
 
     private final String title;
 
@@ -88,19 +93,21 @@ public final class LogsChecker implements Checker {
     exited.forEach(phase -> findings.add(exitFinding(phase, logDirectory)));
     int exits = findings.size();
     int errors = 0;
-    Verdict verdict = exits > 0 ? Verdict.invalid() : Verdict.valid();
+    Verdict verdict = Verdict.valid();
     if (logDirectory != null) {
       try {
         findings.addAll(InternalErrors.find(recording.history(), logDirectory));
         errors = findings.size() - exits;
-        verdict = errors > 0 ? Verdict.invalid() : verdict;
+        findings.addAll(LoggedBugScanner.scanAll(recording.history(), logDirectory, findings));
         addLoggedErrors(logDirectory, findings);
       } catch (IOException e) {
-        verdict =
-            verdict.and(Verdict.unknown("the logs in " + logDirectory + " cannot be read: " + e));
+        verdict = Verdict.unknown("the logs in " + logDirectory + " cannot be read: " + e);
       }
     }
-    int loggedErrorCount = findings.size() - exits - errors;
+    int violations =
+        (int)
+            findings.stream().filter(each -> each.severity() == Finding.Severity.VIOLATION).count();
+    int loggedErrorCount = findings.size() - violations;
     Json.Obj details =
         new Json.Obj(Map.of("exits", Json.of(exits)))
             .with("internalErrors", Json.of(errors))
@@ -108,14 +115,23 @@ public final class LogsChecker implements Checker {
     long invariants = exited.stream().filter(LogsChecker::isInvariantViolation).count();
     return new CheckResult(
         name(),
-        verdict,
-        summary(findings, exits + errors, loggedErrorCount, logDirectory),
+        violations > 0 ? Verdict.invalid() : verdict,
+        summary(findings, violations, loggedErrorCount, logDirectory),
         findings,
         invariants == 0
             ? details
             : details.with(CheckResult.INVARIANT_VIOLATIONS, Json.of(invariants)),
         System.nanoTime() - startNanos,
         0);
+  }
+
+  /** Returns the programming errors in {@code results} that are only warnings. */
+  public static List<Finding> toleratedErrors(List<CheckResult> results) {
+    return results.stream()
+        .flatMap(result -> result.findings().stream())
+        .filter(finding -> finding.is(LogAnomaly.PROGRAMMING_ERROR))
+        .filter(finding -> finding.severity() == Finding.Severity.WARNING)
+        .toList();
   }
 
   private static String summary(
@@ -136,8 +152,16 @@ public final class LogsChecker implements Checker {
 
   private static void addLoggedErrors(Path logDirectory, List<Finding> findings)
       throws IOException {
+    List<String> reported =
+        findings.stream()
+            .filter(each -> each.is(LogAnomaly.PROGRAMMING_ERROR) || each.is(LogAnomaly.FATAL_LINE))
+            .map(each -> CrashMessage.mask(each.lines().getFirst()))
+            .toList();
     for (NodeLogScanner node : NodeLogScanner.forAllNodes(logDirectory)) {
       for (NodeLogScanner.ErrorGroup group : node.errorGroups()) {
+        if (reported.contains(CrashMessage.mask(group.lines().getFirst()))) {
+          continue;
+        }
         findings.add(
             new Finding(
                 Finding.Severity.WARNING,
@@ -242,20 +266,13 @@ public final class LogsChecker implements Checker {
 
     private static final Pattern PROGRAMMING_ERROR =
         Pattern.compile(
-            "java\\.(lang|util)\\.(IllegalState|NullPointer|ClassCast|Arithmetic|NoSuchElement"
-                + "|(Array|String)?IndexOutOfBounds|NegativeArraySize|ConcurrentModification)"
-                + "Exception|java\\.lang\\.(AssertionError|MatchException|StackOverflowError)"
+            ProgrammingError.JAVA_TYPES
                 + "|runtime error: (invalid memory address|index out of range"
                 + "|slice bounds out of range|integer divide by zero)");
 
-    /**
-     * Matches an {@code IllegalStateException} that is an ordinary rejection rather than a bug.
-     * Many programs throw one while they have no leader, are starting or are shutting down.
-     */
     private static final Pattern REFUSAL =
         Pattern.compile(
-            "IllegalStateException.*(leader|quorum|member|clos|shut|stop|start|ready|availab|connect"
-                + "|time)",
+            "IllegalStateException.*(" + ProgrammingError.REFUSAL_WORDS + ")",
             Pattern.CASE_INSENSITIVE);
 
     private record NodeError(String node, String text) {}

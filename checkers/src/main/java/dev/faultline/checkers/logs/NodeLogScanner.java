@@ -110,9 +110,7 @@ final class NodeLogScanner {
 
   private void collectErrorGroups(Path file, Map<String, ErrorGroup> groupsByMaskedLine)
       throws IOException {
-    try (BufferedReader reader =
-        reader(
-            new LimitedInputStream(Files.newInputStream(file), ShutdownMark.bytesBefore(file)))) {
+    try (BufferedReader reader = readerUntilShutdown(file)) {
       ErrorGroup current = null;
       String previous = "";
       long number = 0;
@@ -179,8 +177,13 @@ final class NodeLogScanner {
     return throwable.lookingAt() && "Exception".equals(throwable.group("kind"));
   }
 
-  private static String truncate(String line) {
+  static String truncate(String line) {
     return line.length() <= MAX_LINE_LENGTH ? line : line.substring(0, MAX_LINE_LENGTH) + "…";
+  }
+
+  static BufferedReader readerUntilShutdown(Path file) throws IOException {
+    return reader(
+        new LimitedInputStream(Files.newInputStream(file), ShutdownMark.bytesBefore(file)));
   }
 
   private static BufferedReader reader(Path file) throws IOException {

@@ -94,6 +94,7 @@ class FileSchemasTest {
           """
           ''                                          | KEY: x
           /properties/hunt                            | 'hunt: {KEY: x}'
+          /properties/logs                            | 'logs: {KEY: x}'
           /properties/client                          | 'client: {KEY: x}'
           /properties/tls                             | 'tls: {KEY: x}'
           /properties/members                         | 'members: {KEY: x}'

@@ -8,6 +8,7 @@ import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.logs.LogRules;
 import dev.faultline.checkers.recovery.Excuse;
 import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.harness.cluster.NodeExit;
@@ -56,6 +57,11 @@ public final class NemesisEvents {
         timeNanos,
         FaultCoverage.SUPPORTING_SERVICES,
         new Json.Array(services.stream().map(Json::of).toList()));
+  }
+
+  /** Returns an event that applies {@code rules} to the logs of {@code nodes}; of all if empty. */
+  public static Event logRules(long timeNanos, LogRules rules, List<String> nodes) {
+    return event(timeNanos, LogRules.FUNCTION, rules.json(nodes));
   }
 
   /** Returns an event that lists the roles of the nodes. */

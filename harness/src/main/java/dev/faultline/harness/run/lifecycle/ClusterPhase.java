@@ -2,6 +2,7 @@ package dev.faultline.harness.run.lifecycle;
 
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.Plurals;
+import dev.faultline.checkers.logs.LogRules;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ManagedCluster;
@@ -21,7 +22,9 @@ import dev.faultline.harness.run.load.HealthClients;
 import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.system.model.LogChecks;
 import dev.faultline.harness.system.model.SystemDescription;
+import dev.faultline.nemeses.Role;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.results.RunResults;
 import dev.faultline.results.RunSummary.HarnessHealth;
@@ -230,6 +233,7 @@ public record ClusterPhase(
     if (!cluster.roles().supporting().isEmpty()) {
       recorder.record(NemesisEvents.roles(clock.nowNanos(), cluster.roles()));
     }
+    recordLogRules(recorder, clock.nowNanos());
     RunLifecycle lifecycle =
         new RunLifecycle(
             request,
@@ -266,6 +270,18 @@ public record ClusterPhase(
                 List.of(),
                 List.of(),
                 List.of()));
+  }
+
+  private void recordLogRules(Recorder recorder, long timeNanos) {
+    SystemDescription system = request.system();
+    for (Role role : system.layout().all()) {
+      Optional.ofNullable(system.roles().get(role.name()))
+          .flatMap(description -> description.ability(LogChecks.class))
+          .map(LogChecks::rules)
+          .filter(rules -> !rules.equals(LogRules.NONE))
+          .ifPresent(
+              rules -> recorder.record(NemesisEvents.logRules(timeNanos, rules, role.nodes())));
+    }
   }
 
   /**

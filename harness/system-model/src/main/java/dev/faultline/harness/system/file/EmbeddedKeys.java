@@ -40,6 +40,7 @@ public record EmbeddedKeys(Path file, String name, List<String> roles, ClassLoad
           SystemFile.SKIP_CHECKS,
           SystemFile.WITNESSES,
           SystemFile.NON_VOTERS,
+          LogChecksReader.KEY,
           SystemFileRules.OPERATIONS_KEY,
           SystemFileRules.RULES_KEY,
           "libraries",
@@ -56,6 +57,7 @@ public record EmbeddedKeys(Path file, String name, List<String> roles, ClassLoad
           SystemFile.SKIP_CHECKS,
           SystemFile.WITNESSES,
           SystemFile.NON_VOTERS,
+          LogChecksReader.KEY,
           "libraries");
 
   /** Returns whether {@code keys} give Faultline a client. Rules alone imply HTTP. */

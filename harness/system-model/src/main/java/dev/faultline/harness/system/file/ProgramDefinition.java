@@ -9,6 +9,7 @@ import dev.faultline.harness.system.driver.SqlDriver;
 import dev.faultline.harness.system.model.Abilities;
 import dev.faultline.harness.system.model.FaultSource;
 import dev.faultline.harness.system.model.LoadedCode;
+import dev.faultline.harness.system.model.LogChecks;
 import dev.faultline.harness.system.model.MembershipChanges;
 import dev.faultline.harness.system.model.NodeNetwork;
 import dev.faultline.harness.system.model.ReplicaQuery;
@@ -43,6 +44,7 @@ record ProgramDefinition(
     DeclaredProbes probes,
     Timekeeping timekeeping,
     Replication replication,
+    LogChecks logChecks,
     SystemDriver driver,
     LoadedCode code,
     Optional<TemplateLauncher.LaunchTemplate> tls,
@@ -56,7 +58,7 @@ record ProgramDefinition(
   /** Returns the system whose only role runs this program. */
   SystemDescription describe() {
     Abilities abilities =
-        Abilities.of(Upgradable.TO_ANY_VERSION, replication, code)
+        Abilities.of(Upgradable.TO_ANY_VERSION, replication, logChecks, code)
             .with(StatusReporting.of(driver))
             .with(replicaQuery())
             .with(members.map(this::membership));
@@ -106,6 +108,7 @@ record ProgramDefinition(
                 probes.withTls(context),
                 timekeeping,
                 replication,
+                logChecks,
                 secured,
                 code,
                 tls,

@@ -56,6 +56,7 @@ public final class SystemFile {
           SKIP_CHECKS,
           WITNESSES,
           NON_VOTERS,
+          LogChecksReader.KEY,
           SIMULATED_AS,
           VariantsReader.VARIANTS,
           VariantsReader.VARIANT_PROBE_KEY,

@@ -199,6 +199,7 @@ final class SystemReader {
         new DeclaredProbes(readHealthCheck("health"), readHealthCheck("peer-health")),
         readTimekeeping(),
         readReplication(),
+        LogChecksReader.read(keys),
         driver,
         driverFactory.loadedCode(),
         readTlsLaunchTemplate(),
