@@ -129,7 +129,7 @@ record HuntReport(
                     rates.expectedBugsFound(hunt.record().totals().runs()), rates.byBug().size()));
       }
     }
-    print("\n");
+    print(summary.describeLoggedErrors(style()) + "\n");
     lines.forEach(line -> print(RunOutput.wrapListLine(line) + "\n"));
     print("\n" + summary.verdict(style(), resumeCommand()));
     return summary;

@@ -1,5 +1,6 @@
 package dev.faultline.harness.cli;
 
+import dev.faultline.checkers.Finding;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntRecord;
@@ -74,6 +75,9 @@ final class HuntScreen {
     index.add(run);
     silence.reset();
     hasFinishedRun = true;
+    for (Finding error : hunt.record().newLoggedErrors(run.run())) {
+      printLine(findingLine(run.number(), error.claim()));
+    }
     if (hunt.record().add(run)) {
       printLine(findingLine(run.number(), run.summary()));
     }

@@ -10,6 +10,7 @@ import dev.faultline.harness.hunt.ExercisedCounts;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntMetrics;
 import dev.faultline.harness.hunt.HuntRecord;
+import dev.faultline.harness.hunt.LoggedError;
 import dev.faultline.harness.hunt.SiteCoverage;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.PropertyText;
@@ -18,6 +19,9 @@ import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ResultScreen;
 import dev.faultline.results.text.ScreenStyle;
 import dev.faultline.results.text.ScreenText;
+import dev.faultline.results.text.ShellCommand;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -97,6 +101,7 @@ record HuntSummary(
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CallSites callSites,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Omission> notChecked,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Omission> notInjected,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<LoggedError> loggedErrors,
       List<Finding> findings) {}
 
   private HuntRecord.Totals totals() {
@@ -136,7 +141,48 @@ record HuntSummary(
         callSites(),
         omissions.notChecked(),
         omissions.notInjected(),
+        loggedErrors(),
         findings);
+  }
+
+  private List<LoggedError> loggedErrors() {
+    return hunt.record().loggedErrors().stream()
+        .map(error ->
+            error.storedIn(
+                Optional.ofNullable(error.storedDirectory())
+                    .map(Path::of)
+                    .filter(Files::exists)
+                    .map(ShellCommand::portablePath)
+                    .orElse(null)))
+        .toList();
+  }
+
+  /** Returns a paragraph for each programming error that nodes logged. */
+  String describeLoggedErrors(ScreenStyle style) {
+    StringBuilder text = new StringBuilder();
+    for (LoggedError error : loggedErrors()) {
+      ResultScreen screen = new ResultScreen(style, "WARNING", error.summary());
+      screen.text(
+          "seen in",
+          "%s of %s, first in %s"
+              .formatted(
+                  NumberText.count(error.runs()),
+                  NumberText.count(totals().runs(), "run"),
+                  error.number() == 0 ? "a regression run" : "run " + error.number()));
+      String directory = error.storedDirectory();
+      text.append('\n')
+          .append(screen.endWith("directory", directory == null ? "missing" : directory));
+    }
+    return text.toString();
+  }
+
+  private void addLoggedErrorCount(ResultScreen screen) {
+    int count = hunt.record().loggedErrors().size();
+    if (count > 0) {
+      screen.text(
+          "warning",
+          "the nodes logged " + NumberText.count(count, "programming error") + ", shown above");
+    }
   }
 
   private @Nullable CallSites callSites() {
@@ -274,6 +320,7 @@ record HuntSummary(
                       NumberText.count(totals().runs(), "run"))
               : evidenceGap.orElse("a run was inconclusive");
       ResultScreen screen = new ResultScreen(style, exitCode().label(), headline);
+      addLoggedErrorCount(screen);
       screen.text("not shown", PropertyText.describeRare(hunt.record().evidence().properties()));
       return screen.endWith("continue", resume);
     }
@@ -287,6 +334,7 @@ record HuntSummary(
     }
     int more = findings.size() - 1 - MAX_FURTHER_FINDINGS;
     screen.text("also", more > 0 ? NumberText.count(more, "more finding") + ", shown above" : "");
+    addLoggedErrorCount(screen);
     String report = first.report();
     if (report == null) {
       return screen.endWith("continue", resume);

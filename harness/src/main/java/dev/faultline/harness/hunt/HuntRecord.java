@@ -6,10 +6,13 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import com.google.common.collect.Sets;
+import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.GuidanceValue;
+import dev.faultline.checkers.logs.LogsChecker;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.compat.HuntMembers;
+import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -23,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +36,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** The outcome of a hunt so far. Not thread-safe. */
@@ -143,6 +148,9 @@ public final class HuntRecord {
   @JsonInclude(JsonInclude.Include.NON_EMPTY)
   private Map<String, Map<String, Long>> violationsByKind = new TreeMap<>();
 
+  /** By kind. The threads that execute runs read it. */
+  private final Map<String, LoggedError> loggedErrorsByKind = new ConcurrentHashMap<>();
+
   private SiteCoverage callSites = new SiteCoverage();
 
   /** Creates an empty record. */
@@ -173,7 +181,7 @@ public final class HuntRecord {
 
   /**
    * Adds a run, and returns whether it is the first with its kind of finding. Only the shortest run
-   * of each kind is kept on disk.
+   * of each kind, and the first run with each logged error, are kept on disk.
    */
   public boolean add(HuntedRun run) throws IOException {
     totals = totals.merge(Totals.of(run));
@@ -187,6 +195,14 @@ public final class HuntRecord {
         .closestApproaches()
         .forEach((assertion, closest) ->
             closestApproaches.merge(assertion, closest.value(), GuidanceValue::closer));
+    LoggedError.allIn(run)
+        .forEach(error -> loggedErrorsByKind.merge(error.kind(), error, LoggedError::plus));
+    boolean isFirst = addOutcome(run);
+    deleteIfUnused(run.storedDirectory().map(Path::toString).orElse(null));
+    return isFirst;
+  }
+
+  private boolean addOutcome(HuntedRun run) throws IOException {
     if (run.run().foundNothing()) {
       if (run.isIndependent()) {
         metrics.add(run.run().metrics());
@@ -205,16 +221,8 @@ public final class HuntRecord {
     HuntFinding previous = findings.get(finding.kind());
     HuntFinding merged = previous == null ? finding : previous.merge(finding);
     findings.put(finding.kind(), merged);
-    for (HuntFinding candidate :
-        previous == null ? List.<HuntFinding>of() : List.of(previous, finding)) {
-      if (candidate.storedDirectory() != null
-          && !candidate.storedDirectory().equals(merged.storedDirectory())) {
-        RunDirectory superseded = new RunDirectory(Path.of(candidate.storedDirectory()));
-        // The path may come from an edited hunt.json, so check that it is a run directory.
-        if (Files.exists(superseded.planJson()) && Files.exists(superseded.scenarioYaml())) {
-          FileTree.delete(superseded.path());
-        }
-      }
+    if (previous != null) {
+      deleteIfUnused(previous.storedDirectory());
     }
     if (finding.storedDirectory() != null && merged.storedDirectory() != null) {
       // 'latest' may point to a run that has just been deleted.
@@ -224,6 +232,54 @@ public final class HuntRecord {
       }
     }
     return merged.runs() == 1;
+  }
+
+  private void deleteIfUnused(@Nullable String directory) throws IOException {
+    if (directory == null
+        || findings().stream().anyMatch(each -> directory.equals(each.storedDirectory()))
+        || loggedErrors().stream().anyMatch(each -> directory.equals(each.storedDirectory()))) {
+      return;
+    }
+    RunDirectory run = new RunDirectory(Path.of(directory));
+    // The path may come from an edited hunt.json, so check that it is a run directory.
+    if (Files.exists(run.planJson()) && Files.exists(run.scenarioYaml())) {
+      FileTree.delete(run.path());
+    }
+  }
+
+  /**
+   * Returns whether {@code run} logged an error that no added run did, and so must be stored. May
+   * be called from any thread. It can hold for several parallel runs with the same error; {@link
+   * #add(HuntedRun)} keeps only the one that is added first.
+   */
+  public boolean hasNewLoggedError(SimulatedRun run) {
+    return !newLoggedErrors(run).isEmpty();
+  }
+
+  /** Returns the errors that {@code run} logged, and no added run did. */
+  public List<Finding> newLoggedErrors(SimulatedRun run) {
+    return LogsChecker.toleratedErrors(run.results()).stream()
+        .filter(error -> !loggedErrorsByKind.containsKey(error.about().which()))
+        .toList();
+  }
+
+  /** Returns the programming errors that nodes logged, in order of their first runs. */
+  @JsonProperty(value = "loggedErrors", isRequired = OptBoolean.FALSE)
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  public List<LoggedError> loggedErrors() {
+    return loggedErrorsByKind.values().stream()
+        .sorted(Comparator.comparingLong(LoggedError::number).thenComparing(LoggedError::kind))
+        .toList();
+  }
+
+  @JsonProperty(value = "loggedErrors", isRequired = OptBoolean.FALSE)
+  void addLoggedErrors(List<LoggedError> errors) {
+    for (LoggedError error : errors) {
+      loggedErrorsByKind.merge(
+          error.kind(),
+          error,
+          (old, added) -> added.number() < old.number() ? added.plus(old) : old.plus(added));
+    }
   }
 
   /**
@@ -281,6 +337,7 @@ public final class HuntRecord {
     other.accepted.forEach((id, runs) -> accepted.merge(id, runs, Long::sum));
     broadAcceptances.addAll(other.broadAcceptances);
     callSites.add(other.callSites);
+    addLoggedErrors(other.loggedErrors());
     other.coveragePoints.forEach(
         (coveragePoint, runs) -> coveragePoints.merge(coveragePoint, runs, Long::sum));
     other.closestApproaches.forEach(
@@ -364,6 +421,11 @@ public final class HuntRecord {
   /** Replaces the finding of the same kind. */
   void replace(HuntFinding finding) {
     findings.put(finding.kind(), finding);
+  }
+
+  /** Replaces the logged error of the same kind. */
+  void replace(LoggedError error) {
+    loggedErrorsByKind.put(error.kind(), error);
   }
 
   /** Returns whether the runs so far are known to have had another fingerprint. */

@@ -14,8 +14,8 @@ import java.util.function.Predicate;
  *
  * @param request its watch must be none, a {@link FaultSuppressor} or that of {@link
  *     Workers#withCoverage}, since others cannot be sent to a worker
- * @param shouldStore decides, on any thread, whether a run with a finding is stored; empty if the
- *     run gets no directory
+ * @param shouldStore decides, on any thread, whether a run with a finding or a logged programming
+ *     error is stored; empty if the run gets no directory
  * @param logs where a run without a directory leaves its nodes' logs
  */
 public record SimulationTask(
@@ -25,7 +25,10 @@ public record SimulationTask(
     return new SimulationTask(request, Optional.empty(), Optional.empty());
   }
 
-  /** Returns a task that stores its run if that has a finding and passes {@code test}. */
+  /**
+   * Returns a task that stores its run if that has a finding or a logged programming error, and
+   * passes {@code test}.
+   */
   public static SimulationTask storedIf(RunRequest request, Predicate<SimulatedRun> test) {
     return new SimulationTask(request, Optional.of(test), Optional.empty());
   }

@@ -1,6 +1,7 @@
 package dev.faultline.harness.run;
 
 import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.logs.LogsChecker;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.interpreter.HistoryRecorder;
@@ -14,9 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * A simulated run of unmodified servers within a hunt or an experiment. If it finds a violation or
- * its verdict is unknown, its results are stored as by {@link Run}, because repeating it would take
- * just as long again. Otherwise its files are deleted.
+ * A simulated run of unmodified servers within a hunt or an experiment. If it finds a violation,
+ * logs a programming error or has an unknown verdict, its results are stored as by {@link Run},
+ * because repeating it would take just as long again. Otherwise its files are deleted.
  */
 final class StorableRun {
 
@@ -48,7 +49,8 @@ final class StorableRun {
    * Executes the run.
    *
    * @param cancellation abandons the run when it completes
-   * @param shouldStore whether a run that is not valid is stored
+   * @param shouldStore whether a run that is not valid, or that logged a programming error, is
+   *     stored
    * @param beforeDeletion called before the directory is deleted, after which another run may take
    *     its name
    * @return the finished run; empty if it was abandoned
@@ -74,7 +76,7 @@ final class StorableRun {
         new SimulatedEnvironment(request, directory.logs(), cancellation).retaining(data);
     Optional<RunRecord> record = SimulatedRun.execute(request, environment, cancellation);
     Optional<SimulatedRun> run = record.map(checked -> SimulatedRun.of(checked, environment));
-    if (run.isEmpty() || run.get().foundNothing() || !shouldStore.test(run.get())) {
+    if (run.isEmpty() || isUneventful(run.get()) || !shouldStore.test(run.get())) {
       beforeDeletion.run();
       isDeleted = true;
       FileTree.delete(directory.path());
@@ -85,6 +87,10 @@ final class StorableRun {
       var unused = store.store(record.orElseThrow(), data, false);
     }
     return run;
+  }
+
+  private static boolean isUneventful(SimulatedRun run) {
+    return run.foundNothing() && LogsChecker.toleratedErrors(run.results()).isEmpty();
   }
 
   private void writeHistoryAndMarkLatest(History history) throws IOException {

@@ -133,7 +133,8 @@ final class PendingRun implements Closeable {
     SimulationResult result =
         workers.simulate(
             request.simulatesPrograms() && out.isPresent()
-                ? SimulationTask.storedIf(request, run -> shouldRetain.test(outcome(run)))
+                ? SimulationTask.storedIf(
+                    request, run -> !run.foundNothing() && shouldRetain.test(outcome(run)))
                 : new SimulationTask(
                     request.with(watch).withScratchSlot(scratchSlot),
                     Optional.empty(),

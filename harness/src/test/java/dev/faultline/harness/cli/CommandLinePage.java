@@ -195,6 +195,8 @@ final class CommandLinePage {
             case "notInjected" -> "Likewise, the faults that no run had.";
             case "callSites" ->
                 "The numbers of [call sites](../how-to/failpoints.md#hunts) `seen` and `hit` by a failpoint, and the names of those `notHit`. Only for unmodified servers.";
+            case "loggedErrors" ->
+                "One object for each [programming error in the logs](../how-to/hunt.md#programming-errors-in-logs) that is only a warning, with its `kind` and the number of `runs`, and the `summary`, log `lines`, number (`run`) and `directory` of the first. Absent if there are none.";
             case "findings" ->
                 "One object for each kind of finding, violations first, with `verdict`, `kind`, its identifiers (`ids`), `summary`, the number of `runs`, and the commands that reproduce the shortest run (`again`). If that run is stored, `directory` and `report` give its paths.";
             default -> throw new AssertionError("describe the member " + name);
