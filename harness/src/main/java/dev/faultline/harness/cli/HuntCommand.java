@@ -380,7 +380,8 @@ final class HuntCommand extends FaultlineCommand {
         huntFile.record().findings().stream()
             .filter(finding -> finding.baselineOutcome() != null)
             .map(HuntFinding::kind)
-            .collect(Collectors.toCollection(LinkedHashSet::new)));
+            .collect(Collectors.toCollection(LinkedHashSet::new)),
+        huntFile.record()::hasNewLoggedError);
   }
 
   /**

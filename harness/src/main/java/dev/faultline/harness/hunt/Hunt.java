@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,12 +152,14 @@ public final class Hunt {
    *     finding is repeated
    * @param kindsComparedWithBaseline the kinds of findings that have already been compared with the
    *     baseline
+   * @param hasNewLoggedError see {@link HuntRecord#hasNewLoggedError}
    */
   public record StorageOptions(
       Path runsDirectory,
       BiFunction<Long, SequencedMap<ScenarioKey<?>, String>, List<String>> reproduceCommands,
       Optional<String> baseline,
-      Set<String> kindsComparedWithBaseline) {}
+      Set<String> kindsComparedWithBaseline,
+      Predicate<SimulatedRun> hasNewLoggedError) {}
 
   /** Returns whether the system file allows no faults and the user has not specified any either. */
   public boolean lacksFaults() {
@@ -429,7 +432,10 @@ public final class Hunt {
           workers.simulate(
               storageOptions != null && request.simulatesPrograms()
                   ? SimulationTask.storedIf(
-                      workers.withCoverage(request), run -> !triage(run, request).isAccepted())
+                      workers.withCoverage(request),
+                      run ->
+                          storageOptions.hasNewLoggedError().test(run)
+                              || !(run.foundNothing() || triage(run, request).isAccepted()))
                   : SimulationTask.unstored(request),
               stopSignal);
       Optional<HuntedRun> run =
