@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.io.MoreFiles;
 import dev.faultline.harness.hunt.HuntFinding;
 import dev.faultline.harness.hunt.HuntRecord;
+import dev.faultline.harness.hunt.LoggedError;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,10 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 
 /**
  * Scores a hunt from the files that it writes, so that earlier releases are measured alike. A bug
- * is reported if the hunt lists a finding of its kind, with a stored run that triggered it.
+ * is reported if the hunt lists a finding or a logged error of its kind, with a stored run that
+ * triggered it.
  */
 final class HuntScorer implements MeteredHunt.Observer, Closeable {
   private final Path directory;
@@ -49,6 +52,7 @@ final class HuntScorer implements MeteredHunt.Observer, Closeable {
         attribute(finding.kind(), finding.storedDirectory(), now);
       }
     }
+    saved.loggedErrors().forEach(error -> attribute(error, now));
     return reported.size() < bugs.size();
   }
 
@@ -90,12 +94,30 @@ final class HuntScorer implements MeteredHunt.Observer, Closeable {
     }
   }
 
-  /** A hunt saves its findings only every few seconds, so the time is that of the stored run. */
+  void attribute(LoggedError error, double now) {
+    String stored = error.storedDirectory();
+    if (stored != null) {
+      // The kind skips the frames of the standard library, but a bug may name the top frame.
+      String kind = error.kind() + " " + error.lines().stream().skip(1).findFirst().orElse("");
+      // A bug that may cause any kind of finding gets no credit for an unrelated error.
+      attribute(kind, stored, now, (bug, run) -> !bug.causes("") && bug.isTriggeredIn(run));
+    }
+  }
+
   void attribute(String kind, String storedDirectory, double now) {
+    attribute(kind, storedDirectory, now, BenchmarkBug::isShownBy);
+  }
+
+  /** A hunt saves its findings only every few seconds, so the time is that of the stored run. */
+  private void attribute(
+      String kind,
+      String storedDirectory,
+      double now,
+      BiPredicate<BenchmarkBug, ObservedRun> isShown) {
     Path path = directory.resolve(Path.of(storedDirectory).getFileName());
     ObservedRun run = runs.get(path);
     for (BenchmarkBug bug : bugs) {
-      if (run != null && bug.causes(kind) && bug.isShownBy(run)) {
+      if (run != null && bug.causes(kind) && isShown.test(bug, run)) {
         reported.merge(bug.name(), storedAt.getOrDefault(path, now), Math::min);
         attributedKinds.add(kind);
       }

@@ -7,6 +7,7 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.hunt.HuntRecord;
+import dev.faultline.harness.hunt.LoggedError;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.RunResults;
 import java.io.IOException;
@@ -79,6 +80,22 @@ class HuntScorerTest {
 
       scorer.attribute(KIND, "run", 4);
       assertThat(observe(scorer, 4).reported()).isEqualTo(Map.of("bug", 2.0));
+    }
+  }
+
+  @Test
+  void aListedLoggedErrorReportsItsBugAlthoughTheRunIsValid() throws IOException {
+    Pattern kind = Pattern.compile("NullPointerException.*put");
+    BenchmarkBug bug =
+        new BenchmarkBug("bug", List.of(), BUG.reached(), BUG.triggered(), kind, true);
+    try (HuntScorer scorer = new HuntScorer(directory, List.of(bug))) {
+      log("run", "bug triggered\n");
+      observe(scorer, 1);
+      scorer.attribute(
+          new LoggedError("NullPointerException in A.get", "", List.of(), 1, 1, "run"), 2);
+      scorer.attribute(
+          new LoggedError("NullPointerException in A.put", "", List.of(), 1, 1, "run"), 3);
+      assertThat(observe(scorer, 4).reported()).isEqualTo(Map.of("bug", 3.0));
     }
   }
 
