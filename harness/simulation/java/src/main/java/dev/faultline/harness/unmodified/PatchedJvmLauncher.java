@@ -119,8 +119,8 @@ public final class PatchedJvmLauncher implements PatchedJvm {
       // Switching to and from a thread is slow until its main loop has been compiled.
       command.add("-XX:CompileThresholdScaling=0.1");
     } else {
-      // As in the launcher: C2 competes with the other workers, so it compiles only the hottest
-      // methods, and inlines less.
+      // C2 competes with the other workers, so it compiles only the hottest methods, and inlines
+      // less.
       command.addAll(
           List.of(
               "-XX:Tier4InvocationThreshold=50000",
