@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,12 @@ import org.jspecify.annotations.Nullable;
  * call that ran it.
  */
 public final class VirtualScheduler implements Scheduler {
+
+  /** Identifies a task by the thread that runs it and its sequence number. */
+  public record Task(Thread runner, long number) {}
+
+  /** The most tasks in a batch that cannot check for the end of the run. */
+  private static final int MAX_BATCHED_TASKS = 256;
 
   private final TimerHeap tasks = new TimerHeap();
   private final Scheduler anyThreadView = new AnyThreadView();
@@ -27,6 +34,10 @@ public final class VirtualScheduler implements Scheduler {
   /** Threads that were abandoned while stuck in a task. Their further calls are rejected. */
   private volatile List<Thread> abandonedThreads = List.of();
 
+  /** Tells when the loop ends; null if ordinary tasks must stay on the loop's thread. */
+  private @Nullable BooleanSupplier isLoopDone;
+
+  private volatile @Nullable Task movedTask;
   private long nowNanos;
   private long executedTaskCount;
 
@@ -74,7 +85,7 @@ public final class VirtualScheduler implements Scheduler {
 
   /**
    * Returns a view of this scheduler for tasks that do not depend on their thread, so that a thread
-   * other than the loop's may run them. See {@link #runNextForAnyThread}.
+   * other than the loop's may run them. See {@link #runBatch}.
    */
   public Scheduler forAnyThread() {
     return anyThreadView;
@@ -101,14 +112,46 @@ public final class VirtualScheduler implements Scheduler {
   }
 
   /**
-   * Runs the next task if it may run on any thread, and returns whether it did. This is for a task
-   * that executes on its own thread while the loop's thread waits for it, and avoids a thread
-   * handoff between two tasks.
+   * Lets {@link #runBatch} run all tasks, and not only those {@linkplain #forAnyThread for any
+   * thread}, until {@code isDone} returns true.
    */
-  public boolean runNextForAnyThread() {
-    schedulePostedTasks();
-    TimerHeap.Entry next = tasks.first();
-    return next != null && next.isForAnyThread && runNext();
+  public void allowAnyThreadUntil(BooleanSupplier isDone) {
+    isLoopDone = isDone;
+  }
+
+  /**
+   * Runs the next tasks while they may run on any thread and {@code mayContinue} returns true. This
+   * is for a task that executes on its own thread while the loop's thread waits for it, and avoids
+   * thread handoffs between tasks.
+   */
+  public void runBatch(BooleanSupplier mayContinue) {
+    for (long count = 0; mayContinue.getAsBoolean(); count++) {
+      schedulePostedTasks();
+      TimerHeap.Entry next = tasks.first();
+      if (next == null || endsBatch(next, count)) {
+        return;
+      }
+      movedTask = next.isForAnyThread ? null : new Task(Thread.currentThread(), executedTaskCount);
+      try {
+        runNext();
+      } finally {
+        movedTask = null;
+      }
+    }
+  }
+
+  private boolean endsBatch(TimerHeap.Entry next, long count) {
+    return isLoopDone == null
+        ? !next.isForAnyThread || count >= MAX_BATCHED_TASKS
+        : isLoopDone.getAsBoolean();
+  }
+
+  /**
+   * Returns the ordinary task that {@link #runBatch} is running in place of the loop's thread, or
+   * null if there is none. May be called from any thread.
+   */
+  public @Nullable Task movedTask() {
+    return movedTask;
   }
 
   /**

@@ -86,9 +86,7 @@ class VirtualSchedulerTest {
     scheduler.at(
         10,
         () -> {
-          while (scheduler.runNextForAnyThread()) {
-            note("one more").run();
-          }
+          scheduler.runBatch(() -> true);
           note("done").run();
         });
     scheduler.forAnyThread().at(20, note("a"));
@@ -96,7 +94,29 @@ class VirtualSchedulerTest {
     scheduler.at(40, note("c"));
     scheduler.forAnyThread().at(50, note("d"));
     scheduler.runUntilIdle();
-    assertThat(ran)
-        .containsExactly("a@20", "one more@20", "b@30", "one more@30", "done@30", "c@40", "d@50");
+    assertThat(ran).containsExactly("a@20", "b@30", "done@30", "c@40", "d@50");
+  }
+
+  @Test
+  void aBatchTakesOverTheLoopUntilEitherEnds() {
+    for (int time = 1; time <= 1_000; time++) {
+      (time % 3 == 0 ? scheduler : scheduler.forAnyThread()).at(time, note("a"));
+    }
+    scheduler.allowAnyThreadUntil(() -> ran.size() >= 900);
+    scheduler.runBatch(() -> ran.size() < 400);
+    assertThat(ran).hasSize(400).endsWith("a@400");
+    scheduler.runBatch(() -> true);
+    assertThat(ran).hasSize(900).endsWith("a@900");
+  }
+
+  @Test
+  void aBatchExposesOnlyOrdinaryTasksToTheWatchdog() {
+    Runnable check = () -> note(scheduler.movedTask() == null ? "own" : "moved").run();
+    scheduler.forAnyThread().at(1, check);
+    scheduler.at(2, check);
+    scheduler.allowAnyThreadUntil(() -> false);
+    scheduler.runBatch(() -> true);
+    assertThat(ran).containsExactly("own@1", "moved@2");
+    assertThat(scheduler.movedTask()).isNull();
   }
 }

@@ -60,6 +60,8 @@ public final class EventLoopClientHost extends ClientHost {
         @Override
         public void runUntil(VirtualScheduler scheduler, BooleanSupplier isDone)
             throws EnvironmentException {
+          // Without simulated Java threads, the loop can move to the tracer thread and stay there.
+          scheduler.allowAnyThreadUntil(isDone);
           new ProgramLoop(scheduler, isDone).runToEnd();
         }
       };

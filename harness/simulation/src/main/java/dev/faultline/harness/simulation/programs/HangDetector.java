@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation.programs;
 
+import dev.faultline.harness.loop.VirtualScheduler.Task;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -36,9 +37,6 @@ final class HangDetector {
     /** The task is blocked and has stopped using CPU time. */
     BLOCKED
   }
-
-  /** Identifies a task by the thread that runs it and its sequence number. */
-  record Task(Thread runner, long number) {}
 
   private @Nullable Task task;
 

@@ -118,10 +118,13 @@ public class ProgramLoop implements Runnable {
 
   private void throwIfHung(HangDetector detector) throws EnvironmentException {
     Thread thread = Objects.requireNonNull(loopThread);
+    VirtualScheduler.Task moved = scheduler.movedTask();
+    VirtualScheduler.Task task =
+        moved == null ? new VirtualScheduler.Task(thread, completedTasks) : moved;
     HangDetector.State state =
         detector.check(
-            new HangDetector.Task(thread, completedTasks),
-            ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId()),
+            task,
+            ManagementFactory.getThreadMXBean().getThreadCpuTime(task.runner().threadId()),
             LockSupport.getBlocker(thread) instanceof DelegateThread delegate
                 ? delegate.cpuTimeNanos()
                 : 0);
@@ -132,7 +135,7 @@ public class ProgramLoop implements Runnable {
               + (state == HangDetector.State.BUSY
                   ? " is busy without yielding in "
                   : " is blocked in ")
-              + describeLocation(thread.getStackTrace()),
+              + describeLocation(task.runner().getStackTrace()),
           "The simulator switches threads only when they wait, yield or sleep. Use --cluster"
               + " process for this system.");
     }

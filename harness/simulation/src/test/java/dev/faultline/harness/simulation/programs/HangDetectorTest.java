@@ -2,8 +2,8 @@ package dev.faultline.harness.simulation.programs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.faultline.harness.loop.VirtualScheduler.Task;
 import dev.faultline.harness.simulation.programs.HangDetector.State;
-import dev.faultline.harness.simulation.programs.HangDetector.Task;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

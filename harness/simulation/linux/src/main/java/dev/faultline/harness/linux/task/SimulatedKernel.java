@@ -27,12 +27,6 @@ public final class SimulatedKernel implements AutoCloseable {
   /** The mean number of non-blocking calls after which a thread is preempted. */
   private static final int MEAN_CALLS_PER_TURN = 64;
 
-  /**
-   * The most tasks that the tracer thread runs before the scheduler can check for the end of the
-   * run.
-   */
-  private static final int MAX_BATCHED_TASKS = 256;
-
   private final VirtualScheduler scheduler;
   private final RandomGenerator random;
 
@@ -167,9 +161,7 @@ public final class SimulatedKernel implements AutoCloseable {
     isInBatch = true;
     try {
       runReadyThreads();
-      for (int i = 0; i < MAX_BATCHED_TASKS && scheduler.runNextForAnyThread(); i++) {
-        // The condition runs one task.
-      }
+      scheduler.runBatch(() -> !isClosed); // A task may close this kernel.
     } finally {
       isInBatch = false;
     }
