@@ -138,6 +138,10 @@ final class StallBreakpoints {
           site -> failpointAddresses.addAll(addresses(points -> points.matching(site))));
       rewrite(thread.tracee);
     }
+    if (kinds.isEmpty()
+        || schedule.staysSingleThreaded(nowNanos, () -> hasOtherThreads(thread.process()))) {
+      return; // Each breakpoint costs at most one more stop, until a second thread appears.
+    }
     while (!resting.isEmpty() && resting.element().untilNanos <= nowNanos) {
       Resting next = resting.remove();
       restingKinds.remove(next.kind);

@@ -6,6 +6,7 @@ import dev.faultline.nemeses.SiteCall;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -45,9 +46,14 @@ public final class StallSchedule {
    */
   private static final long REARM_INTERVAL_NANOS = Duration.ofMillis(8).toNanos();
 
+  /** How long a node may have only one thread before it counts as single-threaded. */
+  private static final long SINGLE_THREADED_NANOS = Duration.ofSeconds(1).toNanos();
+
   private final RandomGenerator random;
   private List<SiteCall> kinds = List.of();
   private long gapEndNanos;
+  private boolean hasHadOtherThreads;
+  private long firstAloneNanos = Long.MAX_VALUE;
 
   /** Creates a schedule that has no stalls until {@link #setFaultRates} enables them. */
   public StallSchedule(RandomGenerator random) {
@@ -76,6 +82,19 @@ public final class StallSchedule {
 
   RandomGenerator random() {
     return random;
+  }
+
+  /**
+   * Returns whether the node has had only one thread in all calls so far, and for long enough that
+   * it is unlikely to start another. Such a node cannot stall.
+   */
+  boolean staysSingleThreaded(long nowNanos, BooleanSupplier hasOtherThreads) {
+    if (hasHadOtherThreads || hasOtherThreads.getAsBoolean()) {
+      hasHadOtherThreads = true;
+      return false;
+    }
+    firstAloneNanos = Math.min(firstAloneNanos, nowNanos);
+    return nowNanos - firstAloneNanos >= SINGLE_THREADED_NANOS;
   }
 
   /** Returns whether a thread may stall now, at a breakpoint that was set at {@code armedNanos}. */
