@@ -85,6 +85,21 @@ final class GrpcConnection implements ClientLoop.Listener {
     List.copyOf(callsByStreamId.values()).forEach(call -> call.fail(status, reason));
   }
 
+  /** Closes the connection and fails the other calls, newest first. Replays depend on the order. */
+  private void closeAfterFailedCall() {
+    isShutdown = true;
+    socket.close();
+    List<Call<?>> others = List.copyOf(callsByStreamId.values());
+    callsByStreamId.clear();
+    CallFailure failure =
+        new CallFailure(
+            "UNAVAILABLE", "the connection was closed after a failed call", hasServerSettings);
+    for (Call<?> call : others.reversed()) {
+      call.cancelDeadline.run();
+      call.onEnd.accept(failure);
+    }
+  }
+
   /** One gRPC call, which is an HTTP/2 stream of one or more requests and their responses. */
   final class Call<A> {
 
@@ -205,6 +220,9 @@ final class GrpcConnection implements ClientLoop.Listener {
     private void finish(@Nullable CallFailure failure) {
       if (callsByStreamId.remove(streamId) != null) {
         cancelDeadline.run();
+        if (failure != null && failure.requiresReconnect()) {
+          closeAfterFailedCall();
+        }
         onEnd.accept(failure);
       }
     }

@@ -195,17 +195,7 @@ public final class GrpcTransport implements EtcdTransport {
       return null;
     }
     GrpcConnection callConnection = timeout == null ? ensureWatchConnection() : ensureConnection();
-    return callConnection
-    .new Call<>(
-        method,
-        timeout,
-        onResponse,
-        failure -> {
-          if (failure != null && failure.requiresReconnect()) {
-            callConnection.close("UNAVAILABLE", "the connection was closed after a failed call");
-          }
-          onEnd.accept(failure);
-        });
+    return callConnection.new Call<>(method, timeout, onResponse, onEnd);
   }
 
   private GrpcConnection ensureConnection() {
