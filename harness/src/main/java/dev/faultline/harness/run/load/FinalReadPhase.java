@@ -41,6 +41,7 @@ final class FinalReadPhase {
   private final IntPredicate threads;
   private final Function<Generator, CompletionStage<Void>> runRound;
   private final UnansweredReads unanswered = new UnansweredReads();
+  private final RefusedReads refused;
   private boolean mayRetry = true;
   private long observedReads;
 
@@ -59,6 +60,7 @@ final class FinalReadPhase {
     this.scheduler = scheduler;
     this.nodeCount = nodes.size();
     this.threads = thread -> !skippedNodes.contains(nodes.get(thread % nodes.size()));
+    this.refused = new RefusedReads(nodes);
     this.runRound = runRound;
   }
 
@@ -66,7 +68,8 @@ final class FinalReadPhase {
   CompletionStage<Void> run(Generator reads, boolean recovered, Duration timeout) {
     long retryDeadlineNanos = scheduler.nowNanos() + timeout.minus(RETRY_MARGIN).toNanos();
     Generator assigned = reads.onThreads(threads);
-    Generator bounded = recovered ? assigned : assigned.timeLimit(UNRECOVERED_READ_LIMIT);
+    Generator bounded =
+        recovered ? refused.omitFrom(assigned) : assigned.timeLimit(UNRECOVERED_READ_LIMIT);
     CompletionStage<Void> firstRound =
         runRound.apply(new DelayedGenerator(bounded, idlePeriod().toNanos(), DELAY_NOT_BEGUN));
     return recovered
@@ -80,6 +83,7 @@ final class FinalReadPhase {
 
   void observe(FinishedOperation finished) {
     observedReads++;
+    refused.observe(finished);
     unanswered.observe(finished.operation(), finished.wasServed());
   }
 

@@ -160,6 +160,27 @@ class RunLifecycleTest {
         .isEqualTo(Verdict.valid());
   }
 
+  @ParameterizedTest
+  @CsvSource({"WEE, true", "EWE, false", "WWE, false"})
+  void finalReadsSkipRefusingFollowersUnlessTheRolesChange(String later, boolean skips) {
+    options = options.with(Workloads.WORKLOAD, "write-once");
+    cluster.tellsStatus = false;
+    clients.behavior = "WEE";
+    clients.rejects =
+        unused -> {
+          if (phases().contains("final") && readsAfter("final") > 20) {
+            clients.behavior = later;
+          }
+          return false;
+        };
+
+    lead(FaultPlan.EMPTY);
+
+    assertThat(readsAfter("final") < 2L * keysInHistory().size()).isEqualTo(skips);
+    assertThat(new WriteOnceChecker().check(history.build(), Budget.standard()).verdict())
+        .isEqualTo(Verdict.valid());
+  }
+
   @Test
   void aClusterThatAnswersOnlyAfterTheShortTimeoutRecovers() {
     scheduler.after(
