@@ -301,6 +301,31 @@
   </build>
 
   <profiles>
+    <!-- The slow unit tests simulate for minutes in each JVM, so C2 pays off, especially if it inlines less. -->
+    <profile>
+      <id>nightly</id>
+      <activation>
+        <property>
+          <name>nightly</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <argLine>
+                @{coverage.agent} ${jvm.flags} -Xmx2g -XX:+UseSerialGC -XX:+UseTransparentHugePages -Xlog:pagesize=off
+                -XX:-OmitStackTraceInFastThrow
+                -XX:MaxInlineLevel=5 -XX:InlineSmallCode=600 -XX:FreqInlineSize=80 -XX:LoopUnrollLimit=0
+              </argLine>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <!-- target/faultline-VERSION.tar.gz and .zip run on any machine with Java 21 or later. -->
     <profile>
       <id>release</id>
