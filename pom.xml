@@ -751,6 +751,11 @@
               <doclint>all,-missing</doclint>
               <quiet>true</quiet>
               <notimestamp>true</notimestamp>
+              <!-- Each module starts a JVM, which ends before C2 compilation pays off. -->
+              <additionalJOptions>
+                <option>-J-XX:+UseSerialGC</option>
+                <option>-J-XX:TieredStopAtLevel=1</option>
+              </additionalJOptions>
               <!-- Links into other libraries would be looked up in the network. -->
               <detectJavaApiLink>false</detectJavaApiLink>
               <detectLinks>false</detectLinks>
