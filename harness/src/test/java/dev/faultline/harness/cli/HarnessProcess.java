@@ -32,6 +32,8 @@ final class HarnessProcess {
           "--sun-misc-unsafe-memory-access=allow",
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
+          "-XX:+UseTransparentHugePages",
+          "-Xlog:pagesize=off",
           "-XX:AOTCache=" + BUILT.resolve("harness.aot"),
           "-Dfaultline.home=" + System.getProperty("faultline.home", ".."),
           "-cp",

@@ -232,8 +232,11 @@ final class Commands {
           List.of(
               Path.of(System.getProperty("java.home"), "bin", "java").toString(),
               "--enable-native-access=ALL-UNNAMED",
+              "-XX:+IgnoreUnrecognizedVMOptions",
               "-XX:+UseSerialGC",
               "-XX:TieredStopAtLevel=1",
+              "-XX:+UseTransparentHugePages",
+              "-Xlog:pagesize=off",
               "-XX:AOTCache=" + HARNESS.resolve("harness.aot"),
               "-cp",
               HARNESS.resolve("dist/lib/*").toString(),
