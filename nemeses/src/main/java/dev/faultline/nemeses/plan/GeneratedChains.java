@@ -41,18 +41,17 @@ record GeneratedChains(
           new ArrayList<>(List.of(OTHER, earlier.get(random.nextInt(earlier.size()))));
       NodeSelector leader = LEADER;
       Trigger trigger;
-double delay = deposesLeader ? FAILOVER : steps.oneOf(steps.moment(), 1.0, 1.0);
-elapsed += delay;
+      double delay = deposesLeader ? FAILOVER : steps.oneOf(steps.moment(), 1.0, 1.0);
+      elapsed += delay;
       if (deposesLeader) { // Otherwise no election would follow.
         ProtocolEvent event = steps.oneOf(CAMPAIGNING, VOTED, ELECTED, ELECTED, COMMITTED);
         trigger = steps.on(event, last);
         related.addAll(List.of(EVENT, EVENT, event.hasPeer() ? PEER : EVENT));
         leader = event == VOTED ? PEER : EVENT;
-        
+
       } else {
         trigger = steps.afterStart(last, delay);
         related.addAll(List.of(LEADER, LEADER));
-        
       }
       NodeSelector node = related.get(random.nextInt(related.size()));
       boolean isOutage = random.nextInt(3) > 0;
@@ -61,7 +60,7 @@ elapsed += delay;
           deposesLeader ? 2 * FAILOVER : steps.oneOf(SequenceSteps.BRIEFLY, 0.5, FAILOVER);
       TargetOf next = steps.add(trigger, isOutage ? outage(node) : disturbance(node), length);
       // Overlapping faults usually leave no majority, but one that ends at once has no effect.
-if (delay >= 1 && random.nextInt(4) > 0) {
+      if (delay >= 1 && random.nextInt(4) > 0) {
         steps.endAtStartOf(last, next);
         end = elapsed;
       }
