@@ -57,7 +57,7 @@ class SequencePlanTest {
   @ValueSource(ints = {3, 4, 5, 6, 7})
   void followUpsAreValidAndDisappearWithTheirFailpoint(int nodes) {
     for (int seed = 0; seed < 60; seed++) {
-      FollowUp followUp = FollowUp.values()[seed % FollowUp.values().length];
+      FollowUp followUp = List.of(FollowUp.values()).get(seed % FollowUp.values().length);
       FailpointText failpoint = FailpointText.parse("crash after rename then " + followUp.label());
       List<FaultStep> steps =
           new ArrayList<>(
