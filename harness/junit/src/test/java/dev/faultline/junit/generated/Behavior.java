@@ -10,7 +10,8 @@ import java.util.random.RandomGenerator;
  *
  * @param variant selects the kind of operation, the key or the node that {@code where} refers to
  */
-record Behavior(What what, Where where, When when, int variant, Set<Oddity> oddities) {
+record Behavior(
+    What what, Where where, When when, int variant, Set<Oddity> oddities, Connections connections) {
   enum What {
     NOTHING,
     LOSES,
@@ -26,7 +27,7 @@ record Behavior(What what, Where where, When when, int variant, Set<Oddity> oddi
     /** Answers HTTP 409, as an application does when it is sold out. */
     REJECTS,
     HANGS,
-    /** Answers only the first few requests on each connection. */
+    /** Answers only the first requests on each connection. */
     HANGS_ON_USED_CONNECTIONS,
     EXITS,
     STOPS_REPLICATING,
@@ -66,6 +67,43 @@ record Behavior(What what, Where where, When when, int variant, Set<Oddity> oddi
     ALARMING_LOGS
   }
 
+  /** Harmless timeouts, as on a busy machine. */
+  enum Timeouts {
+    NONE,
+    /** One request in a hundred gets no answer. */
+    LOST_REQUESTS,
+    /** All nodes stand still at regular intervals, for longer than most clients wait. */
+    STALLS,
+    /** Every twentieth answer on a connection is too late for most clients. */
+    LATE_ANSWERS
+  }
+
+  /**
+   * How connections behave.
+   *
+   * @param limit the answers after which one hangs, with {@link What#HANGS_ON_USED_CONNECTIONS}
+   * @param spread each connection exceeds the limit by up to this many answers
+   * @param reconnects whether a client replaces a hung connection by itself
+   */
+  record Connections(int limit, int spread, boolean reconnects, Timeouts timeouts) {
+    static final Connections ORDINARY = new Connections(0, 0, true, Timeouts.NONE);
+
+    static Connections choose(What what, RandomGenerator random) {
+      Timeouts timeouts = random.nextBoolean() ? Timeouts.NONE : pick(Timeouts.values(), random);
+      if (what != What.HANGS_ON_USED_CONNECTIONS) {
+        return what == What.NOTHING ? new Connections(0, 0, true, timeouts) : ORDINARY;
+      }
+      int limit = random.nextInt(4) == 0 ? random.nextInt(1, 10) : random.nextInt(10, 60);
+      return limit >= 10 && random.nextInt(3) == 0
+          ? new Connections(limit, limit / 2, random.nextBoolean(), Timeouts.NONE)
+          : new Connections(
+              limit,
+              0,
+              random.nextBoolean(),
+              timeouts == Timeouts.LOST_REQUESTS ? timeouts : Timeouts.NONE);
+    }
+  }
+
   /** Returns the behavior that {@code seed} chooses. About a third of the stores are harmless. */
   static Behavior of(long seed, boolean isUpgrade) {
     RandomGenerator random = new SplittableRandom(seed);
@@ -74,12 +112,14 @@ record Behavior(What what, Where where, When when, int variant, Set<Oddity> oddi
     if (oddities.contains(Oddity.LOAD_SHEDDING) || oddities.contains(Oddity.FOLLOWERS_REFUSE)) {
       oddities.remove(Oddity.SELLS_OUT); // Together they leave too few successes to test anything.
     }
+    What what = random.nextInt(4) == 0 ? What.NOTHING : pick(What.values(), random);
     return new Behavior(
-        random.nextInt(4) == 0 ? What.NOTHING : pick(What.values(), random),
+        what,
         pick(Where.values(), random),
         isUpgrade ? When.AFTER_AN_UPGRADE : When.values()[random.nextInt(When.values().length - 1)],
         random.nextInt(6),
-        oddities);
+        oddities,
+        Connections.choose(what, random));
   }
 
   static boolean isRolledBack(long seed) {

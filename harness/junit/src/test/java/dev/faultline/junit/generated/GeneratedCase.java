@@ -165,7 +165,14 @@ final class GeneratedCase {
   }
 
   private static Build control(What what) {
-    return new Build(new Behavior(what, Where.EVERYTHING, When.AFTER_A_FAULT, 0, Set.of()));
+    return new Build(
+        new Behavior(
+            what,
+            Where.EVERYTHING,
+            When.AFTER_A_FAULT,
+            0,
+            Set.of(),
+            Behavior.Connections.ORDINARY));
   }
 
   /** Returns the directory of shard b or, at times, of what a kill in its first run would leave. */

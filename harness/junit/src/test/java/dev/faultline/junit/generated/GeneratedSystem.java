@@ -31,6 +31,7 @@ import java.util.random.RandomGenerator;
 /** Runs a {@link Store} in the in-process simulator. Its only argument names a {@link Build}. */
 public final class GeneratedSystem implements SimulatedSystem {
   static final Duration RUN_DURATION = Duration.ofSeconds(8);
+  private static final long LATE_NANOS = 1_500_000_000;
 
   /** Commands load this class by name, so a test cannot pass a build to it in another way. */
   private static final Map<String, Build> BUILDS = new ConcurrentHashMap<>();
@@ -57,6 +58,7 @@ public final class GeneratedSystem implements SimulatedSystem {
     final AnswerLog answers;
     private final boolean isOneOfFive;
     private final Set<String> startedNodes = new LinkedHashSet<>();
+    private final Set<String> nodesUpSinceSoldOut = new LinkedHashSet<>();
 
     private long term = 1;
     private long lastHeartbeatNanos;
@@ -105,14 +107,23 @@ public final class GeneratedSystem implements SimulatedSystem {
         shared.store.leader = index;
         shared.term++;
       }
+      if (shared.store.isSoldOut) {
+        shared.nodesUpSinceSoldOut.add(machine.node());
+      }
       if (shared.store.leader == index) {
         shared.lastHeartbeatNanos = now;
       }
       machine.at(machine.nowNanos() + 250_000_000, this::tick);
     }
 
-    CompletionStage<List<Store.Reply>> handle(List<Store.Request> requests, int connectionUses) {
-      shared.store.connectionUses = connectionUses;
+    CompletionStage<List<Store.Reply>> handle(
+        List<Store.Request> requests, Store.Connection connection) {
+      Behavior.Timeouts timeouts = shared.build.behavior.connections().timeouts();
+      if (connection.isHung
+          || (timeouts == Behavior.Timeouts.LOST_REQUESTS && machine.random().nextInt(100) == 0)) {
+        return new CompletableFuture<>();
+      }
+      shared.store.connection = connection;
       long now = machine.trueTimeNanos();
       requests.forEach(shared.answers::received);
       shared.store.isMisbehaving = shared.isDue(now);
@@ -129,6 +140,12 @@ public final class GeneratedSystem implements SimulatedSystem {
       if (reply.status() != Store.Status.SILENCE) {
         boolean isSlow = shared.build.behavior.has(Oddity.SLOW_ANSWERS);
         long delayNanos = isSlow ? machine.random().nextLong(400_000_000) : 0;
+        delayNanos +=
+            switch (timeouts) {
+              case NONE, LOST_REQUESTS -> 0;
+              case STALLS -> Math.max(0, LATE_NANOS - (now + LATE_NANOS) % (3 * LATE_NANOS));
+              case LATE_ANSWERS -> connection.answers % 20 == 19 ? LATE_NANOS : 0;
+            };
         machine.at(machine.nowNanos() + delayNanos, () -> answer.complete(replies));
       }
       return answer;
@@ -159,6 +176,9 @@ public final class GeneratedSystem implements SimulatedSystem {
             () -> new SharedState(build, new SplittableRandom(machine.random().nextLong())));
     if (!shared.startedNodes.add(machine.node())) {
       shared.store.hasHadFault = true;
+      if (shared.store.isSoldOut && !shared.nodesUpSinceSoldOut.contains(machine.node())) {
+        build.truth.misbehaved(); // Rejections that begin during a fault look like its effect.
+      }
     }
     shared.store.nodes = machine.nodes().size();
     Node node =

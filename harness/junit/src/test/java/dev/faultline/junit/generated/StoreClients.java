@@ -54,7 +54,7 @@ record StoreClients(Map<String, SimulatedConnection> connections, Duration timeo
     /** Null until a request of this client has reached a node. */
     private GeneratedSystem.@Nullable SharedState shared;
 
-    private int connectionUses;
+    private Store.Connection socket = new Store.Connection();
 
     StoreClient(SimulatedConnection connection, Duration timeout) {
       this.connection = connection;
@@ -65,16 +65,22 @@ record StoreClients(Map<String, SimulatedConnection> connections, Duration timeo
     public CompletionStage<Outcome> invoke(Operation operation) {
 
       List<Request> requests = requests(operation);
+      Store.Connection used = socket;
       long sent = AnswerLog.now();
       return connection
           .call(
               node -> {
                 shared = ((GeneratedSystem.Node) node).shared();
-                return ((GeneratedSystem.Node) node).handle(requests, connectionUses);
+                return ((GeneratedSystem.Node) node).handle(requests, used);
               },
               timeout)
           .handle((replies, failure) -> {
-            connectionUses = failure == null ? connectionUses + 1 : 0;
+            if (failure == null) {
+              used.answers++;
+            } else if (!used.isHung
+                || Objects.requireNonNull(shared).build.behavior.connections().reconnects()) {
+              socket = new Store.Connection();
+            }
             return failure == null
                 ? outcome(operation, requests, sent, replies)
                 : error(operation, "timeout", false);

@@ -7,17 +7,25 @@ import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests {@link BlockingClients} with client libraries whose calls pile up during an outage. */
@@ -43,6 +51,65 @@ class GeneratedLibrariesTest {
     NONE,
     MONITOR,
     LOCK
+  }
+
+  /** The ways to wait, either for a pooled resource or for a response. */
+  enum Wait {
+    SEMAPHORE,
+    QUEUE,
+    HANDOFF,
+    MONITOR,
+    POLLED_POOL;
+
+    /** Returns a call that waits on a new object until it is interrupted. */
+    Callable<?> create() {
+      Semaphore permits = new Semaphore(0);
+      Object monitor = new Object();
+      return switch (this) {
+        case SEMAPHORE -> () -> permits.tryAcquire(1, TimeUnit.HOURS);
+        case QUEUE -> new ArrayBlockingQueue<String>(1)::take;
+        case HANDOFF -> new SynchronousQueue<String>(true)::take;
+        case MONITOR ->
+            () -> {
+              synchronized (monitor) {
+                while (true) {
+                  monitor.wait();
+                }
+              }
+            };
+        case POLLED_POOL -> new ConnectionPool(permits)::borrow;
+      };
+    }
+  }
+
+  private record ConnectionPool(Semaphore permits) {
+    String borrow() throws InterruptedException {
+      while (!permits.tryAcquire()) {
+        Thread.sleep(100);
+      }
+      return "connection";
+    }
+  }
+
+  private record WaitingLibrary(Call waitingCall, Supplier<Callable<?>> waits)
+      implements BlockingClients.Adapter<String> {
+    @Override
+    public String connect(InetSocketAddress node) throws Exception {
+      if (waitingCall == Call.CONNECT) {
+        waits.get().call();
+      }
+      return "connection";
+    }
+
+    @Override
+    public Outcome perform(String connection, Operation operation, BlockingClients.Gate gate)
+        throws Exception {
+      waits.get().call();
+      return new Outcome.Ok(operation.value(), null);
+    }
+
+    @Override
+    public void disconnect(String connection) {}
   }
 
   static IntStream seeds() {
@@ -92,11 +159,40 @@ class GeneratedLibrariesTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void aTimeoutOnAnExhaustedPoolIsAttributedToTheDriver(Wait wait) {
+    for (Call call : List.of(Call.CONNECT, Call.PERFORM)) {
+      Callable<?> shared = wait.create();
+      try (ClientFactory clients = clientsOf(new WaitingLibrary(call, () -> shared))) {
+        assertThat(
+                Stream.generate(() -> write(clients, "healthy").join())
+                    .limit(100)
+                    .anyMatch(GeneratedLibrariesTest::blamesDriver))
+            .as("waiting in %s", call)
+            .isTrue();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "POLLED_POOL")
+  void aWaitForAResponseIsNotAttributedToTheDriver(Wait wait) {
+    try (ClientFactory clients = clientsOf(new WaitingLibrary(Call.PERFORM, wait::create))) {
+      // On a busy machine, a call may time out behind a class loader's lock.
+      assertThat(
+              Stream.generate(() -> write(clients, "failing").join())
+                  .limit(10)
+                  .filter(GeneratedLibrariesTest::blamesDriver))
+          .hasSizeLessThan(5);
+    }
+  }
+
   private static boolean blamesDriver(Outcome outcome) {
     return outcome instanceof Outcome.Fail fail && fail.error().code().equals("driver-timeout");
   }
 
-  private static ClientFactory clientsOf(Library library) {
+  private static ClientFactory clientsOf(BlockingClients.Adapter<?> library) {
     return new BlockingClients<>(library, library, Set.of(Operation.Write.class), NODES, TIMEOUT);
   }
 
