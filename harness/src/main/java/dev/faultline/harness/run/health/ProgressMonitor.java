@@ -199,9 +199,9 @@ public final class ProgressMonitor {
   }
 
   /** Takes a write into account; {@code outcome} is null if it had none in time. */
-  public void writeFinished(@Nullable Outcome outcome) {
+  public void writeFinished(String node, @Nullable Outcome outcome) {
     if (outcome != null) {
-      driverStalls.observe(outcome);
+      driverStalls.observe(node, /* isReadOnly= */ false, outcome);
     }
     if (outcome instanceof Outcome.Ok) {
       lastWriteNanos = scheduler.nowNanos();
@@ -326,7 +326,7 @@ public final class ProgressMonitor {
         majority.unreachable().isEmpty() || states.size() == majority.nodes().size()
             ? judgment
                 .excuse()
-                .or(driverStalls::excuse)
+                .or(() -> driverStalls.excuse(majority.nodes()))
                 .or(() -> members.excuseStall(majority.nodes(), majority.unreachable()))
             : Optional.of(
                 Excuse.Kind.UNSETTLED.because(
@@ -366,7 +366,7 @@ public final class ProgressMonitor {
                     client.invoke(write).whenComplete((unused, unused2) -> client.close())),
         (outcome, unused) -> {
           hasProbeSucceeded |= outcome instanceof Outcome.Ok;
-          writeFinished(outcome);
+          writeFinished(node, outcome);
           scheduler.after(PROBE_INTERVAL.toNanos(), () -> nodesBeingProbed.remove(node));
         });
   }

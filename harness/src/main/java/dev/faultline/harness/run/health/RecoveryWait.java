@@ -149,7 +149,7 @@ public final class RecoveryWait {
   public void observe(FinishedOperation finished) {
     if (finished.invokedNanos() >= healedNanos) {
       clients.observe(finished);
-      driverStalls.observe(finished.outcome());
+      driverStalls.observe(finished.node(), finished.operation().isReadOnly(), finished.outcome());
       if (!finished.operation().isReadOnly() && !(finished.outcome() instanceof Outcome.Fail)) {
         wasLastWriteUnanswered = finished.outcome() instanceof Outcome.Info;
         if (wasLastWriteUnanswered && leaderJudge != null) {
@@ -215,7 +215,7 @@ public final class RecoveryWait {
   public Optional<Excuse> excuse() {
     // If clients with an open connection still get answers, a backlog does not explain the probe.
     return excuse
-        .or(driverStalls::excuse)
+        .or(() -> driverStalls.excuse(undamaged(nodes)))
         .or(() ->
             leaderJudge != null && wasLastWriteUnanswered && wasLastProbeUnanswered
                 ? leaderJudge.judgeService(scheduler.nowNanos()).excuse()
@@ -449,9 +449,11 @@ public final class RecoveryWait {
         .thenApply(outcomes -> {
           Map<String, ProbeResult> results = new LinkedHashMap<>();
           outcomes.forEach((node, outcome) -> results.put(node, toProbeResult(operation, outcome)));
-          outcomes.values().stream()
-              .filter(outcome -> !outcome.isCompletedExceptionally())
-              .forEach(outcome -> driverStalls.observe(outcome.resultNow()));
+          outcomes.forEach((node, outcome) -> {
+            if (!outcome.isCompletedExceptionally()) {
+              driverStalls.observe(node, operation.isReadOnly(), outcome.resultNow());
+            }
+          });
           wasLastProbeUnanswered = !nodesServingBelow(ServiceLevel.RESPONDS, results).isEmpty();
           return results;
         });

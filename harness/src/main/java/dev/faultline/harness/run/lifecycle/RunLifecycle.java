@@ -223,7 +223,7 @@ final class RunLifecycle {
                 faults.observe(finished);
               }
               if (!finished.operation().isReadOnly()) {
-                progress.writeFinished(finished.outcome());
+                progress.writeFinished(finished.node(), finished.outcome());
               } else if (finished.wasServed() && clients.dependsOnNode()) {
                 members.holdsData(finished.finalNode());
               }

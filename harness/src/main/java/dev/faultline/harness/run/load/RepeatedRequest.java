@@ -137,7 +137,10 @@ final class RepeatedRequest {
           Optional.of(
               Property.notShown(
                   OperationProperties.afterHealing(record.kind()),
-                  Defects.isDefectCode(lastError.code()) ? Cause.CLIENT : Cause.UNAVAILABLE,
+                  Defects.isDefectCode(lastError.code())
+                          || lastError.code().equals(Defects.DRIVER_TIMEOUT_CODE)
+                      ? Cause.CLIENT
+                      : Cause.UNAVAILABLE,
                   ServiceCheck.describe(
                       subject,
                       failingNodes,

@@ -138,6 +138,7 @@ public final class BlockingClients<C> implements ClientFactory {
   private final Duration timeout;
   private final ExecutorService threads;
   private final CircuitBreaker breaker = new CircuitBreaker();
+  private final DriverWaits driverWaits = new DriverWaits();
 
   public BlockingClients(
       Object driver,
@@ -274,18 +275,22 @@ public final class BlockingClients<C> implements ClientFactory {
     /** Handles a timeout. If the operation has not passed the gate yet, it never will. */
     Outcome onTimeout() {
       boolean isDefinite = phase.getAndSet(Phase.ABANDONED) == Phase.BEFORE_GATE;
-      Optional<String> lockWait = Optional.ofNullable(thread).flatMap(LockWait::of);
+      // If the call has just returned, its thread waits in our own pool.
+      Optional<String> waitingMethod =
+          Optional.ofNullable(thread)
+              .flatMap(driverWaits::timedOut)
+              .filter(unused -> thread != null);
       C current = connection;
       if (current != null) {
         disconnect(current);
       }
       return errorOutcome(
           operation,
-          lockWait
+          waitingMethod
               .map(method ->
                   new OperationError(
                       Defects.DRIVER_TIMEOUT_CODE,
-                      "the driver was waiting for a lock in " + method,
+                      "the driver was waiting for a lock or a pool in " + method,
                       isDefinite))
               .orElse(new OperationError("timeout", "no answer in time", isDefinite)));
     }
@@ -305,6 +310,8 @@ public final class BlockingClients<C> implements ClientFactory {
         return handleFailure(e.getCause() instanceof Exception cause ? cause : e);
       } catch (Exception e) {
         return handleFailure(e);
+      } finally {
+        thread = null;
       }
     }
 
