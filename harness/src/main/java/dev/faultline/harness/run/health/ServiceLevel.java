@@ -11,7 +11,7 @@ import dev.faultline.workloads.rules.NamedOperation;
 import java.util.regex.Pattern;
 
 /** The level of service that a node gives to clients, from the lowest to the highest. */
-enum ServiceLevel {
+public enum ServiceLevel {
   /** The node cannot be reached, or does not speak the clients' protocol. */
   NONE,
   /** The node responds with an error, as a follower may. */
@@ -51,6 +51,11 @@ enum ServiceLevel {
     return NO_RESPONSE.matcher(error.code()).find() || Defects.isDefectCode(error.code())
         ? NONE
         : RESPONDS;
+  }
+
+  /** Returns whether {@code error} came from a node, so that the connection to it works. */
+  public static boolean isResponse(OperationError error) {
+    return shownBy(error) != NONE;
   }
 
   boolean isAtLeast(ServiceLevel other) {

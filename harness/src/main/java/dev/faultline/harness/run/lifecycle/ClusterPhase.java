@@ -293,7 +293,7 @@ public record ClusterPhase(
     return scenario
         .load()
         .duration()
-        .plus(scenario.recoveryTimeout().multipliedBy(6))
+        .plus(scenario.recoveryTimeout().multipliedBy(7))
         .plus(scenario.startTimeout())
         .plus(ClientLoad.maxBackgroundWait(request))
         .plus(

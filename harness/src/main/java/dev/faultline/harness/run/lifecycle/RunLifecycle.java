@@ -411,6 +411,8 @@ final class RunLifecycle {
         .thenCompose(unused -> finishSetup())
         .thenCompose(unused -> recover())
         .thenCompose(unused -> endLoad())
+        .thenCompose(unused ->
+            serviceCheck.checkConnections(load, healStartNanos, environment::stopBackgroundFaults))
         .thenCompose(unused -> serviceCheck.continueWorkload(load, trickle))
         .thenCompose(unused -> restartClientProgram())
         .thenCompose(unused -> finalPhase())

@@ -17,6 +17,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -55,6 +56,7 @@ public final class ServiceCheck {
   private final Consumer<Property> onNotShown;
   private final Map<ServiceRecord, Counts> countsAtStart = new LinkedHashMap<>();
   private long startNanos;
+  private boolean connectionsHang;
 
   private record Counts(long successes, long failures, long relapses) {
     static Counts of(ServiceRecord kind) {
@@ -78,6 +80,33 @@ public final class ServiceCheck {
     this.onNotShown = onNotShown;
   }
 
+  /**
+   * Resumes {@code load}, which has ended, while connections seem to hang after some number of
+   * requests. The load is not reduced, because the connections must carry that many again.
+   */
+  public CompletionStage<Void> checkConnections(
+      ClientLoad load, long healedNanos, Runnable stopBackgroundFaults) {
+    ConnectionCheck check = tracker.startConnectionCheck(healedNanos, scheduler.nowNanos());
+    long deadlineNanos = scheduler.nowNanos() + timeout.toNanos();
+    BooleanSupplier isNeeded =
+        () ->
+            !isCancelled.getAsBoolean()
+                && scheduler.nowNanos() < deadlineNanos
+                && check.update(scheduler.nowNanos());
+    if (!isNeeded.getAsBoolean()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    stopBackgroundFaults.run();
+    return resumeWhile(load, isNeeded)
+        .thenRun(() -> {
+          if (!isCancelled.getAsBoolean()) {
+            Optional<Property> notShown = check.judge();
+            notShown.ifPresent(onNotShown);
+            connectionsHang = notShown.isPresent();
+          }
+        });
+  }
+
   /** Resumes {@code load}, which has ended, while a kind that cannot be sent again is failing. */
   public CompletionStage<Void> continueWorkload(ClientLoad load, Trickle trickle) {
     startNanos = scheduler.nowNanos();
@@ -93,17 +122,24 @@ public final class ServiceCheck {
     if (!needsWorkload()) {
       return CompletableFuture.completedFuture(null);
     }
-    CompletionStage<?> ended = load.resume();
-    poll(load);
-    return ended.thenCompose(unused -> resumeWhileFailing(load));
+    return resumeWhile(load, this::needsWorkload).thenCompose(unused -> resumeWhileFailing(load));
   }
 
-  private void poll(ClientLoad load) {
+  private CompletionStage<?> resumeWhile(ClientLoad load, BooleanSupplier isNeeded) {
+    CompletableFuture<?> ended = load.resume().toCompletableFuture();
+    poll(load, isNeeded, ended);
+    return ended;
+  }
+
+  private void poll(ClientLoad load, BooleanSupplier isNeeded, CompletableFuture<?> ended) {
     scheduler.after(
         POLL_INTERVAL.toNanos(),
         () -> {
-          if (needsWorkload()) {
-            poll(load);
+          if (ended.isDone()) {
+            return; // The workload has run out of operations.
+          }
+          if (isNeeded.getAsBoolean()) {
+            poll(load, isNeeded, ended);
           } else {
             var unused = load.end();
           }
@@ -120,7 +156,7 @@ public final class ServiceCheck {
   }
 
   private List<ServiceRecord> failing(boolean isRepeatable) {
-    return isCancelled.getAsBoolean()
+    return isCancelled.getAsBoolean() || connectionsHang
         ? List.of()
         : tracker.failing(startNanos).stream()
             .filter(

@@ -57,6 +57,7 @@ public final class ServiceTracker {
   /** The successes of each client since the recovery and its latest timeout. */
   private final Map<Integer, Integer> successesByProcess = new LinkedHashMap<>();
 
+  private final ConnectionTracker connections = new ConnectionTracker();
   private long recoveredNanos = Long.MAX_VALUE;
   private boolean haveFaultsBegun;
   private final Map<Integer, Long> pendingSinceNanosByProcess = new LinkedHashMap<>();
@@ -71,6 +72,7 @@ public final class ServiceTracker {
 
   /** Notes the start or the end of an operation. */
   public void observe(Event event) {
+    connections.observe(event);
     if (event.type() == EventType.INVOKE) {
       pendingSinceNanosByProcess.put(event.process(), event.timeNanos());
     } else {
@@ -180,6 +182,10 @@ public final class ServiceTracker {
       case Outcome.Fail(OperationError error) -> Optional.of(error);
       case Outcome.Info(OperationError error) -> Optional.of(error);
     };
+  }
+
+  ConnectionCheck startConnectionCheck(long healedNanos, long nowNanos) {
+    return new ConnectionCheck(connections, healedNanos, recoveredNanos, nowNanos);
   }
 
   Collection<ServiceRecord> kinds() {
