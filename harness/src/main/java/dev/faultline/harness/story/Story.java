@@ -185,11 +185,20 @@ public final class Story {
     String claim =
         results.stream()
             .filter(result -> result.verdict() instanceof Verdict.Invalid)
-            .map(CheckResult::summary)
+            .map(result ->
+                result.summary() + (isOnlyLogged(result) ? " (at this time or earlier)" : ""))
             .findFirst()
             .orElse("nothing is wrong");
     int last = history.place(history.size() - 1);
     return new Finding(Finding.Severity.VIOLATION, claim, null, List.of(last), List.of());
+  }
+
+  /** Logs have no common format for timestamps, so the time of such a violation is unknown. */
+  private static boolean isOnlyLogged(CheckResult result) {
+    return result.violations().stream()
+        .anyMatch(each ->
+            each.is(LogsChecker.LogAnomaly.PROGRAMMING_ERROR)
+                || each.is(LogsChecker.LogAnomaly.FATAL_LINE));
   }
 
   /** Returns the history time that corresponds to simulator time 0. */

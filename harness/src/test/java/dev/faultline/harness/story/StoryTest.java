@@ -8,6 +8,7 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryReader;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.logs.LogsChecker;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.StoryStep;
 import dev.faultline.harness.system.StoryStep.Importance;
@@ -50,6 +51,33 @@ class StoryTest {
         """);
 
     assertThat(firstStep(file)).startsWith("brief power loss on n1 and n3");
+  }
+
+  @Test
+  void aLoggedErrorIsNotDatedAtTheEndOfTheRun() throws Exception {
+    Path file =
+        Files.writeString(
+            directory.resolve("history.ndjson"),
+            """
+            {"index":0,"time":1000000000,"process":0,"type":"invoke","f":"write","key":"k0","value":7,"node":"n2"}
+            """);
+    Finding finding =
+        new Finding(
+            Finding.Severity.VIOLATION,
+            LogsChecker.LogAnomaly.FATAL_LINE,
+            "n1 logged it",
+            null,
+            List.of(),
+            List.of());
+    CheckResult result =
+        new CheckResult(
+            "logs", Verdict.invalid(), "", List.of(finding), new Json.Obj(Map.of()), 0, 0);
+
+    assertThat(
+            Story.of(HistoryReader.read(file), List.of(result), new NodeEventCollector())
+                .getLast()
+                .text())
+        .endsWith("(at this time or earlier)");
   }
 
   private static String firstStep(Path file) throws Exception {
