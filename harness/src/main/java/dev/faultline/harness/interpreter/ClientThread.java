@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +30,7 @@ final class ClientThread {
   private record InFlight(Operation operation, Consumer<Completion> onComplete) {}
 
   private final Scheduler scheduler;
-  private final ClientSource source;
+  private final Supplier<ClientSource> sources;
   private final ClientCloser closer;
   private final InterpreterSettings settings;
   private final int threadIndex;
@@ -48,14 +49,18 @@ final class ClientThread {
   private @Nullable TimedCall<Client> pendingOpen;
   private @Nullable InFlight inFlight;
 
+  /** The source of the current client. */
+  private ClientSource source;
+
   ClientThread(
       Scheduler scheduler,
-      ClientSource source,
+      Supplier<ClientSource> sources,
       ClientCloser closer,
       InterpreterSettings settings,
       int threadIndex) {
     this.scheduler = scheduler;
-    this.source = source;
+    this.sources = sources;
+    this.source = sources.get();
     this.closer = closer;
     this.settings = settings;
     this.threadIndex = threadIndex;
@@ -81,6 +86,7 @@ final class ClientThread {
   /** Starts opening a client unless one exists or is being opened. */
   void ensureClient() {
     if (client == null && pendingOpen == null && !closed) {
+      source = sources.get();
       pendingOpen =
           TimedCall.start(
               scheduler,

@@ -71,7 +71,7 @@ public final class Interpreter {
   /**
    * Creates an interpreter. No client is opened yet.
    *
-   * @param clients maps a thread number to the source of that thread's clients
+   * @param clients maps a thread number to the source of that thread's next client
    * @param recorder receives every event, on the loop
    * @param random the generators' source of randomness; used only on the loop
    */
@@ -90,8 +90,9 @@ public final class Interpreter {
     this.processes = Processes.initial(settings.concurrency());
     this.threads = new ClientThread[settings.concurrency()];
     for (int thread = 0; thread < threads.length; thread++) {
+      int index = thread;
       threads[thread] =
-          new ClientThread(scheduler, clients.apply(thread), closer, settings, thread);
+          new ClientThread(scheduler, () -> clients.apply(index), closer, settings, thread);
     }
   }
 

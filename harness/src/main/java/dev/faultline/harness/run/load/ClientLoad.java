@@ -64,6 +64,7 @@ public final class ClientLoad {
   /** Null until the final reads have begun. */
   private @Nullable FinalReadPhase finalReads;
 
+  private boolean needsLongTimeoutClient;
   private Supplier<Generator> remainingOperations = () -> Generators.of(List.of());
   private CompletionStage<?> mainPhase = CompletableFuture.completedFuture(null);
 
@@ -87,8 +88,11 @@ public final class ClientLoad {
             new InterpreterSettings(
                 nodes, scenario.load().concurrency(), OPEN_TIMEOUT, scenario.load().routing()),
             scheduler,
-            thread ->
-                usesLongTimeout(thread, nodes.size()) ? longTimeoutSource : shortTimeoutSource,
+            thread -> {
+              boolean isLong = needsLongTimeoutClient || usesLongTimeout(thread, nodes.size());
+              needsLongTimeoutClient = false;
+              return isLong ? longTimeoutSource : shortTimeoutSource;
+            },
             event -> {
               if (event.type() == EventType.INVOKE) {
                 trickle.invoked();
@@ -142,6 +146,15 @@ public final class ClientLoad {
   static boolean usesLongTimeout(int thread, int nodeCount) {
     return (thread / nodeCount + thread % nodeCount) % LONG_TIMEOUT_ONE_IN
         == LONG_TIMEOUT_ONE_IN - 1;
+  }
+
+  /**
+   * Gives the next new client the long timeout, if there are too few threads for every node to have
+   * one. Only such a client can tell a late answer from a hang.
+   */
+  void ensureLongTimeoutClient() {
+    needsLongTimeoutClient =
+        request.scenario().load().concurrency() < LONG_TIMEOUT_ONE_IN * nodes.size();
   }
 
   /**

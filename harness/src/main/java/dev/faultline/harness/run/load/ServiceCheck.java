@@ -97,6 +97,7 @@ public final class ServiceCheck {
       return CompletableFuture.completedFuture(null);
     }
     stopBackgroundFaults.run();
+    load.ensureLongTimeoutClient();
     return resumeWhile(load, isNeeded)
         .thenRun(() -> {
           if (!isCancelled.getAsBoolean()) {
