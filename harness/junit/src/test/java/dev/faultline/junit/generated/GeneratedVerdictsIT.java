@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Compares the exit codes of all commands with what generated stores really did. A command must not
@@ -53,6 +55,15 @@ class GeneratedVerdictsIT {
       }
     }
     assertAllRight();
+  }
+
+  /** Both stores answer some requests late: one has only two clients, and the other sells out. */
+  @ParameterizedTest
+  @ValueSource(longs = {61_270_090, 72_910_567})
+  void lateAnswersAreNotHangs(long seed) throws IOException {
+    GeneratedCase generated = new GeneratedCase(seed, directory);
+
+    assertThat(generated.execute()).as(generated::output).isZero();
   }
 
   @Test

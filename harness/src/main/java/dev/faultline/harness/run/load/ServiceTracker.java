@@ -80,12 +80,18 @@ public final class ServiceTracker {
       if (isTimeout(event.error())) {
         successesByProcess.remove(event.process());
       } else if (event.timeNanos() >= recoveredNanos
-          && event.type() == EventType.OK
+          && isServed(event)
           && successesByProcess.merge(event.process(), 1, Integer::sum)
               >= ServiceRecord.RELIABLE_STREAK) {
         byKind.values().forEach(kind -> kind.setConnectionsMayHang(false));
       }
     }
+  }
+
+  /** A rejection, such as "sold out", also shows that the connection works. */
+  private static boolean isServed(Event completion) {
+    OperationError error = completion.error();
+    return error == null || Rejections.includes(error, /* isApplication= */ true);
   }
 
   private boolean isIsolatedTimeout(FinishedOperation finished) {
