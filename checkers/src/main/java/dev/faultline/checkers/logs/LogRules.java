@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Says which contents of a node's log are violations. A run records the rules in its history, so
- * that its verdict does not depend on the system file when it is checked again.
+ * Specifies which contents of a node's log are violations. A run records the rules in its history,
+ * so that its verdict does not depend on the system file when it is checked again.
  *
  * @param fatalPatterns regular expressions that no line may contain
  */

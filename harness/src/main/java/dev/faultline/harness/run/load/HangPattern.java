@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 
 /**
  * Relates the timeouts of a group of requests to the <em>age</em> of their connections, which is
- * the number of answers that a connection has carried. Lost requests and stalls strike at any age,
+ * the number of answers that a connection has carried. Lost requests and stalls occur at any age,
  * and some connection outlives them. If a server stops answering used connections, none does. Not
  * thread-safe.
  */

@@ -34,7 +34,7 @@ public final class VirtualScheduler implements Scheduler {
   /** Threads that were abandoned while stuck in a task. Their further calls are rejected. */
   private volatile List<Thread> abandonedThreads = List.of();
 
-  /** Tells when the loop ends; null if ordinary tasks must stay on the loop's thread. */
+  /** Returns whether the loop has ended; null if ordinary tasks must stay on the loop's thread. */
   private @Nullable BooleanSupplier isLoopDone;
 
   private volatile @Nullable Task movedTask;
