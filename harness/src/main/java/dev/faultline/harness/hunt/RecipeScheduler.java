@@ -37,7 +37,7 @@ final class RecipeScheduler {
 
   /** Returns the current factor for the weight of each recipe that has had a run. */
   Map<String, Double> factors() {
-    return Map.copyOf(Maps.transformValues(byRecipe, this::factor));
+    return new TreeMap<>(Maps.transformValues(byRecipe, this::factor));
   }
 
   private double factor(Totals recipe) {
