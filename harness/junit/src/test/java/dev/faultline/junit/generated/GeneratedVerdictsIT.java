@@ -67,6 +67,13 @@ class GeneratedVerdictsIT {
   }
 
   @Test
+  void aNodeThatStopsAnsweringARareQueryIsNotTakenForAFollower() throws IOException {
+    GeneratedCase generated = new GeneratedCase(93_450_394, directory);
+
+    assertThat(generated.execute()).as(generated::output).isEqualTo(2);
+  }
+
+  @Test
   void upgradedStoresGetTheRightVerdict() throws IOException {
     int cases = Integer.getInteger("verdicts.upgrades", 2);
     for (long seed = FIRST_SEED; seed < FIRST_SEED + cases; seed++) {

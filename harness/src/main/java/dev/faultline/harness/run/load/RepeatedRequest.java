@@ -60,7 +60,7 @@ final class RepeatedRequest {
   private OperationError lastError;
   private int servingNodes;
   private int failures;
-  private final Set<String> nodesWithErrors = new LinkedHashSet<>();
+  private final Map<String, String> lastErrorCodeByNode = new LinkedHashMap<>();
   private boolean mayHaveTakenEffect;
   private final Map<String, Integer> streaksByNode = new LinkedHashMap<>();
   private int rounds;
@@ -117,6 +117,9 @@ final class RepeatedRequest {
     return servingNodes >= record.likelyNodes()
         || (servingNodes == 1
             && record.requiredNodes() == 1
+            && failingNodes.stream()
+                .allMatch(node ->
+                    record.mayBeFollowerRefusal(node, lastErrorCodeByNode.getOrDefault(node, "")))
             && (rounds > ROUNDS_FOR_SECOND_NODE || isLate()));
   }
 
@@ -153,7 +156,7 @@ final class RepeatedRequest {
   /** A slow node that has not failed gets the time to complete its streak. */
   private boolean isStreakInProgress() {
     return rounds <= 2 * ServiceRecord.RELIABLE_STREAK
-        && !nodesWithErrors.containsAll(failingNodes);
+        && !lastErrorCodeByNode.keySet().containsAll(failingNodes);
   }
 
   private boolean isLate() {
@@ -213,7 +216,7 @@ final class RepeatedRequest {
     } else {
       disconnect(node);
       failures++;
-      nodesWithErrors.add(node);
+      lastErrorCodeByNode.put(node, error.get().code());
       streaksByNode.remove(node);
       lastError = error.get();
     }

@@ -65,6 +65,11 @@ final class ServiceRecord {
   private int turnsWithoutFailure;
   private final Set<String> nodesWithoutFailure = new LinkedHashSet<>();
 
+  private long totalTurns;
+
+  /** Whether each error code first appeared after the nodes had taken several turns without it. */
+  private final Map<String, Boolean> isLateByErrorCode = new LinkedHashMap<>();
+
   private long successes;
   private long failures;
   private long consecutiveFailures;
@@ -90,6 +95,9 @@ final class ServiceRecord {
 
   void failed(FinishedOperation finished) {
     failures++;
+    isLateByErrorCode.putIfAbsent(
+        ServiceTracker.errorOf(finished.outcome()).orElseThrow().code(),
+        totalTurns >= successNanosByNode.size() + MIN_TURNS);
     turnsWithoutFailure = 0;
     nodesWithoutFailure.clear();
     relapses += streaksByNode.remove(finished.node()) == null ? 0 : 1;
@@ -111,6 +119,7 @@ final class ServiceRecord {
       return;
     }
     turns.add(success);
+    totalTurns++;
     // A rare kind has few turns in the window. If only a leader served it, attempts would fail.
     nodesWithoutFailure.add(success.node());
     if (++turnsWithoutFailure >= nodesWithoutFailure.size() + MIN_TURNS) {
@@ -126,6 +135,15 @@ final class ServiceRecord {
       turnsByNode.values().removeIf(count -> count < MIN_TURNS);
       require(turnsByNode.keySet(), servedBeforeFaults);
     }
+  }
+
+  /**
+   * Returns whether {@code node} may fail with this code because it is not the leader. A follower's
+   * refusal would have appeared before the nodes had taken several turns.
+   */
+  boolean mayBeFollowerRefusal(String node, String errorCode) {
+    return !successNanosByNode.containsKey(node)
+        || !isLateByErrorCode.getOrDefault(errorCode, false);
   }
 
   /** A fault can leave two leaders, but hardly three. */
