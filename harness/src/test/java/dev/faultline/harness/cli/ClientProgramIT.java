@@ -1,10 +1,25 @@
 package dev.faultline.harness.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cli.DocumentedProject.Ran;
+import dev.faultline.harness.run.Run;
+import dev.faultline.harness.run.events.RunListener;
+import dev.faultline.harness.run.setup.RunSetup;
+import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.results.RunDirectory;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,6 +92,31 @@ class ClientProgramIT {
     assertThat(directory.resolve("project/server.log"))
         .content()
         .containsPattern("removed [1-9]\\d* left 0");
+  }
+
+  @Test
+  void anInterruptionWhileTheClientStartsIsNoInternalError() throws Exception {
+    follow("echo \"import sys; open('$PWD/started', 'w').close(); sys.stdin.read()\" >client.py");
+    GivenOptions options =
+        GivenOptions.NONE
+            .with(ClusterSettings.SYSTEM, directory.resolve("project/store.yaml").toString())
+            .with(ClusterSettings.CLUSTER, "process");
+
+    try (RunSetup setup =
+            RunSetup.of(Scenario.resolve(options), directory.resolve("runs"), List.of());
+        ExecutorService thread = Executors.newSingleThreadExecutor()) {
+      Run run = new Run(setup.request(), RunListener.SILENT);
+      Future<?> report = thread.submit(() -> run.execute());
+      await()
+          .atMost(Duration.ofMinutes(2))
+          .until(() -> Files.exists(directory.resolve("project/started")));
+      run.interrupt();
+
+      assertThatThrownBy(report::get)
+          .cause()
+          .isInstanceOf(EnvironmentException.class)
+          .hasMessageContaining("interrupted");
+    }
   }
 
   @Test

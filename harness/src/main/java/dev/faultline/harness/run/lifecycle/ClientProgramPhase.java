@@ -95,11 +95,11 @@ record ClientProgramPhase(
     Scenario scenario = request.scenario();
     CompletionStage<Void> started =
         pool.start(
-                scenario.load().concurrency() + cluster.roles().clientNodes().size(),
-                scenario.startTimeout())
-            .exceptionallyCompose(
-                failure -> CompletableFuture.failedFuture(startFailure(failure, log)));
-    return CompletableFuture.anyOf(started.toCompletableFuture(), interruptions.interrupted());
+            scenario.load().concurrency() + cluster.roles().clientNodes().size(),
+            scenario.startTimeout());
+    return CompletableFuture.anyOf(started.toCompletableFuture(), interruptions.interrupted())
+        .exceptionallyCompose(
+            failure -> CompletableFuture.failedFuture(startFailure(failure, log)));
   }
 
   private static EnvironmentException startFailure(Throwable failure, Path log) {
