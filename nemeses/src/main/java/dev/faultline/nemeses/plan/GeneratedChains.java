@@ -78,7 +78,7 @@ record GeneratedChains(
     return steps.oneOf(
         steps.isolate(node),
         steps.hold(PartitionShape.MUTE, node),
-        new Fault(StandardFault.PARTITION, PartitionShape.ISOLATE_ONE, List.of(node.text())),
+        LivenessSequences.cutOff(node),
         new Fault(StandardFault.PAUSE, Target.ONE, List.of(node.text())),
         steps.crash(node));
   }

@@ -107,7 +107,7 @@ record LivenessSequences(
   }
 
   /** Returns a partition that drops messages, so that the leader must send them again. */
-  private static Fault cutOff(NodeSelector node) {
+  static Fault cutOff(NodeSelector node) {
     return new Fault(StandardFault.PARTITION, PartitionShape.ISOLATE_ONE, List.of(node.text()));
   }
 }
