@@ -9,6 +9,7 @@ import dev.faultline.harness.interpreter.InterpreterSettings.ClientSource;
 import dev.faultline.harness.loop.Defects;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.TimedCall;
+import dev.faultline.harness.run.health.ServiceLevel;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
@@ -46,6 +47,9 @@ final class RepeatedRequest {
 
   private static final int ROUNDS_FOR_SECOND_NODE = 20;
 
+  /** The rounds for nodes that respond, if the waits for silent ones have used up the timeout. */
+  private static final int ROUNDS_FOR_RESPONDING_NODES = 30;
+
   private final Scheduler scheduler;
   private final ClientSource clients;
   private final ServiceRecord record;
@@ -53,6 +57,7 @@ final class RepeatedRequest {
   private final OperationError originalError;
   private final BooleanSupplier isCancelled;
   private final Set<String> failingNodes;
+  private final Set<String> silentNodes = new LinkedHashSet<>();
   private final Deque<String> round = new ArrayDeque<>();
   private final CompletableFuture<Optional<Property>> result = new CompletableFuture<>();
   private final long startNanos;
@@ -107,6 +112,9 @@ final class RepeatedRequest {
   private void startRound() {
     rounds++;
     round.addAll(failingNodes);
+    if (rounds > MIN_ROUNDS && isOverdue()) {
+      round.removeAll(silentNodes);
+    }
     next();
   }
 
@@ -130,7 +138,10 @@ final class RepeatedRequest {
       send(round.remove());
     } else if (rounds < MIN_ROUNDS
         || isStreakInProgress()
-        || scheduler.nowNanos() - startNanos < timeout.toNanos()) {
+        || (rounds < ROUNDS_FOR_RESPONDING_NODES
+            && !silentNodes.isEmpty()
+            && !silentNodes.containsAll(failingNodes))
+        || !isOverdue()) {
       scheduler.after((isLate() ? LATE_PAUSE : PAUSE_BETWEEN_ROUNDS).toNanos(), this::startRound);
     } else {
       String subject =
@@ -157,6 +168,10 @@ final class RepeatedRequest {
   private boolean isStreakInProgress() {
     return rounds <= 2 * ServiceRecord.RELIABLE_STREAK
         && !lastErrorCodeByNode.keySet().containsAll(failingNodes);
+  }
+
+  private boolean isOverdue() {
+    return scheduler.nowNanos() - startNanos >= timeout.toNanos();
   }
 
   private boolean isLate() {
@@ -195,6 +210,11 @@ final class RepeatedRequest {
   }
 
   private void onAnswer(String node, Optional<OperationError> error) {
+    if (error.map(ServiceLevel::isResponse).orElse(true)) {
+      silentNodes.remove(node);
+    } else {
+      silentNodes.add(node);
+    }
     boolean isMismatch =
         error.filter(each -> each.code().equals(OperationError.COMPARE_FAILED)).isPresent();
     if (needsExpectedValue && error.isEmpty()) {
