@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,7 @@ public final class Interpreter {
   private final ThreadSet allThreads;
 
   private Consumer<FinishedOperation> observer = unused -> {};
+  private Predicate<FinishedOperation> needsNewClient = unused -> false;
   private ThreadSet freeThreads;
   private Processes processes;
   private @Nullable GeneratorRun run;
@@ -99,6 +101,19 @@ public final class Interpreter {
   /** Passes every operation to {@code observer} when it ends. Call it before {@link #run}. */
   public void observe(Consumer<FinishedOperation> observer) {
     this.observer = observer;
+  }
+
+  /**
+   * Also discards a client after an operation that passes {@code test}. Call it before {@link
+   * #run}.
+   */
+  public void reconnectAfter(Predicate<FinishedOperation> test) {
+    needsNewClient = test;
+  }
+
+  /** Like {@link #renewClients}, but does not change the threads' nodes. */
+  public void reconnect() {
+    scheduler.post(() -> freeThreads.forEach(thread -> threads[thread].dropClient()));
   }
 
   /**
@@ -269,14 +284,18 @@ public final class Interpreter {
       }
       try {
         recordCompletion(now, thread, process, operation, completion.outcome());
-        observer.accept(
+        FinishedOperation finished =
             new FinishedOperation(
                 threads[thread].node(),
                 threads[thread].finalNode(),
                 operation,
                 completion.outcome(),
                 invokedNanos,
-                now));
+                now);
+        observer.accept(finished);
+        if (needsNewClient.test(finished)) {
+          threads[thread].dropClient();
+        }
         OperationEvent event =
             new OperationEvent.Completed(now, thread, process, operation, completion.outcome());
         if (stoppedInvoking) {

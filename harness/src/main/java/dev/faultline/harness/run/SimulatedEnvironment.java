@@ -256,6 +256,11 @@ final class SimulatedEnvironment implements RunEnvironment {
   }
 
   @Override
+  public long messageFaultsUntilNanos() {
+    return cluster.orElseThrow().messageFaultsUntilNanos();
+  }
+
+  @Override
   public void beforeHealing() {
     cluster.orElseThrow().stopMachineFaults();
   }

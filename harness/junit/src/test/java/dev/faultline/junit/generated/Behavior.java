@@ -27,8 +27,8 @@ record Behavior(
     /** Answers HTTP 409, as an application does when it is sold out. */
     REJECTS,
     HANGS,
-    /** Answers only the first requests on each connection. */
-    HANGS_ON_USED_CONNECTIONS,
+    /** Leaves the requests unanswered that a {@link Trigger} selects. */
+    HANGS_AT_TIMES,
     EXITS,
     STOPS_REPLICATING,
     /** The store is correct, but its driver has a bug. */
@@ -70,37 +70,63 @@ record Behavior(
   /** Harmless timeouts, as on a busy machine. */
   enum Timeouts {
     NONE,
-    /** One request in a hundred gets no answer. */
-    LOST_REQUESTS,
+    /** One connection hangs, and so does each that was open when a node restarted. */
+    BROKEN_CONNECTIONS,
     /** All nodes stand still at regular intervals, for longer than most clients wait. */
     STALLS,
     /** Every twentieth answer on a connection is too late for most clients. */
-    LATE_ANSWERS
+    LATE_ANSWERS,
+    /** One answer in thirty takes up to ten seconds, which can be too late for every client. */
+    SLOW_TAIL,
+    /** Followers serve reads, but never answer a write. */
+    SILENT_FOLLOWERS
+  }
+
+  /** What makes a request hang, with {@link What#HANGS_AT_TIMES}. */
+  enum Trigger {
+    /** Its connection has carried the limit of answers. */
+    USED_CONNECTION,
+    /** Like {@link #USED_CONNECTION}, and the clients share a pool of connections. */
+    USED_SHARED_CONNECTION,
+    /** Its connection has been open for 50 ms times the limit. */
+    OLD_CONNECTION,
+    /** On average, the limit of answers lies between two hangs. */
+    CHANCE,
+    READ_OF_ABSENT_KEY
   }
 
   /**
    * How connections behave.
    *
-   * @param limit the answers after which one hangs, with {@link What#HANGS_ON_USED_CONNECTIONS}
+   * @param limit the answers after which one hangs, with {@link What#HANGS_AT_TIMES}
    * @param spread each connection exceeds the limit by up to this many answers
    * @param reconnects whether a client replaces a hung connection by itself
    */
-  record Connections(int limit, int spread, boolean reconnects, Timeouts timeouts) {
-    static final Connections ORDINARY = new Connections(0, 0, true, Timeouts.NONE);
+  record Connections(
+      int limit, int spread, boolean reconnects, Timeouts timeouts, Trigger trigger) {
+    static final Connections ORDINARY = harmless(Timeouts.NONE);
+
+    private static Connections harmless(Timeouts timeouts) {
+      return new Connections(0, 0, true, timeouts, Trigger.USED_CONNECTION);
+    }
 
     static Connections choose(What what, RandomGenerator random) {
-      Timeouts timeouts = random.nextBoolean() ? Timeouts.NONE : pick(Timeouts.values(), random);
-      if (what != What.HANGS_ON_USED_CONNECTIONS) {
-        return what == What.NOTHING ? new Connections(0, 0, true, timeouts) : ORDINARY;
+      // Two draws, so that the seeds that tests name keep their late answers.
+      Timeouts timeouts =
+          random.nextBoolean() ? Timeouts.NONE : Timeouts.values()[random.nextInt(4)];
+      if (timeouts == Timeouts.NONE && random.nextInt(3) == 0) {
+        timeouts = random.nextBoolean() ? Timeouts.SLOW_TAIL : Timeouts.SILENT_FOLLOWERS;
+      }
+      if (what != What.HANGS_AT_TIMES) {
+        return what == What.NOTHING ? harmless(timeouts) : ORDINARY;
       }
       int limit = random.nextInt(4) == 0 ? random.nextInt(1, 10) : random.nextInt(10, 60);
-      return limit >= 10 && random.nextInt(3) == 0
-          ? new Connections(limit, limit / 2, random.nextBoolean(), Timeouts.NONE)
-          : new Connections(
-              limit,
-              0,
-              random.nextBoolean(),
-              timeouts == Timeouts.LOST_REQUESTS ? timeouts : Timeouts.NONE);
+      return new Connections(
+          limit,
+          random.nextInt(3) == 0 ? limit / 2 : 0,
+          random.nextBoolean(),
+          Timeouts.NONE,
+          pick(Trigger.values(), random));
     }
   }
 

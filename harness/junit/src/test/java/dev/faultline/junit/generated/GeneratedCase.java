@@ -77,7 +77,7 @@ final class GeneratedCase {
     options.put("seed", Long.toString(seed));
     options.put("nodes", random.nextInt(3) == 0 ? "1" : "3");
     options.put("rate", random.nextBoolean() ? "15" : "40");
-    if (build.behavior.what() == What.HANGS_ON_USED_CONNECTIONS
+    if (build.behavior.what() == What.HANGS_AT_TIMES
         && !build.behavior.has(Behavior.Oddity.SELLS_OUT)) {
       // This is evident only after many successes before the first fault. A store that sells
       // out has too few successes for such a rate.

@@ -15,6 +15,7 @@ import dev.faultline.workloads.rules.RuleWait;
 import dev.faultline.workloads.rules.RulesWorkload;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,8 @@ public final class GeneratedSystem implements SimulatedSystem {
     private final Set<String> nodesUpSinceSoldOut = new LinkedHashSet<>();
 
     private long term = 1;
+    private long restartNanos;
+    private int requests;
     private long lastHeartbeatNanos;
     private long firstSuccessNanos = Long.MAX_VALUE;
 
@@ -107,6 +110,7 @@ public final class GeneratedSystem implements SimulatedSystem {
         shared.store.leader = index;
         shared.term++;
       }
+      shared.store.hangs.judge(now);
       if (shared.store.isSoldOut) {
         shared.nodesUpSinceSoldOut.add(machine.node());
       }
@@ -119,12 +123,21 @@ public final class GeneratedSystem implements SimulatedSystem {
     CompletionStage<List<Store.Reply>> handle(
         List<Store.Request> requests, Store.Connection connection) {
       Behavior.Timeouts timeouts = shared.build.behavior.connections().timeouts();
+      long now = machine.trueTimeNanos();
+      if (connection.openedNanos < 0) {
+        connection.openedNanos = now;
+      }
+      connection.isHung |=
+          timeouts == Behavior.Timeouts.BROKEN_CONNECTIONS
+              && (++shared.requests == 20 || connection.openedNanos < shared.restartNanos);
       if (connection.isHung
-          || (timeouts == Behavior.Timeouts.LOST_REQUESTS && machine.random().nextInt(100) == 0)) {
+          || (timeouts == Behavior.Timeouts.SILENT_FOLLOWERS
+              && index != shared.store.leader
+              && requests.getFirst().verb() != Store.Verb.READ)) {
         return new CompletableFuture<>();
       }
       shared.store.connection = connection;
-      long now = machine.trueTimeNanos();
+      shared.store.nowNanos = now;
       requests.forEach(shared.answers::received);
       shared.store.isMisbehaving = shared.isDue(now);
       List<Store.Reply> replies =
@@ -142,7 +155,11 @@ public final class GeneratedSystem implements SimulatedSystem {
         long delayNanos = isSlow ? machine.random().nextLong(400_000_000) : 0;
         delayNanos +=
             switch (timeouts) {
-              case NONE, LOST_REQUESTS -> 0;
+              case NONE, BROKEN_CONNECTIONS, SILENT_FOLLOWERS -> 0;
+              case SLOW_TAIL ->
+                  machine.random().nextInt(30) == 0
+                      ? (long) Math.pow(10, machine.random().nextDouble(8, 10))
+                      : 0;
               case STALLS -> Math.max(0, LATE_NANOS - (now + LATE_NANOS) % (3 * LATE_NANOS));
               case LATE_ANSWERS -> connection.answers % 20 == 19 ? LATE_NANOS : 0;
             };
@@ -176,6 +193,8 @@ public final class GeneratedSystem implements SimulatedSystem {
             () -> new SharedState(build, new SplittableRandom(machine.random().nextLong())));
     if (!shared.startedNodes.add(machine.node())) {
       shared.store.hasHadFault = true;
+      shared.restartNanos = machine.trueTimeNanos();
+      shared.store.hangs.restarted(shared.restartNanos);
       if (shared.store.isSoldOut && !shared.nodesUpSinceSoldOut.contains(machine.node())) {
         build.truth.misbehaved(); // Rejections that begin during a fault look like its effect.
       }
@@ -190,7 +209,7 @@ public final class GeneratedSystem implements SimulatedSystem {
   @Override
   public ClientFactory simulatedClients(
       Map<String, SimulatedConnection> connections, Duration timeout) {
-    return new StoreClients(connections, timeout);
+    return new StoreClients(connections, timeout, new LinkedHashMap<>());
   }
 
   @Override

@@ -12,7 +12,9 @@ import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.rules.NamedOperation;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +25,10 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The clients of a {@link GeneratedSystem}. A transaction that writes must have a single step. */
-record StoreClients(Map<String, SimulatedConnection> connections, Duration timeout)
+record StoreClients(
+    Map<String, SimulatedConnection> connections,
+    Duration timeout,
+    Map<String, Deque<Store.Connection>> poolsByNode)
     implements ClientFactory {
   @Override
   public Set<Class<? extends Operation>> supports() {
@@ -41,7 +46,10 @@ record StoreClients(Map<String, SimulatedConnection> connections, Duration timeo
   @Override
   public CompletionStage<Client> open(String node) {
     return CompletableFuture.completedStage(
-        new StoreClient(Objects.requireNonNull(connections.get(node)), timeout));
+        new StoreClient(
+            Objects.requireNonNull(connections.get(node)),
+            timeout,
+            poolsByNode.computeIfAbsent(node, unused -> new ArrayDeque<>())));
   }
 
   @Override
@@ -51,12 +59,16 @@ record StoreClients(Map<String, SimulatedConnection> connections, Duration timeo
     private final SimulatedConnection connection;
     private final Duration timeout;
 
+    /** The idle connections to the node; empty unless the clients share them. */
+    private final Deque<Store.Connection> pool;
+
     /** Null until a request of this client has reached a node. */
     private GeneratedSystem.@Nullable SharedState shared;
 
     private Store.Connection socket = new Store.Connection();
 
-    StoreClient(SimulatedConnection connection, Duration timeout) {
+    StoreClient(SimulatedConnection connection, Duration timeout, Deque<Store.Connection> pool) {
+      this.pool = pool;
       this.connection = connection;
       this.timeout = timeout;
     }
@@ -65,7 +77,7 @@ record StoreClients(Map<String, SimulatedConnection> connections, Duration timeo
     public CompletionStage<Outcome> invoke(Operation operation) {
 
       List<Request> requests = requests(operation);
-      Store.Connection used = socket;
+      Store.Connection used = pool.isEmpty() ? socket : pool.pop();
       long sent = AnswerLog.now();
       return connection
           .call(
@@ -77,6 +89,11 @@ record StoreClients(Map<String, SimulatedConnection> connections, Duration timeo
           .handle((replies, failure) -> {
             if (failure == null) {
               used.answers++;
+              if (Objects.requireNonNull(shared).build.behavior.connections().trigger()
+                  == Behavior.Trigger.USED_SHARED_CONNECTION) {
+                pool.push(used);
+                socket = new Store.Connection();
+              }
             } else if (!used.isHung
                 || Objects.requireNonNull(shared).build.behavior.connections().reconnects()) {
               socket = new Store.Connection();

@@ -66,6 +66,7 @@ public final class SimulatedNetwork {
   private boolean dropsIncoming;
 
   private long sentCount;
+  private long messageFaultsUntilNanos = Long.MIN_VALUE;
   private @Nullable Tracer tracer;
 
   private record EffectKey(Link link, LinkEffect effect) {}
@@ -197,11 +198,13 @@ public final class SimulatedNetwork {
         || isDroppedByIsolation(from, to)
         || (faultOccurs(SimulatorFault.LOSS, kind)
             && tracerAllows(InjectedFault.Kind.DROP, from, to, 0))) {
+      noteMessageFault(0);
       return;
     }
     long delayNanos = randomLatencyNanos() + plannedDelayNanos(link, state, sizeBytes);
     if (faultOccurs(SimulatorFault.DELAY, kind)) {
       delayNanos += delayUnlessSuppressed(from, to, random.nextLong(faultRates.maxDelayNanos()));
+      noteMessageFault(delayNanos);
     }
     if (countIfAffected(link, LinkEffect.RESET, resetOccurs(state, delayNanos))) {
       return;
@@ -213,6 +216,15 @@ public final class SimulatedNetwork {
     if (faultOccurs(SimulatorFault.DUPLICATION, kind)) {
       scheduleDuplicate(new Link(from, to), kind, arrival, delayNanos);
     }
+  }
+
+  private void noteMessageFault(long durationNanos) {
+    messageFaultsUntilNanos =
+        Math.max(messageFaultsUntilNanos, scheduler.nowNanos() + durationNanos);
+  }
+
+  long messageFaultsUntilNanos() {
+    return messageFaultsUntilNanos;
   }
 
   /**

@@ -107,6 +107,14 @@ public abstract class VirtualCluster implements ManagedCluster {
    */
   public void stopBackgroundFaults() {}
 
+  /**
+   * Returns until when messages of in-process nodes were dropped or delayed; {@link Long#MIN_VALUE}
+   * if none was.
+   */
+  public long messageFaultsUntilNanos() {
+    return network.messageFaultsUntilNanos();
+  }
+
   /** Stops background faults on machines. Called just before all planned faults are healed. */
   public abstract void stopMachineFaults();
 

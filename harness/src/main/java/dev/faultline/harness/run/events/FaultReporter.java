@@ -80,6 +80,10 @@ public final class FaultReporter implements FaultLog {
     this.listener = listener;
   }
 
+  public boolean hasActiveFaults() {
+    return !activeLabelsById.isEmpty();
+  }
+
   public String describeActiveFaults() {
     return String.join(", ", activeLabelsById.values());
   }

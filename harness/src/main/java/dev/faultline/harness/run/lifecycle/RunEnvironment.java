@@ -116,6 +116,14 @@ public interface RunEnvironment extends AutoCloseable {
   /** Stops the background faults of simulated programs for the rest of the run. Idempotent. */
   default void stopBackgroundFaults() {}
 
+  /**
+   * Returns until when the simulator has dropped or delayed messages of in-process nodes; {@link
+   * Long#MIN_VALUE} if it never has.
+   */
+  default long messageFaultsUntilNanos() {
+    return Long.MIN_VALUE;
+  }
+
   /** Called just before all faults are healed. */
   default void beforeHealing() {}
 

@@ -37,6 +37,7 @@ import dev.faultline.harness.run.health.Trickle;
 import dev.faultline.harness.run.load.ClientLoad;
 import dev.faultline.harness.run.load.CommandLoad;
 import dev.faultline.harness.run.load.FillerWrites;
+import dev.faultline.harness.run.load.HangTracker;
 import dev.faultline.harness.run.load.ServiceCheck;
 import dev.faultline.harness.run.load.ServiceTracker;
 import dev.faultline.harness.run.setup.RunRequest;
@@ -100,6 +101,7 @@ final class RunLifecycle {
   private final Trickle trickle;
   private final FaultStart faultStart;
   private final ServiceTracker service = new ServiceTracker();
+  private final HangTracker hangs;
   private final ServiceCheck serviceCheck;
   private final ClientSource longSource;
   private final Supplier<CompletionStage<?>> clientProgramRestart;
@@ -149,12 +151,18 @@ final class RunLifecycle {
     this.cluster = cluster;
     this.clientProgramRestart = clientProgramRestart;
     this.faultStart = new FaultStart(request, scheduler, environment, recorder);
+    this.hangs =
+        new HangTracker(
+            request.scenario().load().timeout(),
+            ClientLoad.longTimeout(request.scenario()),
+            this::disturbedUntilNanos);
     this.recorder =
         event -> {
           if (!event.isNemesis()) {
             completions.merge(event.type(), 1L, Long::sum);
             faultStart.observe(event);
             service.observe(event);
+            hangs.observe(event);
           }
           // A node that refuses its rollback very late may still be restarting.
           if (!isFinished || !event.isNemesis()) {
@@ -219,6 +227,7 @@ final class RunLifecycle {
             finished -> {
               recovery.observe(finished);
               service.observe(finished);
+              hangs.observe(finished);
               if (clients.dependsOnNode()) {
                 faults.observe(finished);
               }
@@ -358,6 +367,10 @@ final class RunLifecycle {
     }
   }
 
+  private long disturbedUntilNanos() {
+    return faults.hasActiveFaults() ? scheduler.nowNanos() : environment.messageFaultsUntilNanos();
+  }
+
   private Optional<Excuse> failedFault() {
     return faults.failedAction().map(Excuse.Kind.FAILED_FAULT::because);
   }
@@ -377,6 +390,7 @@ final class RunLifecycle {
     public void injecting() {
       recovery.faultsBegin();
       service.faultsBegin();
+      hangs.disturbed();
     }
 
     @Override
@@ -412,7 +426,7 @@ final class RunLifecycle {
         .thenCompose(unused -> recover())
         .thenCompose(unused -> endLoad())
         .thenCompose(unused ->
-            serviceCheck.checkConnections(load, healStartNanos, environment::stopBackgroundFaults))
+            serviceCheck.checkHangs(load, hangs, mainStartNanos, environment::stopBackgroundFaults))
         .thenCompose(unused -> serviceCheck.continueWorkload(load, trickle))
         .thenCompose(unused -> restartClientProgram())
         .thenCompose(unused -> finalPhase())
@@ -455,6 +469,7 @@ final class RunLifecycle {
   }
 
   private void restarting(String node) {
+    hangs.disturbed();
     supervisor.restarting(node);
     replicas.restarting(node);
     setup.restarted(node);
@@ -744,6 +759,7 @@ final class RunLifecycle {
   }
 
   private void newLeader(NodeStatus leader) {
+    hangs.disturbed();
     long now = scheduler.nowNanos();
     recorder.record(NemesisEvents.leader(now, leader.node(), leader.term()));
     announce(describe(leader));

@@ -64,7 +64,10 @@ public final class ClientLoad {
   /** Null until the final reads have begun. */
   private @Nullable FinalReadPhase finalReads;
 
-  private boolean needsLongTimeoutClient;
+  /** Whether a client may hold something, such as a lock, that it would lose if it were closed. */
+  private boolean mayHaveSessions;
+
+  private boolean usesLongTimeoutsOnly;
   private Supplier<Generator> remainingOperations = () -> Generators.of(List.of());
   private CompletionStage<?> mainPhase = CompletableFuture.completedFuture(null);
 
@@ -88,11 +91,10 @@ public final class ClientLoad {
             new InterpreterSettings(
                 nodes, scenario.load().concurrency(), OPEN_TIMEOUT, scenario.load().routing()),
             scheduler,
-            thread -> {
-              boolean isLong = needsLongTimeoutClient || usesLongTimeout(thread, nodes.size());
-              needsLongTimeoutClient = false;
-              return isLong ? longTimeoutSource : shortTimeoutSource;
-            },
+            thread ->
+                usesLongTimeoutsOnly || usesLongTimeout(thread, nodes.size())
+                    ? longTimeoutSource
+                    : shortTimeoutSource,
             event -> {
               if (event.type() == EventType.INVOKE) {
                 trickle.invoked();
@@ -100,7 +102,13 @@ public final class ClientLoad {
               recorder.record(event);
             },
             scenario.seed().fork("clients").random());
+    // A driver may keep a hung connection after a read, which would show nothing new.
+    interpreter.reconnectAfter(
+        finished -> usesLongTimeoutsOnly && HangTracker.mayHaveHung(finished));
     interpreter.observe(finished -> {
+      mayHaveSessions |=
+          !RepeatedRequest.supports(finished.operation())
+              && !(finished.operation() instanceof NamedOperation);
       trickle.observe(finished);
       if (finalReads != null) {
         finalReads.observe(finished);
@@ -149,12 +157,18 @@ public final class ClientLoad {
   }
 
   /**
-   * Gives the next new client the long timeout, if there are too few threads for every node to have
-   * one. Only such a client can tell a late answer from a hang.
+   * Sets whether all clients get the long timeout, which tells a late answer from a hang. A client
+   * that may have a session keeps its timeout until a request goes unanswered.
    */
-  void ensureLongTimeoutClient() {
-    needsLongTimeoutClient =
-        request.scenario().load().concurrency() < LONG_TIMEOUT_ONE_IN * nodes.size();
+  void setLongTimeoutsOnly(boolean isEnabled) {
+    usesLongTimeoutsOnly = isEnabled;
+    if (!mayHaveSessions) {
+      interpreter.reconnect();
+    }
+  }
+
+  int concurrency() {
+    return request.scenario().load().concurrency();
   }
 
   /**

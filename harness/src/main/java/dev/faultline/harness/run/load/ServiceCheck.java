@@ -56,7 +56,7 @@ public final class ServiceCheck {
   private final Consumer<Property> onNotShown;
   private final Map<ServiceRecord, Counts> countsAtStart = new LinkedHashMap<>();
   private long startNanos;
-  private boolean connectionsHang;
+  private boolean requestsHang;
 
   private record Counts(long successes, long failures, long relapses) {
     static Counts of(ServiceRecord kind) {
@@ -81,29 +81,27 @@ public final class ServiceCheck {
   }
 
   /**
-   * Resumes {@code load}, which has ended, while connections seem to hang after some number of
-   * requests. The load is not reduced, because the connections must carry that many again.
+   * Resumes {@code load}, which has ended, while healthy nodes seem to leave requests unanswered.
+   * The load is not reduced, because a hang may need as many requests as before.
    */
-  public CompletionStage<Void> checkConnections(
-      ClientLoad load, long healedNanos, Runnable stopBackgroundFaults) {
-    ConnectionCheck check = tracker.startConnectionCheck(healedNanos, scheduler.nowNanos());
-    long deadlineNanos = scheduler.nowNanos() + timeout.toNanos();
+  public CompletionStage<Void> checkHangs(
+      ClientLoad load, HangTracker hangs, long loadStartNanos, Runnable stopBackgroundFaults) {
+    long now = scheduler.nowNanos();
+    HangCheck check = new HangCheck(hangs, load.concurrency(), now - loadStartNanos, now, timeout);
     BooleanSupplier isNeeded =
-        () ->
-            !isCancelled.getAsBoolean()
-                && scheduler.nowNanos() < deadlineNanos
-                && check.update(scheduler.nowNanos());
+        () -> !isCancelled.getAsBoolean() && check.needsWorkload(scheduler.nowNanos());
     if (!isNeeded.getAsBoolean()) {
       return CompletableFuture.completedFuture(null);
     }
     stopBackgroundFaults.run();
-    load.ensureLongTimeoutClient();
+    load.setLongTimeoutsOnly(true);
     return resumeWhile(load, isNeeded)
         .thenRun(() -> {
+          load.setLongTimeoutsOnly(false);
           if (!isCancelled.getAsBoolean()) {
             Optional<Property> notShown = check.judge();
             notShown.ifPresent(onNotShown);
-            connectionsHang = notShown.isPresent();
+            requestsHang = notShown.isPresent();
           }
         });
   }
@@ -157,7 +155,7 @@ public final class ServiceCheck {
   }
 
   private List<ServiceRecord> failing(boolean isRepeatable) {
-    return isCancelled.getAsBoolean() || connectionsHang
+    return isCancelled.getAsBoolean() || requestsHang
         ? List.of()
         : tracker.failing(startNanos).stream()
             .filter(
@@ -184,8 +182,7 @@ public final class ServiceCheck {
             Math.clamp(usualFailureRate, followerShare, MAX_FAILURE_RATE),
             (double) counts.failures());
     boolean keepsRelapsing =
-        counts.relapses() >= MIN_RELAPSES
-            && (kind.connectionsMayHang() || counts.failures() > 2 * counts.successes());
+        counts.relapses() >= MIN_RELAPSES && counts.failures() > 2 * counts.successes();
     if (chance > SIGNIFICANCE || !(kind.isFailing(startNanos) || keepsRelapsing)) {
       return;
     }

@@ -36,12 +36,6 @@ final class ServiceRecord {
   /** Whether a system that did not fail before the faults has failed since it recovered. */
   private boolean mustShowReliability;
 
-  /**
-   * Whether a request has timed out since the recovery, and no single client has had a streak
-   * since. New connections can give a node a streak although each of them soon hangs.
-   */
-  private boolean connectionsMayHang;
-
   /** The timeouts during which a reliable node answered a later request. */
   private int isolatedTimeouts;
 
@@ -180,22 +174,13 @@ final class ServiceRecord {
     isolatedTimeouts++;
   }
 
-  void setConnectionsMayHang(boolean mayHang) {
-    connectionsMayHang = mayHang;
-  }
-
-  boolean connectionsMayHang() {
-    return connectionsMayHang;
-  }
-
   /** Returns whether occasional successes may hide that most requests now fail. */
   boolean isUnreliable() {
     if (isolatedTimeouts >= SUSPICIOUS_ISOLATED_TIMEOUTS) {
       return true;
     }
     return mustShowReliability
-        && (connectionsMayHang
-            || streaksByNode.values().stream().allMatch(streak -> streak < RELIABLE_STREAK));
+        && streaksByNode.values().stream().allMatch(streak -> streak < RELIABLE_STREAK);
   }
 
   long relapses() {

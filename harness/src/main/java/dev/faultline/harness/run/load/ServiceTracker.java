@@ -22,7 +22,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks which kinds of operation, and which keys, are failing. Confined to the scheduler's thread.
@@ -54,10 +53,6 @@ public final class ServiceTracker {
 
   private final Set<String> unreliableNodes = new LinkedHashSet<>();
 
-  /** The successes of each client since the recovery and its latest timeout. */
-  private final Map<Integer, Integer> successesByProcess = new LinkedHashMap<>();
-
-  private final ConnectionTracker connections = new ConnectionTracker();
   private long recoveredNanos = Long.MAX_VALUE;
   private boolean haveFaultsBegun;
   private final Map<Integer, Long> pendingSinceNanosByProcess = new LinkedHashMap<>();
@@ -72,26 +67,11 @@ public final class ServiceTracker {
 
   /** Notes the start or the end of an operation. */
   public void observe(Event event) {
-    connections.observe(event);
     if (event.type() == EventType.INVOKE) {
       pendingSinceNanosByProcess.put(event.process(), event.timeNanos());
     } else {
       pendingSinceNanosByProcess.remove(event.process());
-      if (isTimeout(event.error())) {
-        successesByProcess.remove(event.process());
-      } else if (event.timeNanos() >= recoveredNanos
-          && isServed(event)
-          && successesByProcess.merge(event.process(), 1, Integer::sum)
-              >= ServiceRecord.RELIABLE_STREAK) {
-        byKind.values().forEach(kind -> kind.setConnectionsMayHang(false));
-      }
     }
-  }
-
-  /** A rejection, such as "sold out", also shows that the connection works. */
-  private static boolean isServed(Event completion) {
-    OperationError error = completion.error();
-    return error == null || Rejections.includes(error, /* isApplication= */ true);
   }
 
   private boolean isIsolatedTimeout(FinishedOperation finished) {
@@ -102,8 +82,8 @@ public final class ServiceTracker {
                 kind -> kind.nodesServingSince(finished.invokedNanos()).contains(finished.node()));
   }
 
-  private static boolean isTimeout(@Nullable OperationError error) {
-    return error != null && error.code().equals("timeout");
+  private static boolean isTimeout(OperationError error) {
+    return error.code().equals("timeout");
   }
 
   /** Takes an operation of the workload into account. */
@@ -143,9 +123,6 @@ public final class ServiceTracker {
           && successesBeforeFaults.values().stream()
               .anyMatch(count -> count >= MIN_SUCCESSES_OF_RELIABLE_NODE)) {
         record.requireReliability();
-        if (isTimeout(error.get()) && successesBeforeFaults.containsKey(finished.node())) {
-          record.setConnectionsMayHang(true);
-        }
       }
       return;
     }
@@ -188,10 +165,6 @@ public final class ServiceTracker {
       case Outcome.Fail(OperationError error) -> Optional.of(error);
       case Outcome.Info(OperationError error) -> Optional.of(error);
     };
-  }
-
-  ConnectionCheck startConnectionCheck(long healedNanos, long nowNanos) {
-    return new ConnectionCheck(connections, healedNanos, recoveredNanos, nowNanos);
   }
 
   Collection<ServiceRecord> kinds() {

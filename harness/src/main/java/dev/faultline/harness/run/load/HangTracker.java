@@ -1,0 +1,229 @@
+package dev.faultline.harness.run.load;
+
+import dev.faultline.checkers.OutcomeCounts;
+import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.stats.Rejections;
+import dev.faultline.harness.interpreter.FinishedOperation;
+import dev.faultline.harness.loop.Defects;
+import dev.faultline.harness.run.health.ServiceLevel;
+import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.client.ReadReplica;
+import dev.faultline.workloads.coordination.LockOperation;
+import dev.faultline.workloads.log.LogOperation;
+import dev.faultline.workloads.objects.QueueOperation;
+import dev.faultline.workloads.revisions.PollWatches;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/**
+ * Collects <em>hangs</em>: requests that got no answer although their node served later ones, and
+ * no fault has occurred since their client's previous answer. Confined to the scheduler's thread.
+ */
+public final class HangTracker {
+  /** An answer within this time is prompt, however fast the earlier ones were. */
+  private static final long PROMPT_NANOS = Duration.ofMillis(50).toNanos();
+
+  /** Only a request that follows a timeout this closely shows that the node was working. */
+  private static final long MAX_GAP_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** A client's timer may expire slightly early. */
+  private static final double TIMER_TOLERANCE = 0.97;
+
+  /**
+   * An unanswered request.
+   *
+   * @param usualNanos the latency of its client's previous answer
+   */
+  record Hang(String node, String kind, long invokedNanos, long endNanos, long usualNanos) {
+    boolean lasted(Duration timeout) {
+      return endNanos - invokedNanos >= TIMER_TOLERANCE * timeout.toNanos();
+    }
+  }
+
+  /** Reads and writes are separate, because a stalled disk or a follower holds up only writes. */
+  private record NodeAndAccess(String node, boolean isReadOnly) {}
+
+  private static final class Service {
+    final Set<String> servedKinds = new LinkedHashSet<>();
+
+    /** Timeouts that no request overtook, perhaps because no client was free to send one. */
+    final List<Hang> undecided = new ArrayList<>();
+
+    /** When the latest request that was served was invoked. */
+    long servedNanos = Long.MIN_VALUE;
+  }
+
+  private final Duration shortTimeout;
+  private final Duration longTimeout;
+  private final LongSupplier disturbedUntilNanos;
+  private final Map<NodeAndAccess, Service> services = new LinkedHashMap<>();
+  private final Map<Integer, Long> pendingSinceNanosByProcess = new LinkedHashMap<>();
+
+  /** The clients whose latest request was answered, unless a fault may have affected them since. */
+  private final Map<Integer, Long> latencyNanosByProcess = new LinkedHashMap<>();
+
+  private final List<Hang> hangs = new ArrayList<>();
+  private long lastEventNanos;
+  private int lastProcess;
+  private int lateAnswers;
+  private boolean isChecking;
+
+  /**
+   * Creates a tracker for clients with these two timeouts.
+   *
+   * @param disturbedUntilNanos returns the latest time at which a fault is known to be active
+   */
+  public HangTracker(
+      Duration shortTimeout, Duration longTimeout, LongSupplier disturbedUntilNanos) {
+    this.shortTimeout = shortTimeout;
+    this.longTimeout = longTimeout;
+    this.disturbedUntilNanos = disturbedUntilNanos;
+  }
+
+  /**
+   * Notes a fault, a restart or a change of leader. A request that was already overdue still raises
+   * a suspicion, but cannot confirm one.
+   */
+  public void disturbed() {
+    latencyNanosByProcess
+        .keySet()
+        .removeIf(process ->
+            isChecking
+                || lastEventNanos - pendingSinceNanosByProcess.getOrDefault(process, lastEventNanos)
+                    < shortTimeout.toNanos());
+  }
+
+  /** Notes the start or the end of an operation. */
+  public void observe(Event event) {
+    if (disturbedUntilNanos.getAsLong() >= lastEventNanos) {
+      disturbed();
+    }
+    lastEventNanos = event.timeNanos();
+    lastProcess = event.process();
+    if (event.type() == EventType.INVOKE) {
+      pendingSinceNanosByProcess.put(lastProcess, lastEventNanos);
+    } else {
+      pendingSinceNanosByProcess.remove(lastProcess);
+    }
+  }
+
+  /** Classifies the operation that the latest event completed. */
+  public void observe(FinishedOperation finished) {
+    Long usualNanos = latencyNanosByProcess.remove(lastProcess);
+    Operation operation = finished.operation();
+    String kind = OutcomeCounts.kindOf(operation.f(), operation.value());
+    Service service =
+        services.computeIfAbsent(
+            new NodeAndAccess(finished.node(), operation.isReadOnly()), unused -> new Service());
+    OperationError error = ServiceTracker.errorOf(finished.outcome()).orElse(null);
+    if (error == null || ServiceLevel.isResponse(error)) {
+      long latencyNanos = finished.completedNanos() - finished.invokedNanos();
+      latencyNanosByProcess.put(lastProcess, latencyNanos);
+      lateAnswers += isLate(latencyNanos) ? 1 : 0;
+      if (error == null || Rejections.includes(error, /* isApplication= */ true)) {
+        served(service, kind, finished.invokedNanos(), latencyNanos);
+      }
+    } else if (usualNanos != null && mayHaveHung(finished) && service.servedKinds.contains(kind)) {
+      Hang hang =
+          new Hang(
+              finished.node(),
+              kind,
+              finished.invokedNanos(),
+              finished.completedNanos(),
+              usualNanos);
+      if (hang.lasted(shortTimeout)) {
+        // Requests that were sent at about the same time may reach a stalling node in any order.
+        boolean wasOvertaken =
+            service.servedNanos > hang.invokedNanos() + shortTimeout.toNanos() / 2;
+        (wasOvertaken ? hangs : service.undecided).add(hang);
+      }
+    }
+  }
+
+  private void served(Service service, String kind, long invokedNanos, long latencyNanos) {
+    service.servedKinds.add(kind);
+    service.servedNanos = Math.max(service.servedNanos, invokedNanos);
+    // After a stall of the whole node, the first answer is slow.
+    for (Hang hang : service.undecided) {
+      if (invokedNanos - hang.endNanos() < MAX_GAP_NANOS
+          && latencyNanos < PROMPT_NANOS + 2 * hang.usualNanos()) {
+        hangs.add(hang);
+      }
+    }
+    service.undecided.clear();
+  }
+
+  /** Returns whether a node did not respond to an operation that has nothing to wait for. */
+  static boolean mayHaveHung(FinishedOperation finished) {
+    return !mayWait(finished.operation())
+        && ServiceTracker.errorOf(finished.outcome())
+            .filter(error ->
+                !ServiceLevel.isResponse(error)
+                    && !Defects.isDefectCode(error.code())
+                    && !error.code().equals(Defects.DRIVER_TIMEOUT_CODE))
+            .isPresent();
+  }
+
+  private static boolean mayWait(Operation operation) {
+    if (operation instanceof Operation.Transaction transaction) {
+      return !transaction.isReadOnly() && transaction.operations().size() > 1; // It can deadlock.
+    }
+    return operation.isClusterWide()
+        || operation instanceof LockOperation
+        || operation instanceof PollWatches
+        || operation instanceof ReadReplica
+        || (operation instanceof QueueOperation && !(operation instanceof QueueOperation.Enqueue))
+        || (operation instanceof LogOperation && !(operation instanceof LogOperation.Send));
+  }
+
+  private boolean isLate(long latencyNanos) {
+    return latencyNanos > longTimeout.toNanos() / 4;
+  }
+
+  /** Returns the hangs and discards all evidence: what raised a suspicion must not confirm it. */
+  List<Hang> beginCheck() {
+    List<Hang> suspects = new ArrayList<>(hangs);
+    // No request followed the last timeouts of the workload. Short ones may be slow answers.
+    for (Service service : services.values()) {
+      if (service.undecided.stream().anyMatch(hang -> hang.lasted(longTimeout))) {
+        suspects.addAll(service.undecided);
+      }
+    }
+    isChecking = true;
+    hangs.clear();
+    services.clear();
+    latencyNanosByProcess.clear();
+    lateAnswers = 0;
+    return suspects;
+  }
+
+  List<Hang> hangs() {
+    return hangs;
+  }
+
+  /** Returns how many answers took more than a quarter of the long timeout. */
+  int lateAnswers() {
+    return lateAnswers;
+  }
+
+  /** Returns whether a request that was sent before {@code nanos} may yet turn out to hang. */
+  boolean isUndecided(long nanos) {
+    return pendingSinceNanosByProcess.values().stream().anyMatch(since -> since < nanos)
+        || services.values().stream()
+            .flatMap(service -> service.undecided.stream())
+            .anyMatch(hang ->
+                hang.invokedNanos() < nanos && lastEventNanos - hang.endNanos() < MAX_GAP_NANOS);
+  }
+
+  Duration longTimeout() {
+    return longTimeout;
+  }
+}
