@@ -3,6 +3,7 @@ package dev.faultline.lab;
 import com.google.common.collect.Comparators;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.hunt.RunIndex;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.results.ExitCode;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,6 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class BugsCampaign extends LabCommand {
   private static final Duration QUICK_TIER_BUDGET = Duration.ofMinutes(20);
   private static final Duration FULL_HUNT_BUDGET = Duration.ofMinutes(5);
+  private static final Duration PARTS_BUDGET_PER_BUG = Duration.ofSeconds(90);
   private static final int FULL_TIER_SEEDS = 3;
   private static final JsonMapper MAPPER = new JsonMapper();
 
@@ -54,6 +57,11 @@ final class BugsCampaign extends LabCommand {
       names = "--check-plans",
       description = "do not hunt; check that each plan shows its bug, and passes without it")
   boolean checksPlans;
+
+  @Option(
+      names = "--parts",
+      description = "hunt past the first report, and measure each part of the planner")
+  boolean measuresParts;
 
   @Option(names = "--seed", description = "the first seed. Default: 1")
   long firstSeed = 1;
@@ -80,6 +88,11 @@ final class BugsCampaign extends LabCommand {
         "--baseline must be a checkout of Faultline");
     List<BenchmarkProgram> all = BenchmarkProgram.all();
     List<BenchmarkProgram> programs = select(all);
+    if (measuresParts) {
+      require(baseline == null && !checksPlans, "--parts excludes --baseline and --check-plans");
+      measureParts(programs);
+      return ExitCode.VALID.status();
+    }
     boolean passed = checksPlans ? checkPlans(programs) : measure(programs, quickBudgetPerBug(all));
     return (passed ? ExitCode.VALID : ExitCode.INVALID).status();
   }
@@ -152,12 +165,8 @@ final class BugsCampaign extends LabCommand {
       List<List<BenchmarkBug>> builds = new ArrayList<>(program.bugsByBuild());
       builds.addFirst(List.of()); // The control comes first, since it fills the caches.
       for (List<BenchmarkBug> bugs : builds) {
-        Duration budget =
-            isFull
-                ? FULL_HUNT_BUDGET
-                : Comparators.min(
-                    FULL_HUNT_BUDGET, quickBudgetPerBug.multipliedBy(Math.max(1, bugs.size())));
-        for (long seed = firstSeed; seed < firstSeed + (isFull ? FULL_TIER_SEEDS : 1); seed++) {
+        Duration budget = budget(bugs, quickBudgetPerBug);
+        for (long seed : seeds()) {
           for (Search search : searches) {
             table.add(search.name, program, hunt(search, program, bugs, seed, budget));
           }
@@ -168,6 +177,35 @@ final class BugsCampaign extends LabCommand {
     table.otherFindings().forEach(out()::println);
     out().printf("hunts: %s%n", directory("hunts")).flush();
     return !table.hasFalseAlarm();
+  }
+
+  private void measureParts(List<BenchmarkProgram> programs)
+      throws IOException, InterruptedException {
+    PartTable table = new PartTable();
+    for (BenchmarkProgram program : programs) {
+      Search search =
+          new Search("parts", launcher(PlantedBug.checkoutDirectory(), program), List.of());
+      for (List<BenchmarkBug> bugs : program.bugsByBuild()) {
+        for (long seed : seeds()) {
+          var unused = hunt(search, program, bugs, seed, budget(bugs, PARTS_BUDGET_PER_BUG));
+          RunIndex runs =
+              new RunIndex(directory("hunts").resolve(huntName(search, program, bugs, seed)));
+          table.add(program.name(), bugs, runs.read(run -> true));
+        }
+      }
+    }
+    out().println(table.toMarkdown());
+    out().printf("hunts: %s%n", directory("hunts")).flush();
+  }
+
+  private Duration budget(List<BenchmarkBug> bugs, Duration perBug) {
+    return isFull
+        ? FULL_HUNT_BUDGET
+        : Comparators.min(FULL_HUNT_BUDGET, perBug.multipliedBy(Math.max(1, bugs.size())));
+  }
+
+  private long[] seeds() {
+    return LongStream.range(firstSeed, firstSeed + (isFull ? FULL_TIER_SEEDS : 1)).toArray();
   }
 
   private List<Search> searches(BenchmarkProgram program) throws IOException {
@@ -191,13 +229,7 @@ final class BugsCampaign extends LabCommand {
       Search search, BenchmarkProgram program, List<BenchmarkBug> bugs, long seed, Duration budget)
       throws IOException, InterruptedException {
     List<String> names = bugs.stream().map(BenchmarkBug::name).toList();
-    String build =
-        switch (names.size()) {
-          case 0 -> "control";
-          case 1 -> names.getFirst();
-          default -> "shared";
-        };
-    String name = "%s/%s/%s-%s".formatted(program.name(), build, search.name, seed);
+    String name = huntName(search, program, bugs, seed);
     Path directory = directory("hunts").resolve(name);
     Path scoreFile = directory.resolve("score.json");
     if (resumes && Files.exists(scoreFile)) {
@@ -213,11 +245,28 @@ final class BugsCampaign extends LabCommand {
     try (HuntScorer scorer = new HuntScorer(directory, bugs)) {
       HuntScore score =
           scorer.score(
-              MeteredHunt.run(search.launcher, directory, budget, options, scorer), budget);
+              MeteredHunt.run(
+                  search.launcher,
+                  directory,
+                  budget,
+                  options,
+                  (saved, cpuTime) -> scorer.observe(saved, cpuTime) || measuresParts),
+              budget);
       MAPPER.writeValue(scoreFile, score);
       spec.commandLine().getErr().printf("%s: %s%n", name, score.describe()).flush();
       return score;
     }
+  }
+
+  private static String huntName(
+      Search search, BenchmarkProgram program, List<BenchmarkBug> bugs, long seed) {
+    String build =
+        switch (bugs.size()) {
+          case 0 -> "control";
+          case 1 -> bugs.getFirst().name();
+          default -> "shared";
+        };
+    return "%s/%s/%s-%s".formatted(program.name(), build, search.name, seed);
   }
 
   private Path directory(String name) {

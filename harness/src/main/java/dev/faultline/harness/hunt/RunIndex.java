@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.Predicate;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipException;
@@ -36,12 +37,18 @@ public final class RunIndex {
   private static final String FILE_NAME = "hunt-runs.ndjson.gz";
   private static final JsonMapper MAPPER = new JsonMapper();
 
-  /** Earlier releases recorded neither parts nor costs. */
-  private record Line(
+  /**
+   * One run. Earlier releases recorded only its number and options.
+   *
+   * @param parts the parts of the planner that made it, the recipe or mutator first
+   * @param violations the kinds of its violations that are not accepted
+   */
+  public record Line(
       long run,
       LinkedHashMap<ScenarioKey<?>, String> options,
       @Nullable List<String> parts,
-      @Nullable Long cost) {}
+      @Nullable Long cost,
+      @Nullable List<String> violations) {}
 
   private final Path file;
   private final List<Line> unwritten = new ArrayList<>();
@@ -61,7 +68,11 @@ public final class RunIndex {
     if (run.number() > 0) {
       unwritten.add(
           new Line(
-              run.number(), new LinkedHashMap<>(run.generatedOptions()), run.parts(), run.cost()));
+              run.number(),
+              new LinkedHashMap<>(run.generatedOptions()),
+              run.parts(),
+              run.cost(),
+              run.triage().unaccepted().stream().map(each -> each.kind().toString()).toList()));
     }
   }
 
@@ -103,15 +114,24 @@ public final class RunIndex {
    * @throws UserError if the file is damaged
    */
   public Optional<SequencedMap<ScenarioKey<?>, String>> find(long number) throws IOException {
-    Optional<SequencedMap<ScenarioKey<?>, String>> found = Optional.empty();
+    return read(line -> line.run == number).reversed().stream().findFirst().map(Line::options);
+  }
+
+  /**
+   * Returns the runs that pass {@code filter}, in the order in which they were recorded.
+   *
+   * @throws UserError if the file is damaged
+   */
+  public List<Line> read(Predicate<Line> filter) throws IOException {
+    List<Line> found = new ArrayList<>();
     try (InputStream compressed = Files.newInputStream(file);
         BufferedReader reader =
             new BufferedReader(
                 new InputStreamReader(new GZIPInputStream(compressed), StandardCharsets.UTF_8))) {
       for (String text; (text = reader.readLine()) != null; ) {
         Line line = MAPPER.readValue(text, Line.class);
-        if (line.run == number) {
-          found = Optional.of(line.options);
+        if (filter.test(line)) {
+          found.add(line);
         }
       }
     } catch (NoSuchFileException | EOFException unused) {
