@@ -71,15 +71,8 @@ variants: # hunts choose one value of each; small limits make rare code paths co
   --experimental-compact-hash-check-time: [1s]
 variant-probe: [--version] # 'etcd FLAG --version' fails if this version lacks the flag
 
-hunt: # tuned on etcd's known bugs; any change gives other runs for a hunt's seed
-  themes: {crashes: 4, power-cuts: 3, idle-crashes: 2, bad-links: 3, stale-leaders: 2, elections: 1, leases: 1}
-  workloads: {watch: 7, register: 3, append: 1, requests: 2, discovery: 1, lock: 1, election: 1, queue: 1}
-  rates: [100, 200]
-  durations: [6s, 6s, 8s]
-  election-timeouts: [500ms, 500ms, 1s]
+hunt:
   short-election-timeout: 200ms
-  write-rate: 2000
-  snapshot-gap: 45s
 
 # A follower that misses this many writes needs a snapshot. The first 512 are in flight, and arrive after a partition.
 snapshot-after:

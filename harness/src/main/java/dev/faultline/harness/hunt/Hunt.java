@@ -363,7 +363,10 @@ public final class Hunt {
       if (stopSignal.isDone()) {
         return Optional.empty();
       }
-      RunPlan plan = run.derived().orElseGet(() -> generator.plan(run.seed(), run.factors()));
+      RunPlan plan =
+          run.derived()
+              .orElseGet(
+                  () -> generator.plan(run.seed(), run.factors(), runsPrograms && run.isEarly()));
       // With a new seed, the sequences of an earlier run have other lengths.
       GivenOptions options =
           run.derived().isPresent()

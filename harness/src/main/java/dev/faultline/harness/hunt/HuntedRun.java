@@ -52,6 +52,10 @@ public record HuntedRun(
     Triage triage,
     boolean isAfterGap,
     List<String> parts) {
+
+  /** About this many calls take as much CPU time as one event of a history. */
+  private static final int CALLS_PER_EVENT = 4;
+
   /** The stored name of the determinism check, which is part of the kind of its finding. */
   private static final String DETERMINISM_CHECKER = "repetition";
 
@@ -114,7 +118,8 @@ public record HuntedRun(
    * Unlike a time, that is the same on every machine.
    */
   long cost() {
-    return run.history().size() + run.sites().stream().mapToLong(SiteCount::total).sum();
+    long calls = run.sites().stream().mapToLong(SiteCount::total).sum();
+    return run.history().size() + calls / CALLS_PER_EVENT;
   }
 
   HuntedRun afterGap() {

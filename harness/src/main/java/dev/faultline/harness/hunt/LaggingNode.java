@@ -81,7 +81,9 @@ record LaggingNode(SnapshotRule rule, Roles roles) {
       run.set(FaultSettings.EVERY, ofSeconds(2L * seconds));
       run.set(LoadSettings.DURATION, ofSeconds(5L * seconds / 2));
     }
-    if (random.nextInt(REPEATED_ONE_IN) == 0 && allowsSnapshotRenameStall(run.space())) {
+    if (random.nextInt(REPEATED_ONE_IN) == 0
+        && !run.isSmall
+        && allowsSnapshotRenameStall(run.space())) {
       lagTwice(run, profile.snapshotGap().orElse(DEFAULT_SNAPSHOT_GAP), random);
     }
   }

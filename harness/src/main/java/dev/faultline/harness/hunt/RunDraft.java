@@ -54,6 +54,9 @@ final class RunDraft {
   /** Whether the run lasts for minutes, and so must have few restarts. */
   boolean isLong;
 
+  /** Whether the run must be cheap, because the JVM is still slow and simple bugs may remain. */
+  boolean isSmall;
+
   /** Whether the load is so light that bugs arise mainly in background work, like compaction. */
   boolean isNearlyIdle;
 
@@ -74,6 +77,13 @@ final class RunDraft {
   /** Returns true with the probability of the modifier {@code part}, and then records it. */
   boolean draws(String part) {
     return weights.draws(part, random(part)) && parts.add(part);
+  }
+
+  /** Records a modifier that makes its own draws. */
+  void addPart(String part) {
+    if (!parts.contains(part)) {
+      parts.add(part);
+    }
   }
 
   void apply(Recipe recipe) {

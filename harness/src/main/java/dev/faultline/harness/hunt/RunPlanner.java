@@ -36,7 +36,12 @@ final class RunPlanner {
    * @param factors scale the weights of the recipes if it is generated
    */
   record PlannedRun(
-      long number, Seed seed, Optional<RunPlan> derived, Map<String, Double> factors) {}
+      long number, Seed seed, Optional<RunPlan> derived, Map<String, Double> factors) {
+
+    boolean isEarly() {
+      return number <= COLLECTING_RUNS;
+    }
+  }
 
   /** The feedback from a hunt's earlier runs, and what the planner needs to use it. */
   record Guidance(

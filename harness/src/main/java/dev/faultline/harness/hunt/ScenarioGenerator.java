@@ -21,6 +21,7 @@ import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultSpec;
+import dev.faultline.nemeses.plan.FaultSequence;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +68,11 @@ public final class ScenarioGenerator {
     Roles roles = RoleTargets.rolesOf(space);
     this.defaults =
         List.of(
-            new CommonOptions(), space.variants(), new ProfileDefaults(), CorruptionMix::fitNodes);
+            new CommonOptions(),
+            space.variants(),
+            new ProfileDefaults(),
+            ScenarioGenerator::limitNodesIfSmall,
+            CorruptionMix::fitNodes);
     this.recipes = recipes(space, roles, weights);
     this.modifiers = modifiers(space, roles, exclusions, runsOnlyPrograms);
   }
@@ -111,11 +116,14 @@ public final class ScenarioGenerator {
       }
       all.add(new ThreadRaces());
       if (!space.usableSequences().isEmpty()) {
-        all.addAll(List.of(new LongFaults(), new LightLoad()));
+        all.add(new LongFaults());
       }
       if (space.allows(KILL)) {
         all.add(ScenarioGenerator::enableFinalRestartIfFilesRewritten);
       }
+    }
+    if (!space.usableSequences().isEmpty()) {
+      all.add(new LightLoad());
     }
     if (space.checksProgress()) {
       all.add(new ProgressChecks());
@@ -225,12 +233,17 @@ public final class ScenarioGenerator {
 
   /** Returns the generated options for the run with {@code seed}, in display order. */
   public GivenOptions generate(Seed seed) {
-    return plan(seed, Map.of()).options();
+    return plan(seed, Map.of(), /* isEarly= */ false).options();
   }
 
-  /** Plans a run, with the weights of some recipes multiplied by {@code factors}. */
-  RunPlan plan(Seed seed, Map<String, Double> factors) {
+  /**
+   * Plans a run, with the weights of some recipes multiplied by {@code factors}.
+   *
+   * @param isEarly whether it is among the first runs of an unmodified server
+   */
+  RunPlan plan(Seed seed, Map<String, Double> factors, boolean isEarly) {
     RunDraft run = new RunDraft(space, weights, seed);
+    run.isSmall = isEarly && run.draws("small-start");
     defaults.forEach(each -> each.apply(run));
     ToDoubleFunction<Recipe> weight =
         recipe -> recipe.weight().applyAsDouble(run) * factors.getOrDefault(recipe.name(), 1.0);
@@ -240,6 +253,12 @@ public final class ScenarioGenerator {
         suitable.isEmpty() ? RANDOM_FAULTS : Weights.pick(suitable, weight, run.random("recipe")));
     modifiers.forEach(each -> each.apply(run));
     return new RunPlan(consistentOptions(run, seed), run.parts());
+  }
+
+  private static void limitNodesIfSmall(RunDraft run) {
+    if (run.isSmall && run.canFailOver()) {
+      run.set(ClusterSettings.NODES, FaultSequence.MIN_NODES);
+    }
   }
 
   private GivenOptions consistentOptions(RunDraft run, Seed seed) {

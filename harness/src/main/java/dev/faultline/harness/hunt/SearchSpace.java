@@ -14,6 +14,7 @@ import static dev.faultline.nemeses.fault.StandardFault.SLOW;
 
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.Platform;
+import dev.faultline.harness.run.setup.IgnoredOptions;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
@@ -110,6 +111,8 @@ record SearchSpace(
 
   private static final List<Duration> ELECTION_TIMEOUTS =
       Stream.of(500, 500, 1_000).map(Duration::ofMillis).toList();
+
+  private static final Duration SHORT_ELECTION_TIMEOUT = Duration.ofMillis(200);
 
   /** Finds out what is possible for runs that have the options {@code requested} in common. */
   static SearchSpace of(GivenOptions requested) {
@@ -349,6 +352,20 @@ record SearchSpace(
   List<Duration> electionTimeouts() {
     List<Duration> declared = variants.profile().electionTimeouts();
     return declared.isEmpty() ? ELECTION_TIMEOUTS : declared;
+  }
+
+  /** Faults that are timed for a short election would not depose a leader that ignores it. */
+  boolean allowsShortElections() {
+    HuntProfile profile = variants.profile();
+    return given.text(ClusterSettings.ELECTION).isEmpty()
+        && (profile.shortElectionTimeout().isPresent()
+            || (isLinuxProgram
+                && profile.electionTimeouts().isEmpty()
+                && IgnoredOptions.passesElectionTimeout(Scenario.resolve(given))));
+  }
+
+  Duration shortElectionTimeout() {
+    return variants.profile().shortElectionTimeout().orElse(SHORT_ELECTION_TIMEOUT);
   }
 
   /** Returns how long the system may take to acknowledge the writes of {@code rule}. */

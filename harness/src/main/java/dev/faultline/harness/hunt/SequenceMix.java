@@ -24,6 +24,9 @@ import java.util.stream.Stream;
 
 /** The recipes whose faults are {@link FaultSequence}s. */
 final class SequenceMix {
+  static final String LONG_SEQUENCES = "long-sequences";
+  private static final String SHORT_ELECTIONS = "short-elections";
+
   private static final int SEQUENCES_PER_RUN = 3;
 
   /** The duration of a run in election timeouts, which is usually enough for its sequences. */
@@ -55,6 +58,7 @@ final class SequenceMix {
             run -> usable.contains(FaultSequence.GENERATED) && suits(run),
             (run, random) -> {
               run.set(FaultSettings.SEQUENCES, List.of(FaultSequence.GENERATED));
+              chooseElectionTimeout(run);
               configure(run, drawRounds(run), random);
             }));
   }
@@ -66,6 +70,7 @@ final class SequenceMix {
         unused -> 1,
         (run, random) -> {
           if (run.requireNodes(FaultSequence.MIN_NODES)) {
+            chooseElectionTimeout(run);
             configure(run, 1, random);
           }
         });
@@ -79,10 +84,12 @@ final class SequenceMix {
    * Starting the nodes and the final checks cost as much as a sequence, so long runs are cheaper.
    */
   private static int drawRounds(RunDraft run) {
-    return run.draws("long-sequences") ? 2 : 1;
+    boolean isAffordable = !run.isSmall || run.parts().contains(SHORT_ELECTIONS);
+    return isAffordable && run.draws(LONG_SEQUENCES) ? 2 : 1;
   }
 
   private static void planNamed(RunDraft run, List<FaultSequence> usable, RandomGenerator random) {
+    chooseElectionTimeout(run);
     int rounds = drawRounds(run);
     List<FaultSequence> drawn =
         Stream.generate(() -> Weights.pick(usable, each -> run.weights().of(each.label()), random))
@@ -151,12 +158,21 @@ final class SequenceMix {
         && run.get(LoadSettings.DURATION).orElseThrow().compareTo(MIN_DURATION) < 0;
   }
 
+  /** Requests and idle timers cost in proportion to the simulated time, which elections fill. */
+  private static void chooseElectionTimeout(RunDraft run) {
+    Duration usual = Collections.min(run.space().electionTimeouts());
+    run.set(
+        ClusterSettings.ELECTION,
+        run.space().allowsShortElections() && run.draws(SHORT_ELECTIONS)
+            ? Comparators.min(usual, run.space().shortElectionTimeout())
+            : usual);
+  }
+
   private static void configure(RunDraft run, int rounds, RandomGenerator random) {
     SearchSpace space = run.space();
     HuntProfile profile = space.variants().profile();
     run.setFaults(List.of());
 
-    run.set(ClusterSettings.ELECTION, Collections.min(space.electionTimeouts()));
     run.heartbeatsPerTimeout = 5;
     Duration election = run.get(ClusterSettings.ELECTION).orElseThrow();
     boolean replacesMember =

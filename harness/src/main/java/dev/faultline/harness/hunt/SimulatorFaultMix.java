@@ -39,6 +39,7 @@ record SimulatorFaultMix(boolean runsOnlyPrograms) implements Modifier {
       for (SimulatorFault fault : space.isInProcess() ? IN_PROCESS_FAULTS : JAVA_SERVER_FAULTS) {
         if (run.weights().draws(part, random) && suits(fault, run)) {
           run.enable(fault);
+          run.addPart(part);
         }
       }
     }

@@ -2,6 +2,7 @@ package dev.faultline.harness.hunt;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.OptBoolean;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
 import dev.faultline.checkers.faults.FaultAttributes;
@@ -23,6 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The call sites that a hunt's runs have reached, and the failpoints that have hit them. For each
@@ -57,14 +59,29 @@ public final class SiteCoverage {
     }
   }
 
-  /** A run that is the example of some site. */
-  record Example(boolean valid, LinkedHashMap<ScenarioKey<?>, String> options) {
+  /**
+   * A run that is the example of some site.
+   *
+   * @param cost see {@link HuntedRun#cost}; null in the hunts of earlier releases
+   */
+  record Example(
+      boolean valid,
+      LinkedHashMap<ScenarioKey<?>, String> options,
+      @JsonProperty(value = "cost", isRequired = OptBoolean.FALSE) @Nullable Long cost) {
+
+    /** Returns a weight that gives examples equal shares of time, rather than of runs. */
+    double cheapness() {
+      return 1.0 / (FIXED_COST + (cost == null ? 0 : cost));
+    }
 
     /** A run that has a finding would show it again, and an earlier failpoint adds noise. */
     private int suitabilityScore() {
       return (valid ? 2 : 0) + (options.containsKey(FaultSettings.FAILPOINT) ? 0 : 1);
     }
   }
+
+  /** About what it costs to start and stop a cluster. */
+  private static final int FIXED_COST = 500;
 
   /** A short random name can appear in two runs by chance. */
   private static final int MAX_RUNS_OF_RANDOM_NAME = 2;
@@ -92,7 +109,8 @@ public final class SiteCoverage {
       return;
     }
     Example example =
-        new Example(run.run().foundNothing(), new LinkedHashMap<>(run.generatedOptions()));
+        new Example(
+            run.run().foundNothing(), new LinkedHashMap<>(run.generatedOptions()), run.cost());
     examples.put(run.number(), example);
     for (SiteCount count : run.run().sites()) {
       if (count.site().name().call().isInstruction()) {

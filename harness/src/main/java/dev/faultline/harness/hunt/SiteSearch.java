@@ -89,7 +89,7 @@ record SiteSearch(List<Action> actions, List<Action> sendActions, List<FollowUp>
     if (rare.isEmpty() || followUps.isEmpty()) {
       return Optional.empty();
     }
-    Map.Entry<String, Site> site = Weights.pick(rare, SiteSearch::siteSelectionWeight, random);
+    Map.Entry<String, Site> site = Weights.pick(rare, weightPerCost(coverage), random);
     GivenOptions options = GivenOptions.ofOptions(coverage.example(site.getValue()).options());
     Scenario parent = Scenario.resolve(common.overlaidWith(options));
     // A node that lacks its data must not be made part of a bare majority.
@@ -124,8 +124,8 @@ record SiteSearch(List<Action> actions, List<Action> sendActions, List<FollowUp>
     }
     Map.Entry<String, Site> first =
         random.nextBoolean()
-            ? removePreferringUnhit(candidates, random)
-            : removeWeighted(candidates, SiteSearch::siteSelectionWeight, random);
+            ? removePreferringUnhit(candidates, weightPerCost(coverage), random)
+            : removeWeighted(candidates, weightPerCost(coverage), random);
     Site site = first.getValue();
     GivenOptions options = GivenOptions.ofOptions(coverage.example(site).options());
     // A site may be reached only after a failpoint of the example, such as in the repair of a log.
@@ -140,7 +140,9 @@ record SiteSearch(List<Action> actions, List<Action> sendActions, List<FollowUp>
     candidates.removeIf(other ->
         other.getValue().example() != site.example() && 2 * other.getValue().runs() <= mostRuns);
     while (failpoints.size() < FAILPOINTS_PER_RUN && !candidates.isEmpty()) {
-      failpoints.add(failpoint(removePreferringUnhit(candidates, random), random));
+      failpoints.add(
+          failpoint(
+              removePreferringUnhit(candidates, SiteSearch::siteSelectionWeight, random), random));
     }
 
     return Optional.of(
@@ -152,15 +154,21 @@ record SiteSearch(List<Action> actions, List<Action> sendActions, List<FollowUp>
   }
 
   private static Map.Entry<String, Site> removePreferringUnhit(
-      List<Map.Entry<String, Site>> candidates, RandomGenerator random) {
+      List<Map.Entry<String, Site>> candidates,
+      ToDoubleFunction<Map.Entry<String, Site>> weight,
+      RandomGenerator random) {
     List<Map.Entry<String, Site>> unhit = new ArrayList<>(candidates);
     unhit.removeIf(
         each -> !each.getValue().hits().isEmpty() || each.getValue().attempts() >= MAX_MISSES);
     Map.Entry<String, Site> chosen =
-        removeWeighted(
-            unhit.isEmpty() ? candidates : unhit, SiteSearch::siteSelectionWeight, random);
+        removeWeighted(unhit.isEmpty() ? candidates : unhit, weight, random);
     candidates.remove(chosen);
     return chosen;
+  }
+
+  /** Returns the weight of a site whose example is to be repeated. */
+  private static ToDoubleFunction<Map.Entry<String, Site>> weightPerCost(SiteCoverage coverage) {
+    return site -> siteSelectionWeight(site) * coverage.example(site.getValue()).cheapness();
   }
 
   /** Renames and syncs separate the states of a disk that recovery must handle. */

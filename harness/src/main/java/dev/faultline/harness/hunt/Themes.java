@@ -26,7 +26,6 @@ import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.Variant.Target;
 import dev.faultline.nemeses.plan.FailpointText;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -40,7 +39,6 @@ import java.util.stream.Stream;
  * unmodified servers take seconds each. The weights and timings come from the system's profile.
  */
 record Themes(HuntProfile profile) {
-  private static final Duration DEFAULT_SHORT_ELECTION_TIMEOUT = Duration.ofMillis(200);
 
   /** The workloads whose clients rely on leases. */
   private static final List<String> LEASE_WORKLOADS = List.of("discovery", "election", "lock");
@@ -76,7 +74,7 @@ record Themes(HuntProfile profile) {
         : Collections.frequency(profile.themes(), theme);
   }
 
-  private void plan(Theme theme, RunDraft run, RandomGenerator random) {
+  private static void plan(Theme theme, RunDraft run, RandomGenerator random) {
     switch (theme) {
       case CRASHES -> configureCrashes(run, random);
       case POWER_CUTS -> configurePowerCuts(run, random);
@@ -86,10 +84,6 @@ record Themes(HuntProfile profile) {
       case ELECTIONS -> configureElections(run, random);
       case LEASES -> configureLeases(run, random);
     }
-  }
-
-  private Duration shortElectionTimeout() {
-    return profile.shortElectionTimeout().orElse(DEFAULT_SHORT_ELECTION_TIMEOUT);
   }
 
   private static boolean applies(Theme theme, RunDraft run) {
@@ -119,13 +113,13 @@ record Themes(HuntProfile profile) {
    * Nodes crash often under a light load. Under a heavier one, the next request would overwrite the
    * intermediate state of background work, such as a compaction.
    */
-  private void configureIdleCrashes(RunDraft run, RandomGenerator random) {
+  private static void configureIdleCrashes(RunDraft run, RandomGenerator random) {
     run.isNearlyIdle = true;
     if (random.nextInt(4) > 0) { // Only this workload compacts often.
       run.chooseWorkload(random, List.of("watch"));
     }
     run.choose(LoadSettings.RATE, random, 20.0, 40.0);
-    run.set(ClusterSettings.ELECTION, shortElectionTimeout());
+    run.set(ClusterSettings.ELECTION, run.space().shortElectionTimeout());
     run.setFaults(specs(KILL));
     run.set(FaultSettings.EVERY, ofMillis(700));
     run.set(FaultSettings.FAULT_DURATION, ofMillis(100));
@@ -185,8 +179,8 @@ record Themes(HuntProfile profile) {
   }
 
   /** Nodes restart so quickly that the election in which they voted is still in progress. */
-  private void configureElections(RunDraft run, RandomGenerator random) {
-    run.set(ClusterSettings.ELECTION, shortElectionTimeout());
+  private static void configureElections(RunDraft run, RandomGenerator random) {
+    run.set(ClusterSettings.ELECTION, run.space().shortElectionTimeout());
     run.chooseFaults(
         random, List.of(KILL.any(), new FaultSpec(SLOW, Target.ALL)), specs(KILL, PARTITION));
     run.set(FaultSettings.EVERY, ofMillis(500));

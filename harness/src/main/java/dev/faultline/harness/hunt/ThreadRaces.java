@@ -25,6 +25,7 @@ final class ThreadRaces implements Modifier {
     if (!isTolerated
         || needsManyWrites(run)
         || replacesMember(run)
+        || isExpensive(run)
         || !run.draws("thread-stalls")) {
       return;
     }
@@ -33,6 +34,11 @@ final class ThreadRaces implements Modifier {
       run.setClientsPerNode(SINGLE_NODE_CLIENTS);
       run.choose(CommonOptions.READERS, random, 0, 50);
     }
+  }
+
+  /** Stalls need a full load, and multiply the cost of a run. */
+  private static boolean isExpensive(RunDraft run) {
+    return run.parts().contains(SequenceMix.LONG_SEQUENCES);
   }
 
   /** Stalls would keep a lagging node from missing thousands of writes in time. */

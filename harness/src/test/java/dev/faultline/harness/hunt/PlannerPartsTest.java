@@ -49,7 +49,7 @@ class PlannerPartsTest {
             List.of(),
             new Weights(weights));
     return LongStream.range(0, count)
-        .mapToObj(seed -> generator.plan(new Seed(seed), Map.of()))
+        .mapToObj(seed -> generator.plan(new Seed(seed), Map.of(), /* isEarly= */ seed < 6))
         .toList();
   }
 
@@ -99,6 +99,31 @@ class PlannerPartsTest {
     assertThat(runs(100, "", "run: {election: 5s}"))
         .flatMap(RunPlan::parts)
         .doesNotContain("long-faults");
+  }
+
+  @Test
+  void electionsAreShortenedOnlyIfTheProgramGetsTheirTimeout() throws IOException {
+    String arguments = "arguments: ['{election.ms}']\n";
+    assertThat(runs(20, "", arguments))
+        .filteredOn(run -> run.parts().contains("short-elections"))
+        .isNotEmpty()
+        .allMatch(run -> run.options().value(ClusterSettings.ELECTION).toMillis() == 200);
+    for (String keys :
+        List.of(
+            "", arguments + "run: {election: 1s}", arguments + "hunt: {election-timeouts: [1s]}")) {
+      assertThat(runs(20, "", keys)).flatMap(RunPlan::parts).doesNotContain("short-elections");
+    }
+  }
+
+  @Test
+  void theFirstRunsAreSmallUnlessAVariantSetsTheirSize() throws IOException {
+    assertThat(runs(6, "long-sequences=1", ""))
+        .allMatch(run -> run.options().value(ClusterSettings.NODES) == 3)
+        .flatMap(RunPlan::parts)
+        .contains("sequences")
+        .doesNotContain("long-sequences");
+    assertThat(runs(6, "", "variants: {nodes: [5, 7]}"))
+        .allMatch(run -> run.options().value(ClusterSettings.NODES) >= 5);
   }
 
   @Test

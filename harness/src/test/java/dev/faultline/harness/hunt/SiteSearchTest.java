@@ -144,6 +144,16 @@ class SiteSearchTest {
   }
 
   @Test
+  void anExpensiveRunIsRepeatedLessOften() {
+    coverage.add(run(1, Verdict.valid(), Map.of(DEFRAG, 2L)));
+    coverage.add(run(2, Verdict.valid(), Map.of("rename:db:save@cccccc", 2L, LOG, 18_000L)));
+
+    assertThat(aimed(SEARCH, coverage))
+        .filteredOn(run -> "200".equals(run.get(LoadSettings.RATE)))
+        .hasSizeBetween(20, 80);
+  }
+
+  @Test
   void aFrequentSiteWithoutAHitIsNotStarvedByRareOnes() {
     Map<String, Long> calls = new TreeMap<>();
     LongStream.range(0, 9).forEach(i -> calls.put("rename:db:save@00000" + i, 1L));

@@ -155,6 +155,11 @@ public final class IgnoredOptions {
         .toList();
   }
 
+  /** Returns whether a system file is known to pass {@code --election} to the program. */
+  public static boolean passesElectionTimeout(Scenario scenario) {
+    return OptionRule.usesPlaceholder(scenario, "{election.ms}").orElse(false);
+  }
+
   /** Returns the settings that a hunt of {@code scenario} would vary in vain. */
   public static List<ScenarioKey<?>> unusedSettings(Scenario scenario) {
     List<ScenarioKey<?>> keys = new ArrayList<>();

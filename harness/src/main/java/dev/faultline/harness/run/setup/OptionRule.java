@@ -219,6 +219,13 @@ record OptionRule(Reason refusal, Reason warning) {
   }
 
   static Optional<String> noHeartbeatReason(Scenario scenario) {
+    return reasonIf(
+        !usesPlaceholder(scenario, "{heartbeat.ms}").orElse(true),
+        "the system file does not use {heartbeat.ms}");
+  }
+
+  /** Returns whether the system's files contain {@code placeholder}; empty if that is unknown. */
+  static Optional<Boolean> usesPlaceholder(Scenario scenario, String placeholder) {
     SystemChoice system = scenario.system();
     if (system.roles().filter(RoleLayout::includesJavaDefinition).isPresent()) {
       return Optional.empty();
@@ -227,14 +234,14 @@ record OptionRule(Reason refusal, Reason warning) {
     system.roles().ifPresent(roles -> files.addAll(roles.includedFiles()));
     try {
       for (Path file : files) {
-        if (TextFile.read(file).contains("{heartbeat.ms}")) {
-          return Optional.empty();
+        if (TextFile.read(file).contains(placeholder)) {
+          return Optional.of(true);
         }
       }
     } catch (IOException unused) {
       return Optional.empty(); // The file was a pipe, and has been read already.
     }
-    return reasonIf(!files.isEmpty(), "the system file does not use {heartbeat.ms}");
+    return files.isEmpty() ? Optional.empty() : Optional.of(false);
   }
 
   private static Optional<String> noPowerLossReason(RunRequest run) {
