@@ -1,5 +1,6 @@
 package dev.faultline.junit.generated;
 
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -113,7 +114,7 @@ record Behavior(
     static Connections choose(What what, RandomGenerator random) {
       // Two draws, so that the seeds that tests name keep their late answers.
       Timeouts timeouts =
-          random.nextBoolean() ? Timeouts.NONE : Timeouts.values()[random.nextInt(4)];
+          random.nextBoolean() ? Timeouts.NONE : pick(Arrays.copyOf(Timeouts.values(), 4), random);
       if (timeouts == Timeouts.NONE && random.nextInt(3) == 0) {
         timeouts = random.nextBoolean() ? Timeouts.SLOW_TAIL : Timeouts.SILENT_FOLLOWERS;
       }

@@ -73,6 +73,15 @@ class GeneratedVerdictsIT {
     assertThat(generated.execute()).as(generated::output).isEqualTo(2);
   }
 
+  /** In the first, roaming clients leave the node. In the second, mostly final reads hang. */
+  @ParameterizedTest
+  @ValueSource(longs = {48_120_033, 48_120_160})
+  void hangsThatTheWorkloadSeldomMeetsAreReported(long seed) throws IOException {
+    GeneratedCase generated = new GeneratedCase(seed, directory);
+
+    assertThat(generated.execute()).as(generated::output).isEqualTo(2);
+  }
+
   @Test
   void upgradedStoresGetTheRightVerdict() throws IOException {
     int cases = Integer.getInteger("verdicts.upgrades", 2);

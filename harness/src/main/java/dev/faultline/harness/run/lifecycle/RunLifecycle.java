@@ -37,6 +37,7 @@ import dev.faultline.harness.run.health.Trickle;
 import dev.faultline.harness.run.load.ClientLoad;
 import dev.faultline.harness.run.load.CommandLoad;
 import dev.faultline.harness.run.load.FillerWrites;
+import dev.faultline.harness.run.load.FinalReadHangs;
 import dev.faultline.harness.run.load.HangTracker;
 import dev.faultline.harness.run.load.ServiceCheck;
 import dev.faultline.harness.run.load.ServiceTracker;
@@ -102,6 +103,7 @@ final class RunLifecycle {
   private final FaultStart faultStart;
   private final ServiceTracker service = new ServiceTracker();
   private final HangTracker hangs;
+  private final FinalReadHangs finalReadHangs;
   private final ServiceCheck serviceCheck;
   private final ClientSource longSource;
   private final Supplier<CompletionStage<?>> clientProgramRestart;
@@ -155,6 +157,12 @@ final class RunLifecycle {
         new HangTracker(
             request.scenario().load().timeout(),
             ClientLoad.longTimeout(request.scenario()),
+            this::disturbedUntilNanos);
+    this.finalReadHangs =
+        new FinalReadHangs(
+            scheduler,
+            request.scenario().load().timeout(),
+            request.scenario().recoveryTimeout(),
             this::disturbedUntilNanos);
     this.recorder =
         event -> {
@@ -228,6 +236,7 @@ final class RunLifecycle {
               recovery.observe(finished);
               service.observe(finished);
               hangs.observe(finished);
+              finalReadHangs.observe(finished);
               if (clients.dependsOnNode()) {
                 faults.observe(finished);
               }
@@ -719,6 +728,7 @@ final class RunLifecycle {
     String phaseName = commands == null ? "final reads" : "last test commands";
     listener.phase(commands == null ? "final reads through every node" : phaseName);
     recorder.record(NemesisEvents.phase(scheduler.nowNanos(), Phase.FINAL));
+    finalReadHangs.begin();
     Duration backgroundWait = ClientLoad.maxBackgroundWait(request);
     if (!backgroundWait.isZero()) {
       listener.phase("waiting up to " + backgroundWait.toSeconds() + " s for the rules to hold");
@@ -745,7 +755,9 @@ final class RunLifecycle {
   private CompletionStage<?> repeatFailedRequests() {
     watch.stopWatching();
     replicas.stop();
-    return serviceCheck.repeatRequests(longSource);
+    return serviceCheck
+        .checkFinalReads(finalReadHangs, longSource)
+        .thenCompose(unused -> serviceCheck.repeatRequests(longSource));
   }
 
   private CompletionStage<?> end() {

@@ -162,8 +162,13 @@ public final class ClientLoad {
    */
   void setLongTimeoutsOnly(boolean isEnabled) {
     usesLongTimeoutsOnly = isEnabled;
-    if (!mayHaveSessions) {
-      interpreter.reconnect();
+    if (mayHaveSessions) {
+      return;
+    }
+    if (concurrency() >= nodes.size()) {
+      interpreter.renewClients(); // Roaming clients would avoid a node that hangs.
+    } else {
+      interpreter.reconnect(); // Pinned, they might all miss the leader.
     }
   }
 

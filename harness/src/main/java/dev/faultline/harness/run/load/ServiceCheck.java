@@ -210,6 +210,16 @@ public final class ServiceCheck {
         kind.relapses() - before.relapses());
   }
 
+  /** Sends unanswered final reads again, unless hangs have been reported already. */
+  public CompletionStage<Void> checkFinalReads(FinalReadHangs reads, ClientSource clients) {
+    return reads
+        .check(clients, () -> requestsHang || isCancelled.getAsBoolean())
+        .thenAccept(notShown -> {
+          notShown.ifPresent(onNotShown);
+          requestsHang |= notShown.isPresent();
+        });
+  }
+
   /** Sends the failing operations again, up to the first that keeps failing. */
   public CompletionStage<Void> repeatRequests(ClientSource clients) {
     int together = tracker.kinds().stream().mapToInt(ServiceRecord::requiredNodes).max().orElse(1);
