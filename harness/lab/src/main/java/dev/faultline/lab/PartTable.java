@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What each part of the planner contributed to the benchmark's hunts. Parts are drawn at random, so
- * comparing the runs of one hunt measures all of them at once.
+ * The contribution of each part of the planner to the benchmark's hunts. Parts are drawn at random,
+ * so comparing the runs of one hunt measures all of them at once.
  */
 final class PartTable {
 

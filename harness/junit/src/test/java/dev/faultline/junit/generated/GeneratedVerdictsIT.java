@@ -73,10 +73,10 @@ class GeneratedVerdictsIT {
     assertThat(generated.execute()).as(generated::output).isEqualTo(2);
   }
 
-  /** In the first, roaming clients leave the node. In the second, mostly final reads hang. */
+  /** Roaming clients leave the node; mostly final reads hang; all clients hang across a fault. */
   @ParameterizedTest
-  @ValueSource(longs = {48_120_033, 48_120_160})
-  void hangsThatTheWorkloadSeldomMeetsAreReported(long seed) throws IOException {
+  @ValueSource(longs = {48_120_033, 48_120_160, 49_121_624})
+  void hangsThatAreEasyToMissAreReported(long seed) throws IOException {
     GeneratedCase generated = new GeneratedCase(seed, directory);
 
     assertThat(generated.execute()).as(generated::output).isEqualTo(2);

@@ -399,7 +399,7 @@ final class RunLifecycle {
     public void injecting() {
       recovery.faultsBegin();
       service.faultsBegin();
-      hangs.disturbed();
+      hangs.disturbed(scheduler.nowNanos());
     }
 
     @Override
@@ -478,7 +478,7 @@ final class RunLifecycle {
   }
 
   private void restarting(String node) {
-    hangs.disturbed();
+    hangs.disturbed(scheduler.nowNanos());
     supervisor.restarting(node);
     replicas.restarting(node);
     setup.restarted(node);
@@ -771,7 +771,7 @@ final class RunLifecycle {
   }
 
   private void newLeader(NodeStatus leader) {
-    hangs.disturbed();
+    hangs.disturbed(scheduler.nowNanos());
     long now = scheduler.nowNanos();
     recorder.record(NemesisEvents.leader(now, leader.node(), leader.term()));
     announce(describe(leader));

@@ -157,8 +157,8 @@ public final class ClientLoad {
   }
 
   /**
-   * Sets whether all clients get the long timeout, which tells a late answer from a hang. A client
-   * that may have a session keeps its timeout until a request goes unanswered.
+   * Sets whether all clients get the long timeout, which distinguishes a late answer from a hang. A
+   * client that may have a session keeps its timeout until a request goes unanswered.
    */
   void setLongTimeoutsOnly(boolean isEnabled) {
     usesLongTimeoutsOnly = isEnabled;

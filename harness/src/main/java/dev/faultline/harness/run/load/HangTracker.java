@@ -34,6 +34,9 @@ public final class HangTracker {
   /** Only a request that follows a timeout this closely shows that the node was working. */
   private static final long MAX_GAP_NANOS = Duration.ofSeconds(1).toNanos();
 
+  /** A request is overdue after this time, even if its timeout spans several faults. */
+  private static final long OVERDUE_NANOS = Duration.ofSeconds(1).toNanos();
+
   /** A client's timer may expire slightly early. */
   private static final double TIMER_TOLERANCE = 0.97;
 
@@ -92,19 +95,20 @@ public final class HangTracker {
    * Notes a fault, a restart or a change of leader. A request that was already overdue still raises
    * a suspicion, but cannot confirm one.
    */
-  public void disturbed() {
+  public void disturbed(long nowNanos) {
+    lastEventNanos = nowNanos;
     latencyNanosByProcess
         .keySet()
         .removeIf(process ->
             isChecking
                 || lastEventNanos - pendingSinceNanosByProcess.getOrDefault(process, lastEventNanos)
-                    < shortTimeout.toNanos());
+                    < Math.min(shortTimeout.toNanos(), OVERDUE_NANOS));
   }
 
   /** Notes the start or the end of an operation. */
   public void observe(Event event) {
     if (disturbedUntilNanos.getAsLong() >= lastEventNanos) {
-      disturbed();
+      disturbed(lastEventNanos);
     }
     lastEventNanos = event.timeNanos();
     lastProcess = event.process();
