@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Notices when most requests fail inside the driver, behind a lock or a pool. They then do not show
- * whether the cluster would answer. Not thread-safe.
+ * Notices when most requests time out inside the driver, behind a lock or a pool. They then do not
+ * show whether the cluster would answer. Not thread-safe.
  */
 final class DriverStalls {
 

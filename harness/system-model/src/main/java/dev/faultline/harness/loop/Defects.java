@@ -20,7 +20,7 @@ public final class Defects {
    */
   public static final String PROGRAM_DOWN_CODE = "client-program-down";
 
-  /** The error code of an operation that a lock or a pool in its driver held up or refused. */
+  /** The error code of an operation that timed out behind a lock or a pool in its driver. */
   public static final String DRIVER_TIMEOUT_CODE = "driver-timeout";
 
   private static final List<Class<? extends Throwable>> PROGRAMMING_ERRORS =

@@ -112,9 +112,6 @@ public final class BlockingClients<C> implements ClientFactory {
 
     /** Records that the operation is now sent to {@code node} instead of the client's node. */
     default void redirect(String node) {}
-
-    /** Records that a connection was opened for the operation. */
-    default void connected() {}
   }
 
   private enum Phase {
@@ -142,7 +139,6 @@ public final class BlockingClients<C> implements ClientFactory {
   private final ExecutorService threads;
   private final CircuitBreaker breaker = new CircuitBreaker();
   private final DriverWaits driverWaits = new DriverWaits();
-  private final DriverFailures driverFailures = new DriverFailures();
 
   public BlockingClients(
       Object driver,
@@ -270,7 +266,6 @@ public final class BlockingClients<C> implements ClientFactory {
     private volatile @Nullable Thread thread;
     private volatile @Nullable C connection;
     private volatile @Nullable String redirectedTo;
-    private DriverFailures.@Nullable Call driverCall;
 
     Attempt(NodeClient client, Operation operation) {
       this.client = client;
@@ -282,7 +277,9 @@ public final class BlockingClients<C> implements ClientFactory {
       boolean isDefinite = phase.getAndSet(Phase.ABANDONED) == Phase.BEFORE_GATE;
       // If the call has just returned, its thread waits in our own pool.
       Optional<String> waitingMethod =
-          Optional.ofNullable(thread).flatMap(driverWaits::sample).filter(unused -> thread != null);
+          Optional.ofNullable(thread)
+              .flatMap(driverWaits::timedOut)
+              .filter(unused -> thread != null);
       C current = connection;
       if (current != null) {
         disconnect(current);
@@ -299,39 +296,28 @@ public final class BlockingClients<C> implements ClientFactory {
     }
 
     Outcome perform() {
-      DriverFailures.Call call =
-          driverFailures.begin(new DriverFailures.Route(client.node, operation.isReadOnly()));
-      driverCall = call;
       thread = Thread.currentThread();
       try {
         C current = client.reusableConnection.getAndSet(null);
         if (current == null) {
           current = adapter.connect(client.node);
-          connected();
         }
         connection = current;
         Outcome outcome = adapter.perform(current, operation, this);
-        call.returned();
         recycle(current);
         return outcome;
       } catch (ExecutionException e) {
-        return handleFailure(call, e.getCause() instanceof Exception cause ? cause : e);
+        return handleFailure(e.getCause() instanceof Exception cause ? cause : e);
       } catch (Exception e) {
-        return handleFailure(call, e);
+        return handleFailure(e);
       } finally {
         thread = null;
-        call.end();
       }
     }
 
     @Override
     public void redirect(String node) {
       redirectedTo = node;
-    }
-
-    @Override
-    public void connected() {
-      Objects.requireNonNull(driverCall).forgetWaits();
     }
 
     @Override
@@ -342,19 +328,12 @@ public final class BlockingClients<C> implements ClientFactory {
       }
     }
 
-    private Outcome handleFailure(DriverFailures.Call call, Exception e) {
-      Optional<String> failingMethod = call.threw(e);
+    private Outcome handleFailure(Exception e) {
       boolean gatePassed = phase.get() == Phase.PAST_GATE;
       OperationError error =
           Defects.isInDriver(e, driver)
               ? new OperationError(Defects.CODE, "the driver threw " + e, !gatePassed)
               : adapter.error(e, gatePassed);
-      if (failingMethod.isPresent() && !error.code().equals(Defects.CODE)) {
-        String message =
-            "the driver failed without waiting for the node, in %s: %s"
-                .formatted(failingMethod.get(), e);
-        error = new OperationError(Defects.DRIVER_TIMEOUT_CODE, message, error.definite());
-      }
       C current = connection;
       if (current != null && adapter.reset(current)) {
         recycle(current);

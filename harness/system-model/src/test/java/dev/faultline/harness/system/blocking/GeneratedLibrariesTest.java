@@ -5,34 +5,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
-import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetSocketAddress;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -120,175 +112,6 @@ class GeneratedLibrariesTest {
     public void disconnect(String connection) {}
   }
 
-  /** How a pool waits before it throws. */
-  enum Borrowing {
-    AT_ONCE,
-    SEMAPHORE,
-    QUEUE,
-    HANDOFF,
-    MONITOR
-  }
-
-  enum Server {
-    HEALTHY,
-    DOWN,
-    HUNG,
-    REFUSING,
-    /** Rejects the connections that the pool opens on its own thread, so the pool stays empty. */
-    REJECTS_CONNECTIONS
-  }
-
-  /** Has a pool that throws, and reports all failures with the same exception and message. */
-  private static final class ThrowingLibrary implements BlockingClients.Adapter<String> {
-    static final int CLIENTS = 3;
-    static final long WAIT_MILLIS = 12;
-    static final List<Function<String, Exception>> EXCEPTIONS =
-        List.of(
-            IllegalStateException::new,
-            IOException::new,
-            SQLException::new,
-            TimeoutException::new,
-            text -> new RuntimeException(new NoSuchElementException(text)),
-            text -> new ExecutionException(new TimeoutException(text)));
-
-    final Semaphore permits = new Semaphore(CLIENTS);
-    final ArrayBlockingQueue<String> queue = new ArrayBlockingQueue<>(1);
-    final SynchronousQueue<String> handoff = new SynchronousQueue<>(true);
-    final Exception rejection = new IllegalStateException("starting up");
-    final Borrowing borrowing;
-    final Call borrowingCall;
-    final Function<String, Exception> exception;
-    final boolean leaks;
-    volatile Server server = Server.HEALTHY;
-
-    ThrowingLibrary(Borrowing borrowing, int seed, boolean leaks) {
-      this.borrowing = borrowing;
-      this.borrowingCall = new SplittableRandom(seed).nextBoolean() ? Call.CONNECT : Call.PERFORM;
-      this.exception = EXCEPTIONS.get(seed % EXCEPTIONS.size());
-      this.leaks = leaks;
-    }
-
-    @Override
-    public String connect(InetSocketAddress node) throws Exception {
-      if (borrowingCall == Call.CONNECT) {
-        borrow();
-      }
-      awaitResponse(1); // The handshake.
-      return "connection";
-    }
-
-    @Override
-    public Outcome perform(String connection, Operation operation, BlockingClients.Gate gate)
-        throws Exception {
-      gate.pass();
-      if (borrowingCall == Call.PERFORM) {
-        borrow();
-      }
-      if (server == Server.HEALTHY || !leaks) {
-        permits.release();
-      }
-      if (server == Server.HEALTHY) {
-        return new Outcome.Ok(operation.value(), null);
-      } else if (server == Server.DOWN) {
-        Exception failure = new IllegalStateException("failed");
-        failure.addSuppressed(new ConnectException("Connection refused"));
-        throw failure;
-      }
-      awaitResponse(server == Server.HUNG ? WAIT_MILLIS : 1);
-      throw exception.apply("failed");
-    }
-
-    private static void awaitResponse(long millis) throws InterruptedException {
-      var unused = new Semaphore(0).tryAcquire(millis, TimeUnit.MILLISECONDS);
-    }
-
-    private void borrow() throws Exception {
-      if (server == Server.REJECTS_CONNECTIONS) {
-        awaitConnection();
-        throw new SQLException("failed", rejection);
-      } else if (!permits.tryAcquire()) {
-        awaitConnection();
-        throw exception.apply("failed");
-      }
-    }
-
-    private void awaitConnection() throws InterruptedException {
-      var unused =
-          switch (borrowing) {
-            case AT_ONCE -> false;
-            case SEMAPHORE -> permits.tryAcquire(CLIENTS + 1, WAIT_MILLIS, TimeUnit.MILLISECONDS);
-            case QUEUE -> queue.poll(WAIT_MILLIS, TimeUnit.MILLISECONDS) != null;
-            case HANDOFF -> handoff.poll(WAIT_MILLIS, TimeUnit.MILLISECONDS) != null;
-            case MONITOR -> {
-              synchronized (this) {
-                TimeUnit.MILLISECONDS.timedWait(this, WAIT_MILLIS);
-              }
-              yield false;
-            }
-          };
-    }
-
-    @Override
-    public void disconnect(String connection) {}
-
-    ClientFactory clients() {
-      return new BlockingClients<>(
-          this, this, Set.of(Operation.Write.class), NODES, Duration.ofMinutes(1));
-    }
-
-    /** Puts the server into {@code state}, and returns the outcomes of concurrent writes. */
-    Stream<Outcome> outcomes(ClientFactory clients, Server state, int rounds) {
-      server = state;
-      return Stream.generate(
-              () -> Stream.generate(() -> write(clients, "failing")).limit(CLIENTS).toList())
-          .limit(rounds)
-          .flatMap(round -> round.stream().map(CompletableFuture::join).toList().stream());
-    }
-  }
-
-  static Stream<Arguments> throwingPools() {
-    int exceptions = ThrowingLibrary.EXCEPTIONS.size();
-    return IntStream.range(0, Borrowing.values().length * exceptions)
-        .mapToObj(seed -> Arguments.of(Borrowing.values()[seed / exceptions], seed));
-  }
-
-  @ParameterizedTest
-  @MethodSource("throwingPools")
-  void anExceptionOfAnExhaustedPoolIsAttributedToTheDriver(Borrowing borrowing, int seed) {
-    ThrowingLibrary library = new ThrowingLibrary(borrowing, seed, /* leaks= */ true);
-    try (ClientFactory clients = library.clients()) {
-      assertThat(library.outcomes(clients, Server.DOWN, 1))
-          .allMatch(Outcome.Info.class::isInstance);
-
-      // Past the gate, the driver may have sent something before it turned to its pool.
-      assertThat(
-              library
-                  .outcomes(clients, Server.HEALTHY, 50)
-                  .filter(GeneratedLibrariesTest::blamesDriver)
-                  .limit(6))
-          .hasSize(6)
-          .allMatch(each -> each.toString().contains("ThrowingLibrary"))
-          .hasOnlyElementsOfType(
-              library.borrowingCall == Call.CONNECT ? Outcome.Fail.class : Outcome.Info.class);
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("throwingPools")
-  void aFailingServerBehindAHealthyPoolIsNotExcused(Borrowing borrowing, int seed) {
-    ThrowingLibrary library = new ThrowingLibrary(borrowing, seed, /* leaks= */ false);
-    try (ClientFactory clients = library.clients()) {
-      for (Server state : Server.values()) {
-        assertThat(library.outcomes(clients, state, 4))
-            .as("%s", state)
-            .allMatch(each -> (each instanceof Outcome.Ok) == (state == Server.HEALTHY))
-            .noneMatch(GeneratedLibrariesTest::blamesDriver);
-      }
-      assertThat(library.outcomes(clients, Server.HEALTHY, 1))
-          .allMatch(Outcome.Ok.class::isInstance);
-    }
-  }
-
   static IntStream seeds() {
     return IntStream.range(0, 2 * Call.values().length);
   }
@@ -366,8 +189,7 @@ class GeneratedLibrariesTest {
   }
 
   private static boolean blamesDriver(Outcome outcome) {
-    return (outcome instanceof Outcome.Fail fail && fail.error().code().equals("driver-timeout"))
-        || (outcome instanceof Outcome.Info info && info.error().code().equals("driver-timeout"));
+    return outcome instanceof Outcome.Fail fail && fail.error().code().equals("driver-timeout");
   }
 
   private static ClientFactory clientsOf(BlockingClients.Adapter<?> library) {
