@@ -9,7 +9,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * Chooses the runs of one shard of a hunt. Not thread-safe.
@@ -28,6 +27,8 @@ final class RunPlanner {
 
   /** The first runs of a hunt only collect call sites. */
   private static final int COLLECTING_RUNS = 6;
+
+  private static final String AIMED_FAILPOINTS = "aimed-failpoints";
 
   /**
    * A run that is ready to start.
@@ -85,21 +86,15 @@ final class RunPlanner {
                 (position, runSeed) ->
                     guidance.corpus.chooseBranch(
                         position, runSeed, lag(position), guidance.weights.of("branch"))),
-            atCallSites(
-                "follow-up",
-                runSeed -> guidance.siteSearch.followUp(runSeed, guidance.sites, guidance.common)),
-            atCallSites(
-                "aimed-failpoints", runSeed -> guidance.siteSearch.aim(runSeed, guidance.sites)));
+            new Mutator(AIMED_FAILPOINTS, this::aimFailpoints));
     planAhead();
   }
 
-  private Mutator atCallSites(String name, Function<Seed, Optional<GivenOptions>> search) {
-    return new Mutator(
-        name,
-        (position, runSeed) ->
-            position > COLLECTING_RUNS && guidance.weights.draws(name, runSeed.fork(name).random())
-                ? search.apply(runSeed)
-                : Optional.empty());
+  private Optional<GivenOptions> aimFailpoints(long position, Seed runSeed) {
+    return position > COLLECTING_RUNS
+            && guidance.weights.draws(AIMED_FAILPOINTS, runSeed.fork(AIMED_FAILPOINTS).random())
+        ? guidance.siteSearch.aim(runSeed, guidance.sites, guidance.common)
+        : Optional.empty();
   }
 
   private static long runsUpTo(long number, Shard shard) {

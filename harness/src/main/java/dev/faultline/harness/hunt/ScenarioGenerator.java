@@ -115,9 +115,6 @@ public final class ScenarioGenerator {
         all.add(new WatchOptions());
       }
       all.add(new ThreadRaces());
-      if (!space.usableSequences().isEmpty()) {
-        all.add(new LongFaults());
-      }
       if (space.allows(KILL)) {
         all.add(ScenarioGenerator::enableFinalRestartIfFilesRewritten);
       }

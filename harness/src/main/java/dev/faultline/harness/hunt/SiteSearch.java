@@ -42,8 +42,7 @@ import java.util.stream.Stream;
  */
 record SiteSearch(List<Action> actions, List<Action> sendActions, List<FollowUp> followUps) {
 
-  /** A site is rare if at most one in this many runs has reached it. */
-  private static final int RARE_ONE_IN = 2;
+  private static final int FOLLOW_UP_ONE_IN = 3;
 
   /** Runs take seconds, so each one tries several sites. */
   private static final int FAILPOINTS_PER_RUN = 3;
@@ -75,47 +74,8 @@ record SiteSearch(List<Action> actions, List<Action> sendActions, List<FollowUp>
     return new SiteSearch(actions, sendActions, followUps);
   }
 
-  /**
-   * Repeats a passing run, with its seed, up to a call from a rare site. The cluster is then made
-   * to depend on the node that made the call, before a peer can repair it.
-   */
-  Optional<GivenOptions> followUp(Seed seed, SiteCoverage coverage, GivenOptions common) {
-    RandomGenerator random = seed.fork("rare sites").random();
-    List<Map.Entry<String, Site>> rare = new ArrayList<>(coverage.sites().entrySet());
-    long mostRuns = rare.stream().mapToLong(each -> each.getValue().runs()).max().orElse(0);
-    rare.removeIf(each ->
-        RARE_ONE_IN * each.getValue().runs() > mostRuns
-            || !coverage.example(each.getValue()).valid());
-    if (rare.isEmpty() || followUps.isEmpty()) {
-      return Optional.empty();
-    }
-    Map.Entry<String, Site> site = Weights.pick(rare, weightPerCost(coverage), random);
-    GivenOptions options = GivenOptions.ofOptions(coverage.example(site.getValue()).options());
-    Scenario parent = Scenario.resolve(common.overlaidWith(options));
-    // A node that lacks its data must not be made part of a bare majority.
-    if (RunSetup.isRequested(StandardFault.MEMBER, parent)
-        || RunSetup.isRequested(StandardFault.CORRUPT, parent)) {
-      return Optional.empty();
-    }
-    FollowUp followUp =
-        parent.cluster().nodes() < FaultSequence.MIN_NODES
-            ? FollowUp.RESTART
-            : RunDraft.pickOne(followUps, random);
-    // A brief stall only marks the call.
-    Action action =
-        actions.contains(Action.STALL) && random.nextInt(3) > 0 ? Action.STALL : Action.CRASH;
-    Failpoint marker =
-        new Failpoint(
-            action, Timing.AFTER, SitePattern.parse(site.getKey()), 1, /* isOptional= */ true);
-    List<FailpointText> failpoints = new ArrayList<>(options.value(FaultSettings.FAILPOINT));
-    failpoints.removeIf(each -> each.followUp().isPresent()); // Two would disturb each other.
-    failpoints.add(
-        new FailpointText(marker, "", Duration.ZERO, DOWNTIMES.getFirst(), Optional.of(followUp)));
-    return Optional.of(options.withValue(FaultSettings.FAILPOINT, failpoints));
-  }
-
   /** Returns the options of an aimed run; empty if there is no site to aim at. */
-  Optional<GivenOptions> aim(Seed seed, SiteCoverage coverage) {
+  Optional<GivenOptions> aim(Seed seed, SiteCoverage coverage, GivenOptions common) {
     RandomGenerator random = seed.fork("call sites").random();
     List<Map.Entry<String, Site>> candidates = new ArrayList<>(coverage.sites().entrySet());
     candidates.removeIf(site -> actionsAt(SitePattern.parse(site.getKey()).call()).isEmpty());
@@ -132,9 +92,14 @@ record SiteSearch(List<Action> actions, List<Action> sendActions, List<FollowUp>
     List<FailpointText> earlier = options.value(FaultSettings.FAILPOINT);
     List<FailpointText> failpoints = new ArrayList<>();
     if (earlier.size() <= FAILPOINTS_PER_RUN) {
-      failpoints.addAll(earlier);
+      // Two follow-ups would disturb each other.
+      earlier.forEach(each -> failpoints.add(each.withFollowUp(Optional.empty())));
     }
-    failpoints.add(failpoint(first, random));
+    failpoints.add(
+        failpoint(first, random)
+            .withFollowUp(
+                chooseFollowUp(
+                    site, common.overlaidWith(options), seed.fork("follow-up").random())));
     // The run is likely to reach the sites of the same example, and those that most runs reach.
     long mostRuns = coverage.sites().values().stream().mapToLong(Site::runs).max().orElse(0);
     candidates.removeIf(other ->
@@ -151,6 +116,22 @@ record SiteSearch(List<Action> actions, List<Action> sendActions, List<FollowUp>
             .without(Scenario.SEED)
             .withValue(FaultSettings.FAILPOINT, failpoints)
             .withValue(Scenario.SEED, seed));
+  }
+
+  /** Peers may have repaired the damage of a site's earlier failpoints before a client saw it. */
+  private Optional<FollowUp> chooseFollowUp(
+      Site site, GivenOptions options, RandomGenerator random) {
+    if (site.hits().isEmpty() || followUps.isEmpty() || random.nextInt(FOLLOW_UP_ONE_IN) > 0) {
+      return Optional.empty();
+    }
+    Scenario scenario = Scenario.resolve(options);
+    // A node that lacks its data must not be made part of a bare majority.
+    boolean mayLackData =
+        RunSetup.isRequested(StandardFault.MEMBER, scenario)
+            || RunSetup.isRequested(StandardFault.CORRUPT, scenario);
+    return mayLackData || scenario.cluster().nodes() < FaultSequence.MIN_NODES
+        ? Optional.empty()
+        : Optional.of(RunDraft.pickOne(followUps, random));
   }
 
   private static Map.Entry<String, Site> removePreferringUnhit(

@@ -91,17 +91,6 @@ class PlannerPartsTest {
   }
 
   @Test
-  void faultsOutlastAnElectionIfTheRunIsLongEnough() throws IOException {
-    assertThat(runs(100, "", ""))
-        .filteredOn(run -> run.parts().contains("long-faults"))
-        .isNotEmpty()
-        .allMatch(run -> run.options().value(FaultSettings.FAULT_DURATION).toMillis() >= 1_500);
-    assertThat(runs(100, "", "run: {election: 5s}"))
-        .flatMap(RunPlan::parts)
-        .doesNotContain("long-faults");
-  }
-
-  @Test
   void electionsAreShortenedOnlyIfTheProgramGetsTheirTimeout() throws IOException {
     String arguments = "arguments: ['{election.ms}']\n";
     assertThat(runs(20, "", arguments))

@@ -9,6 +9,7 @@ import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.run.SimulatedRun;
+import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
@@ -89,7 +90,7 @@ class SiteSearchTest {
   private static List<SequencedMap<ScenarioKey<?>, String>> aimed(
       SiteSearch search, SiteCoverage at) {
     return LongStream.range(100, 600)
-        .mapToObj(number -> search.aim(new Seed(number), at))
+        .mapToObj(number -> search.aim(new Seed(number), at, GivenOptions.NONE))
         .flatMap(Optional::stream)
         .map(GivenOptions::texts)
         .toList();
@@ -126,21 +127,22 @@ class SiteSearchTest {
   }
 
   @Test
-  void aFollowUpRepeatsThePassingRunThatReachedARareSite() {
-    coverage.add(run(1, Verdict.valid(), Map.of(LOG, 500L)));
-    coverage.add(run(2, Verdict.invalid(), Map.of(LOG, 500L, DEFRAG, 2L)));
-    assertThat(SEARCH.followUp(new Seed(9), coverage, GivenOptions.NONE)).isEmpty();
-    coverage.add(run(3, Verdict.valid(), Map.of(LOG, 500L, DEFRAG, 2L)));
-    coverage.add(run(4, Verdict.valid(), Map.of(LOG, 500L)));
+  void onlyASiteThatWasHitIsFollowedUp() {
+    coverage.add(run(1, Verdict.valid(), Map.of(LOG, 500L, DEFRAG, 2L), DEFRAG));
 
-    var options = SEARCH.followUp(new Seed(9), coverage, GivenOptions.NONE).orElseThrow().texts();
+    assertThat(followedUp(GivenOptions.NONE))
+        .isNotEmpty()
+        .allMatch(each -> each.toString().contains(DEFRAG));
+    assertThat(followedUp(GivenOptions.NONE.with(FaultSettings.FAULTS, "member"))).isEmpty();
+    assertThat(followedUp(GivenOptions.NONE.with(ClusterSettings.NODES, "1"))).isEmpty();
+  }
 
-    assertThat(options).containsEntry(Scenario.SEED, "3").containsEntry(LoadSettings.RATE, "300");
-    assertThat(failpoints(options)).singleElement().asString().contains(DEFRAG, " then ");
-    assertThat(
-            SEARCH.followUp(
-                new Seed(9), coverage, GivenOptions.NONE.with(FaultSettings.FAULTS, "member")))
-        .isEmpty();
+  private List<FailpointText> followedUp(GivenOptions common) {
+    return LongStream.range(0, 100)
+        .mapToObj(number -> SEARCH.aim(new Seed(number), coverage, common).orElseThrow())
+        .flatMap(options -> options.value(FaultSettings.FAILPOINT).stream())
+        .filter(each -> each.followUp().isPresent())
+        .toList();
   }
 
   @Test

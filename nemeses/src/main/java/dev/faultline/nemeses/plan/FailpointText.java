@@ -42,6 +42,11 @@ public record FailpointText(
     this(failpoint, node, from, duration, Optional.empty());
   }
 
+  /** Returns this failpoint with another follow-up, or with none. */
+  public FailpointText withFollowUp(Optional<FollowUp> replacement) {
+    return new FailpointText(failpoint, node, from, duration, replacement);
+  }
+
   /**
    * Parses a failpoint.
    *
