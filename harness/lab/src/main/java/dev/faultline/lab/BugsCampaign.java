@@ -182,11 +182,12 @@ final class BugsCampaign extends LabCommand {
   private void measureParts(List<BenchmarkProgram> programs)
       throws IOException, InterruptedException {
     PartTable table = new PartTable();
+    long seed = firstSeed; // Hunts with the same seed would try the same parts.
     for (BenchmarkProgram program : programs) {
       Search search =
           new Search("parts", launcher(PlantedBug.checkoutDirectory(), program), List.of());
       for (List<BenchmarkBug> bugs : program.bugsByBuild()) {
-        for (long seed : seeds()) {
+        for (int i = 0; i < seeds().length; i++, seed++) {
           var unused = hunt(search, program, bugs, seed, budget(bugs, PARTS_BUDGET_PER_BUG));
           RunIndex runs =
               new RunIndex(directory("hunts").resolve(huntName(search, program, bugs, seed)));
