@@ -56,6 +56,10 @@ final class NodeStates {
     return upgraded.contains(node);
   }
 
+  boolean areAllUpgraded() {
+    return upgraded.containsAll(settings.upgradable());
+  }
+
   boolean wereAllUpgraded() {
     return wereAllUpgraded;
   }
@@ -81,7 +85,7 @@ final class NodeStates {
 
   void recordInstalledVersion(String node, boolean isUpgraded) {
     var unused = isUpgraded ? upgraded.add(node) : upgraded.remove(node);
-    wereAllUpgraded |= upgraded.containsAll(settings.upgradable());
+    wereAllUpgraded |= areAllUpgraded();
     log.version(node, isUpgraded, Optional.empty());
   }
 

@@ -25,6 +25,7 @@ final class PlanClock {
   private final List<Runnable> dueDuringPause = new ArrayList<>();
   private OptionalLong pauseStartNanos = OptionalLong.empty();
   private long endedPausesNanos;
+  private boolean isSuspended;
 
   PlanClock(Scheduler loop) {
     this.loop = loop;
@@ -85,7 +86,28 @@ final class PlanClock {
     }
   }
 
+  /** Starts or ends a pause that {@link #resume} does not end. */
+  void setSuspended(boolean isSuspended) {
+    this.isSuspended = isSuspended;
+    if (isSuspended) {
+      pause();
+    } else {
+      resume();
+    }
+  }
+
+  /** If the plan is suspended, returns true and runs {@code task} when it continues. */
+  boolean deferIfSuspended(Runnable task) {
+    if (isSuspended) {
+      dueDuringPause.add(() -> after(0, task));
+    }
+    return isSuspended;
+  }
+
   void resume() {
+    if (isSuspended) {
+      return;
+    }
     endedPausesNanos = pausedNanos();
     pauseStartNanos = OptionalLong.empty();
     dueDuringPause.forEach(Runnable::run);

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Executes a fault plan against a cluster, on a run's event loop.
@@ -259,6 +260,38 @@ public final class PlanRunner {
       context.clock.pause();
     } else {
       context.clock.resume();
+    }
+  }
+
+  /**
+   * Makes a full rollback wait for {@code check}, which runs while the plan is suspended and no
+   * fault is active. The rollback is called off unless its result is true.
+   *
+   * @param maxWait how long to wait for a gap between the faults, before they are cut short
+   */
+  public void checkBeforeFullRollback(Duration maxWait, Supplier<CompletionStage<Boolean>> check) {
+    restarts.checkBeforeFullRollback(() -> {
+      CompletableFuture<Boolean> suspended = new CompletableFuture<>();
+      suspendBetweenFaults(loop.nowNanos() + maxWait.toNanos(), suspended);
+      return suspended
+          .thenCompose(unused -> check.get())
+          .whenComplete((unused, failure) -> context.clock.setSuspended(false));
+    });
+  }
+
+  private void suspendBetweenFaults(long deadlineNanos, CompletableFuture<Boolean> suspended) {
+    List<Step> faults =
+        stepsById.values().stream()
+            .filter(step -> step.isInProgress() && !restarts.isRollbackOrQueued(step))
+            .toList();
+    if (faults.isEmpty() || loop.nowNanos() >= deadlineNanos) {
+      context.clock.setSuspended(true);
+      faults.forEach(Step::abort);
+    }
+    if (faults.isEmpty()) {
+      suspended.complete(true);
+    } else {
+      loop.after(EFFECT_POLL_NANOS, () -> suspendBetweenFaults(deadlineNanos, suspended));
     }
   }
 

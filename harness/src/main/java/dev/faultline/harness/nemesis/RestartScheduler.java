@@ -16,6 +16,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Orders the steps of upgrades and corruptions. Confined to the event loop.
@@ -53,6 +55,9 @@ public final class RestartScheduler {
   private boolean hasRolledBack;
   private LongPredicate hasServedSince = unused -> true;
   private LongPredicate isUndecided = unused -> false;
+
+  /** Null if the run has no such check, or it has begun. */
+  private @Nullable Supplier<CompletionStage<Boolean>> fullRollbackCheck;
 
   RestartScheduler(StepContext context, RestartSettings settings) {
     this.context = context;
@@ -134,6 +139,19 @@ public final class RestartScheduler {
     if (rollback.step.ended()) {
       return;
     }
+    Supplier<CompletionStage<Boolean>> check = fullRollbackCheck;
+    if (check != null && nodes.areAllUpgraded() && !nodes.hasCrashed()) {
+      fullRollbackCheck = null;
+      var unused =
+          check
+              .get()
+              .whenComplete((hasServed, failure) -> {
+                newVersionDidNotServe = !Boolean.TRUE.equals(hasServed);
+                hasRolledBack = true;
+                awaitService(rollback, deadlineNanos);
+              });
+      return;
+    }
     boolean lacksWrite =
         writesBeforeNewVersion > 0 && context.acknowledgedWrites == writesBeforeNewVersion;
     boolean lacksRead =
@@ -168,6 +186,15 @@ public final class RestartScheduler {
   public void holdRollback(LongPredicate hasServedSince, LongPredicate isUndecided) {
     this.hasServedSince = hasServedSince;
     this.isUndecided = isUndecided;
+  }
+
+  void checkBeforeFullRollback(Supplier<CompletionStage<Boolean>> check) {
+    fullRollbackCheck = check;
+  }
+
+  boolean isRollbackOrQueued(Step step) {
+    return step.injector() instanceof RestartInjector restart
+        && (restart.isRollback() || queue.contains(restart));
   }
 
   /** Counts a read that has returned a value. */

@@ -79,6 +79,10 @@ final class Step {
     return state == State.HEALING;
   }
 
+  boolean isInProgress() {
+    return state != State.WAITING && state != State.ENDED;
+  }
+
   boolean ended() {
     return state == State.ENDED;
   }
@@ -89,7 +93,7 @@ final class Step {
   }
 
   private void begin(@Nullable ProtocolObservation cause) {
-    if (state != State.WAITING) {
+    if (state != State.WAITING || context.clock.deferIfSuspended(() -> begin(cause))) {
       return;
     }
     state = State.TARGETING;

@@ -563,18 +563,53 @@ final class RunLifecycle {
       return CompletableFuture.completedFuture(null);
     }
     if (commands != null) {
-      return commands.runMainPhase(
-          request.scenario().startTimeout(),
-          request.scenario().load().duration(),
-          () -> {
-            var unused = nemesis.begin();
-          });
+      return runCommands(commands);
     }
     CompletableFuture<?> clients =
         load.begin().toCompletableFuture(); // Completes if the run is stopped.
     CompletableFuture<@Nullable Void> durationElapsed = new CompletableFuture<>();
     faultStart.afterFirstSuccess(clients, () -> startFaults(durationElapsed));
     return CompletableFuture.anyOf(clients, durationElapsed);
+  }
+
+  private CompletionStage<?> runCommands(CommandLoad commandLoad) {
+    Duration duration = request.scenario().load().duration();
+    nemesis.checkBeforeFullRollback(duration, () -> checkNewVersion(commandLoad));
+    return commandLoad.runMainPhase(
+        request.scenario().startTimeout(),
+        end -> {
+          var unused = nemesis.begin();
+          nemesis.schedule(duration, end);
+        });
+  }
+
+  /**
+   * Checks the new version as the end of a run would, because driver commands ignore errors and so
+   * do not show that it works. Completes with whether it recovered.
+   */
+  private CompletionStage<Boolean> checkNewVersion(CommandLoad commandLoad) {
+    announce("checking the new version before the rollback");
+    environment.stopBackgroundFaults();
+    Duration timeout = request.scenario().recoveryTimeout();
+    Supplier<CompletionStage<?>> finish =
+        () ->
+            commandLoad
+                .end(timeout)
+                .thenCompose(unused ->
+                    stopIfSlow(
+                        "last test commands", FINAL_PHASE_TIMEOUT, commandLoad::runFinalCommands));
+    return finishSetup()
+        .thenCompose(unused ->
+            recovery.await(timeout, healthInterval(request), nemesis.restarts().damagedNodes()))
+        .handle((unused, failure) -> failure == null && !stopped && failedFault().isEmpty())
+        .thenCompose(hasRecovered ->
+            hasRecovered
+                ? replicas
+                    .checkCatchUp()
+                    .thenCompose(unused ->
+                        commandLoad.runAllAndResume(request.scenario().load().duration(), finish))
+                    .thenApply(unused -> true)
+                : CompletableFuture.completedFuture(false));
   }
 
   private void startFaults(CompletableFuture<@Nullable Void> durationElapsed) {
@@ -734,6 +769,16 @@ final class RunLifecycle {
       listener.phase("waiting up to " + backgroundWait.toSeconds() + " s for the rules to hold");
     }
     Duration timeout = FINAL_PHASE_TIMEOUT.plus(backgroundWait);
+    return stopIfSlow(
+        phaseName,
+        timeout,
+        commands == null
+            ? () -> load.runFinalReads(Sets.union(exited, exitedOnCorruption), recovered, timeout)
+            : commands::runFinalCommands);
+  }
+
+  private CompletionStage<?> stopIfSlow(
+      String phaseName, Duration timeout, Supplier<CompletionStage<?>> phase) {
     Scheduler.Timer timeoutTimer =
         scheduler.after(
             timeout.toNanos(),
@@ -741,10 +786,7 @@ final class RunLifecycle {
                 stopNow(
                     Cause.UNAVAILABLE,
                     "the " + phaseName + " took longer than " + timeout.toSeconds() + " s"));
-    return (commands == null
-            ? load.runFinalReads(Sets.union(exited, exitedOnCorruption), recovered, timeout)
-            : commands.runFinalCommands())
-        .thenRun(timeoutTimer::cancel);
+    return phase.get().thenRun(timeoutTimer::cancel);
   }
 
   private CompletionStage<?> compareReplicas() {

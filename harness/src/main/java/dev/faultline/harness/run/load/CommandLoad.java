@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -71,11 +72,10 @@ public final class CommandLoad implements TestCommandScheduler.Listener {
    * Runs the setup commands, and then the driver commands concurrently with the faults.
    *
    * @param setupTimeout how long a {@code first_} command may run
-   * @return a stage that completes after the drivers have run for {@code duration}, or when the run
-   *     is stopped
+   * @param startFaults starts the faults, and gets the task to run when their time has elapsed
+   * @return a stage that completes when that time has elapsed, or when the run is stopped
    */
-  public CompletionStage<?> runMainPhase(
-      Duration setupTimeout, Duration duration, Runnable startFaults) {
+  public CompletionStage<?> runMainPhase(Duration setupTimeout, Consumer<Runnable> startFaults) {
     CompletableFuture<@Nullable Void> durationElapsed = new CompletableFuture<>();
     CompletionStage<?> mainPhase =
         commandScheduler
@@ -85,8 +85,7 @@ public final class CommandLoad implements TestCommandScheduler.Listener {
               if (stopped.isDone()) {
                 return stopped;
               }
-              startFaults.run();
-              scheduler.after(duration.toNanos(), () -> durationElapsed.complete(null));
+              startFaults.accept(() -> durationElapsed.complete(null));
               return durationElapsed;
             });
     return CompletableFuture.anyOf(mainPhase.toCompletableFuture(), stopped);
@@ -103,6 +102,24 @@ public final class CommandLoad implements TestCommandScheduler.Listener {
   /** Runs the final commands, which follow all others. */
   public CompletionStage<@Nullable Void> runFinalCommands() {
     return commandScheduler.thenCompose(TestCommandScheduler::runFinalCommands);
+  }
+
+  /**
+   * Runs each repeatable command once, then the final commands, and then resumes the drivers. No
+   * fault may be active meanwhile.
+   *
+   * @param commandTimeout how long to wait for a repeatable command
+   * @param finish ends the drivers and runs the final commands; called only if there are any
+   */
+  public CompletionStage<?> runAllAndResume(
+      Duration commandTimeout, Supplier<CompletionStage<?>> finish) {
+    return commandScheduler.thenCompose(loaded -> {
+      CompletionStage<?> done = loaded.runEachOnce(commandTimeout.toNanos());
+      if (loaded.hasFinalCommands()) {
+        done = done.thenCompose(unused -> finish.get());
+      }
+      return done.thenRun(loaded::startDrivers);
+    });
   }
 
   public void stop() {

@@ -80,7 +80,12 @@ class CommandLoadTest {
           load.stop();
         });
     CompletionStage<?> work =
-        load.runMainPhase(Duration.ofSeconds(5), Duration.ofSeconds(1), () -> calls.add("faults"));
+        load.runMainPhase(
+            Duration.ofSeconds(5),
+            end -> {
+              calls.add("faults");
+              scheduler.after(Duration.ofSeconds(1).toNanos(), end);
+            });
     scheduler.runFor(Duration.ofSeconds(10));
     assertThat(work.toCompletableFuture()).isCompleted();
     assertThat(String.join("; ", calls)).isEqualTo(expected);

@@ -43,6 +43,11 @@ public enum CommandKind {
         .findFirst();
   }
 
+  /** Returns whether commands of this kind check the system after the drivers and faults. */
+  boolean isFinal() {
+    return this == EVENTUALLY || this == FINALLY;
+  }
+
   /** Returns whether commands of this kind are drivers, which generate a run's load. */
   public boolean isDriver() {
     return this == PARALLEL_DRIVER || this == SERIAL_DRIVER || this == SINGLETON_DRIVER;

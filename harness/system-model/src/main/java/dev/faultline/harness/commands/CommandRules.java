@@ -43,6 +43,12 @@ public final class CommandRules {
     stage = next;
   }
 
+  /** Returns to {@link Stage#DRIVING}, after which the final commands are due again. */
+  void resumeDriving() {
+    stage = Stage.DRIVING;
+    everStarted.removeIf(command -> command.kind().isFinal());
+  }
+
   public Stage stage() {
     return stage;
   }

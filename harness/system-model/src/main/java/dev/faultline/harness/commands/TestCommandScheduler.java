@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -51,7 +52,7 @@ public final class TestCommandScheduler {
     void skipped(TestCommand command, String reason);
   }
 
-  private record Running(int slot, RunningCommand process) {}
+  private record Running(int slot, CommandKind kind, RunningCommand process) {}
 
   private final Map<TestCommand, List<CommandRunner>> runnersByCommand;
   private final Scheduler scheduler;
@@ -68,6 +69,7 @@ public final class TestCommandScheduler {
 
   private final List<CompletableFuture<@Nullable Void>> idleWaiters = new ArrayList<>();
   private boolean isCancelled;
+  private Scheduler.@Nullable Timer nextStart;
 
   /**
    * Creates a scheduler for the commands of one template.
@@ -161,10 +163,10 @@ public final class TestCommandScheduler {
 
   /**
    * Starts running drivers, and continues until {@link #endDrivers}. Faults may be injected from
-   * now on.
+   * now on. May be called again after {@link #runEachOnce} or the final commands.
    */
   public void startDrivers() {
-    rules.enter(Stage.DRIVING);
+    rules.resumeDriving();
     startOneAndReschedule();
   }
 
@@ -173,8 +175,46 @@ public final class TestCommandScheduler {
       if (running.size() < concurrency) {
         startOne();
       }
-      scheduler.after(random.nextLong(MAX_START_INTERVAL_NANOS), this::startOneAndReschedule);
+      nextStart =
+          scheduler.after(random.nextLong(MAX_START_INTERVAL_NANOS), this::startOneAndReschedule);
     }
+  }
+
+  /** Returns whether there is an {@code eventually_} or a {@code finally_} command. */
+  public boolean hasFinalCommands() {
+    return runnersByCommand.keySet().stream().anyMatch(command -> command.kind().isFinal());
+  }
+
+  /**
+   * Stops repeating the drivers and {@code anytime_} commands, and runs each of them once more.
+   *
+   * @param timeoutNanos how long to wait after the last start, since a command may run forever
+   */
+  public CompletionStage<@Nullable Void> runEachOnce(long timeoutNanos) {
+    if (nextStart != null) {
+      nextStart.cancel();
+    }
+    return runEach(new ArrayList<>(runnersByCommand.keySet()), scheduler.nowNanos(), timeoutNanos);
+  }
+
+  private CompletionStage<@Nullable Void> runEach(
+      List<TestCommand> remaining, long lastStartNanos, long timeoutNanos) {
+    Optional<TestCommand> next = rules.startable().stream().filter(remaining::contains).findFirst();
+    if (next.isPresent() && running.size() < concurrency && !isCancelled) {
+      remaining.remove(next.get());
+      start(next.get());
+      return runEach(remaining, scheduler.nowNanos(), timeoutNanos);
+    }
+    // A singleton driver cannot be repeated, so it continues unless final commands need it to end.
+    boolean isDone =
+        running.stream()
+            .allMatch(each -> each.kind == CommandKind.SINGLETON_DRIVER && !hasFinalCommands());
+    if (isDone || scheduler.nowNanos() - lastStartNanos >= timeoutNanos) {
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<@Nullable Void> due = new CompletableFuture<>();
+    scheduler.after(MAX_START_INTERVAL_NANOS, () -> due.complete(null));
+    return due.thenCompose(unused -> runEach(remaining, lastStartNanos, timeoutNanos));
   }
 
   /**
@@ -247,7 +287,11 @@ public final class TestCommandScheduler {
     if (startable.isEmpty()) {
       return false;
     }
-    TestCommand command = startable.get(random.nextInt(startable.size()));
+    start(startable.get(random.nextInt(startable.size())));
+    return true;
+  }
+
+  private void start(TestCommand command) {
     List<CommandRunner> candidates = Objects.requireNonNull(runnersByCommand.get(command));
     CommandRunner runner = candidates.get(random.nextInt(candidates.size()));
     int slot = occupiedSlots.nextClearBit(0);
@@ -257,6 +301,7 @@ public final class TestCommandScheduler {
     Running execution =
         new Running(
             slot,
+            command.kind(),
             runner.start(
                 command, Map.of("FAULTLINE_SEED", Long.toString(random.nextLong() >>> 1))));
     running.add(execution);
@@ -267,7 +312,6 @@ public final class TestCommandScheduler {
             .whenCompleteAsync(
                 (result, failure) -> handleExit(execution, command, result, failure),
                 scheduler::post);
-    return true;
   }
 
   private void handleExit(
