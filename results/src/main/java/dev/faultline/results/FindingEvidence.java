@@ -56,7 +56,7 @@ public final class FindingEvidence {
         nemesis.windows().stream()
             .filter(fault -> !WITHOUT_EFFECT.contains(fault.effect()))
             .toList();
-    this.leadership = LeaderTimeline.of(nemesis);
+    this.leadership = LeaderTimeline.withSamples(history, nemesis);
     this.powerFailures = PowerFailure.allIn(nemesis);
   }
 

@@ -3,10 +3,15 @@ package dev.faultline.results;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
+import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
+import dev.faultline.checkers.replicas.SampledGroup;
+import dev.faultline.checkers.replicas.StateSample;
 import dev.faultline.results.text.NumberText;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,6 +47,62 @@ public record LeaderTimeline(List<Term> terms) {
       }
     }
     return new LeaderTimeline(terms);
+  }
+
+  /**
+   * Like {@link #of}, but also uses the sampled states of the nodes that get clients. A run records
+   * a new leader only once every node has answered or timed out, so the samples can show it
+   * earlier, and can show short terms that it has missed.
+   */
+  static LeaderTimeline withSamples(History history, FaultWindows nemesis) {
+    List<Term> recorded = of(nemesis).terms();
+    List<Term> sampled =
+        sampledTerms(history, nemesis, recorded.isEmpty() ? 0 : recorded.getFirst().number());
+    if (sampled.isEmpty()) {
+      return new LeaderTimeline(recorded);
+    }
+    List<Term> sightings = new ArrayList<>(recorded);
+    sightings.addAll(sampled);
+    sightings.sort(Comparator.comparingLong(Term::fromNanos));
+    boolean hasTerms = sightings.stream().anyMatch(term -> term.number() > 1);
+    List<Term> terms = new ArrayList<>();
+    for (Term term : sightings) {
+      if (terms.isEmpty()
+          || term.number() > terms.getLast().number()
+          || (!hasTerms && !term.node().equals(terms.getLast().node()))) {
+        terms.add(term);
+      }
+    }
+    return new LeaderTimeline(terms);
+  }
+
+  /** Returns a term for each sample in which a node begins to claim the leadership. */
+  private static List<Term> sampledTerms(
+      History history, FaultWindows nemesis, long defaultNumber) {
+    List<String> clientNodes = List.of();
+    Map<String, Long> claims = new HashMap<>();
+    List<Term> terms = new ArrayList<>();
+    for (int event = 0; event < history.size(); event++) {
+      String function = history.process(event) < 0 ? history.f(event) : "";
+      if (function.equals(SampledGroup.FUNCTION)) {
+        SampledGroup group = SampledGroup.of(history.value(event));
+        clientNodes = group.role().isEmpty() ? group.nodes() : clientNodes;
+      } else if (function.equals(StateSample.FUNCTION)) {
+        StateSample sample = StateSample.of(history.value(event));
+        String node = sample.node();
+        long number = sample.term().orElse(defaultNumber);
+        if (!sample.isLeader()) {
+          claims.remove(node);
+        } else if (sample.isRoleConfirmed()
+            && clientNodes.contains(node)
+            && !Objects.equals(claims.put(node, number), number)) {
+          long nanos = history.timeNanos(event);
+          terms.add(
+              new Term(node, number, nanos, killedNanos(nemesis, node, nanos), Long.MAX_VALUE));
+        }
+      }
+    }
+    return terms;
   }
 
   /**

@@ -36,7 +36,8 @@ public record SampledGroup(
     return new Json.Array(texts.stream().map(Json::of).toList());
   }
 
-  static SampledGroup of(Json stored) {
+  /** Reads the form that {@link #json} returns. */
+  public static SampledGroup of(Json stored) {
     List<String> labels = Members.texts(stored, "checks");
     return new SampledGroup(
         Members.text(stored, "role"),

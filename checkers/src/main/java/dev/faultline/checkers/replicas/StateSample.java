@@ -61,7 +61,8 @@ public record StateSample(
     return new Json.Obj(members);
   }
 
-  static StateSample of(Json stored) {
+  /** Reads the form that {@link #json} returns. */
+  public static StateSample of(Json stored) {
     Predicate<String> isSet = name -> Members.member(stored, name).equals(Json.of(true));
     return new StateSample(
         Members.text(stored, "node"),
