@@ -1,5 +1,7 @@
 package dev.faultline.harness.run.load;
 
+import dev.faultline.checkers.Cause;
+import dev.faultline.checkers.Property;
 import dev.faultline.checkers.commands.CommandsChecker;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
@@ -12,6 +14,7 @@ import dev.faultline.harness.commands.TestCommandResult;
 import dev.faultline.harness.commands.TestCommandScheduler;
 import dev.faultline.harness.interpreter.Recorder;
 import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.run.events.NemesisEvents;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -109,17 +112,29 @@ public final class CommandLoad implements TestCommandScheduler.Listener {
    * fault may be active meanwhile.
    *
    * @param commandTimeout how long to wait for a repeatable command
-   * @param finish ends the drivers and runs the final commands; called only if there are any
+   * @param finish ends the drivers and runs the final commands; called only if they are repeatable
    */
   public CompletionStage<?> runAllAndResume(
       Duration commandTimeout, Supplier<CompletionStage<?>> finish) {
     return commandScheduler.thenCompose(loaded -> {
       CompletionStage<?> done = loaded.runEachOnce(commandTimeout.toNanos());
-      if (loaded.hasFinalCommands()) {
+      loaded.unrepeatableFinalCommand().ifPresent(this::recordUncheckedVersion);
+      if (loaded.canRepeatFinalCommands()) {
         done = done.thenCompose(unused -> finish.get());
       }
       return done.thenRun(loaded::startDrivers);
     });
+  }
+
+  private void recordUncheckedVersion(TestCommand command) {
+    Property property =
+        Property.notShown(
+            "final commands succeed on the new version",
+            Cause.COMMAND,
+            "%s runs after the rollback, so it does not check the new version; if it leaves the data usable, rename it to %s"
+                .formatted(command, command.file().replaceFirst("_", "_repeatable_")));
+    recorder.record(
+        NemesisEvents.event(scheduler.nowNanos(), Property.EVENT_FUNCTION, property.json()));
   }
 
   public void stop() {

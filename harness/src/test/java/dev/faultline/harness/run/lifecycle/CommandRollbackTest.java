@@ -68,12 +68,15 @@ class CommandRollbackTest {
       Store store = new Store(seed);
       Verdict verdict = store.run("full");
       boolean passes = verdict.equals(Verdict.valid());
+      boolean isExcused =
+          store.hasDestructiveCommand && verdict.toString().contains("_repeatable_drain");
       boolean isRight =
           switch (store.bug) {
-            case NONE -> passesWithout && passes && store.rollbacks == 3;
+            case NONE -> passesWithout && (passes || isExcused) && store.rollbacks == 3;
             case FAILS_ONE_DRIVER -> passesWithout || !passes;
-            case FAILS_FINAL_COMMANDS, STOPS_REPLICATING ->
-                !passesWithout && verdict.equals(Verdict.invalid());
+            case FAILS_FINAL_COMMANDS ->
+                !passesWithout && (isExcused || verdict.equals(Verdict.invalid()));
+            case STOPS_REPLICATING -> !passesWithout && verdict.equals(Verdict.invalid());
             case ROLLBACK_LOSES_DATA -> passesWithout && verdict.equals(Verdict.invalid());
           };
       if (!isRight) {
@@ -102,6 +105,8 @@ class CommandRollbackTest {
     private final String faults;
     private final Map<String, Integer> millisByCommand = new LinkedHashMap<>();
     private final Set<String> upgraded = new HashSet<>();
+    private boolean hasDestructiveCommand;
+    private boolean isDataDestroyed;
     private int rollbacks;
     private int runningCommands;
 
@@ -116,8 +121,13 @@ class CommandRollbackTest {
         millisByCommand.put(kinds.get(random.nextInt(kinds.size())) + i, 50 << random.nextInt(9));
       }
       for (int i = random.nextInt(bug == Bug.NONE ? 0 : 1, 3); i > 0; i--) {
+        boolean isDestructive = random.nextInt(4) == 0;
+        hasDestructiveCommand |= isDestructive;
         millisByCommand.put(
-            (random.nextBoolean() ? "eventually_" : "finally_") + i, 50 << random.nextInt(10));
+            (random.nextBoolean() ? "eventually_" : "finally_")
+                + (isDestructive ? "drain" : "repeatable_")
+                + i,
+            50 << random.nextInt(10));
       }
     }
 
@@ -152,7 +162,9 @@ class CommandRollbackTest {
       CompletableFuture<TestCommandResult> exit = new CompletableFuture<>();
       runningCommands++;
       var unused = exit.whenComplete((result, failure) -> runningCommands--);
-      boolean failsAtStart = fails(command.file());
+      boolean isDriver = command.kind().isDriver();
+      boolean failsAtStart = fails(command.file()) || (isDataDestroyed && isDriver);
+      isDataDestroyed |= command.file().contains("drain");
       environment.scheduler.after(
           Duration.ofMillis(millisByCommand.getOrDefault(command.file(), 0)).toNanos(),
           () ->

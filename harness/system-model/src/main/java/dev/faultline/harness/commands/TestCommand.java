@@ -40,6 +40,11 @@ public record TestCommand(String template, CommandKind kind, String file) {
     return commands;
   }
 
+  /** A final command may destroy data, so it runs only once unless its name permits more. */
+  boolean mustRunLast() {
+    return kind.isFinal() && !file.matches("[a-z]+_repeatable_.*");
+  }
+
   private String stem() {
     return template + "/" + file.replaceFirst("[.~].*", "");
   }

@@ -180,9 +180,15 @@ public final class TestCommandScheduler {
     }
   }
 
-  /** Returns whether there is an {@code eventually_} or a {@code finally_} command. */
-  public boolean hasFinalCommands() {
-    return runnersByCommand.keySet().stream().anyMatch(command -> command.kind().isFinal());
+  /** Returns a final command after which no other command may run, if there is one. */
+  public Optional<TestCommand> unrepeatableFinalCommand() {
+    return runnersByCommand.keySet().stream().filter(TestCommand::mustRunLast).findFirst();
+  }
+
+  /** Returns whether there are final commands, and all of them may run before the run's end. */
+  public boolean canRepeatFinalCommands() {
+    return runnersByCommand.keySet().stream().anyMatch(command -> command.kind().isFinal())
+        && unrepeatableFinalCommand().isEmpty();
   }
 
   /**
@@ -208,7 +214,8 @@ public final class TestCommandScheduler {
     // A singleton driver cannot be repeated, so it continues unless final commands need it to end.
     boolean isDone =
         running.stream()
-            .allMatch(each -> each.kind == CommandKind.SINGLETON_DRIVER && !hasFinalCommands());
+            .allMatch(
+                each -> each.kind == CommandKind.SINGLETON_DRIVER && !canRepeatFinalCommands());
     if (isDone || scheduler.nowNanos() - lastStartNanos >= timeoutNanos) {
       return CompletableFuture.completedFuture(null);
     }
