@@ -1,6 +1,8 @@
 package dev.faultline.workloads.client;
 
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Opens clients of one system under test. Safe for use by several threads. */
@@ -22,6 +24,16 @@ public interface ClientFactory extends AutoCloseable {
    */
   default boolean dependsOnNode() {
     return false;
+  }
+
+  /**
+   * Finds out whether {@code probe} fails within the client library without involving {@code node},
+   * as with an exhausted connection pool. If so, completes with a description, and the cluster's
+   * failure to serve is inconclusive. Called only after a wait for the cluster has timed out. May
+   * execute {@code probe} repeatedly. Does not block.
+   */
+  default CompletionStage<Optional<String>> diagnose(String node, Operation probe) {
+    return CompletableFuture.completedFuture(Optional.empty());
   }
 
   /** Closes the resources that this factory's clients share. */

@@ -94,6 +94,7 @@ public final class ProgressMonitor {
   private final MemberKinds members;
   private final Trickle trickle;
   private final DriverStalls driverStalls = new DriverStalls();
+  private final DriverDiagnosis diagnosis;
   private final Duration limit;
   private final LivenessJudge judge;
   private final Set<String> nodesBeingProbed = new HashSet<>();
@@ -113,6 +114,9 @@ public final class ProgressMonitor {
 
   /** The first such stall that lasted until the faults changed. */
   private Optional<Excuse> uncheckedStall = Optional.empty();
+
+  /** The stall that ends the check once the driver has been diagnosed. */
+  private @Nullable StalledMajority pendingStall;
 
   private boolean isStarted;
   private long probeValue;
@@ -139,6 +143,7 @@ public final class ProgressMonitor {
     this.lagPauses = pauseBudget(settings.recoveryTimeout());
     this.members = members;
     this.trickle = trickle;
+    this.diagnosis = new DriverDiagnosis(scheduler);
     this.limit =
         Comparators.max(
                 BACKGROUND_FAULT_TIME, settings.electionTimeout().multipliedBy(FAILOVER_TIMEOUTS))
@@ -176,6 +181,10 @@ public final class ProgressMonitor {
 
   /** Ends the check, and records its result. Idempotent. */
   public void stop() {
+    if (pendingStall != null) {
+      finish(StalledMajority.FUNCTION, pendingStall.json());
+      return;
+    }
     finish(
         ProgressCheck.FUNCTION,
         new ProgressCheck(requiredWrites, uncheckedStall.or(() -> unawaitedStall)).json());
@@ -202,6 +211,7 @@ public final class ProgressMonitor {
   public void writeFinished(String node, @Nullable Outcome outcome) {
     if (outcome != null) {
       driverStalls.observe(node, /* isReadOnly= */ false, outcome);
+      diagnosis.observe(node, outcome);
     }
     if (outcome instanceof Outcome.Ok) {
       lastWriteNanos = scheduler.nowNanos();
@@ -238,7 +248,7 @@ public final class ProgressMonitor {
     isRequired = isHealthy && !awaitsPreconditions();
     judge.disturbed(isRequired ? lastChangeNanos : now);
     Waits waits = isRequired ? consultJudge(majority.orElseThrow(), now) : Waits.NONE;
-    if (isStopped) {
+    if (isStopped || pendingStall != null) {
       return;
     }
     if (isHealthy
@@ -292,7 +302,7 @@ public final class ProgressMonitor {
   private Waits consultJudge(HealthyMajority majority, long now) {
     Judgment service = judge.judgeService(now);
     if (!service.isConverging()) {
-      finish(StalledMajority.FUNCTION, stallOf(majority, service, now).json());
+      diagnoseAndStop(stallOf(majority, service, now));
       return Waits.NONE;
     }
     boolean isWholeCluster = majority.unreachable().isEmpty();
@@ -314,6 +324,30 @@ public final class ProgressMonitor {
         settings.electionTimeout().toNanos() * (isWholeCluster ? 1 : FAILOVER_TIMEOUTS);
     return new Waits(
         stallNanos < ordinaryNanos ? 0 : stallNanos, lagNanos < ordinaryNanos ? 0 : lagNanos);
+  }
+
+  private void diagnoseAndStop(StalledMajority stall) {
+    pendingStall = stall;
+    if (stall.excuse().isPresent()) {
+      stop();
+      return;
+    }
+    Operation write = new Operation.Write(RecoveryWait.PROBE_KEY, ++probeValue);
+    var unused =
+        diagnosis
+            .excuse(clients, stall.nodes(), write, stall.sinceNanos())
+            .thenAccept(excuse -> {
+              if (!isStopped) {
+                pendingStall =
+                    new StalledMajority(
+                        stall.nodes(),
+                        stall.unreachable(),
+                        stall.sinceNanos(),
+                        stall.states(),
+                        excuse);
+                stop();
+              }
+            });
   }
 
   private StalledMajority stallOf(HealthyMajority majority, Judgment judgment, long now) {

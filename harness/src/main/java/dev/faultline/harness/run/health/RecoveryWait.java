@@ -73,6 +73,7 @@ public final class RecoveryWait {
   private final Scheduler scheduler;
   private final Trickle trickle;
   private final DriverStalls driverStalls = new DriverStalls();
+  private final DriverDiagnosis diagnosis;
 
   /** The nodes that the last unmet condition concerns. */
   private final Set<String> unrecovered = new LinkedHashSet<>();
@@ -119,6 +120,7 @@ public final class RecoveryWait {
     this.fallbackProbe = fallbackProbe.orElse(READ);
     this.scheduler = scheduler;
     this.trickle = trickle;
+    this.diagnosis = new DriverDiagnosis(scheduler);
     this.cluster = cluster;
     this.nodes = cluster.roles().clientNodes();
     this.clients = clients;
@@ -149,6 +151,7 @@ public final class RecoveryWait {
   public void observe(FinishedOperation finished) {
     if (finished.invokedNanos() >= healedNanos) {
       clients.observe(finished);
+      diagnosis.observe(finished.node(), finished.outcome());
       driverStalls.observe(finished.node(), finished.operation().isReadOnly(), finished.outcome());
       if (!finished.operation().isReadOnly() && !(finished.outcome() instanceof Outcome.Fail)) {
         wasLastWriteUnanswered = finished.outcome() instanceof Outcome.Info;
@@ -207,7 +210,22 @@ public final class RecoveryWait {
                       () -> pauseProbes(timeout).thenCompose(paused -> probeAllNodes()),
                       probesByHealthCheckOnly() ? timeout.plus(healthInterval) : timeout,
                       this::shortfall);
-          return recovered;
+          return recovered.thenRun(() -> {}).exceptionallyCompose(this::diagnoseAndFail);
+        });
+  }
+
+  private CompletionStage<Void> diagnoseAndFail(Throwable failure) {
+    if (!(Throwables.getRootCause(failure) instanceof TimeoutException)
+        || !isSupported(probeOperation())
+        || excuse().isPresent()) {
+      return CompletableFuture.failedFuture(failure);
+    }
+    List<String> suspects = unrecovered.isEmpty() ? undamaged(nodes) : unrecoveredNodes();
+    return diagnosis
+        .excuse(clients.current().factory(), suspects, nextProbe(), healedNanos)
+        .thenCompose(found -> {
+          excuse = found;
+          return CompletableFuture.failedFuture(failure);
         });
   }
 
@@ -452,6 +470,7 @@ public final class RecoveryWait {
           outcomes.forEach((node, outcome) -> {
             if (!outcome.isCompletedExceptionally()) {
               driverStalls.observe(node, operation.isReadOnly(), outcome.resultNow());
+              diagnosis.observe(node, outcome.resultNow());
             }
           });
           wasLastProbeUnanswered = !nodesServingBelow(ServiceLevel.RESPONDS, results).isEmpty();

@@ -60,6 +60,7 @@ class ProgressMonitorTest {
   private LongPredicate interruptsOutage = unused -> false;
   private boolean hasCrashedNode;
   private boolean hasBacklog;
+  private boolean hasLeakedPool;
   private long appliedPosition;
   private boolean isCausedByBackgroundFaults;
   private boolean isCausedByOverload;
@@ -115,6 +116,17 @@ class ProgressMonitorTest {
     assertThat(new RecoveryChecker().check(history.build(), Budget.standard()).verdict())
         .isInstanceOfSatisfying(
             Verdict.Unknown.class, unknown -> assertThat(unknown.reason()).contains("overloaded"));
+  }
+
+  @Test
+  void aDriverThatFailsByItselfMakesAStallInconclusive() {
+    hasLeakedPool = true;
+    run();
+    assertThat(new RecoveryChecker().check(history.build(), Budget.standard()).verdict())
+        .isInstanceOfSatisfying(
+            Verdict.Unknown.class,
+            unknown -> assertThat(unknown.reason()).contains("the pool is empty"));
+    assertThat(faultChangeSeconds).hasSize(4);
   }
 
   @Test
@@ -332,6 +344,12 @@ class ProgressMonitorTest {
 
   private final class Clients implements ClientFactory {
     @Override
+    public CompletionStage<Optional<String>> diagnose(String node, Operation probe) {
+      return CompletableFuture.completedFuture(
+          hasLeakedPool ? Optional.of("the pool is empty") : Optional.empty());
+    }
+
+    @Override
     public Set<Class<? extends Operation>> supports() {
       return Set.of(Operation.Write.class);
     }
@@ -342,6 +360,10 @@ class ProgressMonitorTest {
           new Client() {
             @Override
             public CompletionStage<Outcome> invoke(Operation operation) {
+              if (hasLeakedPool && seconds() >= outageStartSeconds) {
+                return CompletableFuture.completedFuture(
+                    new Outcome.Fail(new OperationError("SQLException", "failed", true)));
+              }
               if (hasBacklog && !node.equals("n1")) {
                 return CompletableFuture.completedFuture(
                     new Outcome.Fail(new OperationError("follower", "not the leader", true)));

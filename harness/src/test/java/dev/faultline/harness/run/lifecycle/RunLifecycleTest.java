@@ -288,6 +288,32 @@ class RunLifecycleTest {
   }
 
   @Test
+  void aDriverThatFailsByItselfMakesTheRecoveryInconclusive() throws Exception {
+    clients.driverError = Optional.of("the pool is empty");
+    leadWithChange(KILL_ONE, "WWW", Duration.ofSeconds(5), "EEE");
+    assertThat(recovery().summary()).contains("inconclusive because the pool is empty");
+    assertThat(verdict()).isInstanceOf(Verdict.Unknown.class);
+  }
+
+  @Test
+  void aPoolThatAHungNodeExhaustsIsNoExcuse() throws Exception {
+    clients.driverError = Optional.of("the pool is empty");
+    scheduler.after(
+        Duration.ofSeconds(5).toNanos(),
+        () -> clients.rejects = each -> "faultline-recovery".equals(each.key()));
+    leadWithChange(KILL_ONE, "WWW", Duration.ofSeconds(5), "---");
+    assertThat(verdict()).isEqualTo(Verdict.invalid());
+  }
+
+  @Test
+  void theDriverIsNotDiagnosedIfTheClusterRecoversLate() throws Exception {
+    scheduler.after(Duration.ofSeconds(36).toNanos(), () -> clients.behavior = "WWW");
+    leadWithChange(KILL_ONE, "WWW", Duration.ofSeconds(5), "EEE");
+    assertThat(phases()).contains("recovered");
+    assertThat(clients.wasDiagnosed).isFalse();
+  }
+
+  @Test
   void twoSuccessiveLeadersBeforeTheFaultsAreOneWriter() throws Exception {
     leadWithChange(FaultPlan.EMPTY, "WEE", Duration.ofSeconds(4), "EWE");
     assertThat(verdict()).isEqualTo(Verdict.valid());
@@ -676,6 +702,14 @@ class RunLifecycleTest {
     private boolean dependsOnNode;
     private Predicate<String> isDown = unused -> false;
     private Optional<String> redirectsTo = Optional.empty();
+    private Optional<String> driverError = Optional.empty();
+    private boolean wasDiagnosed;
+
+    @Override
+    public CompletionStage<Optional<String>> diagnose(String node, Operation probe) {
+      wasDiagnosed = true;
+      return CompletableFuture.completedFuture(driverError);
+    }
 
     @Override
     public boolean dependsOnNode() {

@@ -94,6 +94,7 @@ final class StoreDriverAdapter implements BlockingClients.Adapter<StoreDriverAda
         store = new StoreKeyspace.PrefixedStore(store, keyPrefix);
       }
       connection.store = store;
+      gate.connected();
     }
     if (operation instanceof Operation.Write(String key, long value)) {
       gate.pass();

@@ -293,6 +293,11 @@ final class JavaClientHost extends ClientHost {
     }
 
     @Override
+    public CompletionStage<Optional<String>> diagnose(String node, Operation probe) {
+      return callOnSimulatedThread(() -> delegate.diagnose(node, probe));
+    }
+
+    @Override
     public void close() {
       threadScheduler.spawn(process(), "closing", delegate::close);
     }

@@ -112,6 +112,9 @@ public final class BlockingClients<C> implements ClientFactory {
 
     /** Records that the operation is now sent to {@code node} instead of the client's node. */
     default void redirect(String node) {}
+
+    /** Records that a connection was opened for the operation. */
+    default void connected() {}
   }
 
   private enum Phase {
@@ -177,6 +180,13 @@ public final class BlockingClients<C> implements ClientFactory {
       throw new IllegalArgumentException("no node is called " + node);
     }
     return CompletableFuture.completedStage(new NodeClient(address));
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> diagnose(String node, Operation probe) {
+    InetSocketAddress address = Objects.requireNonNull(nodes.get(node), node);
+    return CompletableFuture.supplyAsync(
+        () -> ObservedCall.diagnose(adapter, address, probe, timeout), threads);
   }
 
   @Override
@@ -277,9 +287,7 @@ public final class BlockingClients<C> implements ClientFactory {
       boolean isDefinite = phase.getAndSet(Phase.ABANDONED) == Phase.BEFORE_GATE;
       // If the call has just returned, its thread waits in our own pool.
       Optional<String> waitingMethod =
-          Optional.ofNullable(thread)
-              .flatMap(driverWaits::timedOut)
-              .filter(unused -> thread != null);
+          Optional.ofNullable(thread).flatMap(driverWaits::sample).filter(unused -> thread != null);
       C current = connection;
       if (current != null) {
         disconnect(current);

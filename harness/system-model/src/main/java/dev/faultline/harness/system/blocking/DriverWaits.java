@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  *
  * <p>Libraries use semaphores, queues and conditions for both. A response is awaited on an object
  * of the request, its connection or its thread, and a timeout discards the connection. An object on
- * which calls of several threads time out is therefore taken for a pool. Thread-safe.
+ * which calls of several threads wait is therefore taken for a pool. Thread-safe.
  */
 final class DriverWaits {
 
@@ -26,13 +26,11 @@ final class DriverWaits {
   private static final int MAX_OBJECTS = 256;
   private static final long SEVERAL_THREADS = -1;
 
-  /** The thread that timed out on each object, which is named by its class and identity hash. */
+  /** The thread that waited on each object, which is named by its class and identity hash. */
   private final SequencedMap<String, Long> threadsByObject = new LinkedHashMap<>();
 
-  /**
-   * Notes a timeout, and returns the method in which {@code thread} waits for its driver, if any.
-   */
-  Optional<String> timedOut(Thread thread) {
+  /** Notes a wait, and returns the method in which {@code thread} waits for its driver, if any. */
+  Optional<String> sample(Thread thread) {
     Thread.State state = thread.getState();
     if (state == Thread.State.RUNNABLE) {
       return Optional.empty();

@@ -4,6 +4,7 @@ import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -28,6 +29,11 @@ record ReplicaClients(ClientFactory workload, Map<String, ClientFactory> byNode)
   @Override
   public boolean dependsOnNode() {
     return workload.dependsOnNode();
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> diagnose(String node, Operation probe) {
+    return byNode.getOrDefault(node, workload).diagnose(node, probe);
   }
 
   @Override

@@ -108,6 +108,11 @@ public record RoleQueries(Map<String, Target> targets) implements Ability {
     }
 
     @Override
+    public CompletionStage<Optional<String>> diagnose(String node, Operation probe) {
+      return workload.diagnose(node, probe);
+    }
+
+    @Override
     public void close() {
       workload.close();
       routes.values().forEach(route -> route.clients().close());

@@ -5,26 +5,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
+import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -112,6 +121,172 @@ class GeneratedLibrariesTest {
     public void disconnect(String connection) {}
   }
 
+  /** How a pool waits before it throws. */
+  enum Borrowing {
+    AT_ONCE,
+    SEMAPHORE,
+    QUEUE,
+    HANDOFF,
+    MONITOR
+  }
+
+  enum Server {
+    HEALTHY,
+    DOWN,
+    HUNG,
+    REFUSING,
+    /** Rejects the connections that the pool opens on its own thread, so the pool stays empty. */
+    REJECTS_CONNECTIONS
+  }
+
+  /** Has a pool that throws, and reports all failures with the same exception and message. */
+  private static final class ThrowingLibrary implements BlockingClients.Adapter<String> {
+    static final int CLIENTS = 3;
+    static final List<Function<String, Exception>> EXCEPTIONS =
+        List.of(
+            IllegalStateException::new,
+            IOException::new,
+            SQLException::new,
+            TimeoutException::new,
+            text -> new RuntimeException(new NoSuchElementException(text)),
+            text -> new ExecutionException(new TimeoutException(text)));
+
+    final Semaphore permits = new Semaphore(CLIENTS);
+    final ArrayBlockingQueue<String> queue = new ArrayBlockingQueue<>(1);
+    final SynchronousQueue<String> handoff = new SynchronousQueue<>(true);
+    final Exception rejection = new IllegalStateException("starting up");
+    final Borrowing borrowing;
+    final Call borrowingCall;
+    final Function<String, Exception> exception;
+    final boolean leaks;
+    volatile long waitMillis = 5;
+    volatile Server server = Server.HEALTHY;
+
+    ThrowingLibrary(Borrowing borrowing, int seed, boolean leaks) {
+      this.borrowing = borrowing;
+      this.borrowingCall = new SplittableRandom(seed).nextBoolean() ? Call.CONNECT : Call.PERFORM;
+      this.exception = EXCEPTIONS.get(seed % EXCEPTIONS.size());
+      this.leaks = leaks;
+    }
+
+    @Override
+    public String connect(InetSocketAddress node) throws Exception {
+      if (borrowingCall == Call.CONNECT) {
+        borrow();
+      }
+      awaitResponse(1); // The handshake.
+      return "connection";
+    }
+
+    @Override
+    public Outcome perform(String connection, Operation operation, BlockingClients.Gate gate)
+        throws Exception {
+      gate.pass();
+      if (borrowingCall == Call.PERFORM) {
+        borrow();
+      }
+      if (server == Server.HEALTHY || !leaks) {
+        permits.release();
+      }
+      if (server == Server.HEALTHY) {
+        return new Outcome.Ok(operation.value(), null);
+      } else if (server == Server.DOWN) {
+        Exception failure = new IllegalStateException("failed");
+        failure.addSuppressed(new ConnectException("Connection refused"));
+        throw failure;
+      }
+      awaitResponse(server == Server.HUNG ? waitMillis : 1);
+      throw exception.apply("failed");
+    }
+
+    private static void awaitResponse(long millis) throws InterruptedException {
+      var unused = new Semaphore(0).tryAcquire(millis, TimeUnit.MILLISECONDS);
+    }
+
+    private void borrow() throws Exception {
+      if (server == Server.REJECTS_CONNECTIONS) {
+        awaitConnection();
+        throw new SQLException("failed", rejection);
+      } else if (!permits.tryAcquire()) {
+        awaitConnection();
+        throw exception.apply("failed");
+      }
+    }
+
+    private void awaitConnection() throws InterruptedException {
+      var unused =
+          switch (borrowing) {
+            case AT_ONCE -> false;
+            case SEMAPHORE -> permits.tryAcquire(CLIENTS + 1, waitMillis, TimeUnit.MILLISECONDS);
+            case QUEUE -> queue.poll(waitMillis, TimeUnit.MILLISECONDS) != null;
+            case HANDOFF -> handoff.poll(waitMillis, TimeUnit.MILLISECONDS) != null;
+            case MONITOR -> {
+              synchronized (this) {
+                TimeUnit.MILLISECONDS.timedWait(this, waitMillis);
+              }
+              yield false;
+            }
+          };
+    }
+
+    @Override
+    public void disconnect(String connection) {}
+
+    ClientFactory clients() {
+      return new BlockingClients<>(
+          this, this, Set.of(Operation.Write.class), NODES, Duration.ofMinutes(1));
+    }
+
+    /** Puts the server into {@code state}, and returns the outcomes of concurrent writes. */
+    Stream<Outcome> outcomes(ClientFactory clients, Server state) {
+      server = state;
+      return Stream.generate(() -> write(clients, "failing")).limit(CLIENTS).toList().stream()
+          .map(CompletableFuture::join)
+          .toList()
+          .stream();
+    }
+  }
+
+  static Stream<Arguments> throwingPools() {
+    int exceptions = ThrowingLibrary.EXCEPTIONS.size();
+    return IntStream.range(0, Borrowing.values().length * exceptions)
+        .mapToObj(seed -> Arguments.of(Borrowing.values()[seed / exceptions], seed));
+  }
+
+  @ParameterizedTest
+  @MethodSource("throwingPools")
+  void anExceptionOfAnExhaustedPoolIsAttributedToTheDriver(Borrowing borrowing, int seed) {
+    ThrowingLibrary library = new ThrowingLibrary(borrowing, seed, /* leaks= */ true);
+    try (ClientFactory clients = library.clients()) {
+      assertThat(library.outcomes(clients, Server.DOWN)).allMatch(Outcome.Info.class::isInstance);
+
+      library.server = Server.HEALTHY;
+
+      // On a busy machine, a short wait can end before it is sampled.
+      Optional<String> error = diagnose(clients);
+      while (error.isEmpty() && library.waitMillis < 500) {
+        library.waitMillis *= 4;
+        error = diagnose(clients);
+      }
+      assertThat(error.orElse("")).contains("ThrowingLibrary");
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("throwingPools")
+  void aFailingServerBehindAHealthyPoolIsNotExcused(Borrowing borrowing, int seed) {
+    ThrowingLibrary library = new ThrowingLibrary(borrowing, seed, /* leaks= */ false);
+    try (ClientFactory clients = library.clients()) {
+      for (Server state : Server.values()) {
+        assertThat(library.outcomes(clients, state))
+            .as("%s", state)
+            .allMatch(each -> (each instanceof Outcome.Ok) == (state == Server.HEALTHY));
+        assertThat(diagnose(clients)).as("%s", state).isEmpty();
+      }
+      assertThat(library.outcomes(clients, Server.HEALTHY)).allMatch(Outcome.Ok.class::isInstance);
+    }
+  }
+
   static IntStream seeds() {
     return IntStream.range(0, 2 * Call.values().length);
   }
@@ -190,6 +365,10 @@ class GeneratedLibrariesTest {
 
   private static boolean blamesDriver(Outcome outcome) {
     return outcome instanceof Outcome.Fail fail && fail.error().code().equals("driver-timeout");
+  }
+
+  private static Optional<String> diagnose(ClientFactory clients) {
+    return clients.diagnose("failing", new Operation.Write("k", 1)).toCompletableFuture().join();
   }
 
   private static ClientFactory clientsOf(BlockingClients.Adapter<?> library) {
