@@ -9,8 +9,6 @@ import dev.faultline.checkers.stats.OperationProperties;
 import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.harness.interpreter.InterpreterSettings.ClientSource;
 import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.loop.TimedCall;
-import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.Operation;
 import java.time.Duration;
 import java.util.Comparator;
@@ -110,11 +108,10 @@ public final class FinalReadHangs {
     private final Operation suspect;
     private final Operation control;
     private final long maxAnswers;
-    private final ClientSource clients;
+    private final NodeClients clients;
     private final BooleanSupplier isCancelled;
     private final long startNanos = scheduler.nowNanos();
     private final CompletableFuture<Optional<Property>> result = new CompletableFuture<>();
-    private @Nullable CompletionStage<Client> client;
     private long answersSinceHang;
     private long lastHangNanos = startNanos;
     private int hangs;
@@ -124,13 +121,13 @@ public final class FinalReadHangs {
       this.suspect = requireNonNull(reads.unanswered);
       this.control = requireNonNull(reads.served);
       this.maxAnswers = QUIET_INTERVALS * reads.count / reads.timeouts;
-      this.clients = clients;
+      this.clients = new NodeClients(scheduler, clients);
       this.isCancelled = isCancelled;
     }
 
     CompletionStage<Optional<Property>> run() {
       send(suspect, this::onSuspect);
-      return result.whenComplete((unused, unused2) -> disconnect());
+      return result.whenComplete((unused, unused2) -> clients.disconnect(node));
     }
 
     /** A slow answer explains the timeouts. */
@@ -139,7 +136,7 @@ public final class FinalReadHangs {
         hangs++;
         answersSinceHang = 0;
         lastHangNanos = scheduler.nowNanos();
-        disconnect();
+        clients.disconnect(node);
         send(control, this::onControl);
       } else if (!isSlow(finished)
           && ++answersSinceHang < maxAnswers
@@ -175,34 +172,18 @@ public final class FinalReadHangs {
         return;
       }
       long invokedNanos = scheduler.nowNanos();
-      TimedCall.start(
-          scheduler,
-          clients.operationDeadline(),
-          "no answer within ",
-          () -> connect().thenCompose(open -> open.invoke(read)),
-          (outcome, unused) -> {
-            if (outcome == null) {
+      clients.send(
+          node,
+          read,
+          outcome -> {
+            if (outcome.isEmpty()) {
               result.complete(Optional.empty()); // The client failed, rather than the node.
             } else {
               onFinished.accept(
                   new FinishedOperation(
-                      node, node, read, outcome, invokedNanos, scheduler.nowNanos()));
+                      node, node, read, outcome.get(), invokedNanos, scheduler.nowNanos()));
             }
           });
-    }
-
-    private CompletionStage<Client> connect() {
-      if (client == null) {
-        client = clients.factory().open(node);
-      }
-      return client;
-    }
-
-    private void disconnect() {
-      if (client != null) {
-        var unused = client.thenCompose(Client::close);
-        client = null;
-      }
     }
   }
 }

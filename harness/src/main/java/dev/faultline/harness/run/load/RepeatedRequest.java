@@ -8,9 +8,7 @@ import dev.faultline.checkers.stats.Rejections;
 import dev.faultline.harness.interpreter.InterpreterSettings.ClientSource;
 import dev.faultline.harness.loop.Defects;
 import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.harness.run.health.ServiceLevel;
-import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.objects.ObjectOperation;
@@ -51,7 +49,7 @@ final class RepeatedRequest {
   private static final int ROUNDS_FOR_RESPONDING_NODES = 30;
 
   private final Scheduler scheduler;
-  private final ClientSource clients;
+  private final NodeClients clients;
   private final ServiceRecord record;
   private final Operation operation;
   private final OperationError originalError;
@@ -70,9 +68,6 @@ final class RepeatedRequest {
   private final Map<String, Integer> streaksByNode = new LinkedHashMap<>();
   private int rounds;
 
-  /** Kept until an error, because a node may answer only the first requests on a connection. */
-  private final Map<String, CompletionStage<Client>> clientsByNode = new LinkedHashMap<>();
-
   /** Whether the key must first get the value that a compare-and-set expects. */
   private boolean needsExpectedValue;
 
@@ -84,7 +79,7 @@ final class RepeatedRequest {
       Duration timeout,
       BooleanSupplier isCancelled) {
     this.scheduler = scheduler;
-    this.clients = clients;
+    this.clients = new NodeClients(scheduler, clients);
     this.record = record;
     this.operation = record.lastFailure().operation();
     this.originalError = ServiceTracker.errorOf(record.lastFailure().outcome()).orElseThrow();
@@ -105,8 +100,7 @@ final class RepeatedRequest {
   /** Completes with the property that was not shown, or empty if the operation succeeded. */
   CompletionStage<Optional<Property>> run() {
     startRound();
-    return result.whenComplete(
-        (unused, unused2) -> List.copyOf(clientsByNode.keySet()).forEach(this::disconnect));
+    return result.whenComplete((unused, unused2) -> clients.disconnectAll());
   }
 
   private void startRound() {
@@ -179,34 +173,20 @@ final class RepeatedRequest {
   }
 
   private void send(String node) {
-
     Operation request =
         needsExpectedValue && operation instanceof Operation.CompareAndSet cas
             ? new Operation.Write(cas.key(), cas.expected())
             : operation;
-    TimedCall.start(
-        scheduler,
-        clients.operationDeadline(),
-        "no answer within ",
-        () ->
-            clientsByNode
-                .computeIfAbsent(node, clients.factory()::open)
-                .thenCompose(client -> client.invoke(request)),
-        (outcome, thrown) -> {
-          if (outcome instanceof Outcome.Info) {
-            disconnect(node);
+    clients.send(
+        node,
+        request,
+        outcome -> {
+          if (outcome.orElse(null) instanceof Outcome.Info) {
+            clients.disconnect(node);
           }
-          onAnswer(
-              node, outcome == null ? Optional.of(originalError) : ServiceTracker.errorOf(outcome));
+          onAnswer(node, outcome.map(ServiceTracker::errorOf).orElse(Optional.of(originalError)));
           next();
         });
-  }
-
-  private void disconnect(String node) {
-    CompletionStage<Client> client = clientsByNode.remove(node);
-    if (client != null) {
-      var unused = client.thenCompose(Client::close);
-    }
   }
 
   private void onAnswer(String node, Optional<OperationError> error) {
@@ -222,7 +202,7 @@ final class RepeatedRequest {
       round.addFirst(node);
     } else if (isMismatch
         && operation instanceof Operation.CompareAndSet
-        && clients.factory().supports().contains(Operation.Write.class)) {
+        && clients.supports(Operation.Write.class)) {
       needsExpectedValue = true;
     } else if (error.isEmpty() || isRejection(error.get())) {
       mayHaveTakenEffect = true;
@@ -234,7 +214,7 @@ final class RepeatedRequest {
         round.addFirst(node);
       }
     } else {
-      disconnect(node);
+      clients.disconnect(node);
       failures++;
       lastErrorCodeByNode.put(node, error.get().code());
       streaksByNode.remove(node);
