@@ -157,6 +157,11 @@ record Behavior(
     return choices[random.nextInt(choices.length)];
   }
 
+  /** Returns whether transactions may write in several steps. Then only those misbehave. */
+  boolean hasMultiStepWrites() {
+    return what == What.NOTHING ? variant == 0 : connections.trigger() == Trigger.CHANCE;
+  }
+
   boolean has(Oddity oddity) {
     return oddities.contains(oddity);
   }

@@ -99,7 +99,7 @@ final class GeneratedCase {
       }
       case 1 -> {
         options.put("workload", "append");
-        options.put("txn-length", "1");
+        options.put("txn-length", build.behavior.hasMultiStepWrites() ? "3" : "1");
       }
       case 2 -> options.put("workload", "rules");
       default -> options.put("workload", "custom");

@@ -133,7 +133,7 @@ public final class GeneratedSystem implements SimulatedSystem {
       if (connection.isHung
           || (timeouts == Behavior.Timeouts.SILENT_FOLLOWERS
               && index != shared.store.leader
-              && requests.getFirst().verb() != Store.Verb.READ)) {
+              && Store.writes(requests))) {
         return new CompletableFuture<>();
       }
       shared.store.connection = connection;

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>The system properties {@code verdicts.seed}, {@code verdicts.cases} and {@code
  * verdicts.upgrades} set the first seed and the numbers of cases. The regular expression {@code
- * verdicts.only} selects simulated stores by their {@link Behavior}.
+ * verdicts.only} selects simulated stores by their workload and {@link Behavior}.
  */
 @Tag("nightly")
 class GeneratedVerdictsIT {
@@ -42,12 +42,13 @@ class GeneratedVerdictsIT {
   void simulatedStoresGetTheRightVerdict() throws IOException {
     int cases = Integer.getInteger("verdicts.cases", 80);
     for (long seed = FIRST_SEED; seed < FIRST_SEED + cases; seed++) {
-      if (!ONLY.matcher(Behavior.of(seed, false).toString()).find()) {
+      Path files = directory.resolve("case-" + seed);
+      GeneratedCase generated = new GeneratedCase(seed, files);
+      if (!ONLY.matcher(generated.toString()).find()) {
         continue;
       }
-      Path files = Files.createDirectory(directory.resolve("case-" + seed));
+      Files.createDirectory(files);
       int wrongBefore = wrongAnswers.size();
-      GeneratedCase generated = new GeneratedCase(seed, files);
       count(generated, generated.execute(), generated.truth(), generated.output());
 
       if (wrongAnswers.size() == wrongBefore) {
@@ -80,6 +81,13 @@ class GeneratedVerdictsIT {
     GeneratedCase generated = new GeneratedCase(seed, directory);
 
     assertThat(generated.execute()).as(generated::output).isEqualTo(2);
+  }
+
+  @Test
+  void transactionsThatHangOnPopularKeysAreReported() throws IOException {
+    GeneratedCase generated = new GeneratedCase(936_123, directory);
+
+    assertThat(generated.execute()).as(generated::output).isNotZero();
   }
 
   @Test

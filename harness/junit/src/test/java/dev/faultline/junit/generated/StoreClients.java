@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The clients of a {@link GeneratedSystem}. A transaction that writes must have a single step. */
+/** The clients of a {@link GeneratedSystem}. */
 record StoreClients(
     Map<String, SimulatedConnection> connections,
     Duration timeout,
@@ -115,16 +115,18 @@ record StoreClients(
           for (int i = 0; i < requests.size(); i++) {
             state.answers.succeeded(requests.get(i), sent, replies.get(i).values(), isList);
             Json result = result(replies.get(i).values(), isList);
-            results.add(
-                operation instanceof Operation.Transaction
-                    ? MicroOperation.read(requests.get(i).key(), result)
-                    : result);
+            if (operation instanceof Operation.Transaction transaction) {
+              MicroOperation step = transaction.operations().get(i);
+              results.add(step.isRead() ? MicroOperation.read(step.key(), result) : step.json());
+            } else {
+              results.add(operation.isReadOnly() ? result : operation.value());
+            }
           }
-          Json read =
+          yield new Outcome.Ok(
               operation instanceof Operation.Transaction
                   ? new Json.Array(results)
-                  : results.getFirst();
-          yield new Outcome.Ok(operation.isReadOnly() ? read : operation.value(), null);
+                  : results.getFirst(),
+              null);
         }
         case MISMATCH -> error(operation, OperationError.COMPARE_FAILED, true);
         case REFUSED -> error(operation, "http-503", true);
@@ -159,9 +161,15 @@ record StoreClients(
   }
 
   private static List<Request> requests(Operation operation) {
-    return operation instanceof Operation.Transaction && operation.isReadOnly()
-        ? operation.keys().stream().map(key -> new Request(Verb.READ, key, 0, 0)).toList()
+    return operation instanceof Operation.Transaction transaction
+        ? transaction.operations().stream().map(StoreClients::stepRequest).toList()
         : List.of(request(operation));
+  }
+
+  private static Request stepRequest(MicroOperation step) {
+    return step instanceof MicroOperation.Append append
+        ? new Request(Verb.WRITE, step.key(), append.element(), 0)
+        : new Request(Verb.READ, step.key(), 0, 0);
   }
 
   private static Request request(Operation operation) {
@@ -170,12 +178,7 @@ record StoreClients(
       case Operation.Write write -> new Request(Verb.WRITE, write.key(), write.newValue(), 0);
       case Operation.CompareAndSet cas ->
           new Request(Verb.CAS, cas.key(), cas.newValue(), cas.expected());
-      case Operation.Transaction transaction ->
-          new Request(
-              Verb.WRITE,
-              transaction.keys().getFirst(),
-              ((MicroOperation.Append) transaction.operations().getFirst()).element(),
-              0);
+      case Operation.Transaction transaction -> stepRequest(transaction.operations().getFirst());
       case NamedOperation.Change order ->
           new Request(
               Verb.WRITE,

@@ -16,9 +16,11 @@ import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.coordination.LockOperation;
 import dev.faultline.workloads.generator.Generator;
 import dev.faultline.workloads.generator.Generators;
 import dev.faultline.workloads.generator.WithoutOperations;
+import dev.faultline.workloads.revisions.PollWatches;
 import dev.faultline.workloads.rules.NamedOperation;
 import dev.faultline.workloads.rules.RulesWorkload;
 import java.time.Duration;
@@ -102,9 +104,13 @@ public final class ClientLoad {
               recorder.record(event);
             },
             scenario.seed().fork("clients").random());
-    // A driver may keep a hung connection after a read, which would show nothing new.
-    interpreter.reconnectAfter(
-        finished -> usesLongTimeoutsOnly && HangTracker.mayHaveHung(finished));
+    // A driver may keep a hung connection after a read, which would show nothing new. However,
+    // leases and watches outlive a failure, and would be lost with their client.
+    interpreter.reconnectAfter(finished ->
+        usesLongTimeoutsOnly
+            && HangTracker.mayHaveHung(finished)
+            && !(finished.operation() instanceof LockOperation.Renew)
+            && !(finished.operation() instanceof PollWatches));
     interpreter.observe(finished -> {
       mayHaveSessions |=
           !RepeatedRequest.supports(finished.operation())

@@ -58,7 +58,8 @@ final class HangCheck {
     if (quietNanos == 0 || nowNanos - startNanos >= limitNanos || isConfirmed()) {
       return false;
     }
-    long endNanos = startNanos + quietNanos;
+    // A request that may have waited neither confirms nor refutes the suspicion.
+    long endNanos = Math.max(startNanos, tracker.lastWaitNanos()) + quietNanos;
     return nowNanos < endNanos
         || tracker.isUndecided(endNanos)
         || countUnexcused(tracker.hangs()) > 0;

@@ -9,11 +9,6 @@ import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.harness.loop.Defects;
 import dev.faultline.harness.run.health.ServiceLevel;
 import dev.faultline.workloads.client.Operation;
-import dev.faultline.workloads.client.ReadReplica;
-import dev.faultline.workloads.coordination.LockOperation;
-import dev.faultline.workloads.log.LogOperation;
-import dev.faultline.workloads.objects.QueueOperation;
-import dev.faultline.workloads.revisions.PollWatches;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,8 +19,9 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Collects <em>hangs</em>: requests that got no answer although their node served later ones, and
- * no fault has occurred since their client's previous answer. Confined to the scheduler's thread.
+ * Collects <em>hangs</em>: requests that got no answer although their node served later ones, they
+ * had nothing to wait for, and no fault has occurred since their client's previous answer. Confined
+ * to the scheduler's thread.
  */
 public final class HangTracker {
   /** An answer within this time is prompt, however fast the earlier ones were. */
@@ -68,13 +64,15 @@ public final class HangTracker {
   private final Duration longTimeout;
   private final LongSupplier disturbedUntilNanos;
   private final Map<NodeAndAccess, Service> services = new LinkedHashMap<>();
-  private final Map<Integer, Long> pendingSinceNanosByProcess = new LinkedHashMap<>();
+  private final Map<Integer, Event> pendingByProcess = new LinkedHashMap<>();
+  private final WaitTracker waits;
 
   /** The clients whose latest request was answered, unless a fault may have affected them since. */
   private final Map<Integer, Long> latencyNanosByProcess = new LinkedHashMap<>();
 
   private final List<Hang> hangs = new ArrayList<>();
   private long lastEventNanos;
+  private long lastWaitNanos;
   private int lastProcess;
   private int lateAnswers;
   private boolean isChecking;
@@ -89,6 +87,7 @@ public final class HangTracker {
     this.shortTimeout = shortTimeout;
     this.longTimeout = longTimeout;
     this.disturbedUntilNanos = disturbedUntilNanos;
+    this.waits = new WaitTracker(shortTimeout.dividedBy(2), pendingByProcess.values());
   }
 
   /**
@@ -97,12 +96,14 @@ public final class HangTracker {
    */
   public void disturbed(long nowNanos) {
     lastEventNanos = nowNanos;
-    latencyNanosByProcess
-        .keySet()
-        .removeIf(process ->
-            isChecking
-                || lastEventNanos - pendingSinceNanosByProcess.getOrDefault(process, lastEventNanos)
-                    < Math.min(shortTimeout.toNanos(), OVERDUE_NANOS));
+    latencyNanosByProcess.keySet().removeIf(process -> isChecking || !isOverdue(process));
+  }
+
+  private boolean isOverdue(int process) {
+    Event invocation = pendingByProcess.get(process);
+    return invocation != null
+        && lastEventNanos - invocation.timeNanos()
+            >= Math.min(shortTimeout.toNanos(), OVERDUE_NANOS);
   }
 
   /** Notes the start or the end of an operation. */
@@ -113,9 +114,9 @@ public final class HangTracker {
     lastEventNanos = event.timeNanos();
     lastProcess = event.process();
     if (event.type() == EventType.INVOKE) {
-      pendingSinceNanosByProcess.put(lastProcess, lastEventNanos);
+      pendingByProcess.put(lastProcess, event);
     } else {
-      pendingSinceNanosByProcess.remove(lastProcess);
+      pendingByProcess.remove(lastProcess);
     }
   }
 
@@ -131,7 +132,13 @@ public final class HangTracker {
     if (error == null || ServiceLevel.isResponse(error)) {
       long latencyNanos = finished.completedNanos() - finished.invokedNanos();
       latencyNanosByProcess.put(lastProcess, latencyNanos);
-      lateAnswers += isLate(latencyNanos) ? 1 : 0;
+      // A long wait for a lock does not show that the node is slow.
+      lateAnswers +=
+          isLate(latencyNanos)
+                  && !(WaitTracker.acquires(operation)
+                      && waits.mayHaveWaited(lastProcess, finished))
+              ? 1
+              : 0;
       if (error == null || Rejections.includes(error, /* isApplication= */ true)) {
         served(service, kind, finished.invokedNanos(), latencyNanos);
       }
@@ -143,13 +150,18 @@ public final class HangTracker {
               finished.invokedNanos(),
               finished.completedNanos(),
               usualNanos);
-      if (hang.lasted(shortTimeout)) {
+      // The short timeout leaves too little time to see whether a transaction's keys are free.
+      boolean canExcuse = isChecking || !(operation instanceof Operation.Transaction);
+      if (hang.lasted(shortTimeout) && canExcuse && waits.mayHaveWaited(lastProcess, finished)) {
+        lastWaitNanos = hang.endNanos();
+      } else if (hang.lasted(shortTimeout)) {
         // Requests that were sent at about the same time may reach a stalling node in any order.
         boolean wasOvertaken =
             service.servedNanos > hang.invokedNanos() + shortTimeout.toNanos() / 2;
         (wasOvertaken ? hangs : service.undecided).add(hang);
       }
     }
+    waits.observe(lastProcess, finished);
   }
 
   private void served(Service service, String kind, long invokedNanos, long latencyNanos) {
@@ -165,27 +177,14 @@ public final class HangTracker {
     service.undecided.clear();
   }
 
-  /** Returns whether a node did not respond to an operation that has nothing to wait for. */
+  /** Returns whether a node did not respond to an operation. */
   static boolean mayHaveHung(FinishedOperation finished) {
-    return !mayWait(finished.operation())
-        && ServiceTracker.errorOf(finished.outcome())
-            .filter(error ->
-                !ServiceLevel.isResponse(error)
-                    && !Defects.isDefectCode(error.code())
-                    && !error.code().equals(Defects.DRIVER_TIMEOUT_CODE))
-            .isPresent();
-  }
-
-  private static boolean mayWait(Operation operation) {
-    if (operation instanceof Operation.Transaction transaction) {
-      return !transaction.isReadOnly() && transaction.operations().size() > 1; // It can deadlock.
-    }
-    return operation.isClusterWide()
-        || operation instanceof LockOperation
-        || operation instanceof PollWatches
-        || operation instanceof ReadReplica
-        || (operation instanceof QueueOperation && !(operation instanceof QueueOperation.Enqueue))
-        || (operation instanceof LogOperation && !(operation instanceof LogOperation.Send));
+    return ServiceTracker.errorOf(finished.outcome())
+        .filter(error ->
+            !ServiceLevel.isResponse(error)
+                && !Defects.isDefectCode(error.code())
+                && !error.code().equals(Defects.DRIVER_TIMEOUT_CODE))
+        .isPresent();
   }
 
   private boolean isLate(long latencyNanos) {
@@ -213,6 +212,13 @@ public final class HangTracker {
     return hangs;
   }
 
+  /**
+   * Returns when the latest request timed out that may have waited for something; 0 if none did.
+   */
+  long lastWaitNanos() {
+    return lastWaitNanos;
+  }
+
   /** Returns how many answers took more than a quarter of the long timeout. */
   int lateAnswers() {
     return lateAnswers;
@@ -220,7 +226,7 @@ public final class HangTracker {
 
   /** Returns whether a request that was sent before {@code nanos} may yet turn out to hang. */
   boolean isUndecided(long nanos) {
-    return pendingSinceNanosByProcess.values().stream().anyMatch(since -> since < nanos)
+    return pendingByProcess.values().stream().anyMatch(each -> each.timeNanos() < nanos)
         || services.values().stream()
             .flatMap(service -> service.undecided.stream())
             .anyMatch(hang ->

@@ -8,12 +8,10 @@ import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.harness.loop.Defects;
-import dev.faultline.workloads.client.MicroOperation;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
@@ -29,7 +27,7 @@ class HangCheckTest {
 
   private final SplittableRandom random = new SplittableRandom(1);
   private final Map<Integer, FinishedOperation> pending = new LinkedHashMap<>();
-  private Operation operation = new Operation.Write("k", 1);
+  private final Operation operation = new Operation.Write("k", 1);
   private String errorCode = "timeout";
   private int clients = 4;
   private long faultsEndNanos = -1;
@@ -74,14 +72,6 @@ class HangCheckTest {
   @Test
   void aDriversOwnTimeoutsAreNotReported() {
     errorCode = Defects.DRIVER_TIMEOUT_CODE;
-    assertThat(isReported(this::sometimesNever)).isFalse();
-  }
-
-  @Test
-  void transactionsThatCanDeadlockAreNotReported() {
-    operation =
-        new Operation.Transaction(
-            List.of(new MicroOperation.Append("a", 1), new MicroOperation.Append("b", 1)), false);
     assertThat(isReported(this::sometimesNever)).isFalse();
   }
 
