@@ -113,7 +113,7 @@ class CommandRollbackTest {
     Store(int seed) {
       SplittableRandom random = new SplittableRandom(seed);
       this.seed = seed;
-      this.bug = Bug.values()[seed % Bug.values().length];
+      this.bug = List.of(Bug.values()).get(seed % Bug.values().length);
       this.faults = List.of("none", "kill", "kill,pause").get(random.nextInt(3));
       List<String> kinds =
           List.of("parallel_driver_", "serial_driver_", "anytime_", "singleton_driver_");
