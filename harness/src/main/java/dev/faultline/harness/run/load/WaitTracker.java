@@ -28,7 +28,7 @@ final class WaitTracker {
   private static final long NEVER = Long.MIN_VALUE;
   private static final int NOBODY = -1;
 
-  /** What the finished operations did with one row, lock, queue or log. */
+  /** The use of one row, lock, queue or log by the finished operations. */
   private static final class Usage {
     /** When the latest operation ended that may have locked it. */
     long busyNanos = NEVER;

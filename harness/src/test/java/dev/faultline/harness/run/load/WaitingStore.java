@@ -64,7 +64,7 @@ final class WaitingStore {
     this.waits = waits;
     this.random = random;
     this.keys = random.nextInt(3, waits ? 200 : 20);
-    this.lingerNanos = waits ? random.nextInt(4) * 5 * SECOND : 0;
+    this.lingerNanos = waits ? random.nextInt(4) * 5L * SECOND : 0;
     this.lockTimeoutNanos = random.nextInt(3) == 0 ? SECOND : Long.MAX_VALUE;
     this.readsWait = random.nextBoolean();
   }
