@@ -84,6 +84,13 @@ class GeneratedVerdictsIT {
   }
 
   @Test
+  void requestsThatStillHangAtTheEndOfTheCheckAreReported() throws IOException {
+    GeneratedCase generated = new GeneratedCase(70_130_151, directory);
+
+    assertThat(generated.execute()).as(generated::output).isNotZero();
+  }
+
+  @Test
   void transactionsThatHangOnPopularKeysAreReported() throws IOException {
     GeneratedCase generated = new GeneratedCase(936_123, directory);
 

@@ -55,8 +55,15 @@ final class HangCheck {
 
   /** Returns whether the suspicion is neither confirmed nor refuted, and time remains. */
   boolean needsWorkload(long nowNanos) {
-    if (quietNanos == 0 || nowNanos - startNanos >= limitNanos || isConfirmed()) {
+    if (quietNanos == 0 || isConfirmed()) {
       return false;
+    }
+    long deadlineNanos = startNanos + limitNanos;
+    if (nowNanos >= deadlineNanos) {
+      // The requests that are still unanswered may be the ones that confirm the suspicion.
+      return countUnexcused(tracker.hangs()) > 0
+          && tracker.isUndecided(deadlineNanos)
+          && nowNanos < deadlineNanos + 2 * tracker.longTimeout().toNanos();
     }
     // A request that may have waited neither confirms nor refutes the suspicion.
     long endNanos = Math.max(startNanos, tracker.lastWaitNanos()) + quietNanos;
