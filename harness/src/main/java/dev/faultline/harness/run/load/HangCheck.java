@@ -65,8 +65,8 @@ final class HangCheck {
           && tracker.isUndecided(deadlineNanos)
           && nowNanos < deadlineNanos + 2 * tracker.longTimeout().toNanos();
     }
-    // A request that may have waited neither confirms nor refutes the suspicion.
-    long endNanos = Math.max(startNanos, tracker.lastWaitNanos()) + quietNanos;
+    // An excused timeout neither confirms nor refutes the suspicion.
+    long endNanos = Math.max(startNanos, tracker.lastExcusedNanos()) + quietNanos;
     return nowNanos < endNanos
         || tracker.isUndecided(endNanos)
         || countUnexcused(tracker.hangs()) > 0;

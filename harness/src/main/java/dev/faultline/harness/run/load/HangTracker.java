@@ -1,5 +1,7 @@
 package dev.faultline.harness.run.load;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
@@ -72,7 +74,7 @@ public final class HangTracker {
 
   private final List<Hang> hangs = new ArrayList<>();
   private long lastEventNanos;
-  private long lastWaitNanos;
+  private long lastExcusedNanos;
   private int lastProcess;
   private int lateAnswers;
   private boolean isChecking;
@@ -142,18 +144,20 @@ public final class HangTracker {
       if (error == null || Rejections.includes(error, /* isApplication= */ true)) {
         served(service, kind, finished.invokedNanos(), latencyNanos);
       }
-    } else if (usualNanos != null && mayHaveHung(finished) && service.servedKinds.contains(kind)) {
+    } else if (mayHaveHung(finished) && service.servedKinds.contains(kind)) {
       Hang hang =
           new Hang(
               finished.node(),
               kind,
               finished.invokedNanos(),
               finished.completedNanos(),
-              usualNanos);
+              requireNonNullElse(usualNanos, 0L));
       // The short timeout leaves too little time to see whether a transaction's keys are free.
       boolean canExcuse = isChecking || !(operation instanceof Operation.Transaction);
-      if (hang.lasted(shortTimeout) && canExcuse && waits.mayHaveWaited(lastProcess, finished)) {
-        lastWaitNanos = hang.endNanos();
+      // Without an earlier answer, the connection may date from a fault.
+      if (hang.lasted(shortTimeout)
+          && (usualNanos == null || (canExcuse && waits.mayHaveWaited(lastProcess, finished)))) {
+        lastExcusedNanos = hang.endNanos();
       } else if (hang.lasted(shortTimeout)) {
         // Requests that were sent at about the same time may reach a stalling node in any order.
         boolean wasOvertaken =
@@ -212,11 +216,9 @@ public final class HangTracker {
     return hangs;
   }
 
-  /**
-   * Returns when the latest request timed out that may have waited for something; 0 if none did.
-   */
-  long lastWaitNanos() {
-    return lastWaitNanos;
+  /** Returns when the latest timeout occurred that a wait or a fault may explain; 0 if none did. */
+  long lastExcusedNanos() {
+    return lastExcusedNanos;
   }
 
   /** Returns how many answers took more than a quarter of the long timeout. */

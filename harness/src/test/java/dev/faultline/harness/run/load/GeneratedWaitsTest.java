@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -56,6 +57,11 @@ class GeneratedWaitsTest {
     assertNoSeed(
         workload + " " + dropped + " misses",
         seed -> !new Run(workload, dropped, seed).isReported());
+  }
+
+  @Test
+  void aHangOfAClientsFirstRequestDoesNotEndTheCheck() {
+    assertThat(new Run(Workload.QUEUE, "Dequeue", 97).isReported()).isTrue();
   }
 
   private static void assertNoSeed(String description, LongPredicate isWrong) {
