@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
@@ -242,6 +243,43 @@ class NodeDiskIT {
     }
     losePower();
     assertThat(read("state")).isEqualTo("second");
+  }
+
+  /**
+   * The reference is a copy of the expected files at each syncfs(2). Later changes may survive too,
+   * because the kernel can write data back at any time, but that must be rare.
+   */
+  @Tag("nightly")
+  @Test
+  void syncfsMakesAllEarlierChangesDurable() throws IOException, InterruptedException {
+    RandomGenerator random = new SplittableRandom(Long.getLong("disk.seed", 1));
+    int rounds = Integer.getInteger("disk.rounds", 40);
+    Map<String, String> expected = new TreeMap<>();
+    int lostFiles = 0;
+    for (int round = 0; round < rounds; round++) {
+      for (int syncs = random.nextInt(1, 4); syncs > 0; syncs--) {
+        for (int changes = random.nextInt(1, 4); changes > 0; changes--) {
+          String name = "file" + random.nextInt(4);
+          String text = expected.merge(name, round + ",", String::concat);
+          write(name + ".tmp", text, 0, false);
+          Files.move(
+              disk.dataDirectory().resolve(name + ".tmp"),
+              disk.dataDirectory().resolve(name),
+              ATOMIC_MOVE);
+        }
+        Process sync = new ProcessBuilder("sync", "-f", disk.dataDirectory().toString()).start();
+        assertThat(sync.waitFor()).isZero();
+      }
+      losePower();
+      for (Map.Entry<String, String> file : expected.entrySet()) {
+        assertThat(read(file.getKey())).as("round %d", round).isEqualTo(file.getValue());
+      }
+
+      write("unsynced" + round, "text", 0, false);
+      losePower();
+      lostFiles += Files.exists(disk.dataDirectory().resolve("unsynced" + round)) ? 0 : 1;
+    }
+    assertThat(lostFiles).isGreaterThan(rounds * 3 / 4);
   }
 
   @Test

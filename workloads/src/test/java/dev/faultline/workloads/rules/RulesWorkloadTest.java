@@ -17,10 +17,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RulesWorkloadTest {
 
   private static final Condition ONCE = new Condition("each order.id exactly once");
+  private static final Condition AT_LEAST_ONCE = new Condition("each order.id at least once");
 
   private final RulesWorkload workload =
       new RulesWorkload(
@@ -76,14 +79,15 @@ class RulesWorkloadTest {
 
   /** Returns the final queries if every result lacks the one order, which had {@code outcome}. */
   private static List<String> polls(RuleWait waiting, EventType outcome) {
-    return polls(waiting, outcome, /* isVirtualTime= */ false);
+    return polls(AT_LEAST_ONCE, waiting, outcome, /* isVirtualTime= */ false);
   }
 
-  private static List<String> polls(RuleWait waiting, EventType outcome, boolean isVirtualTime) {
+  private static List<String> polls(
+      Condition condition, RuleWait waiting, EventType outcome, boolean isVirtualTime) {
     RuleMonitor monitor = new RuleMonitor();
     monitor.add("order", outcome, new Json.Obj(Map.of("id", Json.of(1))));
     RulesWorkload late =
-        new RulesWorkload(List.of(), List.of(new Rule("late", ONCE, false, waiting, "")));
+        new RulesWorkload(List.of(), List.of(new Rule("late", condition, false, waiting, "")));
     return run(late.finalPhase(List.of("n1"), monitor, isVirtualTime)).stream()
         .map(each ->
             ((NamedOperation.RuleQuery) each.operation()).stage()
@@ -106,7 +110,19 @@ class RulesWorkloadTest {
 
   @Test
   void inVirtualTimeARuleThatHoldsIsCheckedAgainAtItsLimit() {
-    assertThat(polls(RuleWait.DEFAULT, EventType.INFO, /* isVirtualTime= */ true))
+    assertThat(polls(AT_LEAST_ONCE, RuleWait.DEFAULT, EventType.INFO, /* isVirtualTime= */ true))
         .containsExactly("WAITING at 10", "AT_DEFAULT_LIMIT at 180");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"each order.id exactly once", "each order.id at most once", "!= 1"})
+  void aRuleThatALateDuplicateCanViolateIsAlwaysCheckedAtItsLimit(String condition) {
+    assertThat(
+            polls(
+                new Condition(condition),
+                RuleWait.within(Duration.ofMinutes(1)),
+                EventType.INFO,
+                /* isVirtualTime= */ false))
+        .containsExactly("WAITING at 10", "DUE at 60");
   }
 }

@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -105,6 +107,23 @@ class GeneratedVerdictsIT {
       count(upgrade, upgrade.execute(), upgrade.truth(), upgrade.output());
     }
     assertAllRight();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"REFUSES_ROLLBACK", "CRASHES_AFTER_ROLLBACK", "CRASHES_IN_SHUTDOWN"})
+  void aCrashWithAnOrdinaryExitCodeFailsAnUpgrade(Exit exit) throws IOException {
+    long seed =
+        LongStream.iterate(1, each -> each + 1)
+            .filter(each -> Exit.of(each) == exit && Behavior.isRolledBack(each))
+            .filter(each -> Behavior.of(each, true).what() == Behavior.What.NOTHING)
+            .filter(each -> Behavior.of(each, true).oddities().isEmpty())
+            .findFirst()
+            .orElseThrow();
+    UpgradeCase upgrade = new UpgradeCase(seed, directory);
+
+    assertThat(upgrade.execute())
+        .as(upgrade::output)
+        .isEqualTo(exit == Exit.REFUSES_ROLLBACK ? 0 : 1);
   }
 
   private void count(Object generated, int exitCode, Truth truth, String output) {

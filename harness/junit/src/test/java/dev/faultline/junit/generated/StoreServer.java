@@ -4,6 +4,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.faultline.junit.generated.Behavior.Oddity;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -39,18 +40,43 @@ final class StoreServer {
 
   /** Takes the seed, "old" or "new", the file for the truth, the port and the data directory. */
   public static void main(String[] args) throws IOException {
-    StoreServer node =
-        new StoreServer(
-            Long.parseLong(args[0]),
-            args[1].equals("new"),
-            Path.of(args[2]),
-            Path.of(args[4], "log"));
+    long seed = Long.parseLong(args[0]);
+    boolean isUpgraded = args[1].equals("new");
+    StoreServer node = new StoreServer(seed, isUpgraded, Path.of(args[2]), Path.of(args[4], "log"));
+    Exit exit = Exit.of(seed);
+    Path upgradeMark = Path.of(args[4], "upgraded");
+    if (isUpgraded) {
+      append(upgradeMark, "");
+    } else if (!Files.exists(upgradeMark)) {
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> node.shutDown(exit)));
+    } else if (exit == Exit.REFUSES_ROLLBACK) {
+      throw new IllegalStateException("the data has format 2, which is not supported");
+    } else if (exit == Exit.CRASHES_AFTER_ROLLBACK) {
+      throw node.crash();
+    }
     HttpServer server =
         HttpServer.create(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(args[3])),
             128);
     server.createContext("/", node::handle);
     server.start();
+  }
+
+  private void shutDown(Exit exit) {
+    if (exit == Exit.CRASHES_IN_SHUTDOWN || exit == Exit.FAILS_IN_SHUTDOWN) {
+      Exception cause = exit == Exit.FAILS_IN_SHUTDOWN ? new IOException("Broken pipe") : crash();
+      cause.printStackTrace(System.err);
+      Runtime.getRuntime().halt(1);
+    }
+  }
+
+  private NullPointerException crash() {
+    try {
+      append(truthFile, "a crash");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return new NullPointerException("format");
   }
 
   private void handle(HttpExchange exchange) throws IOException {

@@ -83,7 +83,7 @@ final class UpgradeCase {
 
   @Override
   public String toString() {
-    return "upgrade %d%s: %s"
-        .formatted(seed, rollsBack ? " and rollback" : "", Behavior.of(seed, true));
+    return "upgrade %d%s: %s, %s"
+        .formatted(seed, rollsBack ? " and rollback" : "", Behavior.of(seed, true), Exit.of(seed));
   }
 }

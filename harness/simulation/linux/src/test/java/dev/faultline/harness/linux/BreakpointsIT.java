@@ -113,6 +113,26 @@ class BreakpointsIT {
     assertThat(sites.stalls()).map(ThreadStall::function).contains("correct");
   }
 
+  /** The messages are those of BoringSSL and V8. Without one, the program notices a breakpoint. */
+  @Tag("nightly")
+  @ParameterizedTest
+  @CsvSource({"FIPS integrity test, 0", "v8::HandleScope::CreateHandle(), 0", "anything, 1"})
+  void aStrippedProgramThatReadsItsOwnCodeGetsNoBreakpoints(
+      String message, int changedCode, @TempDir Path sources) throws Exception {
+    ConformanceIT.build(
+        new ProcessBuilder(
+            "cc",
+            "-s",
+            "-pthread",
+            "-DMESSAGE=\"" + message + "\"",
+            "-o",
+            folder.resolve("checksum").toString(),
+            ConformanceIT.copy(sources, "checksum.c").toString()));
+
+    assertThat(run("checksum", "", new FunctionCoverage(), SimulatorFault.LOCK_STALLS))
+        .isEqualTo(changedCode);
+  }
+
   @ParameterizedTest
   @CsvSource({
     "lock:1:split, false",
