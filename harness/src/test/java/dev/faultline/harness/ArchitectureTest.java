@@ -142,6 +142,7 @@ class ArchitectureTest {
       nameMatching(
               ".*\\.(process\\.(NodeProcess|LocalCommandRunner|LocalClientLauncher"
                   + "|BackgroundCommand|ProcessTree)"
+                  + "|disk\\.SyncDetector"
                   + "|ssh\\.(SshCommand|SshHost|HostFiles)"
                   + "|cli\\.PatchedJvmCommand|run\\.worker\\.WorkerProcess)")
           .forSubtype();

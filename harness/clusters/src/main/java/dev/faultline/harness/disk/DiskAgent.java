@@ -85,7 +85,7 @@ public final class DiskAgent {
         .collect(Collectors.joining(":"));
   }
 
-  private static String jarOf(Class<?> type) {
+  static String jarOf(Class<?> type) {
     try {
       return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()).toString();
     } catch (URISyntaxException e) {

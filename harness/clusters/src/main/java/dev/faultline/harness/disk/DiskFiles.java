@@ -139,6 +139,11 @@ final class DiskFiles {
     return () -> errorNanos.get() != null;
   }
 
+  /** Makes all changes durable, as syncfs(2) does. */
+  synchronized void syncAll() throws IOException {
+    model.syncAll();
+  }
+
   /** Returns the backing directory, to which injected faults do not apply. */
   Path directory() {
     return model.directory();
@@ -391,14 +396,10 @@ final class DiskFiles {
   }
 
   /**
-   * Simulates a power loss if the disk is set to lose unsynced writes. With equal probability, it
-   * discards all of them or a random part. The probe file always loses all, because it is used to
-   * verify the fault.
+   * Simulates a power loss. With equal probability, it discards all unsynced writes or a random
+   * part. The probe file always loses all, because it is used to verify the fault.
    */
-  synchronized void onNodeKilled() throws IOException {
-    if (!state.losesUnsyncedWrites()) {
-      return;
-    }
+  synchronized void losePower() throws IOException {
     model.losePower(random, /* losesAll= */ !random.nextBoolean());
     probeModel.losePower(random, /* losesAll= */ true);
     evictStaleEntries(fileByNodeId(ROOT_ID));

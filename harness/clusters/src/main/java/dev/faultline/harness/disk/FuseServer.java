@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -70,6 +71,9 @@ final class FuseServer implements Runnable {
   private static final int UID_OFFSET = 24;
   private static final int BODY_OFFSET = 40;
 
+  private static final DiskFiles.Attributes CANARY_ATTRIBUTES =
+      new DiskFiles.Attributes(0100600, BLOCK_BYTES, FileTime.fromMillis(0));
+
   private static final int OUT_HEADER_BYTES = 16;
   private static final int FATTR_MODE = 1;
   private static final int FATTR_SIZE = 1 << 3;
@@ -79,12 +83,14 @@ final class FuseServer implements Runnable {
 
   private final FuseMount mount;
   private final DiskFiles files;
+  private final SyncDetector syncs;
   private final FileStore backingFileStore;
   private final Map<Long, List<String>> listingsByHandle = new HashMap<>();
   private long lastDirectoryHandle;
 
-  FuseServer(FuseMount mount, DiskFiles files) throws IOException {
+  FuseServer(FuseMount mount, DiskFiles files, SyncDetector syncs) throws IOException {
     this.mount = mount;
+    this.syncs = syncs;
     this.files = files;
     this.backingFileStore = Files.getFileStore(files.fileByNodeId(DiskFiles.ROOT_ID).path());
   }
@@ -165,12 +171,16 @@ final class FuseServer implements Runnable {
       handleInit(in, out);
       return;
     }
+    if (SyncDetector.isCanary(in.getLong(NODE_ID_OFFSET))) {
+      dispatchForCanary(in, out);
+      return;
+    }
     DiskFile file =
         files.fileByNodeId(
             opcode == STATFS || opcode == DESTROY ? DiskFiles.ROOT_ID : in.getLong(NODE_ID_OFFSET));
     in.position(BODY_OFFSET);
     switch (opcode) {
-      case LOOKUP -> putEntry(in, out, files.find(file, readString(in)));
+      case LOOKUP -> lookUp(in, out, file, readString(in));
       case GETATTR -> putAttributes(in, out.putLong(0).putLong(0), file);
       case SETATTR -> {
         setattr(file, in);
@@ -243,6 +253,37 @@ final class FuseServer implements Runnable {
     }
   }
 
+  private void lookUp(ByteBuffer in, ByteBuffer out, DiskFile directory, String name)
+      throws IOException {
+    OptionalLong canary = SyncDetector.nodeIdOf(name);
+    if (canary.isPresent()) {
+      out.putLong(canary.getAsLong()).put(new byte[32]);
+      putAttributes(in, out, canary.getAsLong(), CANARY_ATTRIBUTES, 1);
+    } else {
+      putEntry(in, out, files.find(directory, name));
+    }
+  }
+
+  /** A canary has no backing file, and no fault affects it. */
+  private void dispatchForCanary(ByteBuffer in, ByteBuffer out) throws IOException {
+    long nodeId = in.getLong(NODE_ID_OFFSET);
+    switch (in.getInt(OPCODE_OFFSET)) {
+      case GETATTR -> putAttributes(in, out.putLong(0).putLong(0), nodeId, CANARY_ATTRIBUTES, 1);
+      case OPEN -> out.putLong(0).putLong(0);
+      case READ -> {
+        syncs.onPageFault();
+        out.put(new byte[BLOCK_BYTES]);
+      }
+      case WRITE -> {
+        syncs.onWriteback(nodeId);
+        out.putInt(in.getInt(BODY_OFFSET + 16)).putInt(0);
+      }
+      case FLUSH, RELEASE -> {}
+      // ENOSYS would disable the request for all files.
+      default -> throw new LastErrorException(ErrorNumber.EOPNOTSUPP);
+    }
+  }
+
   private static void handleInit(ByteBuffer in, ByteBuffer out) {
     int readAhead = in.getInt(BODY_OFFSET + 8);
     int bigWrites = 1 << 5;
@@ -289,21 +330,25 @@ final class FuseServer implements Runnable {
     putAttributes(in, out, file);
   }
 
+  private void putAttributes(ByteBuffer in, ByteBuffer out, DiskFile file) throws IOException {
+    putAttributes(in, out, file.id, files.attributes(file), file.linkCount());
+  }
+
   /**
    * Writes a {@code fuse_attr}. The requesting user is reported as the owner of every file, so that
    * a node can run as any user.
    */
-  private void putAttributes(ByteBuffer in, ByteBuffer out, DiskFile file) throws IOException {
-    DiskFiles.Attributes attributes = files.attributes(file);
+  private static void putAttributes(
+      ByteBuffer in, ByteBuffer out, long nodeId, DiskFiles.Attributes attributes, int linkCount) {
     long modifiedNanos = attributes.modifiedTime().to(TimeUnit.NANOSECONDS);
     long seconds = Math.floorDiv(modifiedNanos, NANOS_PER_SECOND);
     int nanos = (int) Math.floorMod(modifiedNanos, NANOS_PER_SECOND);
-    out.putLong(file.id)
+    out.putLong(nodeId)
         .putLong(attributes.sizeBytes())
         .putLong(Math.ceilDiv(attributes.sizeBytes(), 512));
     out.putLong(seconds).putLong(seconds).putLong(seconds);
     out.putInt(nanos).putInt(nanos).putInt(nanos);
-    out.putInt(attributes.mode()).putInt(file.linkCount());
+    out.putInt(attributes.mode()).putInt(linkCount);
     out.putInt(in.getInt(UID_OFFSET)).putInt(in.getInt(UID_OFFSET + 4));
     out.putInt(0).putInt(BLOCK_BYTES).putInt(0);
   }

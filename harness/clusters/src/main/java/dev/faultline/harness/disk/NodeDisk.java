@@ -39,15 +39,17 @@ public final class NodeDisk {
   private final Path nodePath;
 
   private final @Nullable DiskFiles files;
+  private final @Nullable SyncDetector syncs;
 
-  private NodeDisk(Path nodePath, @Nullable DiskFiles files) {
+  private NodeDisk(Path nodePath, @Nullable DiskFiles files, @Nullable SyncDetector syncs) {
     this.nodePath = nodePath;
     this.files = files;
+    this.syncs = syncs;
   }
 
   /** Returns a disk that is a plain directory on the host, without fault injection. */
   public static NodeDisk plainDirectory(Path data) {
-    return new NodeDisk(data.toAbsolutePath(), null);
+    return new NodeDisk(data.toAbsolutePath(), null, null);
   }
 
   /**
@@ -78,12 +80,20 @@ public final class NodeDisk {
   static NodeDisk mount(Path data, RandomGenerator random) throws IOException {
     Path mountPoint = createMountPoint(data);
     DiskFiles files = new DiskFiles(data, random);
+    SyncDetector syncs = new SyncDetector(files, mountPoint);
     FuseMount mount = FuseMount.mountAt(mountPoint);
     Thread.ofPlatform()
         .daemon()
         .name("disk-" + data.getFileName())
-        .start(new FuseServer(mount, files));
-    return new NodeDisk(mountPoint, files);
+        .start(new FuseServer(mount, files, syncs));
+    NodeDisk disk = new NodeDisk(mountPoint, files, syncs);
+    try {
+      syncs.start();
+    } catch (IOException e) {
+      disk.close();
+      throw e;
+    }
+    return disk;
   }
 
   /** Returns the absolute path of the directory in which the node must store its data. */
@@ -115,8 +125,9 @@ public final class NodeDisk {
    * discards them now.
    */
   public void onNodeKilled() throws IOException {
-    if (files != null) {
-      files.onNodeKilled();
+    if (files != null && syncs != null && files.state().losesUnsyncedWrites()) {
+      syncs.applyPendingSync();
+      files.losePower();
     }
   }
 
@@ -179,7 +190,8 @@ public final class NodeDisk {
 
   /** Unmounts the disk, keeping its data. */
   public void close() throws IOException {
-    if (files != null) {
+    if (files != null && syncs != null) {
+      syncs.close();
       DiskSweeper.unmountAndDelete(nodePath);
       files.close();
     }

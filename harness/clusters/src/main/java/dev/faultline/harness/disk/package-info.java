@@ -9,7 +9,8 @@
  * <p><b>Design.</b> {@link dev.faultline.harness.disk.NodeDisk} mounts a FUSE file system for each
  * node. {@code FuseServer} implements the FUSE protocol and passes requests through to a backing
  * directory, and {@code DiskFiles} applies the current faults to them. It reports each change to
- * the {@link dev.faultline.harness.crash.CrashModel}, which can undo the unsynced ones. However the
+ * the {@link dev.faultline.harness.crash.CrashModel}, which can undo the unsynced ones. {@code
+ * SyncDetector} notices sync(2) and syncfs(2), which the kernel does not pass on. However the
  * harness exits, pending requests fail, so no program hangs. The mount then remains, but it is
  * recorded in the ledger, and {@link dev.faultline.harness.disk.DiskSweeper} unmounts it later. On
  * a remote host, {@link dev.faultline.harness.disk.DiskAgent} serves the mount instead of the

@@ -1,0 +1,221 @@
+package dev.faultline.harness.disk;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects sync(2) and syncfs(2) on a node's disk. Linux does not pass them on to an ordinary FUSE
+ * server, but it does write back dirty pages. A {@link PageDirtier} therefore keeps one page of a
+ * hidden <em>canary</em> file dirty, and its writeback makes all changes to the disk durable.
+ *
+ * <p>Until the page is dirty again, another sync would go unnoticed, so changes in that time count
+ * as durable too. The kernel also writes back files that have been dirty for 30 s. To prevent that,
+ * the canary is replaced every few seconds. Any other writeback that the {@link WritebackTimer}
+ * does not explain is taken for a sync, which can hide a lost write, but never causes one.
+ *
+ * <p>The monitor of the {@link DiskFiles} guards the mutable state.
+ */
+final class SyncDetector {
+
+  /** The name of a canary is this prefix and its generation. */
+  private static final String NAME_PREFIX = ".faultline-canary-";
+
+  /** The FUSE node id of generation 0. Those of real files count up from 1. */
+  private static final long FIRST_NODE_ID = 1L << 62;
+
+  private static final Duration CANARY_LIFETIME = Duration.ofSeconds(5);
+  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(5);
+
+  private final DiskFiles files;
+  private final Path mountPoint;
+  private final long startNanos = System.nanoTime();
+  private final WritebackTimer timer = new WritebackTimer(WritebackTimer.kernelInterval());
+  private volatile @Nullable Process dirtier;
+  private long generation;
+  private long writebacks;
+  private boolean isDirty;
+
+  /** Whether the canary is clean because of a sync, which another one may follow. */
+  private boolean isSyncing;
+
+  private boolean isClosed;
+  private @Nullable IOException failure;
+
+  SyncDetector(DiskFiles files, Path mountPoint) {
+    this.files = files;
+    this.mountPoint = mountPoint;
+  }
+
+  /** Returns the FUSE node id of the canary {@code name}; empty if that is no canary's name. */
+  static OptionalLong nodeIdOf(String name) {
+    return name.startsWith(NAME_PREFIX)
+        ? OptionalLong.of(FIRST_NODE_ID + Long.parseLong(name.substring(NAME_PREFIX.length())))
+        : OptionalLong.empty();
+  }
+
+  static boolean isCanary(long nodeId) {
+    return nodeId >= FIRST_NODE_ID;
+  }
+
+  /** Dirties the first canary, and keeps doing so in the background. The mount must be served. */
+  void start() throws IOException {
+    dirtyCanary();
+    Thread.ofPlatform().daemon().name("canary-" + mountPoint.getFileName()).start(this::keepDirty);
+  }
+
+  private void keepDirty() {
+    try {
+      while (awaitWork()) {
+        dirtyCanary();
+      }
+    } catch (IOException | InterruptedException e) {
+      synchronized (files) {
+        failure = new IOException("syncs of " + mountPoint + " cannot be detected: " + e, e);
+      }
+    }
+  }
+
+  /** Waits until the canary is clean or old. Returns false if the detector is closed. */
+  private boolean awaitWork() throws InterruptedException {
+    synchronized (files) {
+      while (isDirty && !isClosed && generationNow() == generation) {
+        files.wait(CANARY_LIFETIME.toMillis());
+      }
+      return !isClosed;
+    }
+  }
+
+  private long generationNow() {
+    return (System.nanoTime() - startNanos) / CANARY_LIFETIME.toNanos();
+  }
+
+  /**
+   * Must not hold the monitor while the helper works, because its page faults are FUSE requests.
+   */
+  private void dirtyCanary() throws IOException {
+    long next = generationNow();
+    long writebacksBefore;
+    synchronized (files) {
+      writebacksBefore = writebacks;
+    }
+    // Ctrl-C also reaches the helper, while the run still has faults to heal.
+    if (!request(dirtier, NAME_PREFIX + next) && !request(startDirtier(), NAME_PREFIX + next)) {
+      throw new IOException("a helper JVM cannot map a file in " + mountPoint);
+    }
+    awaitQueuedWriteback();
+    synchronized (files) {
+      generation = next;
+      if (isSyncing && !isClosed) {
+        files.syncAll();
+      }
+      isDirty = writebacks == writebacksBefore;
+      isSyncing &= !isDirty;
+    }
+  }
+
+  /** Sends a request to the mount, which serves its requests in order. */
+  private void awaitQueuedWriteback() {
+    var unused = Files.exists(mountPoint.resolve(DiskFiles.PROBE_FILE_NAME));
+  }
+
+  private static boolean request(@Nullable Process helper, String name) {
+    if (helper == null) {
+      return false;
+    }
+    try {
+      BufferedWriter in = helper.outputWriter(UTF_8);
+      in.write(name + "\n");
+      in.flush();
+      BufferedReader out = helper.inputReader(UTF_8);
+      return out.lines().anyMatch(name::equals);
+    } catch (IOException | UncheckedIOException unused) {
+      return false;
+    }
+  }
+
+  private @Nullable Process startDirtier() throws IOException {
+    ProcessBuilder builder =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xint",
+                "-Xmx16m",
+                "-XX:+UseSerialGC",
+                "-XX:-UsePerfData",
+                "-cp",
+                DiskAgent.jarOf(PageDirtier.class),
+                PageDirtier.class.getName(),
+                mountPoint.toString())
+            .redirectErrorStream(true);
+    List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
+        .forEach(builder.environment()::remove);
+    synchronized (files) {
+      dirtier = isClosed ? null : builder.start();
+      return dirtier;
+    }
+  }
+
+  /**
+   * Handles the read that precedes the first write to a canary. The caller must hold the monitor.
+   */
+  void onPageFault() {
+    timer.start(System.nanoTime());
+  }
+
+  /** Handles the writeback of a canary. The caller must hold the monitor. */
+  void onWriteback(long nodeId) throws IOException {
+    if (nodeId - FIRST_NODE_ID < generation || isClosed) {
+      return;
+    }
+    // While the canary is being replaced, one writeback can cover two of them.
+    if (isDirty) {
+      isSyncing = timer.isSync(System.nanoTime());
+    }
+    writebacks++;
+    isDirty = false;
+    files.notifyAll();
+    if (isSyncing) {
+      files.syncAll();
+    }
+  }
+
+  /** Makes everything durable that a sync may have covered. Must precede a power loss. */
+  void applyPendingSync() throws IOException {
+    awaitQueuedWriteback();
+    synchronized (files) {
+      if (failure != null) {
+        throw failure;
+      }
+      if (isSyncing) {
+        files.syncAll();
+      }
+    }
+  }
+
+  /** Stops the helper, whose mappings would keep the file system in use. */
+  void close() {
+    synchronized (files) {
+      isClosed = true;
+      files.notifyAll();
+    }
+    Process helper = dirtier;
+    if (helper != null) {
+      var unused =
+          helper
+              .destroyForcibly()
+              .onExit()
+              .completeOnTimeout(helper, EXIT_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+              .join();
+    }
+  }
+}
