@@ -1,6 +1,7 @@
 package dev.faultline.workloads.rules;
 
 import dev.faultline.checkers.rules.Condition;
+import dev.faultline.checkers.rules.Occurrences;
 import dev.faultline.checkers.rules.RuleMonitor;
 import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.workloads.FinalReads;
@@ -116,6 +117,12 @@ public record RulesWorkload(
     private RuleQuery query() {
       return new RuleQuery(name, condition.text(), role);
     }
+
+    private boolean allowsDuplicates() {
+      return Occurrences.parse(condition.text())
+          .filter(each -> !each.forbidsDuplicates())
+          .isPresent();
+    }
   }
 
   public RulesWorkload {
@@ -187,8 +194,8 @@ public record RulesWorkload(
   }
 
   /**
-   * Returns the final queries. {@code monitor} must have the outcomes of all changes. In virtual
-   * time waiting is cheap, so each rule is checked at its limit even if it held before.
+   * Returns the final queries. {@code monitor} must have the outcomes of all changes. Each rule is
+   * checked at its limit even if it held before, unless it allows duplicates and time is real.
    */
   public Generator finalPhase(List<String> nodes, RuleMonitor monitor, boolean isVirtualTime) {
     SortedMap<Duration, List<RuleQuery>> byDelay = new TreeMap<>();
@@ -200,7 +207,8 @@ public record RulesWorkload(
           parts.add(
               FinalReads.onEachNode(
                   nodes.size(),
-                  new RulePolling(query, waiting, monitor, isVirtualTime),
+                  new RulePolling(
+                      query, waiting, monitor, isVirtualTime || !rule.allowsDuplicates()),
                   waiting.limit().plus(LAST_QUERY_TIME_LIMIT)));
         } else {
           byDelay.computeIfAbsent(waiting.limit(), unused -> new ArrayList<>()).add(query);
