@@ -1,5 +1,7 @@
 package dev.faultline.harness.linux.stack;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import dev.faultline.harness.linux.trace.Tracee;
 import dev.faultline.harness.simulation.sites.BinaryFunctions;
 import dev.faultline.harness.simulation.sites.StackFrame;
@@ -46,6 +48,13 @@ public final class ProgramCode {
       Pattern.compile(
           "BORINGSSL_(integrity_test|bcm_power_on)|FIPS_incore_fingerprint|Builtins_|v8::");
 
+  /**
+   * Constants that identify the same programs after stripping: a message of BoringSSL and AWS-LC,
+   * the HMAC key of OpenSSL's FIPS Object Module, and a message of V8.
+   */
+  private static final List<String> READS_OWN_CODE_CONSTANTS =
+      List.of("FIPS integrity test", "etaonrishdlcupfm", "v8::HandleScope::CreateHandle()");
+
   private final ElfFile file;
   private final @Nullable GoTable goTable;
   private final List<FunctionBody> functions;
@@ -63,7 +72,9 @@ public final class ProgramCode {
     this.goTable = goTable;
     boolean readsOwnCode =
         functions.stream()
-            .anyMatch(each -> READS_OWN_CODE.matcher(each.entry().function()).lookingAt());
+                .anyMatch(each -> READS_OWN_CODE.matcher(each.entry().function()).lookingAt())
+            // In a Go program, only the Go functions get breakpoints.
+            || (goTable == null && hasConstant(file, READS_OWN_CODE_CONSTANTS));
     this.functions =
         readsOwnCode
             ? List.of()
@@ -73,6 +84,19 @@ public final class ProgramCode {
                         && each.size() > 0
                         && each.size() <= file.bytes().limit() - each.offset())
                 .toList();
+  }
+
+  private static boolean hasConstant(ElfFile file, List<String> constants) {
+    ElfFile.Section data = file.section(".rodata");
+    if (data == null
+        || data.offset() < 0
+        || data.size() < 0
+        || data.size() > file.bytes().limit() - data.offset()) {
+      return false;
+    }
+    byte[] bytes = new byte[(int) data.size()];
+    file.bytes().get((int) data.offset(), bytes);
+    return constants.stream().anyMatch(new String(bytes, ISO_8859_1)::contains);
   }
 
   private static boolean isOwn(FunctionBody function) {
