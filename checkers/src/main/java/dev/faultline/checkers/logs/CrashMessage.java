@@ -144,6 +144,15 @@ public final class CrashMessage {
   private static final Pattern NUMBER =
       Pattern.compile("0x\\p{XDigit}+|\\b\\p{XDigit}{8,}\\b|\\d+");
 
+  private static final Pattern EXPLICIT_CHECK =
+      Pattern.compile("IllegalStateException|[Aa]ssertion(?:Error| )|entered unreachable code");
+
+  /** The lines that Go, Node.js, Rust and the sanitizers print after the report of an error. */
+  private static final Pattern AFTER_REPORT =
+      Pattern.compile(
+          "goroutine \\d|created by |\\S+\\(.*\\)$|exit status \\d|Node\\.js v|}|note: |stack backtrace:"
+              + "|Shadow byte|=+(?:\\d+==ABORTING|>|$)");
+
   private CrashMessage() {}
 
   /** Replaces the addresses, identifiers and numbers in a log line with {@code #}. */
@@ -313,6 +322,27 @@ public final class CrashMessage {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Returns whether {@code log} ends with an error that a C program would have crashed on, such as
+   * a null dereference or an index out of range. Failed assertions and other explicit checks do not
+   * count, because programs also use them to refuse to run.
+   */
+  public static boolean endsWithRuntimeError(Path log) {
+    List<String> lines = readLastLines(log);
+    for (int i = lines.size() - 1; i >= 0; i--) {
+      Optional<ProgrammingError> error = ProgrammingError.at(lines.subList(i, lines.size()));
+      if (error.isPresent()) {
+        return !EXPLICIT_CHECK
+                .matcher(String.join("\n", lines.subList(i, i + error.get().lineCount())))
+                .find()
+            && lines.subList(i + error.get().lineCount(), lines.size()).stream()
+                .filter(CrashMessage::isUnindentedLine)
+                .allMatch(line -> AFTER_REPORT.matcher(line).lookingAt());
+      }
+    }
+    return false;
   }
 
   private static List<String> readLastLines(Path log) {

@@ -1,6 +1,5 @@
 package dev.faultline.harness.nemesis;
 
-import dev.faultline.harness.cluster.AllowedExit;
 import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.NodeCondition;
 import java.util.Collections;
@@ -17,8 +16,7 @@ import java.util.Set;
  *
  * <p>Two kinds of exit are not crashes. A node may refuse to run on damaged data, and then stays
  * down. It may also refuse a rollback once every node has had the new version, as etcd does. It is
- * then upgraded again, and no other node is rolled back. A crash signal is no way to refuse a
- * rollback.
+ * then upgraded again, and no other node is rolled back. A crash is no way to refuse a rollback.
  */
 final class NodeStates {
 
@@ -129,12 +127,12 @@ final class NodeStates {
   }
 
   /** Records an exit that the cluster has reported, and returns whether it is a refusal. */
-  boolean exitReported(String node, int exitCode) {
+  boolean exitReported(String node, boolean isOrderly) {
     if (damaged.contains(node)) {
       exited.add(node);
       return true;
     }
-    if (!mayRefuseToRun(node) || !AllowedExit.ORDERLY.includes(exitCode)) {
+    if (!mayRefuseToRun(node) || !isOrderly) {
       if (!settings.upgradable().isEmpty()) {
         exited.add(node);
         firstCrashed = firstCrashed.or(() -> Optional.of(node));

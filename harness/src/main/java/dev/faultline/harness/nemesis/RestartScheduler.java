@@ -297,11 +297,12 @@ public final class RestartScheduler {
   /**
    * Handles an exit that the cluster has reported.
    *
+   * @param isOrderly false for a segmentation fault or the like
    * @return whether it is a refusal. If not, the node has crashed, and the upgrade is called off
    */
-  public boolean handleExit(String node, int exitCode) {
+  public boolean handleExit(String node, boolean isOrderly) {
     boolean hadRefused = nodes.hasRefusedRollback(node);
-    boolean isRefusal = nodes.exitReported(node, exitCode);
+    boolean isRefusal = nodes.exitReported(node, isOrderly);
     if (!hadRefused && nodes.hasRefusedRollback(node)) {
       Fault forward = new Fault(StandardFault.UPGRADE, UpgradeShape.FORWARD, List.of(node));
       rollbackRefusals++;

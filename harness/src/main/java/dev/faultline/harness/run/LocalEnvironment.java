@@ -252,7 +252,7 @@ final class LocalEnvironment implements RunEnvironment {
    */
   private void cleanUpFailedStart() throws IOException {
     for (String node : request.scenario().cluster().nodeNames()) {
-      Files.deleteIfExists(directory.logs(node).resolve("node.log"));
+      Files.deleteIfExists(logFile(node));
       new ProgramOutput(directory.logs(node)).deleteAssertions();
     }
     FileTree.delete(RunFiles.dataDirectory(directory));
@@ -261,6 +261,11 @@ final class LocalEnvironment implements RunEnvironment {
   @Override
   public LogTail log(String node) {
     return LogTail.read(directory.logs(node));
+  }
+
+  @Override
+  public Path logFile(String node) {
+    return directory.logs(node).resolve("node.log");
   }
 
   @Override

@@ -280,6 +280,11 @@ final class SimulatedEnvironment implements RunEnvironment {
   }
 
   @Override
+  public Path logFile(String node) {
+    return logs.resolve(node).resolve("node.log");
+  }
+
+  @Override
   public String startupAdvice() {
     return (simulator.runsPrograms() ? "The nodes' logs are in " + logs + ". " : "")
         + "The same seed reproduces this failure.";

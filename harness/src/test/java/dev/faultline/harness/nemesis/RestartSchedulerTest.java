@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.harness.Seed;
+import dev.faultline.harness.cluster.AllowedExit;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.Variant.CorruptionShape;
 import dev.faultline.nemeses.fault.Variant.UpgradeShape;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -52,7 +54,10 @@ class RestartSchedulerTest extends PlansOnACluster {
         Duration.ofSeconds(seconds).toNanos(),
         () -> {
           cluster.conditions.put(node, NodeCondition.EXITED);
-          isRefusal.complete(runner.restarts().handleExit(node, code));
+          isRefusal.complete(
+              runner
+                  .restarts()
+                  .handleExit(node, AllowedExit.ORDERLY.includes(code, Path.of("/nonexistent"))));
         });
     return isRefusal;
   }

@@ -31,6 +31,7 @@ final class ContainerIncarnation {
   private final EngineMonitor engineMonitor;
   private final BooleanSupplier hadInjectedDiskError;
   private final IntPredicate isExitAcceptable;
+  private final Path log;
   private final NodeLogWriter output;
   private volatile AllowedExit allowedExit = AllowedExit.NONE;
   private volatile boolean hasExited;
@@ -59,6 +60,7 @@ final class ContainerIncarnation {
     this.engineMonitor = engineMonitor;
     this.hadInjectedDiskError = hadInjectedDiskError;
     this.isExitAcceptable = isExitAcceptable;
+    this.log = log;
     this.output = new NodeLogWriter(log);
   }
 
@@ -92,8 +94,8 @@ final class ContainerIncarnation {
       hasExited = true;
       awaitLog();
       boolean crashedInShutdown =
-          mustExitOrderly && !AllowedExit.ORDERLY.includes(exit.getStatusCode());
-      if ((!crashedInShutdown && allowedExit.includes(exit.getStatusCode()))
+          mustExitOrderly && !AllowedExit.ORDERLY.includes(exit.getStatusCode(), log);
+      if ((!crashedInShutdown && allowedExit.includes(exit.getStatusCode(), log))
           || hadInjectedDiskError.getAsBoolean()) {
         return;
       }
@@ -119,7 +121,7 @@ final class ContainerIncarnation {
     isKilled = true;
   }
 
-  /** Like {@link #markKilled}, but a crash signal is still reported, unless a fault excuses it. */
+  /** Like {@link #markKilled}, but a crash is still reported, unless a fault excuses it. */
   void markTerminating() {
     mustExitOrderly = allowedExit != AllowedExit.ANY;
     markKilled();

@@ -111,7 +111,7 @@ final class NodeProcess implements ClusterNode {
     private final BooleanSupplier diskCausedExit;
     private volatile boolean exitRequested;
 
-    /** Whether a crash signal is reported although the exit was requested. */
+    /** Whether a crash is reported although the exit was requested. */
     private volatile boolean mustExitOrderly;
 
     /** The exits of this incarnation that are not reported as unexpected. */
@@ -144,8 +144,10 @@ final class NodeProcess implements ClusterNode {
       try {
         int exitCode = program.awaitExit();
         boolean isAsRequested =
-            exitRequested && (!mustExitOrderly || AllowedExit.ORDERLY.includes(exitCode));
-        if (!isAsRequested && !expectedExit.includes(exitCode) && !diskCausedExit.getAsBoolean()) {
+            exitRequested && (!mustExitOrderly || AllowedExit.ORDERLY.includes(exitCode, log));
+        if (!isAsRequested
+            && !expectedExit.includes(exitCode, log)
+            && !diskCausedExit.getAsBoolean()) {
           onUnexpectedExit.accept(exitCode);
         }
       } catch (InterruptedException unused) {

@@ -178,7 +178,7 @@ final class HostNode implements ClusterNode {
   /** Reports an unexpected exit once, unless a disk fault caused it. */
   private void reportExit(Incarnation exitedIncarnation, String exitCodeOrEmpty) {
     if (!exitCodeOrEmpty.isEmpty()
-        && !allowedExit.includes(Integer.parseInt(exitCodeOrEmpty))
+        && !allowedExit.includes(Integer.parseInt(exitCodeOrEmpty), localCopies.getFirst())
         && exitedIncarnation.markExitHandled()
         && !exitedIncarnation.diskCausedExit.getAsBoolean()) {
       events.exited(new NodeExit(name, Integer.parseInt(exitCodeOrEmpty)));

@@ -164,8 +164,9 @@ class NodeProcessTest {
     process.setAllowedExit(AllowedExit.during(Set.of("member")));
     process.start();
     await().untilAsserted(() -> assertThat(unaskedExits).containsExactly(134));
-    assertThat(AllowedExit.during(Set.of("member")).includes(1)).isTrue();
-    assertThat(AllowedExit.during(Set.of("member", "custom")).includes(134)).isTrue();
+    Path log = directory.resolve("logs/node.log");
+    assertThat(AllowedExit.during(Set.of("member")).includes(1, log)).isTrue();
+    assertThat(AllowedExit.during(Set.of("member", "custom")).includes(134, log)).isTrue();
   }
 
   @Test

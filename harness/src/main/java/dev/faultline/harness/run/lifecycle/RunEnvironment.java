@@ -99,6 +99,9 @@ public interface RunEnvironment extends AutoCloseable {
   /** Returns the log of {@code node} in the most recently created cluster. */
   LogTail log(String node);
 
+  /** Returns the file with that log. It does not exist if the node is not a program. */
+  Path logFile(String node);
+
   /**
    * Returns the load average per processor; 0 in virtual time, where tasks do not compete for
    * processors.

@@ -12,6 +12,7 @@ import dev.faultline.checkers.recovery.Excuse;
 import dev.faultline.checkers.recovery.MemberKinds;
 import dev.faultline.checkers.replicas.StateCheck;
 import dev.faultline.checkers.stats.StatsChecker;
+import dev.faultline.harness.cluster.AllowedExit;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.cluster.Upgrade;
@@ -504,9 +505,11 @@ final class RunLifecycle {
     if (isFinished || exited.contains(exit.node())) {
       return;
     }
+    boolean isOrderly =
+        AllowedExit.ORDERLY.includes(exit.exitCode(), environment.logFile(exit.node()));
     // An invariant of the simulator holds even on damaged data.
     if (exit.about().equals(About.NOTHING)
-        && nemesis.restarts().handleExit(exit.node(), exit.exitCode())) {
+        && nemesis.restarts().handleExit(exit.node(), isOrderly)) {
       recordAllowedExit(exit);
       return;
     }

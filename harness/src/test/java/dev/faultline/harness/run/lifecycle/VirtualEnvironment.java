@@ -9,6 +9,7 @@ import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.run.health.LogTail;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -65,6 +66,11 @@ final class VirtualEnvironment implements RunEnvironment {
   @Override
   public LogTail log(String node) {
     return LogTail.of("memory", log);
+  }
+
+  @Override
+  public Path logFile(String node) {
+    return Path.of("/nonexistent", node);
   }
 
   @Override

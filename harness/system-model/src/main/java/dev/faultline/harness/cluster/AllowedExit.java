@@ -1,7 +1,9 @@
 package dev.faultline.harness.cluster;
 
+import dev.faultline.checkers.logs.CrashMessage;
 import dev.faultline.checkers.logs.ExitSignal;
 import dev.faultline.nemeses.fault.StandardFault;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
@@ -9,8 +11,9 @@ import java.util.Set;
 public enum AllowedExit {
   NONE,
   /**
-   * Any exit but an abort, a segmentation fault or the like. A node that was removed or asked to
-   * shut down, or finds no cluster to join, may report that with any exit code.
+   * Any exit but a crash: an abort, a segmentation fault, or their equivalent in a language that
+   * exits with an ordinary code instead. A node that was removed or asked to shut down, or finds no
+   * cluster to join, may report that with any exit code.
    */
   ORDERLY,
   ANY;
@@ -25,10 +28,14 @@ public enum AllowedExit {
         : ANY;
   }
 
-  public boolean includes(int exitCode) {
+  /** Returns whether an exit is allowed. May read the end of the node's {@code log}. */
+  public boolean includes(int exitCode, Path log) {
     return switch (this) {
       case NONE -> false;
-      case ORDERLY -> ExitSignal.of(exitCode).filter(ExitSignal::isProgramError).isEmpty();
+      case ORDERLY ->
+          ExitSignal.of(exitCode)
+              .map(signal -> !signal.isProgramError())
+              .orElseGet(() -> exitCode == 0 || !CrashMessage.endsWithRuntimeError(log));
       case ANY -> true;
     };
   }

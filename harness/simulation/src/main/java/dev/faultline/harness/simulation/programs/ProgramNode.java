@@ -297,10 +297,11 @@ final class ProgramNode implements VirtualCluster.Node {
    */
   void handleExit(int code, ClusterEvents events) throws IOException {
     boolean wasTerminating = isTerminating;
+    Path log = context.provisioner.logFile(name);
     boolean isExpected =
         machine.hasDiskFailed()
-            || (wasTerminating && AllowedExit.ORDERLY.includes(code))
-            || AllowedExit.during(faultsThatMayCrash).includes(code);
+            || (wasTerminating && AllowedExit.ORDERLY.includes(code, log))
+            || AllowedExit.during(faultsThatMayCrash).includes(code, log);
     kill();
     if (isExpected) {
       return; // The node is restarted when the disk recovers or the fault ends.
@@ -316,8 +317,7 @@ final class ProgramNode implements VirtualCluster.Node {
     if (unsupportedFeature == null) {
       events.exited(new NodeExit(name, code, hasLostPower ? ExitCause.AFTER_POWER_LOSS : ""));
     } else {
-      events.lost(
-          RefusalMessage.of(name, code, unsupportedFeature, context.provisioner.logFile(name)));
+      events.lost(RefusalMessage.of(name, code, unsupportedFeature, log));
     }
   }
 }
