@@ -8,7 +8,9 @@ import dev.faultline.workloads.etcd.EtcdCall;
 import dev.faultline.workloads.etcd.EtcdSchema;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -49,6 +51,33 @@ class TrialTest {
     assertThat(watch(EVENT_2 + EVENT_3)).isEqualTo(watch(EVENT_2, EVENT_3));
     assertThat(watch(EVENT_2 + EVENT_2)).isEqualTo(watch(EVENT_2 + "fragment:true", EVENT_2));
     assertThat(Symptom.between(watch(EVENT_2 + EVENT_2), watch(EVENT_2, EVENT_2))).isNotEmpty();
+  }
+
+  /** Otherwise accepting the one would hide the other, or the one would have many identifiers. */
+  @Test
+  void splitRevisionsAndLostEventsAreDifferentSymptoms() {
+    Random random = new Random(1);
+    Set<Symptom> ofSplitting = new LinkedHashSet<>();
+    Set<Symptom> ofLosing = new LinkedHashSet<>();
+    for (int i = 0; i < 200; i++) {
+      List<String> events = new ArrayList<>();
+      for (int revision = 2; revision <= 3; revision++) {
+        for (int key = random.nextInt(2, 5); key > 0; key--) {
+          events.add(
+              "events{kv{key:'k%d' mod_revision:%d version:%d}} "
+                  .formatted(key, revision, random.nextInt(1, 4)));
+        }
+      }
+      Answer expected = watch(String.join("", events));
+      ofSplitting.addAll(Symptom.between(expected, watch(events.toArray(String[]::new))));
+      events.remove(random.nextInt(events.size()));
+      ofLosing.addAll(Symptom.between(expected, watch(String.join("", events))));
+      assertThat(Symptom.between(expected, watch(events.toArray(String[]::new))))
+          .containsAll(ofLosing);
+    }
+
+    assertThat(ofSplitting).hasSize(1).doesNotContainAnyElementsOf(ofLosing);
+    assertThat(ofLosing).containsExactly(new Symptom(Symptom.Kind.MISSING, "WatchResponse.events"));
   }
 
   @Test

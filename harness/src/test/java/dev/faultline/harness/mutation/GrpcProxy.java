@@ -1,6 +1,7 @@
 package dev.faultline.harness.mutation;
 
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Grpc;
 import io.grpc.HandlerRegistry;
@@ -29,10 +30,18 @@ final class GrpcProxy implements AutoCloseable {
 
   /** Observes and changes one call. Requests and responses arrive on different threads. */
   interface Filter {
-    default void request(byte[] request) {}
+    /** Returns what the server gets instead of this request. */
+    default byte[] request(byte[] request) {
+      return request;
+    }
+
+    /** Returns whether the call ends when the client has sent its last request. */
+    default boolean endsAtHalfClose() {
+      return false;
+    }
 
     /** Returns what the client gets instead of this response. */
-    default Reply response(byte[] response) {
+    default Reply response(byte[] response, Channel upstream) {
       return new Reply(List.of(response), null);
     }
 
@@ -90,18 +99,21 @@ final class GrpcProxy implements AutoCloseable {
     // The upstream call inherits the deadline and cancellation through gRPC's Context.
     ClientCall<byte[], byte[]> upstream =
         channel.newCall(client.getMethodDescriptor(), CallOptions.DEFAULT);
-    upstream.start(new Responses(client, filter), headers);
+    Responses responses = new Responses(client, filter);
+    upstream.start(responses, headers);
     upstream.request(Integer.MAX_VALUE);
     client.request(Integer.MAX_VALUE);
     return new ServerCall.Listener<>() {
       @Override
       public void onMessage(byte[] request) {
-        filter.request(request);
-        upstream.sendMessage(request);
+        upstream.sendMessage(filter.request(request));
       }
 
       @Override
       public void onHalfClose() {
+        if (filter.endsAtHalfClose()) {
+          responses.send(new Reply(List.of(), Status.OK));
+        }
         upstream.halfClose();
       }
     };
@@ -113,7 +125,7 @@ final class GrpcProxy implements AutoCloseable {
     channel.shutdownNow();
   }
 
-  private static final class Responses extends ClientCall.Listener<byte[]> {
+  private final class Responses extends ClientCall.Listener<byte[]> {
     private final ServerCall<byte[], byte[]> client;
     private final Filter filter;
     private boolean sentHeaders;
@@ -126,19 +138,20 @@ final class GrpcProxy implements AutoCloseable {
 
     @Override
     public void onMessage(byte[] response) {
-      if (!closed) {
-        send(filter.response(response));
-      }
+      send(filter.response(response, channel));
     }
 
     @Override
-    public void onClose(Status status, Metadata trailers) {
+    public synchronized void onClose(Status status, Metadata trailers) {
       if (!closed) {
         send(filter.close(status));
       }
     }
 
-    private void send(Reply reply) {
+    private synchronized void send(Reply reply) {
+      if (closed) {
+        return;
+      }
       for (byte[] response : reply.responses()) {
         if (!sentHeaders) {
           sentHeaders = true;

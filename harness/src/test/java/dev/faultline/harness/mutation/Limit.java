@@ -30,7 +30,7 @@ record Limit(String fieldName, int maximum) implements Change {
           "value",
           1 << 20,
           "grantedTTL",
-          1 << 25);
+          Integer.MAX_VALUE);
 
   /** Returns a limit that only unusually large answers exceed. */
   static Limit random(String fieldName, RandomGenerator random) {

@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import dev.faultline.workloads.etcd.EtcdCall;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
+import io.grpc.Channel;
 import io.grpc.Status;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
@@ -41,11 +42,16 @@ public final class Mutant {
   }
 
   /**
-   * Returns the mutant of a seed. One in eight affects only large answers. Of the others, about 60%
+   * Returns the mutant of a seed. One in ten is a {@link ServerBug}, and about as many affect only large answers. Of the others, about 60%
    * change a field, 20% an error and 20% a watch event. About 15% do so only if one or two request
    * options are set, and 15% only every nth time.
    */
   public static Mutant of(long seed) {
+    RandomGenerator bugs = new SplittableRandom(~seed);
+    if (bugs.nextInt(10) == 0) {
+      ServerBug bug = pick(bugs, List.of(ServerBug.values()));
+      return new Mutant(bug.rpc, bug, List.of(), 1);
+    }
     RandomGenerator random = new SplittableRandom(seed);
     if (random.nextInt(8) == 0) {
       return ofLargeAnswers(random);
@@ -147,10 +153,13 @@ public final class Mutant {
   }
 
   GrpcProxy.Filter filter(String method) {
-    return method.equals("etcdserverpb." + rpc.name()) ? new Call() : new GrpcProxy.Filter() {};
+    if (!method.equals("etcdserverpb." + rpc.name())) {
+      return new GrpcProxy.Filter() {};
+    }
+    return change instanceof ServerBug bug ? bug.filter(opportunities::incrementAndGet) : new Call();
   }
 
-  private static Message parse(Message type, byte[] bytes) {
+  static Message parse(Message type, byte[] bytes) {
     try {
       return type.getParserForType().parseFrom(bytes);
     } catch (InvalidProtocolBufferException e) {
@@ -164,17 +173,18 @@ public final class Mutant {
     private final Message.Builder fragments = EtcdCall.WATCH.emptyResponse().toBuilder();
 
     @Override
-    public synchronized void request(byte[] request) {
+    public synchronized byte[] request(byte[] request) {
       if (!rpc.equals(Rpc.WATCH)) {
         unanswered.add(parse(rpc.options(), request));
       } else if (parse(WatchRequest.getDefaultInstance(), request) instanceof WatchRequest watch
           && watch.hasCreateRequest()) {
         unanswered.add(watch.getCreateRequest());
       }
+      return request;
     }
 
     @Override
-    public synchronized GrpcProxy.Reply response(byte[] bytes) {
+    public synchronized GrpcProxy.Reply response(byte[] bytes, Channel upstream) {
       Message response = parse(rpc.response(), bytes);
       Message request = requestOf(response);
       if (change instanceof FieldChange field) {
@@ -195,7 +205,7 @@ public final class Mutant {
       } else if (change instanceof Change.SuccessToError && triggers(request)) {
         return new GrpcProxy.Reply(List.of(), Status.INTERNAL.withDescription("internal error"));
       }
-      return GrpcProxy.Filter.super.response(bytes);
+      return GrpcProxy.Filter.super.response(bytes, upstream);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.faultline.harness.mutation;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.grpc.Channel;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -53,11 +54,11 @@ public final class ProxiedEtcd implements AutoCloseable {
     return new ProxiedEtcd(method ->
         new GrpcProxy.Filter() {
           @Override
-          public GrpcProxy.Reply response(byte[] response) {
+          public GrpcProxy.Reply response(byte[] response, Channel upstream) {
             if (method.endsWith("/DeleteRange") && response.length > 1_000_000) {
               Uninterruptibles.sleepUninterruptibly(delay);
             }
-            return GrpcProxy.Filter.super.response(response);
+            return GrpcProxy.Filter.super.response(response, upstream);
           }
         });
   }
