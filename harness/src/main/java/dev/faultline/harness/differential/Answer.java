@@ -10,16 +10,23 @@ import java.util.Optional;
  * @param responses for the creation of a watch, also all of its events, with one response per
  *     revision
  * @param error how the call or the stream failed, if it did
+ * @param splitsRevision whether the events of one revision arrived in separate responses, which
+ *     {@code responses} has joined
  */
-record Answer(List<Message> responses, Optional<Status> error) {
+record Answer(List<Message> responses, Optional<Status> error, boolean splitsRevision) {
 
-  static final Answer NONE = new Answer(List.of(), Optional.empty());
+  static final Answer NONE = new Answer(List.of(), Optional.empty(), false);
 
   /** A gRPC status code and its text. */
   record Status(String code, String text) {
 
     /** Stands for a timeout, a broken connection or the lack of a leader. */
     static final Status LOST = new Status("no answer", "");
+
+    /** The outcomes of {@link Step.Action#AWAIT_EXPIRY} if the lease did not last long enough. */
+    static final Status EXPIRED_BEFORE_TTL = new Status("early expiry", "before the granted TTL");
+
+    static final Status EXPIRED_DESPITE_RENEWAL = new Status("early expiry", "despite the renewal");
 
     @Override
     public String toString() {
@@ -28,11 +35,11 @@ record Answer(List<Message> responses, Optional<Status> error) {
   }
 
   static Answer of(Message response) {
-    return new Answer(List.of(response), Optional.empty());
+    return new Answer(List.of(response), Optional.empty(), false);
   }
 
   static Answer of(Status error) {
-    return new Answer(List.of(), Optional.of(error));
+    return new Answer(List.of(), Optional.of(error), false);
   }
 
   boolean isLost() {

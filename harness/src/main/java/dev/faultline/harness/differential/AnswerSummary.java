@@ -1,6 +1,7 @@
 package dev.faultline.harness.differential;
 
 import com.google.common.base.Ascii;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -31,6 +32,10 @@ record AnswerSummary(Server reference, Map<Server, Triage> others, Map<String, S
   private static final String ABSENT = "–";
   private static final int MAX_LISTED_ELEMENTS = 12;
   private static final int MAX_MESSAGE_LENGTH = 400;
+
+  /** Kubernetes' leases are long, and it never renews them. */
+  private static final Set<String> FOR_TESTING_EXPIRY =
+      ImmutableSet.of("LeaseGrant.TTL=short", "LeaseKeepAlive");
 
   AnswerComparison build(
       Seed seed,
@@ -69,7 +74,7 @@ record AnswerSummary(Server reference, Map<Server, Triage> others, Map<String, S
   }
 
   private List<AnswerComparison.Feature> table() {
-    Set<String> kubernetes = featuresOf(Sequences.KUBERNETES);
+    Set<String> kubernetes = Sets.difference(featuresOf(Sequences.KUBERNETES), FOR_TESTING_EXPIRY);
     List<String> calls = Stream.of(EtcdCall.values()).map(EtcdCall::methodName).toList();
     return Sets.union(featuresOf(Sequences.OPTIONS), kubernetes).stream()
         .sorted(
@@ -87,12 +92,9 @@ record AnswerSummary(Server reference, Map<Server, Triage> others, Map<String, S
                       .counts()
                       .support(
                           feature,
-                          triage.groups().stream().map(Triage.Group::signature).toList())));
-          // The short lease only stands in for Kubernetes' long ones.
-          return new AnswerComparison.Feature(
-              feature,
-              kubernetes.contains(feature) && !feature.equals("LeaseGrant.TTL=short"),
-              support);
+                          triage.groups().stream().map(Triage.Group::signature).toList(),
+                          kubernetes)));
+          return new AnswerComparison.Feature(feature, kubernetes.contains(feature), support);
         })
         .toList();
   }
@@ -131,6 +133,9 @@ record AnswerSummary(Server reference, Map<Server, Triage> others, Map<String, S
               "status",
               expected.error().map(Object::toString).orElse("OK"),
               actual.error().map(Object::toString).orElse("OK")));
+    }
+    if (actual.splitsRevision() && !expected.splitsRevision()) {
+      fields.add(new AnswerComparison.Field("responses per revision", "one", "several"));
     }
     if (mismatch.step().is(EtcdCall.WATCH)) {
       add("", expected.responses(), actual.responses(), fields);

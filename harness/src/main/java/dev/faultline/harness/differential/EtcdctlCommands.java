@@ -34,13 +34,21 @@ final class EtcdctlCommands {
             .map(step ->
                 step instanceof Step.Request(Message request)
                     ? translator.command(request)
-                    : "# " + step)
+                    : translator.command((Step.Action) step))
             .toList();
     // Each etcdctl has its own stream.
     return translator.isExpressible
             && steps.stream().filter(step -> step.is(EtcdCall.WATCH)).count() <= 1
         ? commands
         : List.of();
+  }
+
+  private String command(Step.Action action) {
+    return switch (action) {
+      case PAUSE -> "sleep 1";
+      case HALF_CLOSE -> inexpressible();
+      case AWAIT_EXPIRY, CHANGE_LEADER, RESTART -> "# " + action;
+    };
   }
 
   private String command(Message request) {

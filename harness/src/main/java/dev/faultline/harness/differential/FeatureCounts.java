@@ -4,6 +4,7 @@ import com.google.common.collect.LinkedHashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
 import dev.faultline.results.compare.AnswerComparison;
+import dev.faultline.workloads.etcd.EtcdCall;
 import java.util.List;
 import java.util.SequencedSet;
 import java.util.Set;
@@ -13,6 +14,8 @@ import java.util.Set;
  * reference's. Not thread-safe.
  */
 final class FeatureCounts {
+
+  private static final String WATCH = EtcdCall.WATCH.methodName();
 
   private final Multiset<String> equal = LinkedHashMultiset.create();
 
@@ -65,8 +68,11 @@ final class FeatureCounts {
   /**
    * Returns the entry of the compatibility table for {@code feature}, given the server's
    * differences.
+   *
+   * @param common the features that Kubernetes uses
    */
-  AnswerComparison.Support support(String feature, List<Signature> differences) {
+  AnswerComparison.Support support(
+      String feature, List<Signature> differences, Set<String> common) {
     for (Signature difference : differences) {
       List<String> causes = Features.mostSpecific(difference.features());
       if (difference.symptom().kind() == Symptom.Kind.UNIMPLEMENTED
@@ -75,16 +81,23 @@ final class FeatureCounts {
         return AnswerComparison.Support.NOT_IMPLEMENTED;
       }
     }
-    boolean isInvolved =
-        differences.stream()
-            .anyMatch(each ->
-                Features.mostSpecific(each.features()).contains(feature)
-                    || each.features().contains(Features.AFTER + feature));
-    if (isInvolved) {
+    if (differences.stream().anyMatch(each -> isCause(feature, each, common))) {
       return AnswerComparison.Support.DIFFERENT;
     }
     return equal.contains(feature)
         ? AnswerComparison.Support.SAME
         : AnswerComparison.Support.NOT_TESTED;
+  }
+
+  private static boolean isCause(String feature, Signature difference, Set<String> common) {
+    // A watch needs writes to have events at all. A write with a wrong effect also shows in reads.
+    if (difference.features().contains(Features.AFTER + feature)) {
+      return !difference.features().contains(WATCH) || feature.startsWith(WATCH);
+    }
+    // A difference that needs a rare option does not concern those who use only the common ones.
+    List<String> needed = Features.mostSpecific(difference.features());
+    return needed.contains(feature)
+        && (!common.contains(feature)
+            || needed.stream().allMatch(each -> common.contains(each) || each.startsWith(Features.AFTER)));
   }
 }

@@ -66,8 +66,8 @@ final class Features {
     SequencedSet<String> features = of(steps.get(index));
     boolean isWatch = steps.get(index).sets("create_request");
     for (int i = 0; i < (isWatch ? steps.size() : index); i++) {
-      if (steps.get(i) instanceof Step.Action action) {
-        if (i > index && action != Step.Action.AWAIT_EXPIRY) {
+      if (steps.get(i) instanceof Step.Action action && action != Step.Action.PAUSE) {
+        if (i > index && action.closesWatches()) {
           break;
         }
         features.add(AFTER + action.label);

@@ -62,7 +62,7 @@ final class LeaderConnection {
 
   boolean supports(Step.Action action) {
     return switch (action) {
-      case AWAIT_EXPIRY -> true;
+      case PAUSE, HALF_CLOSE, AWAIT_EXPIRY -> true;
       case RESTART -> cluster.capabilities().contains(Capability.KILL);
       case CHANGE_LEADER ->
           supports(Step.Action.RESTART)

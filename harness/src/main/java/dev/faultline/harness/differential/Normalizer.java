@@ -66,7 +66,8 @@ final class Normalizer {
   Normalizer(int execution) {
     pathPrefix = String.format(Locale.ROOT, "/faultline/%07d", execution);
     prefix = String.format(Locale.ROOT, "~faultline/%07d/", execution);
-    leaseOffset = (1L << 40) + execution * LEASES_PER_EXECUTION;
+    // From 2^53, a server that converts IDs to floating point rounds them.
+    leaseOffset = (1L << 53) + execution * LEASES_PER_EXECUTION;
   }
 
   /** Makes the server's {@code revision} appear as revision 1. */

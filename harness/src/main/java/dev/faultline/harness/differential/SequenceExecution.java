@@ -27,6 +27,10 @@ final class SequenceExecution {
 
   private static final Duration EXPIRY_TIMEOUT = Duration.ofSeconds(6);
   private static final Duration EXPIRY_POLL_INTERVAL = Duration.ofMillis(50);
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  /** The part of its TTL that a lease must last. The rest allows for coarse timers. */
+  private static final double MIN_LIFETIME_SHARE = 0.9;
 
   /** A write in the form that Kubernetes uses, which is the only one that some servers accept. */
   private static final Message CREATE =
@@ -51,7 +55,10 @@ final class SequenceExecution {
   private Runnable onWatchResponse = () -> {};
   private long caughtUpNanos;
   private long revision = 1;
+  private long writtenRevision = 1;
   private long lastGrantedSeconds;
+  private long grantedNanos;
+  private long renewedNanos;
   private boolean hasLateWatch;
   private boolean hasLostRevocation;
 
@@ -143,6 +150,7 @@ final class SequenceExecution {
                           .toList();
                   normalizer.startAt(reports.isEmpty() ? 1 : reports.get(reports.size() / 2));
                   revision = 1;
+                  writtenRevision = 1;
                   if (write.isLost()) {
                     answers.add(write);
                   }
@@ -157,11 +165,12 @@ final class SequenceExecution {
               step.is(EtcdCall.WATCH)
                   ? watch(request).thenApply(unused2 -> Answer.NONE)
                   : call(request);
-          case Step.Action action -> perform(action).thenApply(unused2 -> Answer.NONE);
+          case Step.Action action -> perform(action);
         });
   }
 
   private CompletionStage<Answer> call(Message request) {
+    long sentNanos = loop.nowNanos();
     return connection
         .send(normalizer.toServer(request), answerTimeout)
         .handle((response, failure) -> {
@@ -173,23 +182,58 @@ final class SequenceExecution {
                   normalizer.fromServer(
                       request, response, Duration.ofNanos(loop.nowNanos() - startNanos)));
           revision = Math.max(revision, answer.revision());
+          if (!new Step.Request(request).isReadOnly()) {
+            writtenRevision = revision;
+          }
           if (Messages.has(request, "TTL")) {
             lastGrantedSeconds = Messages.number(response, "TTL");
             grantedLeases.add(Messages.number(response, "ID"));
+            grantedNanos = sentNanos;
+            renewedNanos = sentNanos;
+          } else if (EtcdCall.of(request) == EtcdCall.LEASE_KEEP_ALIVE && Messages.has(response, "TTL")) {
+            renewedNanos = sentNanos;
           }
           return answer;
         });
   }
 
-  private CompletionStage<?> perform(Step.Action action) {
-    if (action == Step.Action.AWAIT_EXPIRY) {
-      // etcd's shortest lease grows with its election timeout.
-      long seconds = Math.clamp(lastGrantedSeconds, 0, 30);
-      return awaitRevisionAfter(
-          revision, loop.nowNanos() + EXPIRY_TIMEOUT.plusSeconds(seconds).toNanos());
+  private CompletionStage<Answer> perform(Step.Action action) {
+    if (action.closesWatches()) {
+      closeWatches();
     }
-    closeWatches();
-    return action == Step.Action.RESTART ? connection.restart() : connection.changeLeader();
+    CompletionStage<?> done =
+        switch (action) {
+          case PAUSE -> await(() -> false, PAUSE);
+          case HALF_CLOSE -> {
+            if (stream != null) {
+              stream.halfClose();
+            }
+            yield drainWatches();
+          }
+          case AWAIT_EXPIRY -> {
+            // etcd's shortest lease grows with its election timeout.
+            long seconds = Math.clamp(lastGrantedSeconds, 0, 30);
+            yield awaitRevisionAfter(
+                writtenRevision, loop.nowNanos() + EXPIRY_TIMEOUT.plusSeconds(seconds).toNanos());
+          }
+          case CHANGE_LEADER -> connection.changeLeader();
+          case RESTART -> connection.restart();
+        };
+    return done.thenApply(unused -> action == Step.Action.AWAIT_EXPIRY ? judgeExpiry() : Answer.NONE);
+  }
+
+  /**
+   * Judges the expiry that was just observed. The time counts from when a request was sent, so a
+   * slow machine can only make a lease seem to last longer.
+   */
+  private Answer judgeExpiry() {
+    long minimumNanos = (long) (MIN_LIFETIME_SHARE * Math.min(lastGrantedSeconds, EXPIRY_TIMEOUT.toSeconds()) * 1e9);
+    if (loop.nowNanos() - grantedNanos < minimumNanos) {
+      return Answer.of(Answer.Status.EXPIRED_BEFORE_TTL);
+    }
+    return loop.nowNanos() - renewedNanos < minimumNanos
+        ? Answer.of(Answer.Status.EXPIRED_DESPITE_RENEWAL)
+        : Answer.NONE;
   }
 
   private CompletionStage<?> awaitRevisionAfter(long before, long deadlineNanos) {

@@ -43,7 +43,7 @@ final class Sequences {
   static List<Step> withoutWaits(List<Step> steps) {
     return steps.stream()
         .filter(
-            step -> !writesBulkData(step) && !Features.of(step).contains("Watch.start_revision"))
+            step -> step instanceof Step.Request && !writesBulkData(step) && !Features.of(step).contains("Watch.start_revision"))
         .toList();
   }
 
@@ -114,11 +114,27 @@ final class Sequences {
           Resources.toString(Resources.getResource(Sequences.class, name), StandardCharsets.UTF_8);
       return Stream.of(script.replace("\n  ", " ").split("\n\n"))
           .map(block ->
-              block.lines().filter(line -> !line.startsWith("#")).map(Step::parse).toList())
+              block
+                  .lines()
+                  .filter(line -> !line.startsWith("#"))
+                  .flatMap(Sequences::withEachAlternative)
+                  .map(Step::parse)
+                  .toList())
           .filter(steps -> !steps.isEmpty())
           .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Returns a line for each combination of the alternatives {@code [a|b]} in {@code line}. */
+  private static Stream<String> withEachAlternative(String line) {
+    int start = line.indexOf('[');
+    int end = line.indexOf(']');
+    return start < 0
+        ? Stream.of(line)
+        : Stream.of(line.substring(start + 1, end).split("\\|", -1))
+            .flatMap(each ->
+                withEachAlternative(line.substring(0, start) + each + line.substring(end + 1)));
   }
 }

@@ -21,9 +21,16 @@ sealed interface Step {
     }
   }
 
-  /** A step that takes seconds, and has no answer. */
+  /** A step that is no request. Most take seconds. */
   enum Action implements Step {
-    /** Waits until the revision changes, as it does when a lease with keys expires. */
+    /** Waits for a second. */
+    PAUSE("one second"),
+    /** Ends the requests of the watch stream. etcd keeps sending its events. */
+    HALF_CLOSE("half-close"),
+    /**
+     * Waits until the revision changes, as it does when a lease with keys expires. Fails if that
+     * happens too early for the last granted lease.
+     */
     AWAIT_EXPIRY("lease expiry"),
     /** Kills the leader, and waits for the next one. */
     CHANGE_LEADER("leader change"),
@@ -34,6 +41,10 @@ sealed interface Step {
 
     Action(String label) {
       this.label = label;
+    }
+
+    boolean closesWatches() {
+      return this == CHANGE_LEADER || this == RESTART;
     }
 
     @Override

@@ -28,7 +28,8 @@ record Symptom(Kind kind, String subject) {
     VALUE,
     MISSING,
     EXTRA,
-    ORDER
+    ORDER,
+    SPLIT
   }
 
   /** Returns all symptoms of {@code actual}; none if the answers are equal. */
@@ -36,8 +37,11 @@ record Symptom(Kind kind, String subject) {
     Set<Symptom> symptoms = new LinkedHashSet<>();
     if (!expected.error().equals(actual.error())) {
       symptoms.add(ofErrors(expected, actual));
-    } else if (!expected.equals(actual)) {
+    } else if (!expected.responses().equals(actual.responses())) {
       compareResponses(expected.responses(), actual.responses(), symptoms);
+    }
+    if (actual.splitsRevision() && !expected.splitsRevision()) {
+      symptoms.add(new Symptom(Kind.SPLIT, "WatchResponse.events"));
     }
     return symptoms;
   }
@@ -162,6 +166,7 @@ record Symptom(Kind kind, String subject) {
       case MISSING -> "missing " + field;
       case EXTRA -> "unexpected " + field;
       case ORDER -> field + " in another order";
+      case SPLIT -> "the events of one revision arrive in separate responses";
     };
   }
 }

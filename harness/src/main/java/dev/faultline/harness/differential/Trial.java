@@ -5,6 +5,7 @@ import dev.faultline.workloads.etcd.EtcdCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -21,7 +22,8 @@ record Trial(List<Step> steps, Transcript expected, Transcript actual) {
       Answer right = actual.answers().get(i);
       if (left.isLost()
           || right.isLost()
-          || (!steps.get(i).isReadOnly() && !effectOf(left).equals(effectOf(right)))) {
+          || (steps.get(i) instanceof Step.Request
+              && !steps.get(i).isReadOnly() && !effectOf(left).equals(effectOf(right)))) {
         return OptionalInt.of(i);
       }
     }
@@ -61,7 +63,7 @@ record Trial(List<Step> steps, Transcript expected, Transcript actual) {
         }
         haveStreamsDiverged |=
             steps.get(i).sets("create_request") && isCreated(left) != isCreated(right);
-      } else if (steps.get(i) instanceof Step.Request && !(left.isLost() && right.isLost())) {
+      } else if (!(left.isLost() && right.isLost())) {
         indexes.add(i);
       }
     }
@@ -87,8 +89,18 @@ record Trial(List<Step> steps, Transcript expected, Transcript actual) {
         .flatMap(i ->
             Symptom.between(expected.answers().get(i), actual.answers().get(i)).stream()
                 .map(symptom ->
-                    new Mismatch(this, i, new Signature(symptom, Features.of(steps, i)))))
+                    new Mismatch(this, i, new Signature(symptom, featuresOf(i)))))
         .toList();
+  }
+
+  /** An early expiry counts against the call that promised a later one. */
+  private Set<String> featuresOf(int index) {
+    if (steps.get(index) != Step.Action.AWAIT_EXPIRY) {
+      return Features.of(steps, index);
+    }
+    boolean wasRenewed =
+        actual.answers().get(index).equals(Answer.of(Answer.Status.EXPIRED_DESPITE_RENEWAL));
+    return Set.of((wasRenewed ? EtcdCall.LEASE_KEEP_ALIVE : EtcdCall.LEASE_GRANT).methodName());
   }
 
   boolean hasLostAnswer() {

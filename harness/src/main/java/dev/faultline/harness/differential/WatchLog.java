@@ -69,9 +69,7 @@ final class WatchLog {
     if (!responses.isEmpty()
         && asksFor(step, "fragment")
         && isOptionalFragment(responses.getLast())) {
-      List<Message> events = new ArrayList<>(Messages.children(responses.removeLast(), "events"));
-      events.addAll(Messages.children(response, "events"));
-      responses.add(Messages.with(response, "events", events));
+      responses.add(withEventsOf(responses.removeLast(), response));
     } else {
       responses.add(response);
     }
@@ -116,7 +114,7 @@ final class WatchLog {
     responsesByStep.forEach((step, responses) ->
         answers.set(
             step,
-            new Answer(
+            joinRevisions(
                 responses.stream()
                     .flatMap(response -> splitByRevision(response, storeRevision).stream())
                     .toList(),
@@ -124,15 +122,48 @@ final class WatchLog {
   }
 
   /**
-   * Responses are never joined, because etcd guarantees that the events of a revision arrive
-   * together.
+   * etcd guarantees that the events of a revision arrive together. If they did not, the answer says
+   * so once, and its events can still be compared one by one.
    */
+  private static Answer joinRevisions(List<Message> responses, Optional<Answer.Status> error) {
+    List<Message> joined = new ArrayList<>();
+    for (Message response : responses) {
+      if (!joined.isEmpty() && continuesRevision(joined.getLast(), response)) {
+        joined.add(withEventsOf(joined.removeLast(), response));
+      } else {
+        joined.add(response);
+      }
+    }
+    return new Answer(joined, error, joined.size() < responses.size());
+  }
+
+  private static boolean continuesRevision(Message previous, Message response) {
+    List<Message> before = Messages.children(previous, "events");
+    List<Message> after = Messages.children(response, "events");
+    return !before.isEmpty()
+        && !after.isEmpty()
+        && !Messages.has(previous, "fragment")
+        && revisionOf(before.getLast()) == revisionOf(after.getFirst())
+        && !before.contains(after.getFirst());
+  }
+
+  /** Returns {@code response} with the events of {@code previous} before its own. */
+  private static Message withEventsOf(Message previous, Message response) {
+    List<Message> events = new ArrayList<>(Messages.children(previous, "events"));
+    events.addAll(Messages.children(response, "events"));
+    return Messages.with(response, "events", events);
+  }
+
+  private static long revisionOf(Message event) {
+    return Messages.number(Messages.child(event, "kv"), "mod_revision");
+  }
+
   private static List<Message> splitByRevision(Message response, long storeRevision) {
     List<List<Message>> groups = new ArrayList<>();
     long revision = 0;
     for (Message event : Messages.children(response, "events")) {
       long previous = revision;
-      revision = Messages.number(Messages.child(event, "kv"), "mod_revision");
+      revision = revisionOf(event);
       if (groups.isEmpty() || revision != previous) {
         groups.add(new ArrayList<>());
       }

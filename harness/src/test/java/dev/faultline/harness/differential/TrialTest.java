@@ -124,10 +124,26 @@ class TrialTest {
             transcript(answer(EtcdCall.RANGE, "")),
             transcript(Answer.of(new Answer.Status("UNIMPLEMENTED", "")))));
 
-    assertThat(counts.support("Range.keys_only", differences))
+    assertThat(counts.support("Range.keys_only", differences, Set.of()))
         .isEqualTo(AnswerComparison.Support.NOT_IMPLEMENTED);
-    assertThat(counts.support("Range.limit", differences))
+    assertThat(counts.support("Range.limit", differences, Set.of()))
         .isEqualTo(AnswerComparison.Support.NOT_TESTED);
+  }
+
+  @Test
+  void theTableBlamesNeitherTheWritesNorTheCommonOptionsThatAWatchNeeds() {
+    List<Signature> differences =
+        List.of(
+            new Signature(
+                new Symptom(Symptom.Kind.VALUE, "WatchResponse.fragment"),
+                Set.of("Watch", "Watch.fragment", "Watch.prev_kv", "after DeleteRange")));
+    Set<String> common = Set.of("Watch", "Watch.prev_kv", "DeleteRange");
+
+    assertThat(List.of("Watch.fragment", "Watch.prev_kv", "DeleteRange"))
+        .filteredOn(each ->
+            new FeatureCounts().support(each, differences, common)
+                == AnswerComparison.Support.DIFFERENT)
+        .containsExactly("Watch.fragment");
   }
 
   private static Answer watch(String... responses) {

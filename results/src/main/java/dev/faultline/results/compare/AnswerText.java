@@ -14,11 +14,13 @@ import java.util.stream.Stream;
 public record AnswerText(AnswerComparison answers) {
 
   private static final int MAX_EXAMPLES_ON_SCREEN = 3;
+  private static final int THOROUGH_REQUESTS = 4_000;
   private static final int MAX_PATH_WIDTH = 26;
 
-  /** Returns a sentence for each compared system, and one for each problem. */
+  /** Returns the result for each compared system, and a sentence for each problem. */
   public List<String> sentences() {
     List<String> sentences = new ArrayList<>();
+    List<String> different = new ArrayList<>();
     List<String> same = new ArrayList<>();
     for (String system : others()) {
       long all =
@@ -30,7 +32,7 @@ public record AnswerText(AnswerComparison answers) {
               ? ""
               : ", apart from " + NumberText.count(all - unaccepted, "accepted difference");
       if (unaccepted > 0) {
-        sentences.add(
+        different.add(
             "%s answers differently from %s in %s%s."
                 .formatted(
                     system, answers.reference(), NumberText.count(unaccepted, "way"), accepted));
@@ -44,14 +46,17 @@ public record AnswerText(AnswerComparison answers) {
                     accepted));
       }
     }
+    if (!different.isEmpty()) {
+      sentences.add(String.join(" ", different)); // A headline shows only the first entries.
+    }
     answers
         .problems()
         .forEach(problem -> sentences.add("The comparison of answers is incomplete: " + problem));
     sentences.addAll(same);
     if (answers.unexamined() > 0) {
       sentences.add(
-          "There was no time to examine %s; --requests 4000 lifts the time limit."
-              .formatted(NumberText.count(answers.unexamined(), "further unequal answer")));
+          "There was no time to examine %s; --requests %s lifts the time limit."
+              .formatted(NumberText.count(answers.unexamined(), "further unequal answer"), THOROUGH_REQUESTS));
     }
     return sentences;
   }
@@ -102,6 +107,10 @@ public record AnswerText(AnswerComparison answers) {
                       ? ""
                       : " Differences fail the comparison only with --fail-if-different."),
               width));
+    } else if (answers.problems().isEmpty() && answers.requests() < THOROUGH_REQUESTS) {
+      lines.addAll(
+          ScreenText.wrap(
+              "  ", "For rarer differences, add --requests " + THOROUGH_REQUESTS + ".", width));
     }
     return lines;
   }

@@ -156,6 +156,15 @@ final class GrpcConnection implements ClientLoop.Listener {
       flush();
     }
 
+    /** Ends the requests, after those that are still buffered. */
+    void halfClose() {
+      isLastRequestQueued = true;
+      if (callsByStreamId.containsKey(streamId) && !unsentRequestBytes.isReadable()) {
+        var unused = out.add(DATA, END_STREAM, streamId, 0);
+        flush();
+      }
+    }
+
     /** Writes as much of the buffered requests as the flow-control windows allow. */
     private void send() {
       while (unsentRequestBytes.isReadable()

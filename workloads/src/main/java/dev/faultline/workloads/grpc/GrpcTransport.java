@@ -166,6 +166,13 @@ public final class GrpcTransport implements EtcdTransport {
     }
 
     @Override
+    public void halfClose() {
+      if (call != null) {
+        call.halfClose();
+      }
+    }
+
+    @Override
     public void setReading(boolean reading) {
       if (call != null) {
         call.setReading(reading);

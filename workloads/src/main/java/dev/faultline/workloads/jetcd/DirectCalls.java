@@ -197,6 +197,15 @@ final class DirectCalls {
     }
 
     @Override
+    public void halfClose() {
+      runOnLoopUnlessClosed(() -> {
+        if (call != null) {
+          call.halfClose();
+        }
+      });
+    }
+
+    @Override
     public void setReading(boolean reading) {
       runOnLoopUnlessClosed(() -> {
         isReading = reading;
