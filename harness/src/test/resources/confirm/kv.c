@@ -1,6 +1,6 @@
 /*
  * A key-value store with one file per key. The bug: save() truncates the file before it writes the new value.
- * -DATOMIC fixes that. -DMAX_REQUESTS=N adds an unrelated crash.
+ * -DATOMIC fixes that. -DMAX_REQUESTS=N adds an unrelated crash. -DFORGETS ignores the files of other builds.
  */
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 static void save(const char *key, const char *value) {
@@ -31,6 +32,10 @@ int main(int count, char **arguments) {
   signal(SIGPIPE, SIG_IGN);
   setsockopt(server, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
   if (chdir(arguments[2]) || bind(server, (void *)&address, sizeof address) || listen(server, 64)) return 1;
+#ifdef FORGETS
+  mkdir("v2", 0700);
+  chdir("v2");
+#endif
   for (;;) {
     char request[1024] = "", key[64], value[64] = "";
     int client = accept(server, NULL, NULL), file;

@@ -50,6 +50,24 @@ class VariedRunsIT {
   }
 
   @Test
+  void theNewBuildOfAnUpgradeIsTheVersionThatItUpgradesTo() throws Exception {
+    compile("kv");
+    compile("next -DFORGETS");
+    faultline(
+        1,
+        "run --system=kv.yaml --cluster=simulated --without=power-loss --seed=1 --recovery=1s",
+        "--upgrade-to=./next",
+        "--ops-per-key=10");
+    String original = latest().path().toString();
+
+    JsonNode unfixed = confirm("-DFORGETS", 3, 1);
+    JsonNode fixed = faultline(2, "confirm --program=./kv --runs=3", original);
+
+    assertThat(unfixed.get("reason").asString()).startsWith("Not fixed");
+    assertThat(fixed.at("/newBuild/passed").asInt()).isEqualTo(3);
+  }
+
+  @Test
   void aBugOfBothBuildsIsNotBlamedOnTheNewOne() throws Exception {
     findTheBug("-DMAX_REQUESTS=30", 30);
     Path original = latest().path();
