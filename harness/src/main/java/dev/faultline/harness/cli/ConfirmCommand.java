@@ -15,7 +15,9 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.StoredScenario;
+import dev.faultline.harness.scenario.UpgradeSettings;
 import dev.faultline.harness.shrink.StoredFinding;
+import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.harness.vary.Tally;
 import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.plan.HumanDuration;
@@ -156,20 +158,30 @@ final class ConfirmCommand extends FaultlineCommand {
     StoredFinding finding =
         StoredFinding.read(run.toString().equals(RunDirectory.LATEST) ? out.resolve(run) : run);
     RunDirectory originalRun = finding.report().directory();
-    if (StoredScenario.lacksSystemFile(finding.candidate().options())) {
+    boolean lackedSystemFile = StoredScenario.lacksSystemFile(finding.candidate().options());
+    if (lackedSystemFile) {
       // The checksums will show whether this file also describes the old build.
       finding = StoredFinding.read(originalRun.path(), system);
       StoredScenario.requireSystemFile(finding.candidate().options());
     }
     GivenOptions recorded = finding.candidate().options();
     // The old build keeps the recorded images, even if their tags now name the new ones.
+    Map<ScenarioKey<?>, String> changes =
+        finding.scenario().upgrade().target().isPresent()
+            ? changesOfUpgrade(finding.scenario(), lackedSystemFile)
+            : changes();
     GivenOptions newOptions =
-        recorded.withNewSystemCache().overlaidWith(GivenOptions.ofOptions(changes()));
+        recorded.withNewSystemCache().overlaidWith(GivenOptions.ofOptions(changes));
 
     NearbyRuns nearby = new NearbyRuns(finding.scenario(), finding.candidate().plan());
     RunOutput output = new RunOutput(err());
     Optional<GivenOptions> oldOptions = oldBuild(recorded, nearby, originalRun, output);
     output.printLine("confirming a fix for: " + finding.report().summary().reason());
+    if (changes.containsKey(UpgradeSettings.UPGRADE_TO)) {
+      output.note(
+          "the nodes start on the same version as in the run, and are upgraded to "
+              + changes.get(UpgradeSettings.UPGRADE_TO));
+    }
 
     CompletableFuture<Boolean> stopSignal = new CompletableFuture<>();
     stopSignal.completeOnTimeout(true, limit.toNanos(), TimeUnit.NANOSECONDS);
@@ -222,6 +234,31 @@ final class ConfirmCommand extends FaultlineCommand {
     return changes;
   }
 
+  /**
+   * Like {@link #changes}, but the new build replaces the version that the run upgrades to. If it
+   * replaced the first version, the run would no longer test the upgrade that failed.
+   */
+  private Map<ScenarioKey<?>, String> changesOfUpgrade(Scenario upgrade, boolean lackedSystemFile) {
+    Map<ScenarioKey<?>, String> changes = changes();
+    changes.keySet().removeAll(List.of(ClusterSettings.PROGRAM, ClusterSettings.IMAGE));
+    String target = program != null ? program : image;
+    if (system != null && !lackedSystemFile) {
+      if (target != null
+          || BuiltInSystems.version(system).isEmpty()
+          || !BuiltInSystems.withoutVersion(system)
+              .equals(BuiltInSystems.withoutVersion(upgrade.cluster().system()))) {
+        throw usageError(
+            "the run tests an upgrade, and --system would also replace the version that it starts from; name the new build with one of --program, --image and --system NAME:VERSION");
+      }
+      changes.remove(ClusterSettings.SYSTEM);
+      target = BuiltInSystems.version(system).get();
+    }
+    if (target != null) {
+      changes.put(UpgradeSettings.UPGRADE_TO, target);
+    }
+    return changes;
+  }
+
   /** Returns the options of the build that had the finding; empty if it has been overwritten. */
   private Optional<GivenOptions> oldBuild(
       GivenOptions recorded, NearbyRuns nearby, RunDirectory originalRun, RunOutput output)
@@ -229,6 +266,13 @@ final class ConfirmCommand extends FaultlineCommand {
     GivenOptions oldOptions =
         oldProgram == null ? recorded : recorded.with(ClusterSettings.PROGRAM, oldProgram);
     List<String> changed = changedPrograms(oldOptions, nearby, originalRun);
+    // In an upgrade, the checksums show whether it was the first version that was rebuilt.
+    if (oldProgram != null
+        && !changed.isEmpty()
+        && nearby.scenario().upgrade().target().isPresent()) {
+      oldOptions = recorded.with(UpgradeSettings.UPGRADE_TO, oldProgram);
+      changed = changedPrograms(oldOptions, nearby, originalRun);
+    }
     if (changed.isEmpty()
         && changes().isEmpty()
         && oldProgram == null
