@@ -262,7 +262,9 @@ public final class RulesChecker implements Checker {
                   .filter(stage::proves)
                   .map(finding -> withWaitingTime(finding, rule, event))
                   .toList();
-          String ruleAndNode = rule + " " + history.node(event);
+          // Work that was still pending before a rollback is not excused by its completion after
+          // it.
+          String ruleAndNode = rule + " " + history.node(event) + " " + (event < finalPhase);
           if (!proven.isEmpty()) {
             violations.put(rule, proven);
           } else if (findings.isEmpty()) {

@@ -174,6 +174,10 @@ final class ClientThread {
     nodeOffset = 0;
   }
 
+  void resumeRoaming() {
+    switchesNodes = settings.routing() == ClientRouting.ROAMING;
+  }
+
   private void switchNode() {
     dropClient();
     nodeOffset = (nodeOffset + 1) % settings.nodes().size();

@@ -164,6 +164,11 @@ public final class Interpreter {
     scheduler.post(() -> freeThreads.forEach(thread -> threads[thread].pinToInitialNode()));
   }
 
+  /** Lets roaming clients switch nodes again after {@link #renewClients}. */
+  public void resumeRoaming() {
+    scheduler.post(() -> freeThreads.forEach(thread -> threads[thread].resumeRoaming()));
+  }
+
   /**
    * Stops the interpreter and closes all clients permanently. The stage completes when they are
    * closed, or after {@code deadline} at the latest.

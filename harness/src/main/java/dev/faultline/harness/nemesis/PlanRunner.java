@@ -268,9 +268,14 @@ public final class PlanRunner {
    * fault is active. The rollback is called off unless its result is true.
    *
    * @param maxWait how long to wait for a gap between the faults, before they are cut short
+   * @param isNeeded tested when the rollback is due; if it is false, the plan just continues
    */
-  public void checkBeforeFullRollback(Duration maxWait, Supplier<CompletionStage<Boolean>> check) {
+  public void checkBeforeFullRollback(
+      Duration maxWait, BooleanSupplier isNeeded, Supplier<CompletionStage<Boolean>> check) {
     restarts.checkBeforeFullRollback(() -> {
+      if (!isNeeded.getAsBoolean()) {
+        return CompletableFuture.completedFuture(true);
+      }
       CompletableFuture<Boolean> suspended = new CompletableFuture<>();
       suspendBetweenFaults(loop.nowNanos() + maxWait.toNanos(), suspended);
       return suspended

@@ -139,19 +139,6 @@ public final class RestartScheduler {
     if (rollback.step.ended()) {
       return;
     }
-    Supplier<CompletionStage<Boolean>> check = fullRollbackCheck;
-    if (check != null && nodes.areAllUpgraded() && !nodes.hasCrashed()) {
-      fullRollbackCheck = null;
-      var unused =
-          check
-              .get()
-              .whenComplete((hasServed, failure) -> {
-                newVersionDidNotServe = !Boolean.TRUE.equals(hasServed);
-                hasRolledBack = true;
-                awaitService(rollback, deadlineNanos);
-              });
-      return;
-    }
     boolean lacksWrite =
         writesBeforeNewVersion > 0 && context.acknowledgedWrites == writesBeforeNewVersion;
     boolean lacksRead =
@@ -169,7 +156,19 @@ public final class RestartScheduler {
       newVersionDidNotServe = lacksService;
     }
     hasRolledBack = true;
-    rollback.execute();
+    Supplier<CompletionStage<Boolean>> check = fullRollbackCheck;
+    if (check == null || !nodes.areAllUpgraded() || nodes.hasCrashed() || newVersionDidNotServe) {
+      rollback.execute();
+      return;
+    }
+    fullRollbackCheck = null;
+    var unused =
+        check
+            .get()
+            .whenComplete((hasServed, failure) -> {
+              newVersionDidNotServe = !Boolean.TRUE.equals(hasServed);
+              awaitService(rollback, deadlineNanos);
+            });
   }
 
   /** Returns whether the rollback is called off, so that the new version has to recover. */

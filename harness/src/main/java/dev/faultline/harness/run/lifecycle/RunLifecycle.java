@@ -568,6 +568,10 @@ final class RunLifecycle {
     if (commands != null) {
       return runCommands(commands);
     }
+    nemesis.checkBeforeFullRollback(
+        request.scenario().load().duration(),
+        () -> load.hasFinalRules() || hangs.raisesSuspicion(),
+        () -> checkNewVersion(() -> load.interrupt(this::checkIdleClients)));
     CompletableFuture<?> clients =
         load.begin().toCompletableFuture(); // Completes if the run is stopped.
     CompletableFuture<@Nullable Void> durationElapsed = new CompletableFuture<>();
@@ -577,7 +581,13 @@ final class RunLifecycle {
 
   private CompletionStage<?> runCommands(CommandLoad commandLoad) {
     Duration duration = request.scenario().load().duration();
-    nemesis.checkBeforeFullRollback(duration, () -> checkNewVersion(commandLoad));
+    // Driver commands ignore errors, so they do not show that the new version works.
+    nemesis.checkBeforeFullRollback(
+        duration,
+        () -> true,
+        () ->
+            checkNewVersion(
+                () -> commandLoad.runAllAndResume(duration, () -> finishCommands(commandLoad))));
     return commandLoad.runMainPhase(
         request.scenario().startTimeout(),
         end -> {
@@ -587,20 +597,13 @@ final class RunLifecycle {
   }
 
   /**
-   * Checks the new version as the end of a run would, because driver commands ignore errors and so
-   * do not show that it works. Completes with whether it recovered.
+   * Checks the new version as the end of a run would, before a full rollback can hide its bugs.
+   * Completes with whether it recovered, in which case {@code checkWorkload} has run.
    */
-  private CompletionStage<Boolean> checkNewVersion(CommandLoad commandLoad) {
+  private CompletionStage<Boolean> checkNewVersion(Supplier<CompletionStage<?>> checkWorkload) {
     announce("checking the new version before the rollback");
     environment.stopBackgroundFaults();
     Duration timeout = request.scenario().recoveryTimeout();
-    Supplier<CompletionStage<?>> finish =
-        () ->
-            commandLoad
-                .end(timeout)
-                .thenCompose(unused ->
-                    stopIfSlow(
-                        "last test commands", FINAL_PHASE_TIMEOUT, commandLoad::runFinalCommands));
     return finishSetup()
         .thenCompose(unused ->
             recovery.await(timeout, healthInterval(request), nemesis.restarts().damagedNodes()))
@@ -609,10 +612,37 @@ final class RunLifecycle {
             hasRecovered
                 ? replicas
                     .checkCatchUp()
-                    .thenCompose(unused ->
-                        commandLoad.runAllAndResume(request.scenario().load().duration(), finish))
+                    .thenCompose(unused -> checkWorkload.get())
                     .thenApply(unused -> true)
                 : CompletableFuture.completedFuture(false));
+  }
+
+  private CompletionStage<?> finishCommands(CommandLoad commandLoad) {
+    return commandLoad
+        .end(request.scenario().recoveryTimeout())
+        .thenCompose(unused ->
+            stopIfSlow("last test commands", FINAL_PHASE_TIMEOUT, commandLoad::runFinalCommands));
+  }
+
+  /** Completes with whether the workload is to continue. */
+  private CompletionStage<Boolean> checkIdleClients() {
+    recovered = true;
+    Duration timeout = FINAL_PHASE_TIMEOUT.plus(ClientLoad.maxBackgroundWait(request));
+    return serviceCheck
+        .checkHangs(load, hangs, mainStartNanos, () -> {})
+        .thenCompose(unused ->
+            stopped || !load.hasFinalRules()
+                ? CompletableFuture.completedFuture(null)
+                : stopIfSlow(
+                    "queries of the rules",
+                    timeout,
+                    () ->
+                        load.runFinalReads(Sets.union(exited, exitedOnCorruption), true, timeout)))
+        .thenApply(unused -> {
+          recovered = false;
+          hangs.endCheck();
+          return !stopped;
+        });
   }
 
   private void startFaults(CompletableFuture<@Nullable Void> durationElapsed) {

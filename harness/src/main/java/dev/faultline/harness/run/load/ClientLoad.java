@@ -63,13 +63,15 @@ public final class ClientLoad {
   private final RuleMonitor ruleMonitor = new RuleMonitor();
   private final Trickle trickle;
 
-  /** Null until the final reads have begun. */
+  /** Null unless the final reads are in progress or over. */
   private @Nullable FinalReadPhase finalReads;
 
   /** Whether a client may hold something, such as a lock, that it would lose if it were closed. */
   private boolean mayHaveSessions;
 
   private boolean usesLongTimeoutsOnly;
+  private boolean isInterrupted;
+  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
   private Supplier<Generator> remainingOperations = () -> Generators.of(List.of());
   private CompletionStage<?> mainPhase = CompletableFuture.completedFuture(null);
 
@@ -198,12 +200,47 @@ public final class ClientLoad {
     Generator paced =
         new SuspendableGenerator(operations.stagger(load.rate()), trickle::delaysNextOperation);
     remainingOperations = () -> paced;
-    return resume();
+    forwardEndOf(resume());
+    return ended;
+  }
+
+  private void forwardEndOf(CompletionStage<?> operations) {
+    var unused =
+        operations.whenComplete((result, failure) -> {
+          if (failure != null) {
+            ended.completeExceptionally(failure);
+          } else if (!isInterrupted) {
+            ended.complete(true);
+          }
+        });
   }
 
   /**
-   * Continues the main phase after {@link #end}, and returns a stage like that of {@link #begin}.
+   * Stops the main phase without ending it, and runs {@code task}, which may use the clients. The
+   * main phase then continues if the task's result is true, and otherwise ends.
    */
+  public CompletionStage<?> interrupt(Supplier<CompletionStage<Boolean>> task) {
+    isInterrupted = true;
+    return end()
+        .thenCompose(unused -> task.get())
+        .whenComplete((continues, failure) -> {
+          isInterrupted = false;
+          finalReads = null;
+          interpreter.resumeRoaming();
+          forwardEndOf(
+              failure != null
+                  ? CompletableFuture.failedFuture(failure)
+                  : continues ? resume() : mainPhase);
+        });
+  }
+
+  /** Returns whether the workload has a rule that only the final reads check. */
+  public boolean hasFinalRules() {
+    return request.workload() instanceof RulesWorkload workload
+        && !workload.rules().stream().allMatch(RulesWorkload.Rule::holdsAlways);
+  }
+
+  /** Continues the main phase after {@link #end}. The stage completes when it has ended again. */
   CompletionStage<?> resume() {
     mainPhase =
         interpreter

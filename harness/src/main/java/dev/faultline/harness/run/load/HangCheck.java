@@ -17,7 +17,7 @@ import java.util.Optional;
  * its creation. Only requests with the long timeout can confirm it. Not thread-safe.
  */
 final class HangCheck {
-  private static final int MIN_SUSPECTS = 2;
+  static final int MIN_SUSPECTS = 2;
   private static final int MIN_HANGS = 3;
 
   /** If some answers are very late, others may be later than any timeout. */

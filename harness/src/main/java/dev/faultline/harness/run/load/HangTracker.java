@@ -212,6 +212,17 @@ public final class HangTracker {
     return suspects;
   }
 
+  /** Discards the evidence of a check that the workload outlasts. */
+  public void endCheck() {
+    var unused = beginCheck();
+    isChecking = false;
+  }
+
+  /** Returns whether there are enough hangs for a {@link HangCheck} to test them. */
+  public boolean raisesSuspicion() {
+    return hangs.size() >= HangCheck.MIN_SUSPECTS;
+  }
+
   List<Hang> hangs() {
     return hangs;
   }

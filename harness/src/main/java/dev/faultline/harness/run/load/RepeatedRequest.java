@@ -150,11 +150,15 @@ final class RepeatedRequest {
                       ? Cause.CLIENT
                       : Cause.UNAVAILABLE,
                   ServiceCheck.describe(
-                      subject,
-                      failingNodes,
-                      scheduler.nowNanos() - startNanos,
-                      failures,
-                      lastError))));
+                          subject,
+                          failingNodes,
+                          scheduler.nowNanos() - startNanos,
+                          failures,
+                          lastError)
+                      + (mayHaveTakenEffect && record.isUnreliable()
+                          ? ". Some attempts succeeded, but never %s in a row"
+                              .formatted(ServiceRecord.RELIABLE_STREAK)
+                          : ""))));
     }
   }
 

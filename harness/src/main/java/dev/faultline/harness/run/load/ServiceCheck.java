@@ -101,7 +101,7 @@ public final class ServiceCheck {
           if (!isCancelled.getAsBoolean()) {
             Optional<Property> notShown = check.judge();
             notShown.ifPresent(onNotShown);
-            requestsHang = notShown.isPresent();
+            requestsHang |= notShown.isPresent();
           }
         });
   }

@@ -77,7 +77,8 @@ class ClientRollbackTest {
                   && store.rollbacks == 3
               : !without.equals(Verdict.valid()) && with.getClass() == without.getClass();
       if (!isRight) {
-        wrong.add("seed %d, %s: %s, but with a rollback %s%n".formatted(seed, store.bug, without, with));
+        wrong.add(
+            "seed %d, %s: %s, but with a rollback %s%n".formatted(seed, store.bug, without, with));
       }
     }
     assertThat(wrong).isEmpty();
@@ -181,7 +182,12 @@ class ClientRollbackTest {
 
       @Override
       public Set<Class<? extends Operation>> supports() {
-        return Set.of(Operation.Read.class, Operation.Write.class, Operation.Transaction.class, NamedOperation.Change.class, NamedOperation.RuleQuery.class);
+        return Set.of(
+            Operation.Read.class,
+            Operation.Write.class,
+            Operation.Transaction.class,
+            NamedOperation.Change.class,
+            NamedOperation.RuleQuery.class);
       }
 
       @Override
@@ -191,12 +197,15 @@ class ClientRollbackTest {
               @Override
               public CompletionStage<Outcome> invoke(Operation operation) {
                 if (now(node) != NodeCondition.RUNNING) {
-                  return after(Duration.ofMillis(1), new Outcome.Fail(new OperationError("connection-refused", "", true)));
+                  return after(
+                      Duration.ofMillis(1),
+                      new Outcome.Fail(new OperationError("connection-refused", "", true)));
                 }
                 if (has(Bug.DROPS_SOME_REQUESTS) && random.nextInt(20) == 0) {
                   OperationError error = new OperationError("timeout", "", false);
                   return after(
-                      timeout, operation.isReadOnly() ? new Outcome.Fail(error) : new Outcome.Info(error));
+                      timeout,
+                      operation.isReadOnly() ? new Outcome.Fail(error) : new Outcome.Info(error));
                 }
                 return after(Duration.ofMillis(2), execute(operation));
               }
