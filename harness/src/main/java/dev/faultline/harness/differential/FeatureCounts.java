@@ -98,6 +98,7 @@ final class FeatureCounts {
     List<String> needed = Features.mostSpecific(difference.features());
     return needed.contains(feature)
         && (!common.contains(feature)
-            || needed.stream().allMatch(each -> common.contains(each) || each.startsWith(Features.AFTER)));
+            || needed.stream()
+                .allMatch(each -> common.contains(each) || each.startsWith(Features.AFTER)));
   }
 }

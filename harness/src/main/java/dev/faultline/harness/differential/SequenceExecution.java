@@ -190,7 +190,8 @@ final class SequenceExecution {
             grantedLeases.add(Messages.number(response, "ID"));
             grantedNanos = sentNanos;
             renewedNanos = sentNanos;
-          } else if (EtcdCall.of(request) == EtcdCall.LEASE_KEEP_ALIVE && Messages.has(response, "TTL")) {
+          } else if (EtcdCall.of(request) == EtcdCall.LEASE_KEEP_ALIVE
+              && Messages.has(response, "TTL")) {
             renewedNanos = sentNanos;
           }
           return answer;
@@ -219,7 +220,8 @@ final class SequenceExecution {
           case CHANGE_LEADER -> connection.changeLeader();
           case RESTART -> connection.restart();
         };
-    return done.thenApply(unused -> action == Step.Action.AWAIT_EXPIRY ? judgeExpiry() : Answer.NONE);
+    return done.thenApply(
+        unused -> action == Step.Action.AWAIT_EXPIRY ? judgeExpiry() : Answer.NONE);
   }
 
   /**
@@ -227,7 +229,9 @@ final class SequenceExecution {
    * slow machine can only make a lease seem to last longer.
    */
   private Answer judgeExpiry() {
-    long minimumNanos = (long) (MIN_LIFETIME_SHARE * Math.min(lastGrantedSeconds, EXPIRY_TIMEOUT.toSeconds()) * 1e9);
+    long minimumNanos =
+        (long)
+            (MIN_LIFETIME_SHARE * Math.min(lastGrantedSeconds, EXPIRY_TIMEOUT.toSeconds()) * 1e9);
     if (loop.nowNanos() - grantedNanos < minimumNanos) {
       return Answer.of(Answer.Status.EXPIRED_BEFORE_TTL);
     }

@@ -42,8 +42,10 @@ final class Sequences {
    */
   static List<Step> withoutWaits(List<Step> steps) {
     return steps.stream()
-        .filter(
-            step -> step instanceof Step.Request && !writesBulkData(step) && !Features.of(step).contains("Watch.start_revision"))
+        .filter(step ->
+            step instanceof Step.Request
+                && !writesBulkData(step)
+                && !Features.of(step).contains("Watch.start_revision"))
         .toList();
   }
 

@@ -23,7 +23,8 @@ record Trial(List<Step> steps, Transcript expected, Transcript actual) {
       if (left.isLost()
           || right.isLost()
           || (steps.get(i) instanceof Step.Request
-              && !steps.get(i).isReadOnly() && !effectOf(left).equals(effectOf(right)))) {
+              && !steps.get(i).isReadOnly()
+              && !effectOf(left).equals(effectOf(right)))) {
         return OptionalInt.of(i);
       }
     }
@@ -88,8 +89,7 @@ record Trial(List<Step> steps, Transcript expected, Transcript actual) {
     return comparableSteps().stream()
         .flatMap(i ->
             Symptom.between(expected.answers().get(i), actual.answers().get(i)).stream()
-                .map(symptom ->
-                    new Mismatch(this, i, new Signature(symptom, featuresOf(i)))))
+                .map(symptom -> new Mismatch(this, i, new Signature(symptom, featuresOf(i)))))
         .toList();
   }
 

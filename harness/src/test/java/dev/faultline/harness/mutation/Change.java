@@ -2,7 +2,12 @@ package dev.faultline.harness.mutation;
 
 /** What a mutant does to the answers of one method. */
 sealed interface Change
-    permits FieldChange, Limit, ServerBug, Change.NoFragments, Change.ErrorChange, Change.SuccessToError {
+    permits FieldChange,
+        Limit,
+        ServerBug,
+        Change.NoFragments,
+        Change.ErrorChange,
+        Change.SuccessToError {
 
   String describe();
 

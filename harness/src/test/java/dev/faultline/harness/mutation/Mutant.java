@@ -42,15 +42,15 @@ public final class Mutant {
   }
 
   /**
-   * Returns the mutant of a seed. One in ten is a {@link ServerBug}, and about as many affect only large answers. Of the others, about 60%
-   * change a field, 20% an error and 20% a watch event. About 15% do so only if one or two request
-   * options are set, and 15% only every nth time.
+   * Returns the mutant of a seed. One in ten is a {@link ServerBug}, and about as many affect only
+   * large answers. Of the others, about 60% change a field, 20% an error and 20% a watch event.
+   * About 15% do so only if one or two request options are set, and 15% only every nth time.
    */
   public static Mutant of(long seed) {
     RandomGenerator bugs = new SplittableRandom(~seed);
     if (bugs.nextInt(10) == 0) {
       ServerBug bug = pick(bugs, List.of(ServerBug.values()));
-      return new Mutant(bug.rpc, bug, List.of(), 1);
+      return new Mutant(bug.rpc(), bug, List.of(), 1);
     }
     RandomGenerator random = new SplittableRandom(seed);
     if (random.nextInt(8) == 0) {
@@ -156,7 +156,9 @@ public final class Mutant {
     if (!method.equals("etcdserverpb." + rpc.name())) {
       return new GrpcProxy.Filter() {};
     }
-    return change instanceof ServerBug bug ? bug.filter(opportunities::incrementAndGet) : new Call();
+    return change instanceof ServerBug bug
+        ? bug.filter(opportunities::incrementAndGet)
+        : new Call();
   }
 
   static Message parse(Message type, byte[] bytes) {

@@ -41,10 +41,14 @@ enum ServerBug implements Change {
   private static final int MAX_TXN_OPS = 128;
   private static final int MAX_AWAITED_TTL = 60;
 
-  final Rpc rpc;
+  private final String method;
 
   ServerBug(String method) {
-    this.rpc = Rpc.ALL.stream().filter(each -> each.name().equals(method)).findAny().orElseThrow();
+    this.method = method;
+  }
+
+  Rpc rpc() {
+    return Rpc.ALL.stream().filter(each -> each.name().equals(method)).findAny().orElseThrow();
   }
 
   @Override
@@ -61,7 +65,8 @@ enum ServerBug implements Change {
       public byte[] request(byte[] request) {
         lastRequest = request;
         if (ServerBug.this == APPLIES_ONE_FILTER
-            && Mutant.parse(WatchRequest.getDefaultInstance(), request) instanceof WatchRequest watch
+            && Mutant.parse(WatchRequest.getDefaultInstance(), request)
+                instanceof WatchRequest watch
             && watch.getCreateRequest().getFiltersList().stream().distinct().count() > 1) {
           onAltered.run();
           WatchRequest.Builder changed = watch.toBuilder();
@@ -84,10 +89,11 @@ enum ServerBug implements Change {
 
       @Override
       public GrpcProxy.Reply response(byte[] bytes, Channel upstream) {
-        Message response = Mutant.parse(rpc.response(), bytes);
+        Message response = Mutant.parse(rpc().response(), bytes);
         if (ServerBug.this == LIMITS_ALL_OPERATIONS_TOGETHER
-            && Mutant.parse(rpc.options(), lastRequest) instanceof TxnRequest txn
-            && txn.getCompareCount() + txn.getSuccessCount() + txn.getFailureCount() > MAX_TXN_OPS) {
+            && Mutant.parse(rpc().options(), lastRequest) instanceof TxnRequest txn
+            && txn.getCompareCount() + txn.getSuccessCount() + txn.getFailureCount()
+                > MAX_TXN_OPS) {
           onAltered.run();
           return new GrpcProxy.Reply(List.of(), Status.INVALID_ARGUMENT);
         }
@@ -119,11 +125,12 @@ enum ServerBug implements Change {
       case WatchResponse watch when this == SPLITS_REVISIONS && isSmallBatch(watch) ->
           watch.getEventsList().stream().map(event -> withOnly(event, watch)).toList();
       case LeaseGrantResponse lease when this == ROUNDS_LEASE_ID -> {
-        long chosen = ((LeaseGrantRequest) Mutant.parse(rpc.options(), request)).getID();
-        yield List.of(chosen == 0 ? lease : lease.toBuilder().setID((long) (double) chosen).build());
+        long chosen = ((LeaseGrantRequest) Mutant.parse(rpc().options(), request)).getID();
+        yield List.of(
+            chosen == 0 ? lease : lease.toBuilder().setID((long) (double) chosen).build());
       }
       case RangeResponse range -> {
-        Comparator<KeyValue> order = order((RangeRequest) Mutant.parse(rpc.options(), request));
+        Comparator<KeyValue> order = order((RangeRequest) Mutant.parse(rpc().options(), request));
         List<KeyValue> sorted = range.getKvsList().stream().sorted(order).toList();
         yield List.of(range.toBuilder().clearKvs().addAllKvs(sorted).build());
       }
@@ -147,7 +154,7 @@ enum ServerBug implements Change {
             : RangeRequest.SortTarget.KEY;
     if (request.getSortTarget() != target
         || request.getSortOrder() == RangeRequest.SortOrder.DESCEND) {
-      return (left, right) -> 0;
+      return Comparator.comparingInt(unused -> 0);
     }
     return switch (this) {
       case SORTS_IGNORING_CASE -> comparing(kv -> latin1(kv.getKey()).toLowerCase(Locale.ROOT));

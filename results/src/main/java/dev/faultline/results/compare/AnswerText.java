@@ -56,7 +56,9 @@ public record AnswerText(AnswerComparison answers) {
     if (answers.unexamined() > 0) {
       sentences.add(
           "There was no time to examine %s; --requests %s lifts the time limit."
-              .formatted(NumberText.count(answers.unexamined(), "further unequal answer"), THOROUGH_REQUESTS));
+              .formatted(
+                  NumberText.count(answers.unexamined(), "further unequal answer"),
+                  THOROUGH_REQUESTS));
     }
     return sentences;
   }
