@@ -221,14 +221,14 @@ final class SequenceExecution {
           case RESTART -> connection.restart();
         };
     return done.thenApply(
-        unused -> action == Step.Action.AWAIT_EXPIRY ? judgeExpiry() : Answer.NONE);
+        unused -> action == Step.Action.AWAIT_EXPIRY ? checkExpiry() : Answer.NONE);
   }
 
   /**
-   * Judges the expiry that was just observed. The time counts from when a request was sent, so a
+   * Checks the expiry that was just observed. The time counts from when a request was sent, so a
    * slow machine can only make a lease seem to last longer.
    */
-  private Answer judgeExpiry() {
+  private Answer checkExpiry() {
     long minimumNanos =
         (long)
             (MIN_LIFETIME_SHARE * Math.min(lastGrantedSeconds, EXPIRY_TIMEOUT.toSeconds()) * 1e9);

@@ -19,8 +19,8 @@ public interface WatchChannel {
   void setReading(boolean reading);
 
   /**
-   * Tells the server that no more requests follow. Must be called at most once, and does nothing on
-   * a channel that does not use gRPC.
+   * Notifies the server that no more requests follow. Must be called at most once, and does nothing
+   * on a channel that does not use gRPC.
    */
   default void halfClose() {}
 

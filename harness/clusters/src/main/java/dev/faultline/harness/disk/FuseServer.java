@@ -60,6 +60,13 @@ final class FuseServer implements Runnable {
 
   private static final int MAX_WRITE = 128 * 1024;
   private static final int BUFFER_BYTES = MAX_WRITE + 4096;
+
+  /**
+   * The limit and the congestion threshold for asynchronous requests. With the default of 9, a sync
+   * that writes back several files skips the rest, which may include the canary.
+   */
+  private static final short MAX_BACKGROUND = Short.MAX_VALUE;
+
   private static final int BLOCK_BYTES = 4096;
   private static final long NANOS_PER_SECOND = 1_000_000_000;
 
@@ -288,7 +295,7 @@ final class FuseServer implements Runnable {
     int readAhead = in.getInt(BODY_OFFSET + 8);
     int bigWrites = 1 << 5;
     out.putInt(7).putInt(31).putInt(readAhead).putInt(bigWrites);
-    out.putShort((short) 0).putShort((short) 0).putInt(MAX_WRITE).putInt(1);
+    out.putShort(MAX_BACKGROUND).putShort(MAX_BACKGROUND).putInt(MAX_WRITE).putInt(1);
     out.put(new byte[36]);
   }
 

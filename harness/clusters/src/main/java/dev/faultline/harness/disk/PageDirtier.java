@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
@@ -22,8 +23,8 @@ import java.util.SequencedMap;
  */
 final class PageDirtier {
 
-  /** Unmapping a file writes its page back, so the previous one stays mapped too. */
-  private static final int KEPT_MAPPINGS = 2;
+  /** Unmapping a file writes its page back, so it waits until the detector ignores the file. */
+  private static final int KEPT_MAPPINGS = 3;
 
   private PageDirtier() {}
 
@@ -43,6 +44,8 @@ final class PageDirtier {
         pages.pollFirstEntry();
       }
       page.put(0, (byte) 1);
+      // Requests are served in order, so this one waits for any writeback that is still queued.
+      var unused = Files.exists(Path.of(arguments[0], name));
       System.out.println(name);
     }
   }

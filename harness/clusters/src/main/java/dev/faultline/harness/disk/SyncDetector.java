@@ -113,7 +113,6 @@ final class SyncDetector {
     if (!request(dirtier, NAME_PREFIX + next) && !request(startDirtier(), NAME_PREFIX + next)) {
       throw new IOException("a helper JVM cannot map a file in " + mountPoint);
     }
-    awaitQueuedWriteback();
     synchronized (files) {
       generation = next;
       if (isSyncing && !isClosed) {
@@ -122,11 +121,6 @@ final class SyncDetector {
       isDirty = writebacks == writebacksBefore;
       isSyncing &= !isDirty;
     }
-  }
-
-  /** Sends a request to the mount, which serves its requests in order. */
-  private void awaitQueuedWriteback() {
-    var unused = Files.exists(mountPoint.resolve(DiskFiles.PROBE_FILE_NAME));
   }
 
   private static boolean request(@Nullable Process helper, String name) {
@@ -174,10 +168,11 @@ final class SyncDetector {
 
   /** Handles the writeback of a canary. The caller must hold the monitor. */
   void onWriteback(long nodeId) throws IOException {
-    if (nodeId - FIRST_NODE_ID < generation || isClosed) {
+    // A sync that began before the current canary was dirty writes back only the previous one.
+    if (nodeId - FIRST_NODE_ID < generation - 1 || isClosed) {
       return;
     }
-    // While the canary is being replaced, one writeback can cover two of them.
+    // One writeback can cover both.
     if (isDirty) {
       isSyncing = timer.isSync(System.nanoTime());
     }
@@ -191,7 +186,8 @@ final class SyncDetector {
 
   /** Makes everything durable that a sync may have covered. Must precede a power loss. */
   void applyPendingSync() throws IOException {
-    awaitQueuedWriteback();
+    // Requests are served in order, so this one waits for any writeback that is still queued.
+    var unused = Files.exists(mountPoint.resolve(DiskFiles.PROBE_FILE_NAME));
     synchronized (files) {
       if (failure != null) {
         throw failure;

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * Tells the kernel's periodic writeback from a sync. Linux 6.1 allows an idle FUSE mount no dirty
- * pages, and writes them all back one {@code vm.dirty_writeback_centisecs} after the previous
+ * Distinguishes the kernel's periodic writeback from a sync. Linux 6.1 allows an idle FUSE mount no
+ * dirty pages, and writes them all back one {@code vm.dirty_writeback_centisecs} after the previous
  * writeback. Taking that for a sync would hide the loss of all but the latest writes.
  *
  * <p>A sync that comes just when the timer is due looks the same. Once a node is known to sync,
