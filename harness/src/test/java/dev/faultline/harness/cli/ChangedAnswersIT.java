@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * <p>{@code -Dchanges.cases} cases run, {@code -Dchanges.parallel} at a time, with consecutive
  * seeds from {@code -Dchanges.seed}. To repeat a case, pass the seed that its line starts with.
- * {@code -Dchanges.only} skips the changes whose description lacks that text.
+ * The regular expression {@code -Dchanges.only} selects changes by their description.
  *
  * <p>Without {@code -Dchanges.cases}, this is a regression test of two changes that are known to be
  * caught. It then has no time limit, so that the load of the machine cannot decide it.
@@ -42,7 +43,7 @@ class ChangedAnswersIT {
   private static final long SEED = Long.getLong("changes.seed", 1_003);
   private static final int CASES = Integer.getInteger("changes.cases", 2);
   private static final int PARALLEL = Integer.getInteger("changes.parallel", 1);
-  private static final String ONLY = System.getProperty("changes.only", "");
+  private static final Pattern ONLY = Pattern.compile(System.getProperty("changes.only", ""));
   private static final int EXIT_DIFFERENT = 3;
 
   @TempDir Path directory;
@@ -68,7 +69,7 @@ class ChangedAnswersIT {
     try (ExecutorService pool = Executors.newFixedThreadPool(PARALLEL)) {
       List<Future<Outcome>> cases =
           LongStream.range(SEED, SEED + 1_000L * CASES)
-              .filter(seed -> Mutant.of(seed).toString().contains(ONLY))
+              .filter(seed -> ONLY.matcher(Mutant.of(seed).toString()).find())
               .limit(CASES)
               .mapToObj(seed -> pool.submit(() -> runCase(seed)))
               .toList();
