@@ -34,6 +34,12 @@ record Mismatch(Trial trial, int index, Signature signature) {
     return other.mismatches().stream().filter(each -> each.signature.covers(signature)).findFirst();
   }
 
+  /** Returns whether any step of {@code repetition} has this symptom. */
+  boolean recursIn(Trial repetition) {
+    return repetition.mismatches().stream()
+        .anyMatch(each -> each.signature.symptom().equals(signature.symptom()));
+  }
+
   /**
    * Returns whether two equal servers could have this mismatch by chance, so that it counts only if
    * it repeats.
@@ -45,7 +51,6 @@ record Mismatch(Trial trial, int index, Signature signature) {
         || Sequences.isSlow(evidence())) {
       return true;
     }
-    Symptom symptom = signature.symptom();
     if (!step().is(EtcdCall.WATCH)) {
       // If the leader has changed, a node that lags behind can answer these.
       return (step().is(EtcdCall.LEASE_TIME_TO_LIVE) || step().is(EtcdCall.LEASE_KEEP_ALIVE))
@@ -54,10 +59,19 @@ record Mismatch(Trial trial, int index, Signature signature) {
     int common = Math.min(expected().responses().size(), actual().responses().size());
     boolean mayBeLate =
         expected().responses().subList(0, common).equals(actual().responses().subList(0, common));
-    // See docs/findings/etcd-watch-prev-kv.md.
-    boolean mayLackPrevious =
-        signature.features().containsAll(List.of("Watch.start_revision", "Watch.prev_kv"))
-            && symptom.kind() != Symptom.Kind.VALUE;
-    return mayBeLate || mayLackPrevious || evidence().stream().anyMatch(Step::racesWithEvents);
+    return mayBeLate || mayLackPrevious() || evidence().stream().anyMatch(Step::racesWithEvents);
+  }
+
+  /**
+   * Returns whether etcd itself can give either answer, however long the client waits. See {@code
+   * docs/findings/etcd-watch-prev-kv.md}.
+   */
+  boolean mayBeEtcdRace() {
+    return mayLackPrevious() && signature.symptom().subject().endsWith(".prev_kv");
+  }
+
+  private boolean mayLackPrevious() {
+    return signature.features().containsAll(List.of("Watch.start_revision", "Watch.prev_kv"))
+        && signature.symptom().kind() != Symptom.Kind.VALUE;
   }
 }

@@ -23,6 +23,7 @@ final class Triage {
   private final Set<String> acceptedIds;
   private final Trials trials;
   private final Minimizer minimizer;
+  private final IntermittentMismatches intermittent;
   private final List<Mismatch> pending = new ArrayList<>();
   private final List<Mismatch> confirmed = new ArrayList<>();
   private final List<Group> groups = new ArrayList<>();
@@ -40,7 +41,9 @@ final class Triage {
     this.system = system;
     this.acceptedIds = acceptedIds;
     this.trials = trials;
-    this.minimizer = new Minimizer(trials, prefersBatches ? BATCH_SIZE : 1);
+    int batchSize = prefersBatches ? BATCH_SIZE : 1;
+    this.minimizer = new Minimizer(trials, batchSize);
+    this.intermittent = new IntermittentMismatches(trials, batchSize);
   }
 
   void add(Trial trial) {
@@ -93,17 +96,27 @@ final class Triage {
       if (accepted.isPresent()) {
         confirmed.add(mismatch);
         groups.add(new Group(accepted.get(), mismatch, false));
-      } else if (!hasTime.getAsBoolean()
-          && areRandom
-          && groups.stream().anyMatch(group -> !acceptedIds.contains(group.signature.id(system)))) {
+      } else if (!hasTime.getAsBoolean() && areRandom && hasUnacceptedDifference()) {
         unexamined++;
       } else if (!mismatch.mayDependOnTiming() || repeats(mismatch)) {
         confirmed.add(mismatch);
-        Group group = minimize(mismatch, hasTime);
-        groups.removeIf(other -> group.signature.covers(other.signature));
-        groups.add(group);
+        addGroup(minimize(mismatch, hasTime));
+      } else if (!hasTime.getAsBoolean() && hasUnacceptedDifference()) {
+        unexamined++;
+      } else if (intermittent.confirm(mismatch)) {
+        confirmed.add(mismatch);
+        addGroup(new Group(mismatch.signature().withoutOtherRequests(), mismatch, false));
       }
     }
+  }
+
+  private boolean hasUnacceptedDifference() {
+    return groups.stream().anyMatch(group -> !acceptedIds.contains(group.signature.id(system)));
+  }
+
+  private void addGroup(Group group) {
+    groups.removeIf(other -> group.signature.covers(other.signature));
+    groups.add(group);
   }
 
   /** Most chance mismatches fail the first, quick repetition. */
