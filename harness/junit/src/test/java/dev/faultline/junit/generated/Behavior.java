@@ -51,6 +51,8 @@ record Behavior(
     AFTER_RECOVERY,
     ONE_RUN_OF_FIVE,
     AFTER_A_FAULT_IN_ONE_RUN_OF_FIVE,
+    /** From early in the run until a node restarts, as with a leak or a deadlock. */
+    UNTIL_A_RESTART,
     /** Needs real processes, because the in-process simulator has no upgrades. */
     AFTER_AN_UPGRADE
   }
@@ -140,13 +142,27 @@ record Behavior(
       oddities.remove(Oddity.SELLS_OUT); // Together they leave too few successes to test anything.
     }
     What what = random.nextInt(4) == 0 ? What.NOTHING : pick(What.values(), random);
+    if (!isUpgrade && what != What.NOTHING && restartsLate(seed)) {
+      return new Behavior(
+          pick(new What[] {What.REFUSES, What.FAILS, What.HANGS}, random),
+          pick(new Where[] {Where.ONE_OPERATION, Where.ONE_NODE, Where.EVERYTHING}, random),
+          When.UNTIL_A_RESTART,
+          random.nextInt(6),
+          oddities,
+          Connections.ORDINARY);
+    }
     return new Behavior(
         what,
         pick(Where.values(), random),
-        isUpgrade ? When.AFTER_AN_UPGRADE : When.values()[random.nextInt(When.values().length - 1)],
+        isUpgrade ? When.AFTER_AN_UPGRADE : When.values()[random.nextInt(When.values().length - 2)],
         random.nextInt(6),
         oddities,
         Connections.choose(what, random));
+  }
+
+  /** Returns whether the nodes run for many seconds before the first of them is killed. */
+  static boolean restartsLate(long seed) {
+    return seed % 10 == 5;
   }
 
   static boolean isRolledBack(long seed) {

@@ -87,6 +87,15 @@ final class GeneratedCase {
     options.put("faults", "kill");
     options.put("every", "3s");
     options.put("fault-duration", "500ms");
+    if (Behavior.restartsLate(seed)) {
+      options.put("duration", "30s");
+      options.put("every", "20s");
+      if (random.nextBoolean()) {
+        options.keySet().removeAll(List.of("every", "fault-duration"));
+        options.put("faults", "none");
+        options.put("final-restart", "true");
+      }
+    }
     // Faultline cannot repeat a custom operation, so it does not judge such operations key by key.
     boolean isByKey =
         List.of(Where.ONE_KEY, Where.WRITES_OF_ONE_KEY, Where.NEW_KEYS)

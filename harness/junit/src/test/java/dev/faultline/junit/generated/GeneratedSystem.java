@@ -83,6 +83,8 @@ public final class GeneratedSystem implements SimulatedSystem {
             nowNanos - firstSuccessNanos > RUN_DURATION.plusMillis(600).toNanos();
         case ONE_RUN_OF_FIVE -> isOneOfFive;
         case AFTER_A_FAULT_IN_ONE_RUN_OF_FIVE -> isOneOfFive && store.hasHadFault;
+        case UNTIL_A_RESTART ->
+            !store.hasHadFault && nowNanos - firstSuccessNanos > Duration.ofSeconds(3).toNanos();
         case AFTER_AN_UPGRADE -> false;
       };
     }

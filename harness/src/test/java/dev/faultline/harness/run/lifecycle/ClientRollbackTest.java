@@ -56,6 +56,10 @@ class ClientRollbackTest {
     SLOW_JOBS,
     RUNS_NO_JOBS,
     DROPS_SOME_REQUESTS,
+    /** Serves some requests, and then refuses all writes. */
+    STOPS_WRITING,
+    /** Serves some requests, and then answers none. */
+    STOPS_ANSWERING,
     /** Loses sight of the keys that have not been used for a while. */
     HIDES_OLD_KEYS
   }
@@ -66,7 +70,7 @@ class ClientRollbackTest {
   void aFullRollbackHidesNoBugAndFailsNoCorrectUpgrade() throws Exception {
     List<String> wrong = new ArrayList<>();
     int first = Integer.getInteger("rollback.seed", 0);
-    for (int seed = first; seed < first + Integer.getInteger("rollback.cases", 20); seed++) {
+    for (int seed = first; seed < first + Integer.getInteger("rollback.cases", 21); seed++) {
       Verdict without = new Store(seed).run("none");
       Store store = new Store(seed);
       Verdict with = store.run("full");
@@ -98,6 +102,7 @@ class ClientRollbackTest {
     private final Map<String, Long> usedNanos = new HashMap<>();
     private final Map<Json, Long> doneNanosByJob = new LinkedHashMap<>();
     private int rollbacks;
+    private int requestsSinceUpgrade;
 
     Store(int seed) {
       this.seed = seed;
@@ -201,7 +206,14 @@ class ClientRollbackTest {
                       Duration.ofMillis(1),
                       new Outcome.Fail(new OperationError("connection-refused", "", true)));
                 }
-                if (has(Bug.DROPS_SOME_REQUESTS) && random.nextInt(20) == 0) {
+                boolean isExhausted = upgraded.size() == 3 && ++requestsSinceUpgrade > 100;
+                if (isExhausted && bug == Bug.STOPS_WRITING && !operation.isReadOnly()) {
+                  return after(
+                      Duration.ofMillis(1),
+                      new Outcome.Fail(new OperationError("http-503", "", true)));
+                }
+                if ((isExhausted && bug == Bug.STOPS_ANSWERING)
+                    || (has(Bug.DROPS_SOME_REQUESTS) && random.nextInt(20) == 0)) {
                   OperationError error = new OperationError("timeout", "", false);
                   return after(
                       timeout,
