@@ -31,8 +31,8 @@ import tools.jackson.databind.json.JsonMapper;
  * never triggers counts as missed.
  *
  * <p>{@code -Dchanges.cases} cases run, {@code -Dchanges.parallel} at a time, with consecutive
- * seeds from {@code -Dchanges.seed}. To repeat a case, pass the seed that its line starts with.
- * The regular expression {@code -Dchanges.only} selects changes by their description.
+ * seeds from {@code -Dchanges.seed}. To repeat a case, pass the seed that its line starts with. The
+ * regular expression {@code -Dchanges.only} selects changes by their description.
  *
  * <p>Without {@code -Dchanges.cases}, this is a regression test of two changes that are known to be
  * caught. It then has no time limit, so that the load of the machine cannot decide it.

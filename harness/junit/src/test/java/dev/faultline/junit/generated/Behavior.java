@@ -178,6 +178,11 @@ record Behavior(
     return what == What.NOTHING ? variant == 0 : connections.trigger() == Trigger.CHANCE;
   }
 
+  /** Returns whether a corruption makes a few answers unparsable, instead of all wrong. */
+  boolean garblesAnswers() {
+    return variant >= 3;
+  }
+
   boolean has(Oddity oddity) {
     return oddities.contains(oddity);
   }

@@ -93,6 +93,20 @@ class GeneratedVerdictsIT {
   }
 
   @Test
+  void aRejectionThatOvertakesTheLastSuccessIsNotBlamedOnTheNextFault() throws IOException {
+    GeneratedCase generated = new GeneratedCase(91_231_399, directory);
+
+    assertThat(generated.execute()).as(generated::output).isZero();
+  }
+
+  @Test
+  void hangsThatComeInBurstsAreReported() throws IOException {
+    GeneratedCase generated = new GeneratedCase(91_230_837, directory);
+
+    assertThat(generated.execute()).as(generated::output).isEqualTo(2);
+  }
+
+  @Test
   void transactionsThatHangOnPopularKeysAreReported() throws IOException {
     GeneratedCase generated = new GeneratedCase(936_123, directory);
 

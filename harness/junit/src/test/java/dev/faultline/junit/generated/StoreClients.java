@@ -133,6 +133,12 @@ record StoreClients(
         case NOT_FOUND -> error(operation, "http-404", false);
         case REJECTED -> error(operation, "http-409", true);
         case ERROR, SILENCE, EXIT -> error(operation, "http-500", false);
+        case GARBLED -> {
+          if (requests.getFirst().isOfWorkload()) {
+            state.build.truth.met("a garbled answer");
+          }
+          yield error(operation, OperationError.GARBLED, false);
+        }
         case DRIVER_BUG -> {
           if (requests.getFirst().isOfWorkload()) {
             state.build.truth.met("the driver threw");

@@ -103,6 +103,7 @@ final class StoreServer {
     }
     switch (reply.status()) {
       case OK -> respond(exchange, 200, value);
+      case GARBLED -> respond(exchange, 200, "{" + value);
       case MISMATCH -> respond(exchange, 412, "");
       case REFUSED -> respond(exchange, 429, "");
       case ERROR, DRIVER_BUG -> respond(exchange, 500, "");

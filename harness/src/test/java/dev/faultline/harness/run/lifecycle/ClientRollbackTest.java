@@ -55,6 +55,7 @@ class ClientRollbackTest {
     /** Harmless: jobs take seconds, and some are still queued at the rollback. */
     SLOW_JOBS,
     RUNS_NO_JOBS,
+    FAILS_QUERIES,
     DROPS_SOME_REQUESTS,
     /** Serves some requests, and then refuses all writes. */
     STOPS_WRITING,
@@ -70,7 +71,7 @@ class ClientRollbackTest {
   void aFullRollbackHidesNoBugAndFailsNoCorrectUpgrade() throws Exception {
     List<String> wrong = new ArrayList<>();
     int first = Integer.getInteger("rollback.seed", 0);
-    for (int seed = first; seed < first + Integer.getInteger("rollback.cases", 21); seed++) {
+    for (int seed = first; seed < first + Integer.getInteger("rollback.cases", 24); seed++) {
       Verdict without = new Store(seed).run("none");
       Store store = new Store(seed);
       Verdict with = store.run("full");
@@ -80,7 +81,9 @@ class ClientRollbackTest {
               ? List.of(without, with).stream().allMatch(Verdict.valid()::equals)
                   && store.rollbacks == 3
               : !without.equals(Verdict.valid()) && with.getClass() == without.getClass();
-      if (!isRight) {
+      // The workload need not return to an old key before the rollback.
+      boolean wasMet = store.bug != Bug.HIDES_OLD_KEYS || store.hasHiddenKey;
+      if (!isRight && wasMet) {
         wrong.add(
             "seed %d, %s: %s, but with a rollback %s%n".formatted(seed, store.bug, without, with));
       }
@@ -102,6 +105,7 @@ class ClientRollbackTest {
     private final Map<String, Long> usedNanos = new HashMap<>();
     private final Map<Json, Long> doneNanosByJob = new LinkedHashMap<>();
     private int rollbacks;
+    private boolean hasHiddenKey;
     private int requestsSinceUpgrade;
 
     Store(int seed) {
@@ -111,6 +115,7 @@ class ClientRollbackTest {
       this.hasJobs =
           bug == Bug.SLOW_JOBS
               || bug == Bug.RUNS_NO_JOBS
+              || bug == Bug.FAILS_QUERIES
               || (bug != Bug.HIDES_OLD_KEYS && random.nextBoolean());
     }
 
@@ -175,7 +180,9 @@ class ClientRollbackTest {
     private Json read(String key, Json absent) {
       long now = environment.scheduler.nowNanos();
       boolean isOld = now - usedNanos.getOrDefault(key, now) > Duration.ofSeconds(8).toNanos();
-      return has(Bug.HIDES_OLD_KEYS) && isOld ? absent : values.getOrDefault(key, absent);
+      boolean isHidden = has(Bug.HIDES_OLD_KEYS) && isOld && values.containsKey(key);
+      hasHiddenKey |= isHidden;
+      return isHidden ? absent : values.getOrDefault(key, absent);
     }
 
     private final class Clients implements ClientFactory {
@@ -207,7 +214,9 @@ class ClientRollbackTest {
                       new Outcome.Fail(new OperationError("connection-refused", "", true)));
                 }
                 boolean isExhausted = upgraded.size() == 3 && ++requestsSinceUpgrade > 100;
-                if (isExhausted && bug == Bug.STOPS_WRITING && !operation.isReadOnly()) {
+                if (operation.isReadOnly()
+                    ? has(Bug.FAILS_QUERIES)
+                    : isExhausted && bug == Bug.STOPS_WRITING) {
                   return after(
                       Duration.ofMillis(1),
                       new Outcome.Fail(new OperationError("http-503", "", true)));

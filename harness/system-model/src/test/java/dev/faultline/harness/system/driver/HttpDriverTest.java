@@ -430,6 +430,29 @@ class HttpDriverTest {
         .isEqualTo(list);
   }
 
+  @Test
+  void aDamagedListIsGarbledButARefusalIsNot() throws Exception {
+    file = FILE + "rules: {all: {ask: GET /kv, value: /ids, always: 0}}\n";
+    Operation query = new NamedOperation.RuleQuery("all", "each order.id exactly once");
+    String intact = "{\"ids\":[1,22]}";
+    try (ClientFactory clients = clients()) {
+      Client client = clients.open("n1").toCompletableFuture().get();
+      for (int at = 0; at < intact.length() - 1; at++) {
+        for (String damaged :
+            List.of(
+                intact.substring(0, at + 1),
+                intact.substring(0, at) + '\0' + intact.substring(at + 1))) {
+          answer = damaged;
+          assertThat(error(invoke(client, query)).code()).as(answer).isEqualTo("garbled");
+        }
+      }
+      for (String refusal : List.of("", "busy", "[ERROR] busy", "{\"error\":1}", "<p>Back soon")) {
+        answer = refusal;
+        assertThat(error(invoke(client, query)).code()).as(answer).isEqualTo("unreadable");
+      }
+    }
+  }
+
   NodeStatus status(SystemDescription system, Map<String, InetSocketAddress> nodes) {
     try (SystemUnderTest.StatusProbe probe = system.driver().statusProbe(nodes)) {
       return probe.status("n1", Duration.ofSeconds(20)).toCompletableFuture().join();
