@@ -15,4 +15,10 @@ public record OperationError(String code, String message, boolean definite) {
    * something about the current value.
    */
   public static final String COMPARE_FAILED = "compare-failed";
+
+  /**
+   * The code of a complete answer that claims success, but whose data is damaged. A run with such
+   * an answer does not pass.
+   */
+  public static final String GARBLED = "garbled";
 }

@@ -89,12 +89,29 @@ public final class OperationProperties {
       properties.addAll(onVersion(versions, false));
       properties.addAll(onVersion(versions, true));
     }
+    judgeGarbledAnswers().ifPresent(properties::add);
     if (isApplication) {
       kinds.values().stream()
           .distinct()
           .forEach(kind -> judgeRejections(kind).ifPresent(properties::add));
     }
     return properties;
+  }
+
+  /** A checker ignores failed operations, so it cannot see that an answer had damaged data. */
+  private Optional<Property> judgeGarbledAnswers() {
+    return kinds.keySet().stream()
+        .flatMap(event ->
+            Stream.ofNullable(history.error(event))
+                .filter(error -> error.code().equals(OperationError.GARBLED))
+                .map(error ->
+                    "%s got a garbled answer at %s: %s"
+                        .formatted(
+                            kinds.get(event),
+                            Times.instant(history.timeNanos(event)),
+                            error.message())))
+        .findFirst()
+        .map(detail -> Property.notShown("answers are well-formed", Cause.UNREADABLE, detail));
   }
 
   /**
@@ -107,8 +124,16 @@ public final class OperationProperties {
         kinds.keySet().stream().filter(event -> kind.equals(kinds.get(event))).toList();
     int lastSuccess =
         events.stream().filter(event -> history.type(event) == EventType.OK).reduce(-1, Math::max);
+    // The first rejection can overtake the answer to the last success.
+    int lastInvocation =
+        events.stream()
+            .filter(event -> history.type(event) == EventType.OK)
+            .map(history::counterpart)
+            .reduce(-1, Math::max);
     List<Integer> rejections =
-        events.stream().filter(event -> event > lastSuccess && isLastingRejection(event)).toList();
+        events.stream()
+            .filter(event -> event > lastInvocation && isLastingRejection(event))
+            .toList();
     if (lastSuccess < 0 || rejections.size() < MIN_LASTING_REJECTIONS) {
       return Optional.empty();
     }

@@ -320,7 +320,10 @@ final class HttpOperation {
     isPartlyApplied = true;
     Optional<String> missing = progress.advance(response);
     if (missing.isPresent()) {
-      return missing.map(HttpOperation::missingValue);
+      return missing.map(
+          HttpOutcomeMapper.isGarbled(response)
+              ? HttpOperation::garbledValue
+              : HttpOperation::missingValue);
     }
     if (isLast) {
       return Optional.of(
@@ -336,6 +339,14 @@ final class HttpOperation {
         new OperationError(
             "not-captured",
             "the response has no value for {" + variable + "}; give its place under 'capture'",
+            false));
+  }
+
+  private static Outcome garbledValue(String variable) {
+    return new Outcome.Info(
+        new OperationError(
+            OperationError.GARBLED,
+            "the response has damaged data instead of {" + variable + "}",
             false));
   }
 
@@ -456,8 +467,13 @@ final class HttpOperation {
             ? Json.NULL
             : StringStoreExecutor.parseNumber(
                 Iterables.getOnlyElement(progress.resultValues().values()).text());
-    return sum instanceof Json.Int
-        ? new Outcome.Ok(sum, null)
+    if (sum instanceof Json.Int) {
+      hasReadNumber.set(true);
+      return new Outcome.Ok(sum, null);
+    }
+    return (sum instanceof Json.Text && hasReadNumber.get())
+            || HttpOutcomeMapper.isGarbled(response)
+        ? garbledValue(HttpObjects.SUM_VARIABLE)
         : missingValue(HttpObjects.SUM_VARIABLE);
   }
 

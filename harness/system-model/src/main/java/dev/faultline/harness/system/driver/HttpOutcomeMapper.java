@@ -52,6 +52,10 @@ record HttpOutcomeMapper(
   /** The step of a JSON pointer that stands for every element of an array. */
   private static final Pattern EVERY_ELEMENT = Pattern.compile("/\\*(?=/|$)");
 
+  /** Finds the start of JSON, unless it is a tag such as [ERROR], or a control character. */
+  private static final Pattern JSON_OR_BINARY =
+      Pattern.compile("^\\s*(\\{|\\[(?!\\p{Alpha}{3}))|[\\x00-\\x08\\x0e-\\x1a]");
+
   /** Reads the system file's keys that describe responses. */
   static HttpOutcomeMapper read(YamlNode.Mapping httpSection) {
     return new HttpOutcomeMapper(
@@ -208,7 +212,7 @@ record HttpOutcomeMapper(
   private Outcome missingListFailure(HttpReply response) {
     return new Outcome.Fail(
         new OperationError(
-            "unreadable",
+            isGarbled(response) ? OperationError.GARBLED : "unreadable",
             "the response has no JSON array of numbers or strings%s: %s"
                 .formatted(
                     valuePointer.isEmpty() ? "" : " at " + valuePointer,
@@ -233,7 +237,8 @@ record HttpOutcomeMapper(
       return unreadable("(empty body without Content-Length, possibly truncated)");
     }
     if (text.startsWith("<") || (valuePointer.isEmpty() && text.startsWith("{"))) {
-      return unreadable(text); // An HTML page or an object instead of the value.
+      // An HTML page or an object instead of the value.
+      return lacksValue(isGarbled(response) ? OperationError.GARBLED : "unreadable", text);
     }
     if (!valuePointer.isEmpty()) {
       JsonNode found;
@@ -263,10 +268,30 @@ record HttpOutcomeMapper(
         && headers.firstValue("Transfer-Encoding").isEmpty();
   }
 
+  /**
+   * Returns whether the body is complete, but is malformed JSON or binary garbage. Other unexpected
+   * bodies, such as an error object or a maintenance page, may be a server's way to refuse.
+   */
+  static boolean isGarbled(HttpReply response) {
+    if (mayBeTruncated(response.headers()) || !JSON_OR_BINARY.matcher(response.body()).find()) {
+      return false;
+    }
+    try {
+      JSON.readTree(response.body());
+      return false;
+    } catch (JacksonException unused) {
+      return true;
+    }
+  }
+
   /** Returns the failed outcome of a read whose {@code body} does not contain a value. */
   static Outcome unreadable(String body) {
+    return lacksValue("unreadable", body);
+  }
+
+  private static Outcome lacksValue(String code, String body) {
     return new Outcome.Fail(
         new OperationError(
-            "unreadable", "the response does not contain a value: " + firstLine(body), false));
+            code, "the response does not contain a value: " + firstLine(body), false));
   }
 }
