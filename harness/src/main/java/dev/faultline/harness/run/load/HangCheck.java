@@ -58,7 +58,8 @@ final class HangCheck {
     if (quietNanos == 0 || isConfirmed()) {
       return false;
     }
-    long deadlineNanos = startNanos + limitNanos;
+    // Hangs in the first half alone may have had a cause that expired, or may come in bursts.
+    long deadlineNanos = startNanos + limitNanos * (haveRecurred() ? 2 : 1);
     if (nowNanos >= deadlineNanos) {
       // The requests that are still unanswered may be the ones that confirm the suspicion.
       return countUnexcused(tracker.hangs()) > 0
@@ -94,10 +95,13 @@ final class HangCheck {
    * because a fault can leave something behind that expires, such as a row lock.
    */
   private boolean isConfirmed() {
+    return haveRecurred() && longHangs().getLast().invokedNanos() > startNanos + limitNanos / 2;
+  }
+
+  private boolean haveRecurred() {
     List<Hang> hangs = longHangs();
     return countUnexcused(hangs) >= MIN_HANGS
-        && hangs.getLast().invokedNanos()
-            > Math.max(hangs.getFirst().endNanos(), startNanos + limitNanos / 2);
+        && hangs.getLast().invokedNanos() > hangs.getFirst().endNanos();
   }
 
   private List<Hang> longHangs() {
