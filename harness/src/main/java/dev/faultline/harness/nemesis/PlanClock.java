@@ -96,6 +96,14 @@ final class PlanClock {
     }
   }
 
+  boolean isSuspended() {
+    return isSuspended;
+  }
+
+  boolean isStopped() {
+    return stopped;
+  }
+
   /** If the plan is suspended, returns true and runs {@code task} when it continues. */
   boolean deferIfSuspended(Runnable task) {
     if (isSuspended) {

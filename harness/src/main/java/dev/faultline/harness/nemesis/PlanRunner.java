@@ -47,6 +47,7 @@ public final class PlanRunner {
   private final Cluster cluster;
   private final StepContext context;
   private final RestartScheduler restarts;
+  private final PlanSuspender suspender;
 
   private final FaultPlan plan;
   private final LeaderFinder.ChangeWatcher leaderWatcher;
@@ -54,6 +55,7 @@ public final class PlanRunner {
   private final CompletableFuture<List<FaultRecord>> finished = new CompletableFuture<>();
   private final Set<String> heldSteps = new HashSet<>();
   private List<String> failedActions = List.of();
+  private String finalRestartId = "";
 
   private final List<CompletableFuture<List<String>>> awaitingHeal = new ArrayList<>();
 
@@ -90,7 +92,8 @@ public final class PlanRunner {
     this.context =
         new StepContext(
             new ClusterAccess(loop, cluster, customFaults), log, settings, this::finishIfAllEnded);
-    this.restarts = new RestartScheduler(context, settings);
+    this.suspender = new PlanSuspender(context, this::faultsInProgress);
+    this.restarts = new RestartScheduler(context, settings, suspender);
     this.leaderWatcher =
         new LeaderFinder.ChangeWatcher(
             loop,
@@ -154,11 +157,20 @@ public final class PlanRunner {
   }
 
   /**
-   * Starts a step that is {@linkplain #hold held}, if the plan has begun. Must be called on the
-   * loop.
+   * Starts a step that is {@linkplain #hold held}, if the plan has begun, and then calls {@code
+   * onReleased}. Must be called on the loop.
    */
-  public void release(String id) {
-    Optional.ofNullable(stepsById.get(id)).ifPresent(Step::begin);
+  public void release(String id, Runnable onReleased) {
+    passGate(
+        id,
+        () -> {
+          Optional.ofNullable(stepsById.get(id)).ifPresent(Step::begin);
+          onReleased.run();
+        });
+  }
+
+  private void passGate(String id, Runnable restart) {
+    suspender.passGate(id.equals(finalRestartId), Duration.ZERO, restart);
   }
 
   /** Like {@link #release}, but records the step as skipped for {@code reason}. */
@@ -179,6 +191,11 @@ public final class PlanRunner {
               ? new Trigger.At(Duration.ZERO)
               : new Trigger.After(new Trigger.FaultStarted(predecessor), Duration.ZERO),
           () -> step.beginAfter(event, delay));
+    } else if (step.definition().trigger() instanceof Trigger.At
+        && step.definition().fault().action().restartsTargets()
+        && !(step.injector() instanceof RestartInjector)) {
+      context.triggers.add(
+          step.definition().trigger(), () -> passGate(step.definition().id(), step::begin));
     } else {
       context.triggers.add(step.definition().trigger(), step::begin);
     }
@@ -276,28 +293,27 @@ public final class PlanRunner {
       if (!isNeeded.getAsBoolean()) {
         return CompletableFuture.completedFuture(true);
       }
-      CompletableFuture<Boolean> suspended = new CompletableFuture<>();
-      suspendBetweenFaults(loop.nowNanos() + maxWait.toNanos(), suspended);
-      return suspended
+      return suspender
+          .suspend(maxWait)
           .thenCompose(unused -> check.get())
-          .whenComplete((unused, failure) -> context.clock.setSuspended(false));
+          .whenComplete((unused, failure) -> suspender.resume());
     });
   }
 
-  private void suspendBetweenFaults(long deadlineNanos, CompletableFuture<Boolean> suspended) {
-    List<Step> faults =
-        stepsById.values().stream()
-            .filter(step -> step.isInProgress() && !restarts.isRollbackOrQueued(step))
-            .toList();
-    if (faults.isEmpty() || loop.nowNanos() >= deadlineNanos) {
-      context.clock.setSuspended(true);
-      faults.forEach(Step::abort);
-    }
-    if (faults.isEmpty()) {
-      suspended.complete(true);
-    } else {
-      loop.after(EFFECT_POLL_NANOS, () -> suspendBetweenFaults(deadlineNanos, suspended));
-    }
+  private List<Step> faultsInProgress() {
+    return stepsById.values().stream()
+        .filter(step -> step.isInProgress() && !restarts.isRollbackOrQueued(step))
+        .toList();
+  }
+
+  /**
+   * Makes timed kills and rollbacks wait for {@code gate}.
+   *
+   * @param finalRestartId the ID of the step that restarts all nodes at the end, if the plan has it
+   */
+  public void gateRestarts(RestartGate gate, String finalRestartId) {
+    suspender.setGate(gate);
+    this.finalRestartId = finalRestartId;
   }
 
   /** Counts a client write that the system has acknowledged. Must be called on the loop. */

@@ -35,6 +35,7 @@ public final class RestartScheduler {
   private final StepContext context;
   private final NodeStates nodes;
   private final RestartSettings settings;
+  private final PlanSuspender suspender;
 
   /** The steps that are due and wait for their turn, oldest first. */
   private final List<RestartInjector> queue = new ArrayList<>();
@@ -53,13 +54,15 @@ public final class RestartScheduler {
   private boolean newVersionDidNotServe;
   private long lastUpgradeNanos;
   private boolean hasRolledBack;
+  private boolean isFirstRollback = true;
   private LongPredicate hasServedSince = unused -> true;
   private LongPredicate isUndecided = unused -> false;
 
   /** Null if the run has no such check, or it has begun. */
   private @Nullable Supplier<CompletionStage<Boolean>> fullRollbackCheck;
 
-  RestartScheduler(StepContext context, RestartSettings settings) {
+  RestartScheduler(StepContext context, RestartSettings settings, PlanSuspender suspender) {
+    this.suspender = suspender;
     this.context = context;
     this.nodes = context.nodes;
     this.settings = settings;
@@ -156,8 +159,14 @@ public final class RestartScheduler {
       newVersionDidNotServe = lacksService;
     }
     hasRolledBack = true;
+    suspender.passGate(
+        isFirstRollback, READY_TIMEOUT, () -> checkAndRollBack(rollback, deadlineNanos));
+  }
+
+  private void checkAndRollBack(RestartInjector rollback, long deadlineNanos) {
     Supplier<CompletionStage<Boolean>> check = fullRollbackCheck;
     if (check == null || !nodes.areAllUpgraded() || nodes.hasCrashed() || newVersionDidNotServe) {
+      isFirstRollback = false;
       rollback.execute();
       return;
     }

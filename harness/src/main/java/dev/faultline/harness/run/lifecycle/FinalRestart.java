@@ -39,7 +39,10 @@ record FinalRestart(FaultStep step, Scheduler scheduler, PlanRunner nemesis) {
     return new FaultPlan(plan.steps().stream().filter(other -> !other.equals(step)).toList());
   }
 
-  /** Waits for the nodes of {@code roles}, and restarts them. Never fails. */
+  /**
+   * Waits for the nodes of {@code roles}, and restarts them. The stage never fails, and stays
+   * incomplete if an outage ends the plan.
+   */
   CompletionStage<?> perform(List<Role> roles, ClusterWatch watch, ReplicaObserver replicas) {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
     watch
@@ -47,9 +50,9 @@ record FinalRestart(FaultStep step, Scheduler scheduler, PlanRunner nemesis) {
         .thenCompose(unused -> replicas.untilCaughtUp(MAX_WAIT))
         .whenComplete((unused, failure) -> {
           if (failure == null) {
-            nemesis.release(step.id());
             // Like any fault, it may take twice its duration to be confirmed.
-            scheduler.after(step.duration().multipliedBy(2).toNanos(), () -> done.complete(null));
+            long waitNanos = step.duration().multipliedBy(2).toNanos();
+            nemesis.release(step.id(), () -> scheduler.after(waitNanos, () -> done.complete(null)));
           } else {
             nemesis.skip(step.id(), StageFailure.message(failure));
             done.complete(null);

@@ -40,9 +40,12 @@ import dev.faultline.harness.run.load.CommandLoad;
 import dev.faultline.harness.run.load.FillerWrites;
 import dev.faultline.harness.run.load.FinalReadHangs;
 import dev.faultline.harness.run.load.HangTracker;
+import dev.faultline.harness.run.load.OutageTracker;
+import dev.faultline.harness.run.load.OutageWait;
 import dev.faultline.harness.run.load.ServiceCheck;
 import dev.faultline.harness.run.load.ServiceTracker;
 import dev.faultline.harness.run.setup.RunRequest;
+import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.system.model.Replication;
 import dev.faultline.harness.system.model.RoleDescription;
@@ -103,6 +106,8 @@ final class RunLifecycle {
   private final Trickle trickle;
   private final FaultStart faultStart;
   private final ServiceTracker service = new ServiceTracker();
+  private final OutageTracker outages;
+  private final OutageWait outageWait;
   private final HangTracker hangs;
   private final FinalReadHangs finalReadHangs;
   private final ServiceCheck serviceCheck;
@@ -224,6 +229,18 @@ final class RunLifecycle {
             trickle,
             new ObservedRun());
     watch.onView(progress::observe);
+    this.outages =
+        new OutageTracker(
+            service, () -> Math.max(nemesis.lastChangeNanos(), disturbedUntilNanos()));
+    this.outageWait =
+        new OutageWait(
+            scheduler,
+            outages,
+            trickle,
+            request.scenario().recoveryTimeout(),
+            new ObservedRun(),
+            this::announce);
+    nemesis.gateRestarts(outageWait, FaultSettings.FINAL_RESTART.word());
     this.load =
         new ClientLoad(
             request,
@@ -236,6 +253,7 @@ final class RunLifecycle {
             finished -> {
               recovery.observe(finished);
               service.observe(finished);
+              outages.observe(finished);
               hangs.observe(finished);
               finalReadHangs.observe(finished);
               if (clients.dependsOnNode()) {
@@ -297,10 +315,7 @@ final class RunLifecycle {
                     || stopped
                     || !exited.isEmpty()
                     || !nemesis.restarts().damagedNodes().isEmpty(),
-            property ->
-                recorder.record(
-                    NemesisEvents.event(
-                        scheduler.nowNanos(), Property.EVENT_FUNCTION, property.json())));
+            this::recordProperty);
     this.commands =
         CommandsWorkload.NAME.equals(request.workload().name())
             ? new CommandLoad(
@@ -480,6 +495,8 @@ final class RunLifecycle {
 
   private void restarting(String node) {
     hangs.disturbed(scheduler.nowNanos());
+    service.restarting(node);
+    outages.restarting(node, scheduler.nowNanos());
     supervisor.restarting(node);
     replicas.restarting(node);
     setup.restarted(node);
@@ -576,7 +593,7 @@ final class RunLifecycle {
         load.begin().toCompletableFuture(); // Completes if the run is stopped.
     CompletableFuture<@Nullable Void> durationElapsed = new CompletableFuture<>();
     faultStart.afterFirstSuccess(clients, () -> startFaults(durationElapsed));
-    return CompletableFuture.anyOf(clients, durationElapsed);
+    return CompletableFuture.anyOf(clients, durationElapsed, outageWait.timedOut());
   }
 
   private CompletionStage<?> runCommands(CommandLoad commandLoad) {
@@ -639,6 +656,11 @@ final class RunLifecycle {
                     () ->
                         load.runFinalReads(Sets.union(exited, exitedOnCorruption), true, timeout)))
         .thenApply(unused -> {
+          for (String rule : load.unansweredRules()) {
+            String name = "rule " + rule + " on the new version";
+            recordProperty(
+                Property.notShown(name, Cause.UNREADABLE, "no query succeeded for " + name));
+          }
           recovered = false;
           hangs.endCheck();
           return !stopped;
@@ -664,14 +686,19 @@ final class RunLifecycle {
     if (!idle.isDone() && request.upgrade().isPresent()) {
       nemesis.repeatFaults(request.scenario().load().duration());
     }
-    return CompletableFuture.anyOf(idle, stopping);
+    return CompletableFuture.anyOf(idle, stopping, outageWait.timedOut());
   }
 
   private CompletionStage<?> performFinalRestart() {
     progress.stop(); // It could prolong a fault that the restart waits for.
-    return finalRestart.isEmpty() || stopped || !exited.isEmpty()
+    return finalRestart.isEmpty() || stopped || !exited.isEmpty() || outageWait.timedOut().isDone()
         ? CompletableFuture.completedFuture(null)
-        : finalRestart.get().perform(cluster.roles().all(), watch, replicas);
+        : CompletableFuture.anyOf(
+            finalRestart
+                .get()
+                .perform(cluster.roles().all(), watch, replicas)
+                .toCompletableFuture(),
+            outageWait.timedOut());
   }
 
   private CompletionStage<?> heal() {
@@ -843,6 +870,11 @@ final class RunLifecycle {
     watch.abandon("the run is over");
     environment.beforeShutdown();
     return load.close();
+  }
+
+  private void recordProperty(Property property) {
+    recorder.record(
+        NemesisEvents.event(scheduler.nowNanos(), Property.EVENT_FUNCTION, property.json()));
   }
 
   private void newLeader(NodeStatus leader) {

@@ -87,6 +87,10 @@ final class FinalReadPhase {
     unanswered.observe(finished.operation(), finished.wasServed());
   }
 
+  List<String> unansweredRules() {
+    return unanswered.rules();
+  }
+
   void cancelRetries() {
     mayRetry = false;
   }

@@ -36,7 +36,7 @@ public final class ServiceCheck {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   /** The workload is not continued for a kind that it has not attempted for this long. */
-  private static final Duration MAX_IDLE_TIME = Duration.ofSeconds(15);
+  static final Duration MAX_IDLE_TIME = Duration.ofSeconds(15);
 
   private static final int MAX_REPEATED_REQUESTS = 32;
   private static final int MIN_RELAPSES = 3;

@@ -48,6 +48,8 @@ final class ServiceRecord {
   /** The nodes whose latest operation failed. */
   private final Set<String> failingNodes = new LinkedHashSet<>();
 
+  private final Set<String> nodesRestartedSinceFailure = new LinkedHashSet<>();
+
   /** The recent successes that came through another node than the one before. */
   private final Deque<FinishedOperation> turns = new ArrayDeque<>();
 
@@ -102,6 +104,7 @@ final class ServiceRecord {
     }
     consecutiveFailures++;
     failingNodes.add(finished.node());
+    nodesRestartedSinceFailure.remove(finished.node());
     if (lastFailure == null || finished.invokedNanos() >= lastFailure.invokedNanos()) {
       lastFailure = finished;
     }
@@ -164,6 +167,22 @@ final class ServiceRecord {
   boolean isFailing(long nanos) {
     return (likelyNodes() == 1 ? consecutiveFailures > 0 : !failingNodes.isEmpty())
         && nodesServingSince(nanos).size() < likelyNodes();
+  }
+
+  void restarting(String node) {
+    nodesRestartedSinceFailure.add(node);
+  }
+
+  /**
+   * Returns whether this kind {@linkplain #isFailing is failing} because of attempts since {@code
+   * nanos}. If another node serves, those before a node's restart do not count, because roaming
+   * clients need not return to it.
+   */
+  boolean hasFailedSince(long nanos) {
+    return isFailing(nanos)
+        && lastFailure().invokedNanos() >= nanos
+        && (nodesServingSince(nanos).isEmpty()
+            || !nodesRestartedSinceFailure.containsAll(failingNodes));
   }
 
   void requireReliability() {

@@ -65,6 +65,10 @@ public final class ServiceTracker {
     haveFaultsBegun = true;
   }
 
+  public void restarting(String node) {
+    byKind.values().forEach(kind -> kind.restarting(node));
+  }
+
   /** Notes the start or the end of an operation. */
   public void observe(Event event) {
     if (event.type() == EventType.INVOKE) {
@@ -90,22 +94,21 @@ public final class ServiceTracker {
   public void observe(FinishedOperation finished) {
     Operation operation = finished.operation();
     Optional<OperationError> error = errorOf(finished.outcome());
-    if (error.isPresent() && finished.wasServed()) {
-      return; // A failed comparison does not show whether a matching one would succeed.
+    if (isFailedComparison(finished)) {
+      return;
     }
-    String kind = OutcomeCounts.kindOf(operation.f(), operation.value());
-    ServiceRecord record = byKind.computeIfAbsent(kind, ServiceRecord::new);
+    String kind = kindOf(finished);
+    ServiceRecord record = kind(kind);
     List<KindAndKey> keys =
         trackedKeys(operation).stream().map(key -> new KindAndKey(kind, key)).toList();
-    if (error.isPresent()
-        && !Rejections.includes(error.get(), operation instanceof NamedOperation.Change)) {
+    if (isFailure(finished)) {
       for (KindAndKey key : keys) {
         ServiceRecord ofKey = byKey.computeIfAbsent(key, unused -> new ServiceRecord(kind));
         ofKey.failed(finished);
         // Transactions on a popular key can all conflict.
         if (record.isServedBy(finished.node())
             && !(operation instanceof Operation.Transaction)
-            && !error.get().code().equals("conflict")) {
+            && !error.orElseThrow().code().equals("conflict")) {
           ofKey.countIsolatedFailure();
         }
       }
@@ -167,6 +170,27 @@ public final class ServiceTracker {
     };
   }
 
+  /** A failed comparison does not show whether a matching one would succeed. */
+  static boolean isFailedComparison(FinishedOperation finished) {
+    return finished.wasServed() && !(finished.outcome() instanceof Outcome.Ok);
+  }
+
+  /** Returns whether the operation ended with an error that is not a legitimate rejection. */
+  static boolean isFailure(FinishedOperation finished) {
+    boolean isApplication = finished.operation() instanceof NamedOperation.Change;
+    return errorOf(finished.outcome())
+        .filter(error -> !Rejections.includes(error, isApplication))
+        .isPresent();
+  }
+
+  static String kindOf(FinishedOperation finished) {
+    return OutcomeCounts.kindOf(finished.operation().f(), finished.operation().value());
+  }
+
+  ServiceRecord kind(String kind) {
+    return byKind.computeIfAbsent(kind, ServiceRecord::new);
+  }
+
   Collection<ServiceRecord> kinds() {
     return byKind.values();
   }
@@ -203,8 +227,7 @@ public final class ServiceTracker {
             .noneMatch(kind ->
                 (kind.successes() * FREQUENT_ONE_IN > successes
                         && kind.nodesServingSince(sinceNanos).isEmpty())
-                    || (kind.isFailing(sinceNanos)
-                        && kind.lastFailure().invokedNanos() >= sinceNanos))
+                    || kind.hasFailedSince(sinceNanos))
         && isolatedFailuresByKey.values().stream().allMatch(count -> count < MIN_ISOLATED_FAILURES);
   }
 
@@ -218,7 +241,6 @@ public final class ServiceTracker {
   }
 
   private Map<KindAndKey, ServiceRecord> keysFailingSince(long nanos) {
-    return Maps.filterValues(
-        byKey, key -> key.isFailing(nanos) && key.lastFailure().invokedNanos() >= nanos);
+    return Maps.filterValues(byKey, key -> key.hasFailedSince(nanos));
   }
 }

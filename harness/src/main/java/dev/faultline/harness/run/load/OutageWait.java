@@ -1,0 +1,115 @@
+package dev.faultline.harness.run.load;
+
+import dev.faultline.checkers.Cause;
+import dev.faultline.checkers.Property;
+import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.nemesis.RestartGate;
+import dev.faultline.harness.run.health.ProgressMonitor;
+import dev.faultline.harness.run.health.Trickle;
+import dev.faultline.harness.run.load.OutageTracker.Outage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * Delays restarts during an outage that no fault explains, because a restart would cure a leak or a
+ * deadlock. If the outage lasts, the main phase ends without the restart, and the checks after
+ * healing judge the cluster. Confined to the scheduler's thread.
+ */
+public final class OutageWait implements RestartGate {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+  /** Elections and pauses for garbage collection are usually shorter. */
+  private static final Duration MIN_OUTAGE = Duration.ofSeconds(2);
+
+  private final Scheduler scheduler;
+  private final OutageTracker tracker;
+  private final Trickle trickle;
+  private final Duration timeout;
+  private final ProgressMonitor.Host run;
+  private final Consumer<String> console;
+  private final CompletableFuture<Boolean> timedOut = new CompletableFuture<>();
+  private final List<Outage> awaited = new ArrayList<>();
+
+  /** Creates a gate that delays each restart by at most {@code timeout}. */
+  public OutageWait(
+      Scheduler scheduler,
+      OutageTracker tracker,
+      Trickle trickle,
+      Duration timeout,
+      ProgressMonitor.Host run,
+      Consumer<String> console) {
+    this.scheduler = scheduler;
+    this.tracker = tracker;
+    this.trickle = trickle;
+    this.timeout = timeout;
+    this.run = run;
+    this.console = console;
+  }
+
+  /** Returns a future that completes if the main phase must end because an outage lasts. */
+  public CompletableFuture<?> timedOut() {
+    return timedOut;
+  }
+
+  @Override
+  public boolean isClosed(boolean isLast) {
+    if (awaited.isEmpty()) {
+      tracker.ongoing(scheduler.nowNanos()).stream()
+          .filter(outage -> mustAwait(outage, isLast))
+          .forEach(awaited::add);
+    }
+    return isOutageOngoing();
+  }
+
+  /** A kill during the recovery from another fault finds bugs, so it usually does not wait. */
+  private boolean mustAwait(Outage outage, boolean isLast) {
+    return isLast
+        ? outage.isSpontaneous || outage.hasLasted(MIN_OUTAGE)
+        : !outage.wasRestarted && outage.hasLasted(outage.isSpontaneous ? MIN_OUTAGE : timeout);
+  }
+
+  /** Forgets the awaited outages that have ended, and all if the rest may be chance. */
+  private boolean isOutageOngoing() {
+    awaited.retainAll(tracker.ongoing(scheduler.nowNanos()));
+    if (!OutageTracker.areSignificant(awaited) || run.excuse().isPresent()) {
+      awaited.clear();
+    }
+    return !awaited.isEmpty();
+  }
+
+  @Override
+  public CompletionStage<Boolean> awaitOpen() {
+    if (!isOutageOngoing()) {
+      return CompletableFuture.completedFuture(true);
+    }
+    console.accept("delaying a restart: " + awaited.getFirst() + " keeps failing");
+    CompletableFuture<Boolean> isOpen = new CompletableFuture<>();
+    trickle.awaitService(scheduler.nowNanos(), timeout);
+    // A background fault could prolong the outage, or restart the node.
+    run.stopBackgroundFaults();
+    poll(scheduler.nowNanos() + timeout.toNanos(), isOpen);
+    return isOpen;
+  }
+
+  private void poll(long deadlineNanos, CompletableFuture<Boolean> isOpen) {
+    if (!isOutageOngoing()) {
+      trickle.endWait();
+      isOpen.complete(true);
+    } else if (scheduler.nowNanos() < deadlineNanos) {
+      scheduler.after(POLL_INTERVAL.toNanos(), () -> poll(deadlineNanos, isOpen));
+    } else {
+      String reason =
+          "the remaining faults were skipped, because %s kept failing with no fault active"
+              .formatted(awaited.getFirst());
+      run.record(
+          Property.EVENT_FUNCTION,
+          Property.notShown("fault plan completes", Cause.PLAN, reason).json());
+      isOpen.complete(false);
+      timedOut.complete(true);
+    }
+  }
+}
