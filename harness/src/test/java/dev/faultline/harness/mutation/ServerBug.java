@@ -33,6 +33,9 @@ enum ServerBug implements Change {
   HALVES_TTL("Lease/LeaseGrant"),
   IGNORES_KEEP_ALIVE("Lease/LeaseGrant"),
   ROUNDS_LEASE_ID("Lease/LeaseGrant"),
+  REJECTS_NEGATIVE_LEASE_ID("Lease/LeaseGrant"),
+  RENEWS_ONCE_PER_STREAM("Lease/LeaseKeepAlive"),
+  TRUNCATES_LIMIT("KV/Range"),
   SORTS_IGNORING_CASE("KV/Range"),
   SORTS_SIGNED_BYTES("KV/Range"),
   SORTS_VERSIONS_AS_TEXT("KV/Range"),
@@ -60,10 +63,18 @@ enum ServerBug implements Change {
   GrpcProxy.Filter filter(Runnable onAltered) {
     return new GrpcProxy.Filter() {
       private volatile byte[] lastRequest = {};
+      private volatile boolean isReused;
 
       @Override
       public byte[] request(byte[] request) {
+        isReused = lastRequest.length > 0;
         lastRequest = request;
+        if (ServerBug.this == TRUNCATES_LIMIT
+            && Mutant.parse(rpc().options(), request) instanceof RangeRequest range
+            && range.getLimit() > Integer.MAX_VALUE) {
+          onAltered.run();
+          return range.toBuilder().setLimit((int) range.getLimit()).build().toByteArray();
+        }
         if (ServerBug.this == APPLIES_ONE_FILTER
             && Mutant.parse(WatchRequest.getDefaultInstance(), request)
                 instanceof WatchRequest watch
@@ -97,7 +108,18 @@ enum ServerBug implements Change {
           onAltered.run();
           return new GrpcProxy.Reply(List.of(), Status.INVALID_ARGUMENT);
         }
-        if (response instanceof LeaseGrantResponse lease && ServerBug.this != ROUNDS_LEASE_ID) {
+        if (ServerBug.this == RENEWS_ONCE_PER_STREAM && isReused) {
+          onAltered.run();
+          return new GrpcProxy.Reply(List.of(), Status.OK);
+        }
+        if (ServerBug.this == REJECTS_NEGATIVE_LEASE_ID
+            && response instanceof LeaseGrantResponse lease
+            && lease.getID() < 0) {
+          onAltered.run();
+          return new GrpcProxy.Reply(List.of(), Status.INVALID_ARGUMENT);
+        }
+        if (response instanceof LeaseGrantResponse lease
+            && (ServerBug.this == HALVES_TTL || ServerBug.this == IGNORES_KEEP_ALIVE)) {
           revokeLater(lease, upstream, onAltered);
         }
         List<Message> changed = change(lastRequest, response);
@@ -129,7 +151,7 @@ enum ServerBug implements Change {
         yield List.of(
             chosen == 0 ? lease : lease.toBuilder().setID((long) (double) chosen).build());
       }
-      case RangeResponse range -> {
+      case RangeResponse range when this != TRUNCATES_LIMIT -> {
         Comparator<KeyValue> order = order((RangeRequest) Mutant.parse(rpc().options(), request));
         List<KeyValue> sorted = range.getKvsList().stream().sorted(order).toList();
         yield List.of(range.toBuilder().clearKvs().addAllKvs(sorted).build());
