@@ -235,6 +235,10 @@ public final class CampaignPlan {
     }
     Map<ScenarioKey<?>, String> overrides = overrides(given);
     GivenOptions all = given.overlaidWith(GivenOptions.ofOptions(overrides));
+    // A comparison of answers has no faults, so the default ones need not be possible.
+    if (entry.sameAnswersAs().isPresent() && all.text(FaultSettings.FAULTS).isEmpty()) {
+      all = all.withValue(FaultSettings.FAULTS, List.of());
+    }
     Scenario scenario = Scenario.resolve(all);
     if (isUpgradeEntry(given) && scenario.upgrade().target().isEmpty()) {
       recordSkipped(

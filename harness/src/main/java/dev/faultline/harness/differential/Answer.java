@@ -28,6 +28,9 @@ record Answer(List<Message> responses, Optional<Status> error, boolean splitsRev
 
     static final Status EXPIRED_DESPITE_RENEWAL = new Status("early expiry", "despite the renewal");
 
+    /** The outcome of {@link Step.Action#RENEW_TWICE} if the stream ends or stays silent. */
+    static final Status NO_SECOND_RESPONSE = new Status("no second response", "");
+
     @Override
     public String toString() {
       return text.isEmpty() ? code : code + ": " + text;
@@ -44,6 +47,10 @@ record Answer(List<Message> responses, Optional<Status> error, boolean splitsRev
 
   boolean isLost() {
     return error.equals(Optional.of(Status.LOST));
+  }
+
+  boolean isCompacted() {
+    return error.filter(status -> status.text.endsWith("has been compacted")).isPresent();
   }
 
   /** Returns the revision in the header of the first response; 0 if there is none. */

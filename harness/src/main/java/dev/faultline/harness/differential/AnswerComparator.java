@@ -204,9 +204,7 @@ public final class AnswerComparator {
         int last = trial.steps().size() - 1;
         int divergence = trial.divergence().orElse(last + 1);
         if (divergence <= last && last > 0 && !Sequences.isSlow(trial.steps())) {
-          List<Step> rest = new ArrayList<>(trial.steps());
-          rest.remove(divergence);
-          next.add(rest);
+          next.add(Sequences.avoiding(trial.steps(), divergence));
         }
       }
       remaining = List.copyOf(next);

@@ -110,6 +110,15 @@ record AnswerSummary(Server reference, Map<Server, Triage> others, Map<String, S
   private AnswerComparison.Difference describe(Server server, Triage.Group group, int occurrences) {
     Mismatch example = group.example();
     String id = group.signature().id(server.systemName());
+    // A new store needs the compaction that the compared clusters already had.
+    boolean lacksCompaction =
+        example.expected().isCompacted()
+            && example.evidence().stream()
+                .limit(example.index())
+                .noneMatch(step -> step.is(EtcdCall.COMPACT));
+    List<Step> steps = new ArrayList<>(lacksCompaction ? Server.PREPARATION : List.of());
+    int index = steps.size() + example.index();
+    steps.addAll(example.evidence());
     return new AnswerComparison.Difference(
         id,
         server.name(),
@@ -117,10 +126,10 @@ record AnswerSummary(Server reference, Map<Server, Triage> others, Map<String, S
         occurrences,
         accepted.get(id),
         group.isMinimal(),
-        example.evidence().stream().map(Step::toString).toList(),
-        example.index(),
+        steps.stream().map(Step::toString).toList(),
+        index,
         fieldsOf(example),
-        EtcdctlCommands.of(example.evidence()));
+        EtcdctlCommands.of(steps));
   }
 
   private static List<AnswerComparison.Field> fieldsOf(Mismatch mismatch) {

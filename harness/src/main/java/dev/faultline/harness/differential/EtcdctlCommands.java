@@ -46,7 +46,7 @@ final class EtcdctlCommands {
   private String command(Step.Action action) {
     return switch (action) {
       case PAUSE -> "sleep 1";
-      case HALF_CLOSE -> inexpressible();
+      case HALF_CLOSE, RENEW_TWICE -> inexpressible();
       case AWAIT_EXPIRY, CHANGE_LEADER, RESTART -> "# " + action;
     };
   }
@@ -71,7 +71,8 @@ final class EtcdctlCommands {
               + arguments(Messages.child(request, "create_request"))
               + " -w json & sleep 1";
       case LEASE_GRANT ->
-          grantedLeases.add(id)
+          // etcdctl cannot choose an ID, which matters only for an unusual one.
+          id >= 0 && id < Features.LARGE_NUMBER && grantedLeases.add(id)
               ? "lease%s=$(etcdctl lease grant %s | cut -d' ' -f2)"
                   .formatted(id, argument(Long.toString(Messages.number(request, "TTL"))))
               : inexpressible();

@@ -84,7 +84,8 @@ final class FeatureCounts {
     if (differences.stream().anyMatch(each -> isCause(feature, each, common))) {
       return AnswerComparison.Support.DIFFERENT;
     }
-    return equal.contains(feature)
+    // etcd sends these notifications every ten minutes, so a comparison sees none.
+    return equal.contains(feature) && !feature.equals("Watch.progress_notify")
         ? AnswerComparison.Support.SAME
         : AnswerComparison.Support.NOT_TESTED;
   }

@@ -27,6 +27,12 @@ final class Features {
 
   static final String MANY_KEYS = "Put.key=many";
 
+  /** The lowest number that does not fit into 32 bits. */
+  static final long LARGE_NUMBER = 1L << 32;
+
+  /** A transaction with more comparisons or operations in one list tests a limit. */
+  static final int MAX_SHORT_LIST = 8;
+
   /** The features whose effect shows only in later answers. */
   private static final List<String> WITH_LATER_EFFECT =
       List.of(
@@ -123,6 +129,9 @@ final class Features {
         .getAllFields()
         .forEach((field, values) -> {
           String option = owner + "." + field.getName();
+          if (Messages.elements(values).size() > MAX_SHORT_LIST) {
+            features.add(owner + ".size=large");
+          }
           for (Object value : new LinkedHashSet<>(Messages.elements(values))) {
             switch (value) {
               case Message unused
@@ -170,8 +179,8 @@ final class Features {
     if (value instanceof Long number && field.getName().equals("TTL")) {
       return Optional.of("short").filter(unused -> number <= 2);
     }
-    if (value instanceof Long number && number < 0) {
-      return Optional.of("negative");
+    if (value instanceof Long number && (number < 0 || number >= LARGE_NUMBER)) {
+      return Optional.of(number < 0 ? "negative" : "large");
     }
     if (text.equals(RequestGenerator.UNBOUNDED)) {
       return Optional.of("unbounded");

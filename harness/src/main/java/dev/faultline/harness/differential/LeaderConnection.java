@@ -62,7 +62,7 @@ final class LeaderConnection {
 
   boolean supports(Step.Action action) {
     return switch (action) {
-      case PAUSE, HALF_CLOSE, AWAIT_EXPIRY -> true;
+      case PAUSE, HALF_CLOSE, RENEW_TWICE, AWAIT_EXPIRY -> true;
       case RESTART -> cluster.capabilities().contains(Capability.KILL);
       case CHANGE_LEADER ->
           supports(Step.Action.RESTART)
@@ -73,7 +73,17 @@ final class LeaderConnection {
 
   /** Sends a unary request. The stage completes on the event loop. */
   CompletionStage<Message> send(Message request, Duration timeout) {
-    return TimedCall.withTimeout(loop(), timeout, "a request", () -> transport().send(request))
+    return awaitResponse(() -> transport().send(request), timeout);
+  }
+
+  /** See {@link EtcdTransport#sendTwice}. */
+  CompletionStage<Message> sendTwice(Message renewal, Duration timeout) {
+    return awaitResponse(() -> transport().sendTwice(renewal), timeout);
+  }
+
+  private CompletionStage<Message> awaitResponse(
+      Supplier<CompletionStage<Message>> call, Duration timeout) {
+    return TimedCall.withTimeout(loop(), timeout, "a request", call)
         .exceptionallyCompose(failure ->
             CompletableFuture.failedFuture(
                 failure instanceof TimedCall.OverdueException

@@ -27,8 +27,8 @@ import java.util.regex.Pattern;
 final class Normalizer {
 
   /**
-   * A lease with this ID or a higher one is granted without an ID, and the ID then stands for the
-   * one that the server chose.
+   * A lease with this ID or a higher 32-bit one is granted without an ID, and the ID then stands
+   * for the one that the server chose.
    */
   static final long FIRST_GENERATED_LEASE = 100;
 
@@ -66,8 +66,7 @@ final class Normalizer {
   Normalizer(int execution) {
     pathPrefix = String.format(Locale.ROOT, "/faultline/%07d", execution);
     prefix = String.format(Locale.ROOT, "~faultline/%07d/", execution);
-    // From 2^53, a server that converts IDs to floating point rounds them.
-    leaseOffset = (1L << 53) + execution * LEASES_PER_EXECUTION;
+    leaseOffset = execution * LEASES_PER_EXECUTION;
   }
 
   /** Makes the server's {@code revision} appear as revision 1. */
@@ -83,8 +82,9 @@ final class Normalizer {
             switch (value) {
               case Long revision when EtcdSchema.isRevision(field) && revision > 0 ->
                   revision + revisionOffset;
-              case Long lease when EtcdSchema.isLease(field) && lease > 0 -> {
-                long id = generatedLeases.getOrDefault(lease, lease + leaseOffset);
+              case Long lease when EtcdSchema.isLease(field) && lease != 0 -> {
+                long id =
+                    generatedLeases.getOrDefault(lease, lease + Long.signum(lease) * leaseOffset);
                 leasesByServerId.putIfAbsent(id, lease);
                 yield id;
               }
@@ -98,7 +98,8 @@ final class Normalizer {
 
   static boolean asksForLeaseId(Message request) {
     return request.getDescriptorForType().equals(EtcdCall.LEASE_GRANT.requestType())
-        && Messages.number(request, "ID") >= FIRST_GENERATED_LEASE;
+        && Messages.number(request, "ID") >= FIRST_GENERATED_LEASE
+        && Messages.number(request, "ID") < Features.LARGE_NUMBER;
   }
 
   private ByteString withPrefix(ByteString key) {
@@ -133,6 +134,11 @@ final class Normalizer {
     if (asksForLeaseId(request) && Messages.has(response, "ID")) {
       generatedLeases.put(Messages.number(request, "ID"), Messages.number(response, "ID"));
       leasesByServerId.putIfAbsent(Messages.number(response, "ID"), Messages.number(request, "ID"));
+    } else if (Messages.has(request, "TTL")
+        && Messages.number(request, "ID") >= Features.LARGE_NUMBER) {
+      // Shows how a server has rounded or truncated the ID.
+      long granted = Messages.number(response, "ID");
+      leasesByServerId.putIfAbsent(granted, granted - leaseOffset);
     }
     return switch (EtcdCall.of(request)) {
       case RANGE ->
@@ -154,7 +160,7 @@ final class Normalizer {
               case Long unused when SERVER_SPECIFIC_FIELDS.contains(field.getName()) -> 0L;
               case Long revision when EtcdSchema.isRevision(field) && revision > 0 ->
                   revision > revisionOffset ? revision - revisionOffset : FOREIGN;
-              case Long lease when EtcdSchema.isLease(field) && lease > 0 ->
+              case Long lease when EtcdSchema.isLease(field) && lease != 0 ->
                   leasesByServerId.getOrDefault(lease, FOREIGN);
               case ByteString bytes when EtcdSchema.isKey(field) ->
                   abbreviate(

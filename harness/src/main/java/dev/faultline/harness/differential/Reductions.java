@@ -15,9 +15,6 @@ import java.util.stream.Stream;
 /** Proposes simpler sequences that may still show a mismatch, the boldest first. */
 final class Reductions {
 
-  /** A longer list tests a limit, and is only removed as a whole. */
-  private static final int MAX_REDUCED_LIST = 8;
-
   /** Selects the failure branch without using an option. */
   private static final List<Message> FALSE_COMPARISON =
       Messages.children(EtcdCall.TXN.request("compare{key:'a' version:99}"), "compare");
@@ -152,7 +149,12 @@ final class Reductions {
           }
           if (value instanceof Message nested) {
             simplify(nested).forEach(each -> simpler.add(Messages.with(message, name, each)));
-          } else if (value instanceof List<?> list && list.size() <= MAX_REDUCED_LIST) {
+          } else if (value instanceof List<?> list && list.size() > Features.MAX_SHORT_LIST) {
+            // The exact limit is not searched for, and each attempt with many keys is slow.
+            if (!Messages.format(list.getFirst()).contains(Normalizer.COUNTER)) {
+              simpler.add(Messages.with(message, name, list.subList(0, 2)));
+            }
+          } else if (value instanceof List<?> list) {
             for (int i = 0; i < list.size(); i++) {
               List<Object> changed = new ArrayList<>(list);
               Object element = changed.remove(i);

@@ -38,6 +38,7 @@ final class SequenceExecution {
           "compare{key:'/start' target:MOD mod_revision:0} success{request_put{key:'/start'}}");
 
   private static final Message PUT = EtcdCall.PUT.request("key:'/start'");
+  private static final Message RENEW = EtcdCall.LEASE_KEEP_ALIVE.request("ID:1");
   private static final Message READ = EtcdCall.RANGE.request("key:'/start'");
 
   private final LeaderConnection connection;
@@ -202,26 +203,43 @@ final class SequenceExecution {
     if (action.closesWatches()) {
       closeWatches();
     }
-    CompletionStage<?> done =
-        switch (action) {
-          case PAUSE -> await(() -> false, PAUSE);
-          case HALF_CLOSE -> {
-            if (stream != null) {
-              stream.halfClose();
-            }
-            yield drainWatches();
-          }
-          case AWAIT_EXPIRY -> {
-            // etcd's shortest lease grows with its election timeout.
-            long seconds = Math.clamp(lastGrantedSeconds, 0, 30);
-            yield awaitRevisionAfter(
-                writtenRevision, loop.nowNanos() + EXPIRY_TIMEOUT.plusSeconds(seconds).toNanos());
-          }
-          case CHANGE_LEADER -> connection.changeLeader();
-          case RESTART -> connection.restart();
-        };
-    return done.thenApply(
-        unused -> action == Step.Action.AWAIT_EXPIRY ? checkExpiry() : Answer.NONE);
+    return switch (action) {
+      case PAUSE -> withoutAnswer(await(() -> false, PAUSE));
+      case HALF_CLOSE -> {
+        if (stream != null) {
+          stream.halfClose();
+        }
+        yield withoutAnswer(drainWatches());
+      }
+      case RENEW_TWICE -> renewTwice();
+      case AWAIT_EXPIRY -> {
+        // etcd's shortest lease grows with its election timeout.
+        long seconds = Math.clamp(lastGrantedSeconds, 0, 30);
+        yield awaitRevisionAfter(
+                writtenRevision, loop.nowNanos() + EXPIRY_TIMEOUT.plusSeconds(seconds).toNanos())
+            .thenApply(unused -> checkExpiry());
+      }
+      case CHANGE_LEADER -> withoutAnswer(connection.changeLeader());
+      case RESTART -> withoutAnswer(connection.restart());
+    };
+  }
+
+  private static CompletionStage<Answer> withoutAnswer(CompletionStage<?> action) {
+    return action.thenApply(unused -> Answer.NONE);
+  }
+
+  /** Other steps compare a single renewal, so its error or response is not reported here. */
+  private CompletionStage<Answer> renewTwice() {
+    return call(RENEW)
+        .thenCompose(single ->
+            single.error().isPresent()
+                ? completedFuture(single.isLost() ? single : Answer.NONE)
+                : connection
+                    .sendTwice(normalizer.toServer(RENEW), answerTimeout)
+                    .handle((unused, failure) ->
+                        failure == null
+                            ? Answer.NONE
+                            : Answer.of(Answer.Status.NO_SECOND_RESPONSE)));
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.faultline.harness.differential;
 
+import com.google.common.collect.Lists;
 import com.google.common.io.Resources;
 import com.google.protobuf.Message;
 import dev.faultline.workloads.etcd.EtcdCall;
@@ -57,6 +58,37 @@ final class Sequences {
     return steps.stream()
         .filter(step -> !Features.of(step).containsAll(List.of("Put", "Range.revision")))
         .toList();
+  }
+
+  /**
+   * Returns a sequence that avoids the step at {@code index}, which a server has answered
+   * differently. If that step creates many keys, the server may allow fewer operations per
+   * transaction, so all such steps are split. Without them, no large answer would be compared.
+   */
+  static List<Step> avoiding(List<Step> steps, int index) {
+    if (split(steps.get(index)).size() > 1) {
+      return steps.stream().flatMap(step -> split(step).stream()).toList();
+    }
+    List<Step> rest = new ArrayList<>(steps);
+    rest.remove(index);
+    return rest;
+  }
+
+  private static List<Step> split(Step step) {
+    if (!(step instanceof Step.Request(Message txn))
+        || !Features.of(step).contains(Features.MANY_KEYS)
+        || Messages.children(txn, "success").size() <= Features.MAX_SHORT_LIST) {
+      return List.of(step);
+    }
+    List<Step> parts = new ArrayList<>();
+    for (List<Message> puts :
+        Lists.partition(
+            Messages.children(txn, "success"), Messages.children(txn, "success").size() / 2)) {
+      String line = new Step.Request(Messages.with(txn, "success", puts)).toString();
+      parts.add(
+          Step.parse(line.replace(Normalizer.COUNTER, parts.size() + "-" + Normalizer.COUNTER)));
+    }
+    return parts;
   }
 
   static List<Step> random(RandomGenerator random) {

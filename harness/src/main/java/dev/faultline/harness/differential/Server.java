@@ -46,7 +46,7 @@ final class Server implements Closeable {
    * etcd answers some requests differently until its first compaction, so every cluster begins with
    * one.
    */
-  private static final List<Step> PREPARATION = List.of(Step.parse("Compact revision:1"));
+  static final List<Step> PREPARATION = List.of(Step.parse("Compact revision:1"));
 
   private final String name;
   private final RunRequest request;

@@ -27,6 +27,8 @@ sealed interface Step {
     PAUSE("one second"),
     /** Ends the requests of the watch stream. etcd keeps sending its events. */
     HALF_CLOSE("half-close"),
+    /** Renews lease 1 twice on one stream, as clients do. */
+    RENEW_TWICE("two renewals on one stream"),
     /**
      * Waits until the revision changes, as it does when a lease with keys expires. Fails if that
      * happens too early for the last granted lease.

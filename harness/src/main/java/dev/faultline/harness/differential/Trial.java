@@ -95,8 +95,16 @@ record Trial(List<Step> steps, Transcript expected, Transcript actual) {
 
   /** An early expiry counts against the call that promised a later one. */
   private Set<String> featuresOf(int index) {
+    if (steps.get(index) == Step.Action.RENEW_TWICE) {
+      return Set.of(EtcdCall.LEASE_KEEP_ALIVE.methodName());
+    }
     if (steps.get(index) != Step.Action.AWAIT_EXPIRY) {
-      return Features.of(steps, index);
+      Set<String> features = Features.of(steps, index);
+      // The compaction with which every cluster begins is not among the steps.
+      if (expected.answers().get(index).isCompacted()) {
+        features.add(Features.AFTER + EtcdCall.COMPACT.methodName());
+      }
+      return features;
     }
     boolean wasRenewed =
         actual.answers().get(index).equals(Answer.of(Answer.Status.EXPIRED_DESPITE_RENEWAL));

@@ -35,7 +35,9 @@ class CompareAnswersIT {
     assertThat(ran.status()).as(ran.out() + ran.err()).isZero();
     assertThat(answers().reference()).isEqualTo("etcd");
     assertThat(answers().features())
-        .noneMatch(feature -> feature.support().containsValue(AnswerComparison.Support.NOT_TESTED));
+        .filteredOn(feature -> feature.support().containsValue(AnswerComparison.Support.NOT_TESTED))
+        .extracting(AnswerComparison.Feature::name)
+        .containsExactly("Watch.progress_notify");
   }
 
   @Test
@@ -67,7 +69,7 @@ class CompareAnswersIT {
     Path file =
         Files.writeString(
             directory.resolve("gate.yaml"),
-            "matrix: {same-answers-as: paxos, cluster: simulated, faults: none, deviation: "
+            "matrix: {same-answers-as: paxos, cluster: simulated, nodes: 1, deviation: "
                 + WATCH_BUG
                 + "}");
 

@@ -11,6 +11,18 @@ import org.junit.jupiter.api.Test;
 class SequencesTest {
 
   @Test
+  void manyKeysAreCreatedInSmallerTransactionsIfALargeOneIsRejected() {
+    Step range = Step.parse("Range key:'a' range_end:'z'");
+    List<Step> steps = List.of(Step.parse("Txn success{request_put{key:'a<n>'}}*128"), range);
+
+    assertThat(Sequences.avoiding(steps, 0))
+        .containsExactly(
+            Step.parse("Txn success{request_put{key:'a0-<n>'}}*64"),
+            Step.parse("Txn success{request_put{key:'a1-<n>'}}*64"),
+            range);
+  }
+
+  @Test
   void theFixedSequencesTryEveryOptionThatTheGeneratorSets() {
     SplittableRandom random = new SplittableRandom(1);
     Set<String> generated =

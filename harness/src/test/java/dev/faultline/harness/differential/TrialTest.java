@@ -146,6 +146,36 @@ class TrialTest {
         .containsExactly("Watch.fragment");
   }
 
+  @Test
+  void acceptingALimitOfOperationsDoesNotAcceptTheRejectionOfSmallTransactions() {
+    String txn = "Txn success{request_range{key:'a'}}";
+    Set<String> accepted = Set.of(rejection(txn + "*128").id("mine"));
+
+    assertThat(rejection(txn + "*101").findAccepted("mine", accepted)).isPresent();
+    assertThat(rejection(txn).findAccepted("mine", accepted)).isEmpty();
+  }
+
+  @Test
+  void aRoundedLeaseIdIsShownAsTheExampleWouldGetIt() {
+    Normalizer normalizer = new Normalizer(7);
+    Message request = EtcdCall.LEASE_GRANT.request("ID:9007199254740993 TTL:60");
+    long rounded = (long) (double) Messages.number(normalizer.toServer(request), "ID");
+    Message response = answer(EtcdCall.LEASE_GRANT, "ID:" + rounded).responses().getFirst();
+
+    assertThat(Messages.number(normalizer.fromServer(request, response, Duration.ZERO), "ID"))
+        .isEqualTo(9_007_199_254_740_992L);
+  }
+
+  private static Signature rejection(String txn) {
+    return new Trial(
+            List.of(Step.parse(txn)),
+            transcript(answer(EtcdCall.TXN, "")),
+            transcript(Answer.of(new Answer.Status("INVALID_ARGUMENT", ""))))
+        .mismatches()
+        .getFirst()
+        .signature();
+  }
+
   private static Answer watch(String... responses) {
     WatchLog log = new WatchLog();
     log.sent(0, EtcdCall.WATCH.request("create_request{key:'a' fragment:true}"));

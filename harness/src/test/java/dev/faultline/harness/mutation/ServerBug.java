@@ -73,7 +73,7 @@ enum ServerBug implements Change {
             && Mutant.parse(rpc().options(), request) instanceof RangeRequest range
             && range.getLimit() > Integer.MAX_VALUE) {
           onAltered.run();
-          return range.toBuilder().setLimit((int) range.getLimit()).build().toByteArray();
+          return range.toBuilder().setLimit(range.getLimit() % (1L << 32)).build().toByteArray();
         }
         if (ServerBug.this == APPLIES_ONE_FILTER
             && Mutant.parse(WatchRequest.getDefaultInstance(), request)

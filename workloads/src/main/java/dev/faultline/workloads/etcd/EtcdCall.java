@@ -40,7 +40,10 @@ public enum EtcdCall {
         MethodDescriptor.newBuilder(
                 ProtoUtils.<Message>marshaller(DynamicMessage.getDefaultInstance(requestType)),
                 ProtoUtils.marshaller(emptyResponse))
-            .setType(MethodDescriptor.MethodType.UNARY)
+            .setType(
+                methodName.equals("LeaseKeepAlive")
+                    ? MethodDescriptor.MethodType.BIDI_STREAMING
+                    : MethodDescriptor.MethodType.UNARY)
             .setFullMethodName("etcdserverpb." + service + "/" + methodName)
             .build();
   }

@@ -44,6 +44,14 @@ public interface EtcdTransport {
     throw new UnsupportedOperationException("this transport cannot send protobuf messages");
   }
 
+  /**
+   * Like {@link #send}, but sends a lease renewal again after its response, on the same stream if
+   * this transport has such streams. Completes with the second response.
+   */
+  default CompletionStage<Message> sendTwice(Message renewal) {
+    return send(renewal).thenCompose(unused -> send(renewal));
+  }
+
   /** Applies {@code changes} in one transaction if all {@code guards} hold. */
   default CompletionStage<TxnResponse> transact(List<Cmp> guards, List<Op> changes) {
     return call(client ->

@@ -94,6 +94,11 @@ public final class GrpcTransport implements EtcdTransport {
     return unaryCall(EtcdCall.of(request).method(), request, timeout);
   }
 
+  @Override
+  public CompletionStage<Message> sendTwice(Message renewal) {
+    return exchange(EtcdCall.of(renewal).method(), renewal, /* repeats= */ true, timeout);
+  }
+
   @SuppressWarnings("unchecked") // All of etcd's responses are protobuf messages.
   private CompletableFuture<? extends Message> unaryCall(Message request) {
     var method = (MethodDescriptor<?, ? extends Message>) METHODS.get(request.getClass());
@@ -106,13 +111,24 @@ public final class GrpcTransport implements EtcdTransport {
    */
   public <A> CompletableFuture<A> unaryCall(
       MethodDescriptor<?, A> method, Message request, Duration timeout) {
+    return exchange(method, request, /* repeats= */ false, timeout);
+  }
+
+  /** With {@code repeats}, sends the request again after its response, and returns the second. */
+  private <A> CompletableFuture<A> exchange(
+      MethodDescriptor<?, A> method, Message request, boolean repeats, Duration timeout) {
     CompletableFuture<A> result = new CompletableFuture<>();
+    CompletableFuture<A> firstOfTwo = new CompletableFuture<>();
     AtomicReference<@Nullable A> response = new AtomicReference<>();
     var call =
         startCall(
             method,
             timeout,
-            response::set,
+            reply -> {
+              if (!repeats || !firstOfTwo.complete(reply)) {
+                response.set(reply);
+              }
+            },
             failure -> {
               A reply = response.get();
               if (failure == null && reply != null) {
@@ -125,7 +141,8 @@ public final class GrpcTransport implements EtcdTransport {
               }
             });
     if (call != null) {
-      call.sendRequest(request, /* isLast= */ true);
+      call.sendRequest(request, /* isLast= */ !repeats);
+      var unused = firstOfTwo.thenRun(() -> call.sendRequest(request, /* isLast= */ true));
     }
     return result;
   }

@@ -67,8 +67,11 @@ final class DirectCalls {
     });
   }
 
-  /** Makes a unary call. The result fails with a {@link CallFailure}. */
-  CompletionStage<Message> send(Message request, OneAttemptInterceptor.Attempt attempt) {
+  /**
+   * Makes one call that sends {@code request} this many {@code times}, each after the previous
+   * response. The result is the last response, or fails with a {@link CallFailure}.
+   */
+  CompletionStage<Message> send(Message request, int times, OneAttemptInterceptor.Attempt attempt) {
     CompletableFuture<Message> result = new CompletableFuture<>();
     runOnLoopUnlessClosed(() -> {
       ManagedChannel channel = connect();
@@ -78,10 +81,16 @@ final class DirectCalls {
       call.start(
           new ClientCall.Listener<>() {
             private @Nullable Message response;
+            private int sent = 1;
 
             @Override
             public void onMessage(Message message) {
-              response = message;
+              if (sent == times) {
+                response = message;
+              } else {
+                boolean isLast = ++sent == times;
+                runOnLoopUnlessClosed(() -> sendRequest(call, request, isLast));
+              }
             }
 
             @Override
@@ -102,10 +111,17 @@ final class DirectCalls {
           },
           new Metadata());
       call.request(Integer.MAX_VALUE);
-      call.sendMessage(request);
-      call.halfClose();
+      sendRequest(call, request, times == 1);
     });
     return result;
+  }
+
+  private static void sendRequest(
+      ClientCall<Message, Message> call, Message request, boolean isLast) {
+    call.sendMessage(request);
+    if (isLast) {
+      call.halfClose();
+    }
   }
 
   private ManagedChannel connect() {

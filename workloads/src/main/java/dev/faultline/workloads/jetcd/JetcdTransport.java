@@ -64,7 +64,7 @@ final class JetcdTransport implements EtcdTransport {
 
   @Override
   public <R> CompletionStage<R> call(Function<Client, CompletableFuture<R>> request) {
-    Attempt attempt = new Attempt(Deadline.after(deadline.toNanos(), TimeUnit.NANOSECONDS));
+    Attempt attempt = newAttempt();
     CompletableFuture<Client> current = connection();
     return current
         .thenComposeAsync(client -> attempt.run(() -> request.apply(client)), callExecutor)
@@ -79,8 +79,16 @@ final class JetcdTransport implements EtcdTransport {
 
   @Override
   public CompletionStage<Message> send(Message request) {
-    return directCalls.send(
-        request, new Attempt(Deadline.after(deadline.toNanos(), TimeUnit.NANOSECONDS)));
+    return directCalls.send(request, 1, newAttempt());
+  }
+
+  @Override
+  public CompletionStage<Message> sendTwice(Message renewal) {
+    return directCalls.send(renewal, 2, newAttempt());
+  }
+
+  private Attempt newAttempt() {
+    return new Attempt(Deadline.after(deadline.toNanos(), TimeUnit.NANOSECONDS));
   }
 
   @Override
