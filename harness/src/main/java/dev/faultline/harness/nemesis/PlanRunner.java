@@ -170,7 +170,8 @@ public final class PlanRunner {
   }
 
   private void passGate(String id, Runnable restart) {
-    suspender.passGate(id.equals(finalRestartId), Duration.ZERO, restart);
+    // Waiting as the last restart cuts other steps short, which an upgrade must not be.
+    suspender.passGate(id.equals(finalRestartId) && restarts.isIdle(), Duration.ZERO, restart);
   }
 
   /** Like {@link #release}, but records the step as skipped for {@code reason}. */

@@ -47,7 +47,7 @@ final class PlanSuspender {
             .thenAccept(isOpen -> {
               if (isOpen) {
                 resume();
-                restart.run();
+                context.access.loop.post(restart);
               }
             });
   }

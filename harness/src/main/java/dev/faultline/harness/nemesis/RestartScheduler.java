@@ -210,7 +210,7 @@ public final class RestartScheduler {
     readsWithValueCount++;
   }
 
-  private boolean isIdle() {
+  boolean isIdle() {
     return queue.isEmpty() && running.isEmpty();
   }
 

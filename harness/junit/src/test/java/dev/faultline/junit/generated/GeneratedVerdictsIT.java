@@ -100,6 +100,13 @@ class GeneratedVerdictsIT {
   }
 
   @Test
+  void anOutageIsNotForgottenWhileTheLoadIsATrickle() throws IOException {
+    GeneratedCase generated = new GeneratedCase(92_340_975, directory);
+
+    assertThat(generated.execute()).as(generated::output).isNotZero();
+  }
+
+  @Test
   void hangsThatComeInBurstsAreReported() throws IOException {
     GeneratedCase generated = new GeneratedCase(91_230_837, directory);
 

@@ -52,6 +52,10 @@ public final class OutageTracker {
       this.isSpontaneous = isSpontaneous;
     }
 
+    boolean wasMetSince(long nanos) {
+      return lastFailureNanos >= nanos;
+    }
+
     boolean hasLasted(Duration duration) {
       return lastFailureNanos - startNanos >= duration.toNanos();
     }
@@ -117,10 +121,9 @@ public final class OutageTracker {
     outage.lastFailureNanos = finished.completedNanos();
   }
 
-  /** Returns the outages that clients still meet. */
-  List<Outage> ongoing(long nowNanos) {
+  /** Returns the outages that no success has ended. */
+  List<Outage> ongoing() {
     return outages.values().stream()
-        .filter(outage -> nowNanos - outage.lastFailureNanos < ServiceCheck.MAX_IDLE_TIME.toNanos())
         .filter(outage -> {
           ServiceRecord kind = kinds.kind(outage.subject.kind);
           return kind.nodesServingSince(outage.startNanos).size() < kind.requiredNodes();

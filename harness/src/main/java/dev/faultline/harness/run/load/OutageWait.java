@@ -58,8 +58,8 @@ public final class OutageWait implements RestartGate {
   @Override
   public boolean isClosed(boolean isLast) {
     if (awaited.isEmpty()) {
-      tracker.ongoing(scheduler.nowNanos()).stream()
-          .filter(outage -> mustAwait(outage, isLast))
+      tracker.ongoing().stream()
+          .filter(outage -> outage.wasMetSince(recentNanos()) && mustAwait(outage, isLast))
           .forEach(awaited::add);
     }
     return isOutageOngoing();
@@ -74,7 +74,7 @@ public final class OutageWait implements RestartGate {
 
   /** Forgets the awaited outages that have ended, and all if the rest may be chance. */
   private boolean isOutageOngoing() {
-    awaited.retainAll(tracker.ongoing(scheduler.nowNanos()));
+    awaited.retainAll(tracker.ongoing());
     if (!OutageTracker.areSignificant(awaited) || run.excuse().isPresent()) {
       awaited.clear();
     }
@@ -88,19 +88,29 @@ public final class OutageWait implements RestartGate {
     }
     console.accept("delaying a restart: " + awaited.getFirst() + " keeps failing");
     CompletableFuture<Boolean> isOpen = new CompletableFuture<>();
-    trickle.awaitService(scheduler.nowNanos(), timeout);
+    // The last quarter has full load again, so that a rare operation is attempted.
+    trickle.awaitReplica(scheduler.nowNanos(), timeout);
     // A background fault could prolong the outage, or restart the node.
     run.stopBackgroundFaults();
-    poll(scheduler.nowNanos() + timeout.toNanos(), isOpen);
+    poll(scheduler.nowNanos(), isOpen);
     return isOpen;
   }
 
-  private void poll(long deadlineNanos, CompletableFuture<Boolean> isOpen) {
+  private long recentNanos() {
+    return scheduler.nowNanos() - ServiceCheck.MAX_IDLE_TIME.toNanos();
+  }
+
+  private void poll(long startNanos, CompletableFuture<Boolean> isOpen) {
+    boolean hasTime = scheduler.nowNanos() - startNanos < timeout.toNanos();
+    // The workload may have left the node or the operation, but a trickle does not show that.
+    long sinceNanos =
+        hasTime ? Math.min(startNanos, recentNanos()) : startNanos + timeout.toNanos() / 2;
+    awaited.removeIf(outage -> !outage.wasMetSince(sinceNanos));
     if (!isOutageOngoing()) {
       trickle.endWait();
       isOpen.complete(true);
-    } else if (scheduler.nowNanos() < deadlineNanos) {
-      scheduler.after(POLL_INTERVAL.toNanos(), () -> poll(deadlineNanos, isOpen));
+    } else if (hasTime) {
+      scheduler.after(POLL_INTERVAL.toNanos(), () -> poll(startNanos, isOpen));
     } else {
       String reason =
           "the remaining faults were skipped, because %s kept failing with no fault active"
