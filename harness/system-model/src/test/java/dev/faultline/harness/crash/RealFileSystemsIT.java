@@ -1,0 +1,159 @@
+package dev.faultline.harness.crash;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.Sets;
+import com.google.common.io.Resources;
+import dev.faultline.harness.FileTree;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Crashes real file systems after random programs. The crash model must be able to produce every
+ * state that they leave. This cannot show that a state is impossible.
+ */
+@Tag("nightly")
+class RealFileSystemsIT {
+  private static final long FIRST_SEED = Long.getLong("filesystems.seed", 1);
+  private static final int PROGRAMS = Integer.getInteger("filesystems.programs", 60);
+
+  private static final int MAX_ATTEMPTS = 5_000;
+  private static final int ATTEMPTS_PER_RESTART = 250;
+
+  /** More than a power loss draws for these programs. */
+  private static final int CHOICES = 128;
+
+  private static final int HEX_DIGITS_PER_BLOCK = 2 * DataFile.BLOCK_BYTES;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ext4", "xfs", "btrfs"})
+  void theModelCanProduceEveryStateThatARealFileSystemLeaves(String type) throws Exception {
+    assumeTrue(
+        Files.isWritable(Path.of("/dev/loop-control"))
+            && Files.exists(Path.of("/sbin/mkfs." + type))
+            && Files.readString(Path.of("/proc/filesystems")).contains(type),
+        "this machine cannot mount " + type + " on a loop device");
+    Path images = Files.createTempDirectory(Path.of("/dev/shm"), "images");
+    Path scratch = Files.createTempDirectory(Path.of("/dev/shm"), "model");
+    String script =
+        Resources.toString(Resources.getResource(getClass(), "crash_file_system.py"), UTF_8);
+    Process real =
+        new ProcessBuilder("unshare", "-m", "python3", "-c", script, type, images.toString())
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    List<String> missing = new ArrayList<>();
+    try (Writer programs = real.outputWriter(UTF_8);
+        BufferedReader states = real.inputReader(UTF_8)) {
+      assertThat(states.readLine()).isEqualTo("ready");
+      for (long seed = FIRST_SEED; seed < FIRST_SEED + PROGRAMS; seed++) {
+        List<FileOperation> program = FileOperation.generate(seed);
+        String text = program.stream().map(FileOperation::toString).collect(joining(";"));
+        programs.append(text).append('\n').flush();
+        Map<String, String> state = parse(requireNonNull(states.readLine(), text));
+        if (!canProduce(program, state, scratch)) {
+          missing.add("seed %d: %s%n  leaves %s".formatted(seed, text, describe(state)));
+        }
+      }
+    } finally {
+      real.waitFor();
+      FileTree.delete(images);
+      FileTree.delete(scratch);
+    }
+    assertThat(missing.size()).as("%s:%n%s%n", type, String.join("\n", missing)).isZero();
+  }
+
+  private static Map<String, String> parse(String line) {
+    Map<String, String> files = new TreeMap<>();
+    for (String entry : Splitter.on(' ').omitEmptyStrings().split(line)) {
+      String[] parts = entry.split("=", 2);
+      files.put(parts[0], parts.length == 1 ? "" : parts[1]);
+    }
+    return files;
+  }
+
+  /**
+   * Searches for random numbers with which a power loss leaves {@code state}. Most states are too
+   * rare to be met by chance, so this changes one number at a time, and keeps improvements.
+   */
+  private static boolean canProduce(
+      List<FileOperation> program, Map<String, String> state, Path scratch) throws IOException {
+    SplittableRandom random = new SplittableRandom(1);
+    long[] best = {};
+    int bestDistance = 0;
+    int usedChoices = 0;
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      boolean restarts = attempt % ATTEMPTS_PER_RESTART == 0 || usedChoices == 0;
+      long[] choices = restarts ? random.longs(CHOICES).toArray() : best.clone();
+      while (!restarts) {
+        choices[random.nextInt(usedChoices)] = random.nextLong();
+        if (random.nextBoolean()) {
+          break;
+        }
+      }
+      int[] used = {0};
+      RandomGenerator script = () -> choices[used[0]++ % CHOICES];
+      try (ModelledProgram modelled = new ModelledProgram(scratch, program)) {
+        modelled.model.losePower(script, /* losesAll= */ false);
+        int distance = distance(modelled.files(), state);
+        if (distance == 0) {
+          return true;
+        }
+        if (restarts || distance <= bestDistance) {
+          best = choices;
+          bestDistance = distance;
+          usedChoices = Math.min(used[0], CHOICES);
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Counts the names, sizes and blocks that differ. */
+  private static int distance(Map<String, String> first, Map<String, String> second) {
+    int distance = 10 * Sets.symmetricDifference(first.keySet(), second.keySet()).size();
+    for (String name : Sets.intersection(first.keySet(), second.keySet())) {
+      String one = first.get(name);
+      String other = second.get(name);
+      int common = Math.min(one.length(), other.length());
+      distance += one.length() == other.length() ? 0 : 5;
+      for (int at = 0; at < common; at += HEX_DIGITS_PER_BLOCK) {
+        int length = Math.min(HEX_DIGITS_PER_BLOCK, common - at);
+        distance += one.regionMatches(at, other, at, length) ? 0 : 1;
+      }
+    }
+    return distance;
+  }
+
+  /** Shows each file as runs of equal bytes, such as {@code [100*02, 50*00]}. */
+  private static Map<String, List<String>> describe(Map<String, String> state) {
+    Map<String, List<String>> files = new TreeMap<>();
+    state.forEach((name, hex) -> {
+      List<String> runs = new ArrayList<>();
+      for (int start = 0, end = 0; start < hex.length(); start = end) {
+        while (hex.regionMatches(end, hex, start, 2)) {
+          end += 2;
+        }
+        runs.add((end - start) / 2 + "*" + hex.substring(start, start + 2));
+      }
+      files.put(name, runs);
+    });
+    return files;
+  }
+}
