@@ -279,6 +279,11 @@ public interface Cluster {
   /** Removes a failpoint, and lets the thread that it stalls continue. */
   default void disarm(String id) {}
 
+  /** Removes a failpoint unless it has begun to act, and returns whether it did. */
+  default boolean withdraw(String id) {
+    return false;
+  }
+
   /**
    * Reports the link of each message that is about to arrive, unless a fault holds that link. The
    * message is delivered once the returned stage has completed, which must happen on the event

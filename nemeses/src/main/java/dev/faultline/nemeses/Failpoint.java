@@ -3,6 +3,7 @@ package dev.faultline.nemeses;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * A fault that happens once, at a system call or an instruction of a simulated program.
@@ -10,9 +11,17 @@ import java.util.Locale;
  * @param site the call sites whose calls count
  * @param call which of these calls triggers the fault, from 1. Each node counts its own calls.
  * @param isOptional whether a run that never makes the call may still be valid
+ * @param state what the power loss of the action or of the check leaves; empty for a random state.
+ *     Only calls after which that state is possible count.
  */
 public record Failpoint(
-    Action action, Timing timing, SitePattern site, int call, boolean isOptional) {
+    Action action,
+    Timing timing,
+    SitePattern site,
+    int call,
+    boolean isOptional,
+    Optional<CrashState> state,
+    Optional<CrashCheck> check) {
 
   /** The fault that is injected at the call. */
   public enum Action {
@@ -71,6 +80,12 @@ public record Failpoint(
     if (call < 1) {
       throw new PlanException("call must be at least 1, but is " + call, "The first call is 1.");
     }
+    boolean cutsPowerLater = check.filter(CrashCheck::cutsPower).isPresent();
+    if (state.isPresent()
+        && (timing == Timing.INSIDE || (action != Action.POWER_LOSS && !cutsPowerLater))) {
+      throw new PlanException(
+          "'leaving' needs a power loss before, during or after a call", "Remove it.");
+    }
     if (site.call().isInstruction()) {
       checkInstructionSite(action, timing, site);
     }
@@ -88,6 +103,11 @@ public record Failpoint(
               + " the call",
           "Use 'error before'. Only an fsync can fail during or after the call.");
     }
+  }
+
+  /** Creates a failpoint that leaves a random state, and has no check. */
+  public Failpoint(Action action, Timing timing, SitePattern site, int call, boolean isOptional) {
+    this(action, timing, site, call, isOptional, Optional.empty(), Optional.empty());
   }
 
   private static void checkInstructionSite(Action action, Timing timing, SitePattern site) {
@@ -135,11 +155,28 @@ public record Failpoint(
 
   /** Returns a copy that selects {@code other} sites. */
   public Failpoint at(SitePattern other) {
-    return new Failpoint(action, timing, other, call, isOptional);
+    return at(other, call);
+  }
+
+  /** Returns a copy that acts at another call of {@code other} sites. */
+  public Failpoint at(SitePattern other, int otherCall) {
+    return new Failpoint(action, timing, other, otherCall, isOptional, state, check);
+  }
+
+  /** Returns a copy with another check. */
+  public Failpoint with(CrashCheck other) {
+    return new Failpoint(action, timing, site, call, isOptional, state, Optional.of(other));
   }
 
   /** Describes the place, such as {@code after call 2 of fsync:db:defrag}. */
   public String describeCall() {
-    return timing.label() + " " + (call == 1 ? "" : "call " + call + " of ") + site;
+    return timing.label()
+        + " "
+        + (call == 1 ? "" : "call " + call + " of ")
+        + site
+        + state
+            .filter(unused -> action == Action.POWER_LOSS)
+            .map(each -> ", leaving " + each.label())
+            .orElse("");
   }
 }

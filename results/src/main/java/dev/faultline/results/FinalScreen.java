@@ -6,6 +6,7 @@ import dev.faultline.checkers.Property;
 import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.commands.CommandsChecker;
+import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.History;
@@ -59,7 +60,13 @@ final class FinalScreen {
   String render() {
     switch (run.verdict()) {
       case "VALID" -> {}
-      case "INVALID" -> addViolations();
+      case "INVALID" -> {
+        DiskLosses losses = DiskLosses.of(finished.history());
+        String text = DiskLossText.describe(losses);
+        screen.text("disk", losses.needsPosix() ? text : "");
+        addViolations();
+        screen.text("disk", losses.needsPosix() ? "" : text);
+      }
       default -> addUnknownDetails();
     }
     addWarnings();

@@ -1,6 +1,8 @@
 package dev.faultline.harness.cli;
 
+import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.TextFile;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.doctor.Omissions;
 import dev.faultline.harness.hunt.HuntFile;
@@ -18,6 +20,7 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.system.model.DetectionRates;
 import dev.faultline.harness.system.model.MeasuredDetection;
@@ -60,6 +63,9 @@ record HuntReport(
     boolean skipsReruns,
     boolean json) {
 
+  private static final String UNTRIED_HEADER =
+      "# Crash points that the hunt has not tried yet. 'faultline hunt --resume' continues with them.\n";
+
   /**
    * Prints the report. A run that was not stored is repeated, which stores it.
    *
@@ -71,11 +77,17 @@ record HuntReport(
             ? hunt.options().containsKey(ClusterSettings.DEVIATION)
             : commonOptions.text(ClusterSettings.DEVIATION).isPresent();
     writeOtherRuns();
+    writeUntriedCrashPoints();
     List<HuntSummary.Finding> findings = new ArrayList<>();
     // Violations come last, and the first one found very last, so that it becomes 'latest'.
+    // The summary lists them in reverse, and so ends with those that only POSIX permits.
     List<HuntFinding> inOrder = new ArrayList<>(hunt.record().findings()).reversed();
     for (HuntFinding finding :
-        inOrder.stream().sorted(Comparator.comparing(HuntFinding::isViolation)).toList()) {
+        inOrder.stream()
+            .sorted(
+                Comparator.comparing(HuntFinding::isViolation)
+                    .thenComparing(each -> !each.needsPosix()))
+            .toList()) {
       findings.addFirst(show(finding));
       if (finding.isViolation() && finding.number() > 0 && !isInjected) {
         addRegression(finding, regressions);
@@ -217,7 +229,21 @@ record HuntReport(
             .map(RunDirectory::reportHtml)
             .filter(Files::exists)
             .map(ShellCommand::portablePath)
-            .orElse(null));
+            .orElse(null),
+        checked.map(run -> HuntSummary.Disk.of(DiskLosses.of(run.history()))).orElse(null));
+  }
+
+  private void writeUntriedCrashPoints() throws IOException {
+    Path file = runsDirectory.resolve(HuntSummary.UNTRIED_FILE);
+    List<String> untried = hunt.record().callSites().untriedCrashPoints();
+    // A file of the same name may be the user's.
+    if (Files.exists(file) && !TextFile.read(file).startsWith(UNTRIED_HEADER)) {
+      return;
+    }
+    Files.deleteIfExists(file);
+    if (!untried.isEmpty()) {
+      Files.writeString(file, UNTRIED_HEADER + String.join("\n", untried) + "\n");
+    }
   }
 
   private void printLabelled(String label, String text) {
@@ -276,6 +302,9 @@ record HuntReport(
       SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(hunt.options());
       options.keySet().removeAll(finding.options().keySet());
       options.putAll(finding.options());
+      options.putIfAbsent(
+          SimulatorFaultOptions.DISK_MODEL,
+          String.valueOf(SimulatorFaultOptions.CURRENT_DISK_MODEL));
       regressions.add(options, buildId(finding, options), finding.summary());
       printLabelled("added to", regressions.path().toString());
     }

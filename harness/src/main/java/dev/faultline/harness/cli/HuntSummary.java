@@ -3,6 +3,9 @@ package dev.faultline.harness.cli;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.google.common.collect.Maps;
+import dev.faultline.checkers.faults.DiskLoss;
+import dev.faultline.checkers.faults.DiskLosses;
+import dev.faultline.checkers.faults.FileSystemType;
 import dev.faultline.harness.compat.HuntMembers;
 import dev.faultline.harness.doctor.Omission;
 import dev.faultline.harness.doctor.Omissions;
@@ -49,8 +52,8 @@ record HuntSummary(
   /** More would push the verdict off a small terminal. All are shown in full above it. */
   private static final int MAX_FURTHER_FINDINGS = 3;
 
-  /** The most call sites that are named on the screen. */
-  private static final int MAX_SITES = 5;
+  /** The file that lists the crash points that have not been tried. */
+  static final String UNTRIED_FILE = "crash-points.txt";
 
   /**
    * The shortest run with one kind of finding.
@@ -60,6 +63,7 @@ record HuntSummary(
    * @param reproduceCommands the commands that reproduce the run
    * @param directory where the run is stored; null if it is not
    * @param report the path of its report.html; null if there is none
+   * @param disk what its power losses did; null if they lost nothing
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Finding(
@@ -70,7 +74,20 @@ record HuntSummary(
       long runs,
       @JsonProperty(HuntMembers.REPRODUCE_COMMANDS) List<String> reproduceCommands,
       @Nullable String directory,
-      @Nullable String report) {}
+      @Nullable String report,
+      @Nullable Disk disk) {}
+
+  /** What a run lost, and on which of ext4, XFS and btrfs all of that can happen. */
+  record Disk(List<String> losses, List<String> fileSystems, boolean onlyPosix) {
+    static @Nullable Disk of(DiskLosses all) {
+      return all.losses().isEmpty()
+          ? null
+          : new Disk(
+              all.losses().stream().map(DiskLoss::describe).distinct().toList(),
+              all.fileSystems().stream().map(FileSystemType::label).toList(),
+              all.needsPosix());
+    }
+  }
 
   record Coverage(int reached, int total, List<String> notReached) {}
 
@@ -78,6 +95,9 @@ record HuntSummary(
    * The call sites that runs have reached. Those that no failpoint has hit are named, rarest first.
    */
   record CallSites(int seen, int hit, List<String> notHit) {}
+
+  /** The crash points that runs have passed. The untried ones are values of {@code --failpoint}. */
+  record CrashPoints(int seen, int tried, List<String> notTried) {}
 
   /**
    * The members of the JSON output.
@@ -99,6 +119,7 @@ record HuntSummary(
       Map<String, Long> accepted,
       Coverage coverage,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CallSites callSites,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CrashPoints crashPoints,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Omission> notChecked,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Omission> notInjected,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<LoggedError> loggedErrors,
@@ -139,6 +160,7 @@ record HuntSummary(
         hunt.record().acceptedRuns(),
         coverage(),
         callSites(),
+        crashPoints(),
         omissions.notChecked(),
         omissions.notInjected(),
         loggedErrors(),
@@ -193,6 +215,13 @@ record HuntSummary(
         : new CallSites(sites.reachedCount(), sites.reachedCount() - notHit.size(), notHit);
   }
 
+  private @Nullable CrashPoints crashPoints() {
+    SiteCoverage sites = hunt.record().callSites();
+    List<String> untried = sites.untriedCrashPoints();
+    int seen = sites.crashPointCount();
+    return seen == 0 ? null : new CrashPoints(seen, seen - untried.size(), untried);
+  }
+
   private Coverage coverage() {
     Map<String, Long> runs = hunt.record().coveragePoints();
     Set<String> all = new LinkedHashSet<>(coveragePoints);
@@ -218,15 +247,16 @@ record HuntSummary(
     }
     CallSites sites = callSites();
     if (sites != null) {
-      List<String> rarest = sites.notHit().stream().limit(isDetailed ? MAX_SITES : 0).toList();
+      lines.add("call sites: %s seen, %s hit by a failpoint".formatted(sites.seen(), sites.hit()));
+    }
+    CrashPoints points = crashPoints();
+    if (points != null) {
       lines.add(
-          "call sites: %s seen, %s hit by a failpoint, %s not yet (see hunt.json)%s"
+          "crash points: %s of %s tried%s"
               .formatted(
-                  sites.seen(),
-                  sites.hit(),
-                  sites.notHit().size(),
-                  rarest.isEmpty() ? "" : ", such as:"));
-      rarest.forEach(site -> lines.add("  " + site));
+                  NumberText.count(points.tried()),
+                  NumberText.count(points.seen()),
+                  points.notTried().isEmpty() ? "" : "; the others are in " + UNTRIED_FILE));
     }
     record
         .closestApproaches()
@@ -326,6 +356,10 @@ record HuntSummary(
     }
     Finding first = findings.getFirst();
     ResultScreen screen = new ResultScreen(style, first.verdict(), first.summary());
+    Disk disk = first.disk();
+    if (disk != null && disk.onlyPosix()) {
+      screen.text("disk", "Only POSIX permits this; ext4, XFS and btrfs would have kept the data.");
+    }
     int availableWidth = style.width() - ResultScreen.label("").length() - 1;
     for (Finding other : findings.stream().skip(1).limit(MAX_FURTHER_FINDINGS).toList()) {
       String line = other.verdict() + " " + other.summary().replace('\n', ' ');

@@ -80,13 +80,7 @@ final class MovedSites {
     }
     // The calls of one site may now be spread over several.
     long calls = Collections.max(Objects.requireNonNull(newSites.get(site)).calls().values());
-    Failpoint moved =
-        new Failpoint(
-            failpoint.action(),
-            failpoint.timing(),
-            site,
-            Math.clamp(calls, 1, failpoint.call()),
-            failpoint.isOptional());
+    Failpoint moved = failpoint.at(site, Math.clamp(calls, 1, failpoint.call()));
     Fault retargeted =
         new Fault(new ArmFailpoint(moved), fault.variant(), fault.nodes(), fault.target());
     return new FaultStep(step.id(), step.trigger(), step.duration(), retargeted, step.until());

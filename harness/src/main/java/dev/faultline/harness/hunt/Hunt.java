@@ -296,20 +296,16 @@ public final class Hunt {
       throws IOException, EnvironmentException {
     Scenario common = Scenario.resolve(commonOptions);
     boolean runsPrograms = RunSetup.querySimulator(common, Simulator::runsPrograms);
+    List<ScenarioKey<?>> ignored = IgnoredOptions.unusedSettings(common);
     RunPlanner planner =
         new RunPlanner(
             seed,
             shard,
             lastCompletedRunNumber,
             maxRunNumber,
-            new RunPlanner.Guidance(
-                corpus,
-                sites,
-                SiteSearch.of(generator.space()),
-                generator.weights(),
-                commonOptions),
+            new RunPlanner.Guidance(corpus, sites, generator, ignored),
             runsPrograms);
-    RunQueue queue = new RunQueue(planner, IgnoredOptions.unusedSettings(common), runsPrograms);
+    RunQueue queue = new RunQueue(planner, ignored, runsPrograms);
     startTimer();
     try {
       // The spare threads prepare the next runs while the workers are busy.
@@ -367,11 +363,8 @@ public final class Hunt {
           run.derived()
               .orElseGet(
                   () -> generator.plan(run.seed(), run.factors(), runsPrograms && run.isEarly()));
-      // With a new seed, the sequences of an earlier run have other lengths.
       GivenOptions options =
-          run.derived().isPresent()
-              ? SequenceMix.fit(generator.space().given(), plan.options())
-              : plan.options().withoutAll(ignored::contains);
+          run.derived().isPresent() ? plan.options() : plan.options().withoutAll(ignored::contains);
       return executeRun(run.number(), options, commonOptions)
           .map(each -> each.plannedBy(plan.parts()));
     }

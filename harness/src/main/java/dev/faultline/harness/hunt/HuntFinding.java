@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.harness.compat.HuntMembers;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.results.FindingKind;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.annotation.JsonDeserialize;
 
 /**
- * All runs of a hunt with the same kind of finding, represented by the shortest of them.
+ * All runs of a hunt with the same kind of finding, represented by the shortest of them. Runs that
+ * can happen on a real file system take precedence.
  *
  * @param kind the kind of finding; see {@link HuntedRun#kind}
  * @param isViolation true for a violation, false if the verdict was unknown
@@ -38,6 +40,7 @@ import tools.jackson.databind.annotation.JsonDeserialize;
  * @param otherRuns the earliest of the other runs, kept because different bugs can have the same
  *     symptom
  * @param ids the identifiers under which it can be accepted, each with its workload
+ * @param needsPosix whether all of its runs lose something that ext4, XFS and btrfs would keep
  */
 public record HuntFinding(
     String kind,
@@ -57,7 +60,11 @@ public record HuntFinding(
     @JsonProperty(isRequired = OptBoolean.FALSE)
         @JsonSetter(nulls = Nulls.AS_EMPTY)
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
-        Map<String, String> ids) {
+        Map<String, String> ids,
+    @JsonProperty(isRequired = OptBoolean.FALSE)
+        @JsonSetter(nulls = Nulls.AS_EMPTY)
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+        boolean needsPosix) {
 
   private static final int MAX_OTHER_RUNS = 50;
 
@@ -71,7 +78,18 @@ public record HuntFinding(
       long events,
       long runs) {
     this(
-        kind, isViolation, summary, number, options, events, runs, null, null, List.of(), Map.of());
+        kind,
+        isViolation,
+        summary,
+        number,
+        options,
+        events,
+        runs,
+        null,
+        null,
+        List.of(),
+        Map.of(),
+        false);
   }
 
   public HuntFinding {
@@ -96,7 +114,8 @@ public record HuntFinding(
         run.triage()
             .firstUnaccepted()
             .map(open -> Map.of(open.shortName(), open.workloadScope()))
-            .orElse(Map.of()));
+            .orElse(Map.of()),
+        DiskLosses.of(run.run().history()).needsPosix());
   }
 
   /** Returns this finding with its run stored in {@code directory}, or nowhere if that is null. */
@@ -112,12 +131,18 @@ public record HuntFinding(
         directory,
         baselineOutcome,
         otherRuns,
-        ids);
+        ids,
+        needsPosix);
   }
 
   /** Merges this finding with another of the same kind. */
   HuntFinding merge(HuntFinding other) {
-    boolean isShorter = other.events < events || (other.events == events && other.number < number);
+    boolean isShorter =
+        Comparator.comparing(HuntFinding::needsPosix)
+                .thenComparingLong(HuntFinding::events)
+                .thenComparingLong(HuntFinding::number)
+                .compare(other, this)
+            < 0;
     HuntFinding shortest = isShorter ? other : this;
     HuntFinding longer = isShorter ? this : other;
     List<OtherRun> all = new ArrayList<>(otherRuns);
@@ -137,6 +162,7 @@ public record HuntFinding(
         shortest.storedDirectory,
         baselineOutcome == null ? other.baselineOutcome : baselineOutcome,
         all.subList(0, Math.min(all.size(), MAX_OTHER_RUNS)),
-        allIds);
+        allIds,
+        shortest.needsPosix);
   }
 }

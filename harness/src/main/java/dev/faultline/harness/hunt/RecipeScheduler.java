@@ -40,6 +40,14 @@ final class RecipeScheduler {
     return new TreeMap<>(Maps.transformValues(byRecipe, this::factor));
   }
 
+  /** Returns a part's share of the cost so far. Unfinished runs count as average ones. */
+  double shareOfCost(String part, long unfinishedRuns, long allUnfinishedRuns) {
+    double meanCost = all.runs == 0 ? 1 : (double) all.cost / all.runs;
+    Totals own = byRecipe.getOrDefault(part, new Totals(0, 0, 0));
+    return (own.cost + unfinishedRuns * meanCost)
+        / Math.max(1, all.cost + allUnfinishedRuns * meanCost);
+  }
+
   private double factor(Totals recipe) {
     double meanCost = (double) all.cost / all.runs;
     double runs = (double) recipe.runs + PRIOR_RUNS;

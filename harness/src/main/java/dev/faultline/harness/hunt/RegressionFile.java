@@ -6,6 +6,7 @@ import dev.faultline.harness.run.setup.ProgramChecksums;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -81,6 +82,13 @@ public record RegressionFile(Path path) {
     return runs;
   }
 
+  /** Adds the disk crash model to a run that an earlier release has listed without it. */
+  static SequencedMap<ScenarioKey<?>, String> withDiskModel(Map<ScenarioKey<?>, String> run) {
+    SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(run);
+    options.putIfAbsent(SimulatorFaultOptions.DISK_MODEL, "1");
+    return options;
+  }
+
   /** Parses one listed command into its scenario options. */
   private static SequencedMap<ScenarioKey<?>, String> options(String line, String errorLocation) {
     if (!line.startsWith(COMMAND_PREFIX)) {
@@ -131,7 +139,9 @@ public record RegressionFile(Path path) {
    */
   public void add(Map<ScenarioKey<?>, String> options, String build, String finding)
       throws IOException {
-    if (read().contains(options)) {
+    if (read().stream()
+        .map(RegressionFile::withDiskModel)
+        .anyMatch(withDiskModel(options)::equals)) {
       return;
     }
     List<String> arguments = new ArrayList<>(List.of("run"));

@@ -20,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -144,7 +143,7 @@ public final class RegressionReplay {
   private Optional<SequencedMap<ScenarioKey<?>, String>> forHuntedSystem(
       SequencedMap<ScenarioKey<?>, String> run) {
     Scenario recorded = Scenario.resolve(GivenOptions.ofOptions(run));
-    SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(run);
+    SequencedMap<ScenarioKey<?>, String> options = RegressionFile.withDiskModel(run);
     if (BuiltInSystems.withoutVersion(recorded.cluster().system())
         .equals(BuiltInSystems.withoutVersion(hunted.system()))) {
       options.replace(ClusterSettings.SYSTEM, hunted.system());

@@ -60,6 +60,9 @@ final class RunDraft {
   /** Whether the load is so light that bugs arise mainly in background work, like compaction. */
   boolean isNearlyIdle;
 
+  /** Whether the run must have no faults but its crash points. */
+  boolean isCalm;
+
   RunDraft(SearchSpace space, Weights weights, Seed seed) {
     this.weights = weights;
     this.space = space;

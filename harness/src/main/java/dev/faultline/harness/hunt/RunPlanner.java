@@ -3,6 +3,7 @@ package dev.faultline.harness.hunt;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.results.campaign.Shard;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -25,10 +26,8 @@ final class RunPlanner {
   private static final int MAX_PROGRAM_LAG = 32;
   private static final int RUNS_PER_LAG_STEP = 4;
 
-  /** The first runs of a hunt only collect call sites. */
-  private static final int COLLECTING_RUNS = 6;
-
-  private static final String AIMED_FAILPOINTS = "aimed-failpoints";
+  /** The first runs of a hunt are small. */
+  private static final int EARLY_RUNS = 6;
 
   /**
    * A run that is ready to start.
@@ -40,7 +39,7 @@ final class RunPlanner {
       long number, Seed seed, Optional<RunPlan> derived, Map<String, Double> factors) {
 
     boolean isEarly() {
-      return number <= COLLECTING_RUNS;
+      return number <= EARLY_RUNS;
     }
   }
 
@@ -48,12 +47,16 @@ final class RunPlanner {
   record Guidance(
       Corpus corpus,
       SiteCoverage sites,
-      SiteSearch siteSearch,
-      Weights weights,
-      GivenOptions common) {}
+      ScenarioGenerator generator,
+      List<ScenarioKey<?>> ignoredKeys) {
+    Weights weights() {
+      return generator.weights();
+    }
+  }
 
   private final List<Mutator> mutators;
   private final RecipeScheduler scheduler;
+  private final CrashPointSearch crashPoints;
   private final Seed seed;
   private final Shard shard;
   private final Guidance guidance;
@@ -78,22 +81,36 @@ final class RunPlanner {
     this.lastPosition = runsUpTo(lastNumber, shard);
     this.finishedPosition = runsUpTo(lastFinished, shard);
     this.plannedPosition = finishedPosition;
-    this.scheduler = new RecipeScheduler(guidance.weights);
+    this.scheduler = new RecipeScheduler(guidance.weights());
+    this.crashPoints =
+        new CrashPointSearch(guidance.generator, guidance.ignoredKeys, guidance.sites, shard);
     this.mutators =
         List.of(
+            new Mutator(
+                CrashPointSearch.SINGLE_PART,
+                (position, runSeed) ->
+                    draws(CrashPointSearch.SINGLE_PART, runSeed)
+                        ? crashPoints.isolate()
+                        : Optional.empty()),
             new Mutator(
                 "branch",
                 (position, runSeed) ->
                     guidance.corpus.chooseBranch(
-                        position, runSeed, lag(position), guidance.weights.of("branch"))),
-            new Mutator(AIMED_FAILPOINTS, this::aimFailpoints));
+                        position, runSeed, lag(position), guidance.weights().of("branch"))),
+            new Mutator(CrashPointSearch.PART, this::aimAtCrashPoints));
     planAhead();
   }
 
-  private Optional<GivenOptions> aimFailpoints(long position, Seed runSeed) {
-    return position > COLLECTING_RUNS
-            && guidance.weights.draws(AIMED_FAILPOINTS, runSeed.fork(AIMED_FAILPOINTS).random())
-        ? guidance.siteSearch.aim(runSeed, guidance.sites, guidance.common)
+  private boolean draws(String part, Seed runSeed) {
+    return guidance.weights().draws(part, runSeed.fork(part).random());
+  }
+
+  private Optional<GivenOptions> aimAtCrashPoints(long position, Seed runSeed) {
+    double share =
+        scheduler.shareOfCost(
+            CrashPointSearch.PART, crashPoints.unfinishedRuns(), position - 1 - finishedPosition);
+    return share < guidance.weights().of(CrashPointSearch.PART)
+        ? crashPoints.aim(position, runSeed, draws("crash-point-retries", runSeed))
         : Optional.empty();
   }
 
@@ -109,7 +126,7 @@ final class RunPlanner {
   /** Adds a finished run. Runs must be added in order. */
   void add(HuntedRun run) {
     guidance.corpus.add(++finishedPosition, run);
-    guidance.sites.add(run);
+    crashPoints.add(finishedPosition, run);
     if (runsPrograms && !run.parts().isEmpty()) {
       scheduler.add(
           run.parts().getFirst(), run.cost(), run.run().verdict() instanceof Verdict.Invalid);
@@ -127,7 +144,8 @@ final class RunPlanner {
       long position = ++plannedPosition;
       long number = (position - 1) * shard.shardCount() + shard.number();
       Seed runSeed = seed.fork("run " + number);
-      ready.add(new PlannedRun(number, runSeed, derive(position, runSeed), scheduler.factors()));
+      Map<String, Double> factors = position == 1 ? CrashSurvey.FORCED : scheduler.factors();
+      ready.add(new PlannedRun(number, runSeed, derive(position, runSeed), factors));
     }
   }
 

@@ -90,7 +90,8 @@ public final class ScenarioGenerator {
         .snapshotRule()
         .ifPresent(rule -> all.add(new LaggingNode(rule, roles).recipe()));
     all.addAll(SequenceMix.recipes(space, weights));
-    all.addAll(SingleNodeRecipes.of(space, roles));
+    all.add(SingleNodeRaces.recipe(space, roles));
+    all.add(CrashSurvey.recipe(space));
     all.add(RoleTargets.of(roles, space::allows).recipe());
     all.addAll(CallFaults.of(roles, space::allows).recipes());
     return all;
@@ -101,11 +102,11 @@ public final class ScenarioGenerator {
       SearchSpace space, Roles roles, Exclusions exclusions, boolean runsOnlyPrograms) {
     List<Modifier> all = new ArrayList<>();
     all.add(CallFaults.of(roles, space::allows)::fitApplicationLoad);
-    all.add(new CorruptionMix());
+    all.add(unlessCalm(new CorruptionMix()));
     if (!space.maintenance().isEmpty()) {
       all.add(new MaintenanceMix(space.maintenance()));
     }
-    all.addAll(space.occasionalFaults());
+    space.occasionalFaults().forEach(fault -> all.add(unlessCalm(fault)));
     all.add(CumulativeWorkloadMix.of(space));
     if (!exclusions.names().isEmpty()) {
       all.add(exclusions);
@@ -114,7 +115,7 @@ public final class ScenarioGenerator {
       if (space.hasWatchStreams()) {
         all.add(new WatchOptions());
       }
-      all.add(new ThreadRaces());
+      all.add(unlessCalm(new ThreadRaces()));
       if (space.allows(KILL)) {
         all.add(ScenarioGenerator::enableFinalRestartIfFilesRewritten);
       }
@@ -123,10 +124,18 @@ public final class ScenarioGenerator {
       all.add(new LightLoad());
     }
     if (space.checksProgress()) {
-      all.add(new ProgressChecks());
+      all.add(unlessCalm(new ProgressChecks()));
     }
-    all.add(new SimulatorFaultMix(runsOnlyPrograms));
+    all.add(unlessCalm(new SimulatorFaultMix(runsOnlyPrograms)));
     return all;
+  }
+
+  private static Modifier unlessCalm(Modifier addsFaults) {
+    return run -> {
+      if (!run.isCalm) {
+        addsFaults.apply(run);
+      }
+    };
   }
 
   /** Creates a generator for runs that have the options {@code requested} in common. */
@@ -281,7 +290,7 @@ public final class ScenarioGenerator {
     if (given.text(FaultSettings.FAULTS).isEmpty()) {
       List<FaultSpec> faults = fitFaults(scenario, run);
       generatedOptions =
-          faults.isEmpty() && !run.hasSequences()
+          faults.isEmpty() && !run.hasSequences() && !run.isCalm
               ? generatedOptions.without(FaultSettings.FAULTS)
               : generatedOptions.withValue(FaultSettings.FAULTS, faults);
     }
@@ -364,7 +373,7 @@ public final class ScenarioGenerator {
    */
   private List<FaultSpec> fitFaults(Scenario scenario, RunDraft run) {
     List<FaultSpec> faults = run.faults();
-    if (faults.isEmpty() && run.hasSequences()) {
+    if (faults.isEmpty() && (run.hasSequences() || run.isCalm)) {
       return run.addedFaults();
     }
     if (scenario.cluster().nodes() == 1) {

@@ -31,10 +31,6 @@ import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.Variants.SnapshotRule;
 import dev.faultline.harness.system.model.Replication;
-import dev.faultline.nemeses.Failpoint;
-import dev.faultline.nemeses.Failpoint.Action;
-import dev.faultline.nemeses.Failpoint.Timing;
-import dev.faultline.nemeses.SiteCall;
 import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultSpec;
@@ -394,39 +390,13 @@ record SearchSpace(
         .filter(rule -> rule.writes() < MANY_WRITES && given.text(FaultSettings.UNTIL).isEmpty());
   }
 
-  /**
-   * Returns what the system should tolerate at a call on a file. That is nothing if the user has
-   * chosen the faults.
-   */
-  List<Action> failpointActions() {
-    if (hasGivenFaults()) {
-      return List.of();
-    }
-    List<Action> actions = new ArrayList<>();
-    if (allows(PAUSE)) {
-      actions.add(Action.STALL);
-    }
-    if (allows(KILL)) {
-      actions.add(Action.CRASH);
-      if (diskFaults.contains(POWER_CUT)) {
-        actions.add(Action.POWER_LOSS);
-      }
-      actions.add(Action.ERROR);
-    }
-    return actions;
-  }
-
-  boolean hasGivenFaults() {
-    return Stream.of(FaultSettings.FAULTS, FaultSettings.PLAN, FaultSettings.FAILPOINT)
-        .anyMatch(key -> given.text(key).isPresent());
-  }
-
-  /** Returns whether a failpoint is possible, differs from the others, and should be survived. */
-  static boolean isUsefulFailpoint(Action action, Timing timing, SiteCall call) {
-    boolean takesTime = call == SiteCall.WRITE || call == SiteCall.FSYNC;
-    // A sync that fails midway drops data, which hardly any program can recover from.
-    return (action == Action.ERROR ? timing == Timing.BEFORE : timing != Timing.DURING || takesTime)
-        && Failpoint.isPossible(action, timing, call);
+  /** Returns whether the hunt may crash unmodified programs at their calls. */
+  boolean allowsCrashPoints() {
+    return !isInProcess()
+        && allows(KILL)
+        && !variants.keys().contains(FaultSettings.FAULTS)
+        && Stream.of(FaultSettings.FAULTS, FaultSettings.PLAN, FaultSettings.FAILPOINT)
+            .allMatch(key -> given.text(key).isEmpty());
   }
 
   boolean allowsMembershipChanges() {

@@ -23,13 +23,6 @@ record SimulatorFaultMix(boolean runsOnlyPrograms) implements Modifier {
           SimulatorFault.CONCURRENT_RECONFIGURATION,
           SimulatorFault.LEADER_CHURN);
 
-  /** Some runs lack these, because peers that notice a failure at once fail over more often. */
-  private static final List<SimulatorFault> POWER_LOSS_EFFECTS =
-      List.of(
-          SimulatorFault.WRITE_REORDERING,
-          SimulatorFault.HALF_OPEN_CONNECTIONS,
-          SimulatorFault.LOST_RENAMES);
-
   @Override
   public void apply(RunDraft run) {
     SearchSpace space = run.space();
@@ -43,12 +36,11 @@ record SimulatorFaultMix(boolean runsOnlyPrograms) implements Modifier {
         }
       }
     }
-    if (runsOnlyPrograms && !space.faultsDisabled()) {
-      for (SimulatorFault effect : POWER_LOSS_EFFECTS) {
-        if (run.draws(effect.label())) {
-          run.enable(effect);
-        }
-      }
+    // Some runs lack these, because peers that notice a failure at once fail over more often.
+    if (runsOnlyPrograms
+        && !space.faultsDisabled()
+        && run.draws(SimulatorFault.HALF_OPEN_CONNECTIONS.label())) {
+      run.enable(SimulatorFault.HALF_OPEN_CONNECTIONS);
     }
   }
 

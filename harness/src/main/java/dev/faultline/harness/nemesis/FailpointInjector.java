@@ -2,6 +2,7 @@ package dev.faultline.harness.nemesis;
 
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.harness.nemesis.Reconciler.ReconcileResult;
+import dev.faultline.nemeses.CrashCheck;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.FailpointHit;
 import dev.faultline.nemeses.fault.ActiveFault;
@@ -19,21 +20,49 @@ import java.util.function.Consumer;
  * Many programs rightly refuse writes from then on, and leave the restart to an operator.
  */
 final class FailpointInjector extends Injector {
-  private final Failpoint failpoint;
+  final Failpoint failpoint;
+  private final CrashChecks checks;
+  private List<String> candidates = List.of();
+  private boolean isArmed;
 
   /** The functions on the stack of the thread that made the call, innermost first. */
   private List<String> stack = List.of();
 
-  FailpointInjector(Step step, Failpoint failpoint) {
+  FailpointInjector(Step step, Failpoint failpoint, CrashChecks checks) {
     super(step);
+    this.checks = checks;
     this.failpoint = failpoint;
   }
 
   @Override
   void findTargets() {
-    List<String> candidates = resolveTargets(step.selectedFault()).targets();
+    candidates = resolveTargets(step.selectedFault()).targets();
+    if (failpoint.check().isPresent()) {
+      checks.add(this);
+    } else {
+      arm();
+    }
+  }
+
+  /** Returns the check of a failpoint that has one. */
+  CrashCheck check() {
+    return failpoint.check().orElseThrow();
+  }
+
+  void arm() {
+    isArmed = true;
     var unused =
         context.access.cluster.arm(definition.id(), failpoint, candidates).thenAccept(this::onHit);
+  }
+
+  boolean isArmed() {
+    return isArmed;
+  }
+
+  /** Disarms the failpoint unless it has begun to act, and returns whether it is now disarmed. */
+  boolean withdraw() {
+    isArmed = isArmed && !context.access.cluster.withdraw(definition.id());
+    return !isArmed;
   }
 
   private void onHit(FailpointHit hit) {
@@ -47,6 +76,7 @@ final class FailpointInjector extends Injector {
 
   @Override
   void abortTargeting() {
+    checks.remove(this);
     context.access.cluster.disarm(definition.id());
     step.endWithoutTarget(
         failpoint.isOptional() ? Effect.SKIPPED : Effect.INEFFECTIVE,
@@ -66,6 +96,9 @@ final class FailpointInjector extends Injector {
           this::reportErrors);
     }
     context.schedule(definition.duration(), step::stop);
+    if (failpoint.check().isPresent()) {
+      checks.begin(this, fault.targets().getFirst());
+    }
     step.notifyStarted();
   }
 
@@ -78,6 +111,13 @@ final class FailpointInjector extends Injector {
       context.reconciler.remove(kill, onRemoved);
     } else {
       onRemoved.accept(ReconcileResult.OK);
+    }
+  }
+
+  @Override
+  void onEnd() {
+    if (failpoint.check().isPresent() && !step.record().targets().isEmpty()) {
+      checks.check(this, step.record().targets().getFirst());
     }
   }
 

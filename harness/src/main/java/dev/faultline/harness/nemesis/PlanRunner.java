@@ -1,5 +1,7 @@
 package dev.faultline.harness.nemesis;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.nemeses.Capability;
@@ -29,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -48,6 +51,7 @@ public final class PlanRunner {
   private final StepContext context;
   private final RestartScheduler restarts;
   private final PlanSuspender suspender;
+  private final CrashChecks crashChecks;
 
   private final FaultPlan plan;
   private final LeaderFinder.ChangeWatcher leaderWatcher;
@@ -93,6 +97,7 @@ public final class PlanRunner {
         new StepContext(
             new ClusterAccess(loop, cluster, customFaults), log, settings, this::finishIfAllEnded);
     this.suspender = new PlanSuspender(context, this::faultsInProgress);
+    this.crashChecks = new CrashChecks(context, this::launch);
     this.restarts = new RestartScheduler(context, settings, suspender);
     this.leaderWatcher =
         new LeaderFinder.ChangeWatcher(
@@ -104,6 +109,11 @@ public final class PlanRunner {
   /** Returns the state of the plan's upgrade and corruptions. */
   public RestartScheduler restarts() {
     return restarts;
+  }
+
+  /** Returns the state of the failpoints that take turns. */
+  public CrashChecks crashChecks() {
+    return crashChecks;
   }
 
   /** Sets the listener that is called on the loop with each node that is about to restart. */
@@ -143,12 +153,17 @@ public final class PlanRunner {
    *     has elapsed
    */
   public CompletionStage<FaultRecord> injectNow(FaultStep step, Duration timeout) {
-    Step run = createStep(step);
-    stepsById.put(step.id(), run);
-    run.begin();
+    Step run = launch(step);
     CompletableFuture<FaultRecord> result = new CompletableFuture<>();
     awaitEffect(run, loop.nowNanos() + timeout.toNanos(), result);
     return result.minimalCompletionStage();
+  }
+
+  private Step launch(FaultStep definition) {
+    Step step = createStep(definition);
+    stepsById.put(definition.id(), step);
+    step.begin();
+    return step;
   }
 
   /** Makes the step {@code id} ignore its trigger. Must be called before {@link #begin}. */
@@ -216,7 +231,7 @@ public final class PlanRunner {
 
   private Injector createInjector(Step step) {
     return switch (step.definition().fault().action()) {
-      case ArmFailpoint(Failpoint failpoint) -> new FailpointInjector(step, failpoint);
+      case ArmFailpoint(Failpoint failpoint) -> new FailpointInjector(step, failpoint, crashChecks);
       case HitCall hit -> new CallFaultInjector(step, hit.call());
 
       case Custom(CustomFault kind) when context.access.customFaults.isMaintenance(kind) ->
@@ -375,7 +390,8 @@ public final class PlanRunner {
     leaderWatcher.stop();
     context.protocol.stop();
     context.clock.stop();
-    stepsById.values().forEach(Step::abort);
+    crashChecks.stop();
+    List.copyOf(stepsById.values()).forEach(Step::abort);
     context.reconciler.clear(reconciled -> verifyHealed(reconciled.errors()));
   }
 
@@ -411,8 +427,37 @@ public final class PlanRunner {
         .poll();
   }
 
+  /**
+   * Runs {@code end} when the main phase is over. That is after {@code duration}, unless failpoints
+   * take turns. They prolong it while they keep acting, and shorten it if no other step is left.
+   */
+  public void scheduleEnd(Duration duration, Runnable end) {
+    if (plan.steps().stream().noneMatch(FaultStep::hasCrashCheck)) {
+      context.schedule(duration, end);
+      return;
+    }
+    CompletableFuture<Boolean> elapsed = new CompletableFuture<>();
+    context.schedule(duration, () -> elapsed.complete(true));
+    pollForEnd(elapsed, end);
+  }
+
+  private void pollForEnd(Future<?> elapsed, Runnable end) {
+    boolean isOver =
+        elapsed.isDone()
+            ? !crashChecks.isBusy()
+            : crashChecks.isFinished()
+                && plan.steps().stream()
+                    .filter(step -> !step.hasCrashCheck() || !crashChecks.hasGivenUp())
+                    .allMatch(step -> requireNonNull(stepsById.get(step.id())).ended());
+    if (isOver) {
+      end.run();
+    } else if (!context.clock.isStopped()) {
+      loop.after(EFFECT_POLL_NANOS, () -> pollForEnd(elapsed, end));
+    }
+  }
+
   /** Runs {@code task} after {@code delay}, unless all faults are healed first. */
-  public void schedule(Duration delay, Runnable task) {
+  private void schedule(Duration delay, Runnable task) {
     context.schedule(delay, task);
   }
 

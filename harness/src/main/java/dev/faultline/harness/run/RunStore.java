@@ -75,8 +75,7 @@ final class RunStore {
         SimulationWarnings.add(
             new RunReport(metadata, directory, run.history(), run.results(), verdict, code),
             run.cluster().nondeterminism(),
-            run.cluster().ignoredFeatures(),
-            run.cluster().lostRenames());
+            run.cluster().ignoredFeatures());
     try {
       ProgramChecksums.of(request).write(directory);
       if (request.simulator().isPresent()) {

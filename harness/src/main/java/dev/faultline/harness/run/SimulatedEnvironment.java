@@ -16,6 +16,7 @@ import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.scenario.SimulatorFeature;
+import dev.faultline.harness.simulation.DiskSettings;
 import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.SimulatorFault;
@@ -199,7 +200,10 @@ final class SimulatedEnvironment implements RunEnvironment {
                 request.watch(),
                 logs,
                 simulator.runsPrograms() ? inputDirectories(scenario) : List.of(),
-                request.simulates(SimulatorFeature.WRITE_TRACKING),
+                new DiskSettings(
+                    request.simulates(SimulatorFeature.WRITE_TRACKING),
+                    scenario.simulatorFaults().crashRules(),
+                    scenario.simulatorFaults().brokenSync()),
                 request.certificates()));
     cluster = Optional.of(created);
     if (dataRetainer != null) {

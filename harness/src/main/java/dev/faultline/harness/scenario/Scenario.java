@@ -426,7 +426,9 @@ public record Scenario(
         get(SimulatorFaultOptions.WITH),
         get(SimulatorFaultOptions.WITHOUT),
         get(SimulatorFaultOptions.BRANCH),
-        get(SimulatorFaultOptions.ALWAYS));
+        get(SimulatorFaultOptions.ALWAYS),
+        get(SimulatorFaultOptions.DISK_MODEL),
+        get(SimulatorFaultOptions.BREAK_SYNC));
   }
 
   public Seed seed() {

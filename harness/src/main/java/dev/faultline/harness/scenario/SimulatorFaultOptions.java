@@ -2,8 +2,10 @@ package dev.faultline.harness.scenario;
 
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.compat.StoredNames;
+import dev.faultline.harness.crash.CrashRules;
 import dev.faultline.harness.simulation.Branch;
 import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.harness.simulation.sites.BrokenSync;
 import dev.faultline.harness.system.ProgramKind;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +17,12 @@ public record SimulatorFaultOptions(
     List<SimulatorFault> enabled,
     List<SimulatorFault> disabled,
     List<Branch> branches,
-    List<SimulatorFeature> forcedFeatures) {
+    List<SimulatorFeature> forcedFeatures,
+    int diskModel,
+    Optional<BrokenSync> brokenSync) {
+
+  /** The version of the disk crash model that new runs use. */
+  public static final int CURRENT_DISK_MODEL = 2;
 
   public static final ScenarioKey<List<SimulatorFault>> WITH =
       simulatorListKey(
@@ -73,7 +80,40 @@ public record SimulatorFaultOptions(
               kind -> kind.map(ProgramKind::word).orElse(""))
           .unusedWhen(SimulatorFaultOptions::unusedReason);
 
-  static final List<ScenarioKey<?>> KEYS = List.of(WITH, WITHOUT, BRANCH, ALWAYS, SIMULATED_AS);
+  public static final ScenarioKey<Integer> DISK_MODEL =
+      new ScenarioKey<Integer>(
+              "disk-model",
+              "1|2",
+              "2",
+              "Version of the disk crash model. Runs that earlier releases stored use 1.",
+              (given, unused) ->
+                  ScenarioKey.parseChoice(given.text(), new Integer[] {1, 2}, String::valueOf),
+              version -> version == CURRENT_DISK_MODEL ? "" : version.toString())
+          .unusedWhen(SimulatorFaultOptions::unusedReason);
+
+  public static final ScenarioKey<Optional<BrokenSync>> BREAK_SYNC =
+      new ScenarioKey<Optional<BrokenSync>>(
+              "break-sync",
+              "HOW:SITE",
+              "",
+              "Skip or postpone the syncs at a call site, as in skip:fsync:*.wal, to test whether that is detected.",
+              (given, unused) -> given.nonEmptyText().map(BrokenSync::parse),
+              sync -> sync.map(each -> ScenarioKey.quoted(each.toString())).orElse(""))
+          .unusedWhen(SimulatorFaultOptions::unusedReason);
+
+  static final List<ScenarioKey<?>> KEYS =
+      List.of(WITH, WITHOUT, BRANCH, ALWAYS, SIMULATED_AS, DISK_MODEL, BREAK_SYNC);
+
+  /** Returns new rules for the power losses of one run. */
+  public CrashRules crashRules() {
+    boolean isVersion1 = diskModel == 1;
+    return new CrashRules(
+        isVersion1,
+        (!isVersion1 || enabled.contains(SimulatorFault.WRITE_REORDERING))
+            && !disabled.contains(SimulatorFault.WRITE_REORDERING),
+        enabled.contains(SimulatorFault.LOST_RENAMES)
+            && !disabled.contains(SimulatorFault.LOST_RENAMES));
+  }
 
   private static Optional<String> unusedReason(Scenario scenario) {
     return Scenario.reasonIf(

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Stores the scenario of a run, and adapts it to the place where the run and its project are now.
  */
 public final class StoredScenario {
+  /** Earlier releases stored no value, and had the first model. */
+  private static final ScenarioKey<Integer> DISK_MODEL = SimulatorFaultOptions.DISK_MODEL;
+
   /** The keys whose values are paths on this machine, if they are absolute. */
   private static final List<ScenarioKey<?>> FILE_KEYS =
       List.of(ClusterSettings.SYSTEM, ClusterSettings.PLUGIN, LoadSettings.COMMANDS);
@@ -44,13 +47,17 @@ public final class StoredScenario {
             .append(": ''\n"); // Otherwise the system's default would apply again.
       }
     }
+    if (scenario.cluster().kind() == ClusterKind.SIMULATED
+        && scenario.storedYamlLine(DISK_MODEL).isEmpty()) {
+      yaml.append(DISK_MODEL.word() + ": " + scenario.simulatorFaults().diskModel() + "\n");
+    }
     Files.writeString(run.scenarioYaml(), yaml);
     RunOrigin.write(run, scenario.faults().plan());
   }
 
   /**
-   * Returns {@code options} with present paths if {@code file} is a run's scenario, and otherwise
-   * unchanged.
+   * Returns {@code options} with present paths and the run's disk model if {@code file} is a run's
+   * scenario, and otherwise unchanged.
    */
   static GivenOptions relocate(GivenOptions options, Path file) throws IOException {
     RunDirectory run = new RunDirectory(file.toAbsolutePath().resolveSibling(""));
@@ -80,6 +87,8 @@ public final class StoredScenario {
               text.contains("/") && !isInWorkingDirectory(Path.of(text)) ? find.apply(text) : text);
     }
     if (cluster == ClusterKind.SIMULATED) {
+      values.putIfAbsent(
+          DISK_MODEL, new GivenOptions.RawValue(List.of("1"), file + ":1", run.path()));
       UnaryOperator<Path> findArchive =
           archive -> isInWorkingDirectory(archive) ? archive : files.find(archive).orElse(archive);
       rewriteValuesOfKeys(

@@ -24,9 +24,8 @@ class RunPlannerTest {
             new RunPlanner.Guidance(
                 new Corpus(),
                 new SiteCoverage(),
-                new SiteSearch(List.of(), List.of(), List.of()),
-                new Weights(""),
-                GivenOptions.NONE),
+                ScenarioGenerator.of(GivenOptions.NONE),
+                List.of()),
             true);
     List<PlannedRun> started = new ArrayList<>();
     for (int finished = 0; planner.unfinishedRuns() > 0; finished++) {

@@ -20,6 +20,8 @@ import static dev.faultline.nemeses.fault.FaultParameter.TIMING;
 
 import dev.faultline.nemeses.CallFault;
 import dev.faultline.nemeses.ClockState;
+import dev.faultline.nemeses.CrashCheck;
+import dev.faultline.nemeses.CrashState;
 import dev.faultline.nemeses.DiskState;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.LinkState;
@@ -31,6 +33,7 @@ import dev.faultline.nemeses.fault.Variant.DiskShape;
 import dev.faultline.nemeses.fault.Variant.FailpointShape;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
@@ -587,7 +590,13 @@ public sealed interface FaultAction {
               Failpoint.Timing.parse(values.requireText(TIMING)),
               SitePattern.parse(values.requireText(SITE)),
               values.getInt(SITE_CALL_NUMBER),
-              values.getBoolean(OPTIONAL)));
+              values.getBoolean(OPTIONAL),
+              optionalText(values, FaultParameter.CRASH_STATE).map(CrashState::parse),
+              optionalText(values, FaultParameter.CRASH_CHECK).map(CrashCheck::parse)));
+    }
+
+    private static Optional<String> optionalText(FaultParameters values, FaultParameter key) {
+      return Optional.of(values.get(key).toString()).filter(text -> !text.isEmpty());
     }
 
     @Override
@@ -595,7 +604,9 @@ public sealed interface FaultAction {
       return FaultParameters.of(TIMING, failpoint.timing().label())
           .with(SITE, failpoint.site().toString())
           .with(SITE_CALL_NUMBER, failpoint.call())
-          .with(OPTIONAL, failpoint.isOptional());
+          .with(OPTIONAL, failpoint.isOptional())
+          .with(FaultParameter.CRASH_STATE, failpoint.state().map(CrashState::label).orElse(""))
+          .with(FaultParameter.CRASH_CHECK, failpoint.check().map(CrashCheck::toString).orElse(""));
     }
 
     @Override

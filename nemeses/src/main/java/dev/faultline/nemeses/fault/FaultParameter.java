@@ -27,6 +27,8 @@ public enum FaultParameter {
   SITE("site", ""),
   SITE_CALL_NUMBER("call", 1),
   OPTIONAL("optional", false),
+  CRASH_STATE("leaving", ""),
+  CRASH_CHECK("then", ""),
   HOLD("hold", false);
 
   private final String key;

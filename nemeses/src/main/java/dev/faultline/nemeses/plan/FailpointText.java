@@ -1,5 +1,7 @@
 package dev.faultline.nemeses.plan;
 
+import dev.faultline.nemeses.CrashCheck;
+import dev.faultline.nemeses.CrashState;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
@@ -14,8 +16,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A failpoint as it is written on the command line: {@code ACTION TIMING SITE [call N] [on NODE]
- * [from TIME] [for TIME] [optional] [then FOLLOW-UP]}.
+ * A failpoint as it is written on the command line: {@code ACTION TIMING SITE [leaving STATE] [call
+ * N] [on NODE] [from TIME] [for TIME] [optional] [then FOLLOW-UP]}. The follow-up may be a {@link
+ * CrashCheck}.
  *
  * @param node a node or a role; empty for whichever node makes the call first
  * @param from when it is armed, since the start of the main phase
@@ -33,18 +36,13 @@ public record FailpointText(
   public static final Duration DEFAULT_DURATION = Duration.ofSeconds(2);
 
   private static final List<String> KEYWORDS =
-      List.of("call", "on", "from", "for", "optional", "then");
+      List.of("leaving", "call", "on", "from", "for", "optional", "then");
   private static final String EXAMPLE_REMEDY =
       "For example, write 'crash after fsync:db:defrag call 2 on n1 for 1s'.";
 
   /** Creates a failpoint without a follow-up. */
   public FailpointText(Failpoint failpoint, String node, Duration from, Duration duration) {
     this(failpoint, node, from, duration, Optional.empty());
-  }
-
-  /** Returns this failpoint with another follow-up, or with none. */
-  public FailpointText withFollowUp(Optional<FollowUp> replacement) {
-    return new FailpointText(failpoint, node, from, duration, replacement);
   }
 
   /**
@@ -64,6 +62,8 @@ public record FailpointText(
     Duration duration = DEFAULT_DURATION;
     boolean isOptional = false;
     Optional<FollowUp> followUp = Optional.empty();
+    Optional<CrashState> state = Optional.empty();
+    Optional<CrashCheck> check = Optional.empty();
     for (Iterator<String> tokens = parts.listIterator(3); tokens.hasNext(); ) {
       String token = tokens.next();
       switch (token) {
@@ -72,7 +72,19 @@ public record FailpointText(
         case "from" -> from = HumanDuration.parse(nextValue(token, tokens));
         case "for" -> duration = HumanDuration.parse(nextValue(token, tokens));
         case "optional" -> isOptional = true;
-        case "then" -> followUp = Optional.of(FollowUp.parse(nextValue(token, tokens)));
+        case "leaving" -> state = Optional.of(CrashState.parse(nextValue(token, tokens)));
+        case "then" -> {
+          String name = nextValue(token, tokens);
+          check = CrashCheck.Kind.fromLabel(name).map(unused -> CrashCheck.parse(name));
+          followUp = check.isPresent() ? Optional.empty() : Optional.of(FollowUp.parse(name));
+        }
+        case CrashCheck.IN_RECOVERY, CrashCheck.BARE_MAJORITY -> {
+          if (check.isEmpty()) {
+            throw new PlanException(
+                "'" + token + "' must follow a check", "Write 'then check " + token + "'.");
+          }
+          check = Optional.of(CrashCheck.parse(check.get() + " " + token));
+        }
         default ->
             throw new PlanException(
                 "unknown word '" + token + "' in a failpoint" + NearestName.hint(token, KEYWORDS),
@@ -85,7 +97,9 @@ public record FailpointText(
             Failpoint.Timing.parse(parts.get(1)),
             SitePattern.parse(parts.get(2)),
             call,
-            isOptional);
+            isOptional,
+            state,
+            check);
     return new FailpointText(failpoint, node, from, duration, followUp);
   }
 
@@ -117,6 +131,11 @@ public record FailpointText(
     return Integer.parseInt(token);
   }
 
+  /** Returns the id of the step for the failpoint at {@code index} of {@code --failpoint}. */
+  public static String stepId(int index) {
+    return "p" + (index + 1);
+  }
+
   /** Returns the step of a plan that arms this failpoint in a cluster with the given roles. */
   public FaultStep toStep(String id, Roles roles) {
     List<String> nodes =
@@ -136,11 +155,13 @@ public record FailpointText(
             failpoint.action().label(),
             failpoint.timing().label(),
             failpoint.site().toString())
+        + failpoint.state().map(state -> " leaving " + state.label()).orElse("")
         + (failpoint.call() == 1 ? "" : " call " + failpoint.call())
         + (node.isEmpty() ? "" : " on " + node)
         + (from.isZero() ? "" : " from " + HumanDuration.format(from))
         + (duration.equals(DEFAULT_DURATION) ? "" : " for " + HumanDuration.format(duration))
         + (failpoint.isOptional() ? " optional" : "")
+        + failpoint.check().map(check -> " then " + check).orElse("")
         + followUp.map(each -> " then " + each.label()).orElse("");
   }
 }

@@ -1,5 +1,7 @@
 package dev.faultline.nemeses.plan;
 
+import dev.faultline.nemeses.CrashCheck;
+import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.NodeSelector;
 import java.time.Duration;
@@ -76,5 +78,11 @@ public record FaultStep(
   public boolean waitsForMemberRequest() {
     return trigger instanceof Trigger.After after
         && after.event() instanceof Trigger.MemberRequested;
+  }
+
+  /** Returns whether this is a failpoint that is followed by a {@link CrashCheck}. */
+  public boolean hasCrashCheck() {
+    Failpoint failpoint = fault.failpoint();
+    return failpoint != null && failpoint.check().isPresent();
   }
 }

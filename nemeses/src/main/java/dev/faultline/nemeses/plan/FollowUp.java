@@ -38,7 +38,7 @@ public enum FollowUp {
         .orElseThrow(() ->
             new PlanException(
                 "unknown follow-up '" + label + "'",
-                "After 'then', write restart, quorum or lead."));
+                "After 'then', write restart, quorum, lead, check, power-loss or late-power-loss."));
   }
 
   /**

@@ -2,8 +2,8 @@ package dev.faultline.harness.disk;
 
 import com.sun.jna.LastErrorException;
 import dev.faultline.harness.crash.CrashModel;
+import dev.faultline.harness.crash.CrashRules;
 import dev.faultline.harness.crash.DataFile;
-import dev.faultline.harness.crash.WritebackOrder;
 import dev.faultline.nemeses.Corruption;
 import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.DiskState;
@@ -91,8 +91,8 @@ final class DiskFiles {
    */
   DiskFiles(Path directory, RandomGenerator random) throws IOException {
     this.random = random;
-    this.model = new CrashModel(directory, WritebackOrder.ANY_ORDER, DataFile::new);
-    this.probeModel = new CrashModel(directory, WritebackOrder.IN_ORDER, DataFile::new);
+    this.model = new CrashModel(directory, CrashRules.standard(), DataFile::new);
+    this.probeModel = new CrashModel(directory, CrashRules.standard(), DataFile::new);
     Path root = model.directory();
     filesByNodeId.put(ROOT_ID, new DiskFile(ROOT_ID, inodeAt(root), null, root.toString()));
   }
@@ -359,8 +359,8 @@ final class DiskFiles {
     }
   }
 
-  void sync(DiskFile file) throws IOException {
-    CrashModel.Sync sync = crashModelOf(file).beginSync(file.path(), file.inode);
+  void sync(DiskFile file, boolean isDataOnly) throws IOException {
+    CrashModel.Sync sync = crashModelOf(file).beginSync(file.path(), file.inode, isDataOnly);
     if (state.failing()) {
       // Only the caller gets the error, so the data must stay dirty for any other descriptor.
       if (!file.hasMultipleOpenHandles()) {

@@ -82,6 +82,11 @@ final class FuseServer implements Runnable {
       new DiskFiles.Attributes(0100600, BLOCK_BYTES, FileTime.fromMillis(0));
 
   private static final int OUT_HEADER_BYTES = 16;
+
+  /** The position of {@code fuse_fsync_in.fsync_flags}, after the header and the file handle. */
+  private static final int FSYNC_FLAGS_OFFSET = 48;
+
+  private static final int FSYNC_FDATASYNC = 1;
   private static final int FATTR_MODE = 1;
   private static final int FATTR_SIZE = 1 << 3;
   private static final int FATTR_MTIME = 1 << 5;
@@ -114,7 +119,10 @@ final class FuseServer implements Runnable {
         switch (in.getInt(OPCODE_OFFSET)) {
           case FORGET, BATCH_FORGET, INTERRUPT -> {} // These requests take no reply.
           case FSYNC, FSYNCDIR ->
-              syncAndReplyAfterDelay(in.getLong(NODE_ID_OFFSET), in.getLong(UNIQUE_OFFSET));
+              syncAndReplyAfterDelay(
+                  in.getLong(NODE_ID_OFFSET),
+                  in.getLong(UNIQUE_OFFSET),
+                  (in.getInt(FSYNC_FLAGS_OFFSET) & FSYNC_FDATASYNC) != 0);
           default -> {
             int error = perform(() -> dispatch(in, out));
             sendReply(
@@ -130,11 +138,11 @@ final class FuseServer implements Runnable {
     }
   }
 
-  private void syncAndReplyAfterDelay(long nodeId, long requestId) {
+  private void syncAndReplyAfterDelay(long nodeId, long requestId, boolean isDataOnly) {
     Duration delay = files.state().syncDelay();
     Runnable sync =
         () -> {
-          int error = perform(() -> files.sync(files.fileByNodeId(nodeId)));
+          int error = perform(() -> files.sync(files.fileByNodeId(nodeId), isDataOnly));
           try (Memory reply = new Memory(OUT_HEADER_BYTES)) {
             sendReply(reply, OUT_HEADER_BYTES, error, requestId);
           }

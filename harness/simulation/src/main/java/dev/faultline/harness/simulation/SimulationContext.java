@@ -22,7 +22,6 @@ import java.util.random.RandomGenerator;
  * @param logDirectory the directory in which each program gets a log directory
  * @param inputDirectories the directories of the system file and of test commands, which programs
  *     must be able to read wherever they are located
- * @param hasDiskFaults whether the fault plan includes disk faults
  * @param certificates the certificates of the nodes and clients, if they use TLS
  */
 public record SimulationContext(
@@ -34,7 +33,7 @@ public record SimulationContext(
     NodeWatch watch,
     Path logDirectory,
     List<Path> inputDirectories,
-    boolean hasDiskFaults,
+    DiskSettings disks,
     Optional<RunCertificates> certificates) {
 
   /**

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.crash.CrashModel;
+import dev.faultline.harness.crash.CrashRules;
 import dev.faultline.harness.crash.DataFile;
-import dev.faultline.harness.crash.WritebackOrder;
 import dev.faultline.raft.log.LogFile;
 import dev.faultline.raft.log.MemoryDirectory;
 import java.io.IOException;
@@ -30,9 +30,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The rules of a power loss that {@link CrashModel} shares with the in-memory disk of the
- * in-process simulator. The latter is separate because it has no real files, and because its random
- * draws determine the runs of the bundled server.
+ * The rules of a power loss that the first version of {@link CrashModel} shares with the in-memory
+ * disk of the in-process simulator. The latter is separate because it has no real files, and
+ * because its random draws determine the runs of the bundled server.
  */
 class CrashContractTest {
 
@@ -69,7 +69,14 @@ class CrashContractTest {
       Path data = temporary.resolve("n1");
       FileTree.delete(data);
       Files.createDirectory(data);
-      return new RealDisk(new CrashModel(data, WritebackOrder.IN_ORDER, DataFile::new));
+      return new RealDisk(
+          new CrashModel(
+              data,
+              new CrashRules(
+                  /* isVersion1= */ true,
+                  /* reordersWrites= */ false,
+                  /* losesSyncedRenames= */ false),
+              DataFile::new));
     }
     MemoryDirectory directory = new MemoryDirectory("n1");
     directory.setChangeListener(kind == Kind.IN_MEMORY ? null : unused -> {});
@@ -234,7 +241,8 @@ class CrashContractTest {
 
     @Override
     public void sync(String name) throws IOException {
-      model.complete(model.beginSync(path(name), CrashModel.inode(path(name))));
+      model.complete(
+          model.beginSync(path(name), CrashModel.inode(path(name)), /* isDataOnly= */ false));
     }
 
     @Override

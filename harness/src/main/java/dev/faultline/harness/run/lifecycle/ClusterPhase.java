@@ -2,6 +2,7 @@ package dev.faultline.harness.run.lifecycle;
 
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.Plurals;
+import dev.faultline.checkers.faults.DiskLoss;
 import dev.faultline.checkers.logs.LogRules;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterEvents;
@@ -84,7 +85,6 @@ public record ClusterPhase(
    * @param nondeterminism the reasons why the seed may not reproduce a simulated run
    * @param hostFiles the files of the host that simulated programs used
    * @param ignoredFeatures what a simulator accepted without implementing it
-   * @param lostRenames see {@link ClusterEvents#renameLost}
    */
   public record Result(
       List<RunResults.ErrorRow> errorTable,
@@ -92,8 +92,7 @@ public record ClusterPhase(
       HarnessHealth health,
       List<String> nondeterminism,
       List<Path> hostFiles,
-      List<String> ignoredFeatures,
-      List<Path> lostRenames) {
+      List<String> ignoredFeatures) {
 
     private Result withSimulatorObservations(ClusterEventHandler events) {
       return new Result(
@@ -102,8 +101,7 @@ public record ClusterPhase(
           health,
           List.copyOf(events.nondeterminism),
           List.copyOf(events.hostFiles),
-          List.copyOf(events.ignoredFeatures),
-          List.copyOf(events.lostRenames));
+          List.copyOf(events.ignoredFeatures));
     }
   }
 
@@ -268,7 +266,6 @@ public record ClusterPhase(
                 environment.health(),
                 List.of(),
                 List.of(),
-                List.of(),
                 List.of()));
   }
 
@@ -322,11 +319,10 @@ public record ClusterPhase(
     private final Set<String> nondeterminism = new LinkedHashSet<>();
     private final Set<Path> hostFiles = new LinkedHashSet<>();
     private final Set<String> ignoredFeatures = new TreeSet<>();
-    private final Set<Path> lostRenames = new LinkedHashSet<>();
 
     @Override
-    public void renameLost(Path name) {
-      lostRenames.add(name);
+    public void diskLost(String node, List<DiskLoss> losses) {
+      interruptions.deliver(lifecycle -> lifecycle.diskLost(node, losses));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.faultline.harness.run.lifecycle;
 
 import com.google.common.base.Throwables;
+import dev.faultline.checkers.faults.DiskLoss;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ManagedCluster;
@@ -264,8 +265,8 @@ public record ClusterStart(
     }
 
     @Override
-    public void renameLost(Path name) {
-      delegate.renameLost(name);
+    public void diskLost(String node, List<DiskLoss> losses) {
+      delegate.diskLost(node, losses);
     }
 
     @Override

@@ -5,6 +5,8 @@ import dev.faultline.checkers.About;
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.checkers.Property;
+import dev.faultline.checkers.faults.DiskLoss;
+import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.json.Json;
@@ -249,6 +251,7 @@ final class RunLifecycle {
             shortSource,
             longSource,
             trickle,
+            nemesis.crashChecks()::holdsWrites,
             this.recorder,
             finished -> {
               recovery.observe(finished);
@@ -263,6 +266,9 @@ final class RunLifecycle {
                 progress.writeFinished(finished.node(), finished.outcome());
               } else if (finished.wasServed() && clients.dependsOnNode()) {
                 members.holdsData(finished.finalNode());
+              }
+              if (finished.operation().isReadOnly() && finished.wasServed()) {
+                nemesis.crashChecks().readServed();
               }
               if (finished.outcome() instanceof Outcome.Ok && !finished.operation().isReadOnly()) {
                 nemesis.writeAcknowledged();
@@ -493,6 +499,17 @@ final class RunLifecycle {
     }
   }
 
+  /** Records what a power loss has done. Called on the scheduler, like {@link #powerFailed}. */
+  void diskLost(String node, List<DiskLoss> losses) {
+    if (!isFinished) {
+      recorder.record(
+          NemesisEvents.event(
+              scheduler.nowNanos(),
+              DiskLosses.EVENT_FUNCTION,
+              new DiskLosses(losses).eventValue(node)));
+    }
+  }
+
   private void restarting(String node) {
     hangs.disturbed(scheduler.nowNanos());
     service.restarting(node);
@@ -531,6 +548,7 @@ final class RunLifecycle {
       return;
     }
     exited.add(exit.node());
+    nemesis.crashChecks().stop();
     announce("node " + exit.node() + " exited unexpectedly with code " + exit.exitCode());
     // After a failure of Faultline or the machine, an exit is no evidence against the system.
     faults
@@ -609,7 +627,7 @@ final class RunLifecycle {
         request.scenario().startTimeout(),
         end -> {
           var unused = nemesis.begin();
-          nemesis.schedule(duration, end);
+          nemesis.scheduleEnd(duration, end);
         });
   }
 
@@ -677,7 +695,7 @@ final class RunLifecycle {
     if (request.checksProgress()) {
       progress.start();
     }
-    nemesis.schedule(duration, () -> durationElapsed.complete(null));
+    nemesis.scheduleEnd(duration, () -> durationElapsed.complete(null));
   }
 
   /** Prolongs the main phase until every node that is due has had its turn in an upgrade. */

@@ -13,6 +13,7 @@ import dev.faultline.harness.run.health.Trickle;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +64,7 @@ public final class ClientLoad {
 
   private final RuleMonitor ruleMonitor = new RuleMonitor();
   private final Trickle trickle;
+  private final BooleanSupplier holdsWrites;
 
   /** Null unless the final reads are in progress or over. */
   private @Nullable FinalReadPhase finalReads;
@@ -82,12 +85,14 @@ public final class ClientLoad {
       ClientSource shortTimeoutSource,
       ClientSource longTimeoutSource,
       Trickle trickle,
+      BooleanSupplier holdsWrites,
       Recorder recorder,
       Consumer<FinishedOperation> observer) {
     this.request = request;
     this.scheduler = scheduler;
     this.nodes = nodes;
     this.trickle = trickle;
+    this.holdsWrites = holdsWrites;
     Scenario scenario = request.scenario();
 
     this.interpreter =
@@ -197,11 +202,21 @@ public final class ClientLoad {
       operations =
           new WithoutOperations(operations, each -> load.skippedOperations().contains(each.f()));
     }
+    if (request.plan().steps().stream().anyMatch(FaultStep::hasCrashCheck)) {
+      operations = new WithoutOperations(operations, this::isHeld);
+    }
     Generator paced =
         new SuspendableGenerator(operations.stagger(load.rate()), trickle::delaysNextOperation);
     remainingOperations = () -> paced;
     forwardEndOf(resume());
     return ended;
+  }
+
+  /** Leases, locks and watches must go on, and overwrite nothing. */
+  private boolean isHeld(Operation operation) {
+    return holdsWrites.getAsBoolean()
+        && !operation.isReadOnly()
+        && RepeatedRequest.supports(operation);
   }
 
   private void forwardEndOf(CompletionStage<?> operations) {

@@ -13,6 +13,8 @@ public final class SimulationWarnings {
   // The names under which results.json lists the warnings, next to the checkers.
   private static final String DETERMINISM = "determinism";
   private static final String EMULATION = "emulation";
+
+  /** Only earlier releases stored this one. */
   private static final String CRASH_MODEL = "crash-model";
 
   private SimulationWarnings() {}
@@ -22,29 +24,14 @@ public final class SimulationWarnings {
    *
    * @param nondeterminism the reasons why the seed may not reproduce the run
    * @param ignoredFeatures what had no effect in the simulator, which matters only for a violation
-   * @param lostRenames the names that files lost only because of {@code lost-renames}
    */
   public static RunReport add(
-      RunReport report,
-      List<String> nondeterminism,
-      List<String> ignoredFeatures,
-      List<Path> lostRenames) {
+      RunReport report, List<String> nondeterminism, List<String> ignoredFeatures) {
     RunReport warned = addNondeterminism(report, nondeterminism);
-    if (!(report.verdict() instanceof Verdict.Invalid)) {
-      return warned;
-    }
-    if (!ignoredFeatures.isEmpty()) {
-      warned =
-          warned.withWarning(
-              EMULATION, "the simulator ignored " + String.join(", ", ignoredFeatures));
-    }
-    return lostRenames.isEmpty() ? warned : warned.withWarning(CRASH_MODEL, describe(lostRenames));
-  }
-
-  private static String describe(List<Path> lostRenames) {
-    String others = lostRenames.size() == 1 ? "" : " (and " + (lostRenames.size() - 1) + " more)";
-    return "a power loss undid the rename to '%s'%s: the file was synced, but not its directory. POSIX allows that; ext4 and XFS usually keep it. Compare with --without lost-renames"
-        .formatted(lostRenames.getLast(), others);
+    return report.verdict() instanceof Verdict.Invalid && !ignoredFeatures.isEmpty()
+        ? warned.withWarning(
+            EMULATION, "the simulator ignored " + String.join(", ", ignoredFeatures))
+        : warned;
   }
 
   private static RunReport addNondeterminism(RunReport report, List<String> reasons) {

@@ -384,7 +384,7 @@ record FaultSetup(
     List<FaultStep> steps = new ArrayList<>(plan.steps());
     for (int i = 0; i < faultSettings.failpoints().size(); i++) {
       FailpointText failpoint = faultSettings.failpoints().get(i);
-      String id = "p" + (i + 1);
+      String id = FailpointText.stepId(i);
       steps.add(failpoint.toStep(id, supported.roles()));
       failpoint.followUp().ifPresent(each -> steps.addAll(followUpSteps(each, id, supported)));
     }

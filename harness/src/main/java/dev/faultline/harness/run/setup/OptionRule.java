@@ -92,6 +92,7 @@ record OptionRule(Reason refusal, Reason warning) {
           "fault-duration",
           "fault-until",
           "without",
+          "disk-model",
           "always");
 
   private static final List<SimulatorFault> POWER_LOSS_EFFECTS =
@@ -141,6 +142,11 @@ record OptionRule(Reason refusal, Reason warning) {
                           !run.scenario().faults().kinds().stream()
                               .allMatch(fault -> planContainsFault(run, fault.kind()))),
               declared);
+      case "break-sync" ->
+          refusalOnlyRule(run ->
+              reasonIf(
+                  !run.simulatesPrograms(),
+                  "it requires an unmodified server and --cluster simulated"));
       case "require-progress" -> refusalOnlyRule(RunRequest::progressUnsupportedReason);
       case "upgrade-to" ->
           refusalOnlyRule(run ->
@@ -259,7 +265,7 @@ record OptionRule(Reason refusal, Reason warning) {
 
   private static boolean mayCutPower(FaultAction action) {
     return action instanceof FaultAction.ArmFailpoint(Failpoint failpoint)
-        ? failpoint.action() == Failpoint.Action.POWER_LOSS
+        ? failpoint.action() == Failpoint.Action.POWER_LOSS || failpoint.state().isPresent()
         : action instanceof FaultAction.DegradeDisk && action.killsTargets();
   }
 

@@ -1,5 +1,6 @@
 package dev.faultline.harness.cluster;
 
+import dev.faultline.checkers.faults.DiskLoss;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -38,12 +39,8 @@ public interface ClusterEvents {
    */
   default void featureIgnored(String feature) {}
 
-  /**
-   * Called when a simulated power loss undoes a rename although the file had been synced since.
-   *
-   * @param name the name that the file has lost, on its node's disk
-   */
-  default void renameLost(Path name) {}
+  /** Reports what a power loss has done to a node's disk. A simulator calls it on its scheduler. */
+  default void diskLost(String node, List<DiskLoss> losses) {}
 
   /**
    * Reports that the cluster's infrastructure, such as the container engine, has failed. Later

@@ -1,18 +1,22 @@
 package dev.faultline.harness.crash;
 
+import dev.faultline.checkers.faults.DiskLoss;
+import dev.faultline.checkers.faults.FileSystemType;
+import dev.faultline.nemeses.CrashState;
 import java.io.Closeable;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the unsynced changes below one data directory, and undoes a part of them at a power loss.
@@ -98,12 +102,12 @@ public final class CrashModel implements Closeable {
    */
   private sealed interface Part {}
 
-  /**
-   * The changes to directory entries up to {@code mark}.
-   *
-   * @param markWithRename the mark if the sync also covered the file's own rename
-   */
-  private record Entries(long mark, long markWithRename) implements Part {}
+  /** All changes to names up to {@code mark}. */
+  private record Entries(long mark) implements Part {}
+
+  /** The names of one file or directory; see {@link UnsyncedEntries#sync}. */
+  private record Names(long inode, @Nullable Directory directory, boolean isDataOnly, long mark)
+      implements Part {}
 
   private record WholeFile(long inode, UnsyncedFile file, long mark) implements Part {}
 
@@ -113,9 +117,8 @@ public final class CrashModel implements Closeable {
 
   private final DataFile.Opener opener;
   private final UnsyncedEntries entries;
-  private WritebackOrder order;
-  private boolean fileSyncCoversRename = true;
-  private Consumer<Path> onRenameLost = name -> {};
+  private final Journal journal = new Journal();
+  private final CrashRules rules;
   private Listener listener = (call, file, offset, length) -> {};
 
   /** The files that are dirty or mapped, by inode number, oldest first. */
@@ -128,35 +131,20 @@ public final class CrashModel implements Closeable {
    * Creates a model in which the current contents of {@code directory} are durable. Until their
    * removal is durable, files are kept in a sibling directory whose name ends in {@code .attic}.
    */
-  public CrashModel(Path directory, WritebackOrder order, DataFile.Opener opener)
-      throws IOException {
+  public CrashModel(Path directory, CrashRules rules, DataFile.Opener opener) throws IOException {
     this.directory = directory.toRealPath();
-    this.order = order;
+    this.rules = rules;
     this.opener = opener;
     this.entries =
-        new UnsyncedEntries(this.directory.resolveSibling(this.directory.getFileName() + ".attic"));
+        new UnsyncedEntries(
+            this.directory,
+            this.directory.resolveSibling(this.directory.getFileName() + ".attic"),
+            journal);
   }
 
   /** Replaces the observer of changes. Initially there is none. */
   public void setListener(Listener observer) {
     listener = observer;
-  }
-
-  /** Sets which unsynced writes later power losses can keep. */
-  public void setWritebackOrder(WritebackOrder order) {
-    this.order = order;
-  }
-
-  /**
-   * From now on, syncing a file no longer makes its rename durable, which fsync(2) does not
-   * promise.
-   *
-   * @param onRenameLost receives the file's new name if a power loss undoes a rename for that
-   *     reason
-   */
-  public void requireDirectorySyncForRenames(Consumer<Path> onRenameLost) {
-    this.fileSyncCoversRename = false;
-    this.onRenameLost = onRenameLost;
   }
 
   /** Returns the real path of the data directory. */
@@ -214,13 +202,13 @@ public final class CrashModel implements Closeable {
   /** Announces a truncate(2), which can also extend the file, or an open(2) with O_TRUNC. */
   public void beforeResize(Path file, long size) throws IOException {
     listener.beforeChange("resize", file, size, 0);
-    undoLogOf(file).beforeResize(size, /* isAtomic= */ true);
+    undoLogOf(file).beforeResize(size, UnsyncedWrite.Kind.RESIZE);
   }
 
   /** Announces a fallocate(2) that extends the file to at least {@code size} bytes. */
   public void beforeAllocate(Path file, long size) throws IOException {
     UnsyncedFile log = undoLogOf(file);
-    log.beforeResize(Math.max(size, log.size()), /* isAtomic= */ false);
+    log.beforeResize(Math.max(size, log.size()), UnsyncedWrite.Kind.ALLOCATION);
   }
 
   /** Announces that a range of the file becomes writable through a shared memory mapping. */
@@ -266,10 +254,19 @@ public final class CrashModel implements Closeable {
         forget(files.keySet().iterator().next());
       }
       DataFile clean = cleanFiles.remove(inode);
-      known = new UnsyncedFile(clean == null ? open(path) : clean);
+      known = new UnsyncedFile(clean == null ? openAndName(path) : clean, journal);
       files.put(inode, known);
     }
     return known;
+  }
+
+  private DataFile openAndName(Path path) throws IOException {
+    Path target = Files.isSymbolicLink(path) ? Files.readSymbolicLink(path) : path;
+    boolean isDeleted = (int) Files.getAttribute(path, "unix:nlink") == 0;
+    DataFile file = open(path);
+    file.name = String.valueOf(target.getFileName()).replace(" (deleted)", "");
+    file.isDeleted = isDeleted;
+    return file;
   }
 
   /** Opens a file even if its mode forbids that: its creator can still write to it. */
@@ -344,7 +341,7 @@ public final class CrashModel implements Closeable {
       closeCleanFiles();
       entries.beforeRename(from, to, isExchange);
     } else if (isBelowDataDirectory(from) || isBelowDataDirectory(to)) {
-      entries.commit(entries.mark()); // It cannot be undone, so neither can anything before it.
+      entries.commit(journal.mark()); // It cannot be undone, so neither can anything before it.
     }
   }
 
@@ -357,54 +354,83 @@ public final class CrashModel implements Closeable {
    * Call it directly to release the backup link, which programs can see, of a failed removal.
    */
   public void resolvePendingChange() throws IOException {
-    entries.resolveAttempt();
+    NameChange change = entries.resolveAttempt();
+    if (change == null) {
+      return;
+    }
+    if (rules.isVersion1) {
+      Version1.trim(entries);
+      return;
+    }
+    NameChange.Backup backup = change.backup;
+    UnsyncedFile removed = backup == null ? null : files.get(backup.target().inode());
+    if (removed != null && backup != null && backup.link() != null) {
+      removed.file().isDeleted = (int) Files.getAttribute(backup.link(), "unix:nlink") == 1;
+    }
+    long inode = change.targets.getFirst().inode();
+    UnsyncedFile dirty = files.get(inode);
+    DataFile named = dirty == null ? cleanFiles.get(inode) : dirty.file();
+    if (named != null && change.kind != NameChange.Kind.REMOVE) {
+      named.name = change.entries.getLast().name().toString();
+      named.isDeleted = false;
+    }
+    if (dirty != null && change.isRename() && backup != null) {
+      dirty.noteReplacement(change.sequence);
+    }
+    entries.trim();
   }
 
   // Syncs.
 
   /**
-   * Begins an fsync(2) or fdatasync(2) of a file or directory. It covers the writes so far, the
-   * last change to the file's name or to an entry of the directory, and all earlier changes to
-   * names.
+   * Begins a sync of a file or directory. It covers the writes so far, and the changes to the
+   * file's names or to the directory's entries.
    *
    * @param name the current real path of the file or directory
+   * @param isDataOnly whether it is an fdatasync(2) rather than an fsync(2)
    */
-  public Sync beginSync(Path name, long inode) throws IOException {
-    Sync sync = beginEntrySync(name, inode);
+  public Sync beginSync(Path name, long inode, boolean isDataOnly) throws IOException {
+    Sync sync = beginEntrySync(name, inode, isDataOnly);
     UnsyncedFile file = contains(name) ? files.get(inode) : null;
     return file == null
         ? sync
-        : sync.and(new Sync(List.of(new WholeFile(inode, file, file.mark()))));
+        : sync.and(new Sync(List.of(new WholeFile(inode, file, journal.mark()))));
   }
 
   /**
    * Like {@link #beginSync}, but of the file's data it covers only the blocks of one range. This is
-   * what msync(2) and a write with O_DSYNC do.
+   * what msync(2) and a write with O_DSYNC or O_SYNC do.
    */
-  public Sync beginRangeSync(Path name, long inode, long position, long length) throws IOException {
+  public Sync beginRangeSync(Path name, long inode, long position, long length, boolean isDataOnly)
+      throws IOException {
     Part range = new FileRange(inode, position, UnsyncedFile.end(position, length));
-    return contains(name) ? beginEntrySync(name, inode).and(new Sync(List.of(range))) : Sync.NONE;
+    return contains(name)
+        ? beginEntrySync(name, inode, isDataOnly).and(new Sync(List.of(range)))
+        : Sync.NONE;
   }
 
   /** Like {@code beginSync}, but covers only changes to directory entries, and no file data. */
-  private Sync beginEntrySync(Path name, long inode) throws IOException {
+  private Sync beginEntrySync(Path name, long inode, boolean isDataOnly) throws IOException {
     resolvePendingChange();
     if (!contains(name)) {
       return Sync.NONE;
     }
-    long markWithRename = entries.mark(name, inode, /* coversRename= */ true);
-    long mark =
-        fileSyncCoversRename
-            ? markWithRename
-            : entries.mark(name, inode, /* coversRename= */ false);
-    return new Sync(List.of(new Entries(mark, markWithRename)));
+    journal.beginSync();
+    if (rules.isVersion1) {
+      long mark = Version1.syncMark(entries.log(), name, inode, !rules.losesSyncedRenames);
+      return new Sync(List.of(new Entries(mark)));
+    }
+    boolean isDirectory =
+        !files.containsKey(inode) && !cleanFiles.containsKey(inode) && Files.isDirectory(name);
+    Directory synced = isDirectory ? entries.directoryAt(name) : null;
+    return new Sync(List.of(new Names(inode, synced, isDataOnly && !isDirectory, journal.mark())));
   }
 
   /** Begins a sync of all files and directories, as sync(2) does. */
   public Sync beginSyncAll() throws IOException {
     resolvePendingChange();
-    List<Part> parts = new ArrayList<>(List.of(new Entries(entries.mark(), entries.mark())));
-    files.forEach((inode, file) -> parts.add(new WholeFile(inode, file, file.mark())));
+    List<Part> parts = new ArrayList<>(List.of(new Entries(journal.mark())));
+    files.forEach((inode, file) -> parts.add(new WholeFile(inode, file, journal.mark())));
     return new Sync(parts);
   }
 
@@ -439,15 +465,16 @@ public final class CrashModel implements Closeable {
     resolvePendingChange();
     for (Part part : sync.parts) {
       switch (part) {
-        case Entries(long mark, long markWithRename) -> {
+        case Entries(long mark) -> entries.commit(succeeds ? mark : 0);
+        case Names names -> {
           if (succeeds) {
-            entries.commit(mark);
-            entries.noteSyncedRename(markWithRename);
+            entries.sync(names.inode, names.directory, names.isDataOnly, names.mark);
           }
         }
         case WholeFile(long inode, UnsyncedFile file, long mark) -> {
           boolean isDirty = file.equals(files.get(inode)); // Another sync may have closed it.
           if (isDirty && succeeds) {
+            file.commitSize(mark, 0, Long.MAX_VALUE);
             file.sync(mark);
           } else if (isDirty) {
             file.failSync();
@@ -456,7 +483,8 @@ public final class CrashModel implements Closeable {
         case FileRange(long inode, long from, long to) -> {
           UnsyncedFile file = files.get(inode);
           if (file != null && succeeds) {
-            file.syncRange(from, to);
+            file.commitSize(journal.mark(), from, to);
+            file.syncRange(from, to, rules.isVersion1);
           } else if (file != null) {
             file.failSync(from, to);
           }
@@ -478,19 +506,93 @@ public final class CrashModel implements Closeable {
   // Power loss.
 
   /**
+   * Returns the states that a power loss could leave now, other than the current one. Each has the
+   * number of the oldest change that it loses, by which a caller can tell how long that lasts.
+   */
+  public Map<CrashState, Long> exposure() throws IOException {
+    resolvePendingChange();
+    Map<CrashState, Long> states = new EnumMap<>(CrashState.class);
+    long ext4Mark = journal.committedMark(FileSystemType.EXT4);
+    states.putAll(entries.exposure());
+    UnsyncedFile latest = null;
+    for (UnsyncedFile file : files.values()) {
+      if (!file.file().isDeleted) {
+        states.merge(CrashState.OLD_DATA, file.oldestWrite(), Math::min);
+        states.merge(CrashState.ZEROS, file.oldestAppend(), Math::min);
+        long resize = file.newestResize();
+        CrashState state = resize < ext4Mark ? CrashState.BTRFS_NAMES : CrashState.OLD_NAMES;
+        states.merge(state, resize < 0 ? UnsyncedFile.NONE : resize, Math::min);
+        latest = file.hasLatestChange() ? file : latest;
+      }
+    }
+    states.values().removeIf(oldest -> oldest == UnsyncedFile.NONE);
+    if (latest != null) {
+      long last = journal.mark() - 1;
+      long oldest = states.getOrDefault(CrashState.OLD_DATA, last);
+      if (oldest < last) {
+        states.put(CrashState.LAST_WRITE, oldest);
+      }
+      UnsyncedWrite write = latest.log().getLast();
+      if (write.from() / write.atomicBytes() < (write.to() - 1) / write.atomicBytes()) {
+        states.put(CrashState.TORN_WRITE, last);
+      }
+    }
+    return states;
+  }
+
+  /**
    * Undoes a random part of the unsynced changes, or all of them if {@code losesAll} is set. What
    * remains is durable. No program may be using the files.
+   *
+   * @return what was lost; always empty for the first version of the model
    */
-  public void losePower(RandomGenerator random, boolean losesAll) throws IOException {
+  public List<DiskLoss> losePower(RandomGenerator random, boolean losesAll) throws IOException {
     resolvePendingChange();
+    if (rules.isVersion1) {
+      losePowerAsVersion1(random, losesAll);
+      return List.of();
+    }
+    PowerLoss loss = new PowerLoss(journal, entries.log(), files, random);
+    for (UnsyncedFile file : files.values()) {
+      if (file.tearsAtPowerLoss()) {
+        loss.tear(file);
+        return apply(loss);
+      }
+    }
+    loss.chooseAtRandom(rules, losesAll);
+    return apply(loss);
+  }
+
+  /** Like {@link #losePower(RandomGenerator, boolean)}, but leaves the given state. */
+  public List<DiskLoss> losePower(RandomGenerator random, CrashState state) throws IOException {
+    resolvePendingChange();
+    PowerLoss loss = new PowerLoss(journal, entries.log(), files, random);
+    loss.choose(state);
+    return apply(loss);
+  }
+
+  private List<DiskLoss> apply(PowerLoss loss) throws IOException {
+    List<DiskLoss> losses;
+    try {
+      losses = loss.applyToFiles();
+    } finally {
+      closeFiles();
+    }
+    entries.losePower(loss.names());
+    return losses;
+  }
+
+  private void losePowerAsVersion1(RandomGenerator random, boolean losesAll) throws IOException {
     try {
       for (UnsyncedFile file : files.values()) {
-        file.losePower(random, losesAll, order);
+        Version1.loseWrites(file, random, losesAll, rules.reordersWrites);
+        file.loseMappedPages(random, losesAll);
+        file.loseFailedWrites();
       }
     } finally {
       closeFiles();
     }
-    entries.losePower(random, losesAll).ifPresent(onRenameLost);
+    entries.losePower(Version1.loseNames(entries.log(), random, losesAll));
   }
 
   private void closeFiles() throws IOException {

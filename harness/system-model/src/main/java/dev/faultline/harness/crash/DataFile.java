@@ -3,6 +3,7 @@ package dev.faultline.harness.crash;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
+import java.util.Map;
 
 /** The crash model's own handle on a file. It stays valid when the file is renamed or unlinked. */
 public class DataFile extends RandomAccessFile {
@@ -19,6 +20,12 @@ public class DataFile extends RandomAccessFile {
     /** Opens the file at {@code path} for reading and writing. */
     DataFile open(Path path) throws IOException;
   }
+
+  /** The file's latest name without its directory, for reports. */
+  String name = "";
+
+  /** Whether its last name has been removed, or it has none yet. */
+  boolean isDeleted;
 
   /** Opens the file at {@code path} for reading and writing. */
   public DataFile(Path path) throws IOException {
@@ -51,6 +58,16 @@ public class DataFile extends RandomAccessFile {
   final void writeBlock(long blockNumber, byte[] data) throws IOException {
     seek(blockNumber * BLOCK_BYTES);
     write(data);
+  }
+
+  /** Writes blocks, which are keyed by their numbers, and then sets the size. */
+  final void writeBlocksAndResize(Map<Long, byte[]> blocks, long sizeBytes) throws IOException {
+    for (Map.Entry<Long, byte[]> block : blocks.entrySet()) {
+      writeBlock(block.getKey(), block.getValue());
+    }
+    if (length() != sizeBytes) {
+      setLength(sizeBytes);
+    }
   }
 
   /** Returns the start of the block that contains {@code position}. */

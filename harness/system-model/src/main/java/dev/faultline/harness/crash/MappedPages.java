@@ -122,9 +122,10 @@ final class MappedPages {
 
   /**
    * Reverts each modified page independently, with a probability of one half or always. The kernel
-   * writes mapped pages back in no particular order.
+   * writes mapped pages back in no particular order. Returns whether any page was reverted.
    */
-  void losePower(RandomGenerator random, boolean losesAll) throws IOException {
+  boolean losePower(RandomGenerator random, boolean losesAll) throws IOException {
+    boolean hasReverted = false;
     long size = file.length();
     for (Range<Long> range : ranges.subRangeSet(Range.closedOpen(0L, snapshotEnd)).asRanges()) {
       long holeEnd = -1;
@@ -138,8 +139,10 @@ final class MappedPages {
             && (losesAll || random.nextBoolean())) {
           file.seek(at);
           file.write(synced, 0, length);
+          hasReverted = true;
         }
       }
     }
+    return hasReverted;
   }
 }

@@ -1,26 +1,34 @@
 package dev.faultline.harness.crash;
 
+import static dev.faultline.checkers.faults.FileSystemType.BTRFS;
+import static dev.faultline.checkers.faults.FileSystemType.EXT4;
+import static dev.faultline.checkers.faults.FileSystemType.POSIX;
+import static dev.faultline.checkers.faults.FileSystemType.XFS;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
+import dev.faultline.checkers.faults.FileSystemType;
 import dev.faultline.harness.FileTree;
+import dev.faultline.harness.crash.NameChange.Backup;
+import dev.faultline.harness.crash.NameChange.Kind;
+import dev.faultline.harness.crash.NameChange.Target;
+import dev.faultline.nemeses.CrashState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.random.RandomGenerator;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The undo log of file creations, removals and renames that are not yet durable.
- *
- * <p>It models a journaling file system. Changes become durable in order. An fsync(2) of a file or
- * of its directory commits the last change to that entry, and all earlier changes. This is how ext4
- * and XFS behave; POSIX guarantees less.
+ * The undo log of file creations, removals and renames that some file system could still lose.
  *
  * <p>A change is announced before it is attempted, because a removed file must be backed up first.
  * {@link #resolveAttempt} then finds out from the file system whether the attempt succeeded.
@@ -28,74 +36,55 @@ import org.jspecify.annotations.Nullable;
 final class UnsyncedEntries {
 
   /** Beyond this many changes the oldest become durable, as when a journal fills up. */
-  static final int MAX_CHANGES = 10_000;
+  static final int MAX_CHANGES = 1000;
+
+  /** The same happens if the removed files take more space than this. */
+  static final long MAX_BACKUP_BYTES = 256 << 20;
 
   private static final long NO_INODE = -1;
 
   /** The attributes that are restored when the removal of a directory is undone. */
   private static final String OWNER_ATTRIBUTES = "unix:uid,gid,mode";
 
-  private sealed interface Change {
-    /** Returns the paths that the change affects. */
-    List<Path> names();
-  }
-
-  private record Creation(List<Path> names, long inode) implements Change {}
+  /** An announced operation. It has succeeded if its first path has another target than before. */
+  private record Attempt(
+      Kind kind, List<Path> paths, List<Target> targets, @Nullable Backup backup) {}
 
   /**
-   * The removal of a name.
+   * A directory tree within which files can be renamed.
    *
-   * @param backup a hard link to the file, or null for a directory, which must have been empty
-   * @param owner the attributes of a directory
-   * @param isReplacedByRename whether this is the first half of a rename, and so atomic with the
-   *     next change
+   * @param backups a hidden directory on the same mount, since a hard link cannot cross mounts
    */
-  private record Removal(
-      List<Path> names,
-      @Nullable Path backup,
-      Map<String, Object> owner,
-      boolean isReplacedByRename)
-      implements Change {}
+  private record Mount(Directory root, Path backups) {}
 
-  /** A rename from the first name to the second, or an exchange of the two. */
-  private record Rename(List<Path> names, boolean isExchange) implements Change {}
-
-  /**
-   * An announced operation. It has succeeded if {@code path} no longer refers to {@code inode}.
-   *
-   * @param changes what to log in that case; empty for a creation
-   */
-  private record Attempt(Path path, long inode, List<Change> changes) {}
-
-  /** Holds the backups. It is on the same file system, outside the data directory. */
-  private final Path backupDirectory;
-
-  /** The directory of backups for each further mount. A hard link cannot cross mounts. */
-  private final Map<Path, Path> backupDirectoriesByMount = new LinkedHashMap<>();
-
-  private final List<Change> log = new ArrayList<>();
+  private final Mount dataDirectory;
+  private final Map<Path, Mount> furtherMounts = new LinkedHashMap<>();
+  private final Journal journal;
+  private final List<NameChange> log = new ArrayList<>();
   private @Nullable Attempt pendingAttempt;
-
-  /** The number of changes that have already left the log. */
-  private long committedCount;
-
   private long lastBackupNumber;
+  private long backupBytes;
+  private final Map<CrashState, Long> exposure = new EnumMap<>(CrashState.class);
+  private List<Long> exposureVersion = List.of();
 
-  /** The position that would be durable if syncing a file always committed its rename. */
-  private long markWithRenames;
-
-  UnsyncedEntries(Path backupDirectory) throws IOException {
-    this.backupDirectory = backupDirectory;
+  UnsyncedEntries(Path directory, Path backupDirectory, Journal journal) throws IOException {
+    this.dataDirectory = new Mount(new Directory(directory), backupDirectory);
+    this.journal = journal;
     FileTree.delete(backupDirectory); // A replaced node may have left one behind.
   }
 
+  /** Returns the changes, the oldest first. The caller must not modify the list. */
+  List<NameChange> log() {
+    return log;
+  }
+
   void addMount(Path root, Path backups) {
-    backupDirectoriesByMount.put(root, backups);
+    furtherMounts.put(root, new Mount(new Directory(root), backups));
   }
 
   /** Returns the root of the further mount that contains {@code path}, or null if none does. */
   @Nullable Path mountOf(Path path) {
-    for (Path root : backupDirectoriesByMount.keySet()) {
+    for (Path root : furtherMounts.keySet()) {
       if (path.startsWith(root)) {
         return root;
       }
@@ -103,74 +92,113 @@ final class UnsyncedEntries {
     return null;
   }
 
+  private Mount mount(Path path) {
+    return furtherMounts.getOrDefault(mountOf(path), dataDirectory);
+  }
+
   /** Makes all changes durable, and forgets the further mounts. */
   void removeMounts() throws IOException {
-    commit(mark());
-    backupDirectoriesByMount.clear();
+    commit(journal.mark());
+    furtherMounts.clear();
+  }
+
+  /** Returns the directory at a path on the disk. */
+  Directory directoryAt(Path path) {
+    Directory root = mount(path).root;
+    return path.equals(root.path()) ? root : root.entryOf(path).directory();
+  }
+
+  private Directory.Entry entryOf(Path path) {
+    return mount(path).root.entryOf(path);
   }
 
   // Changes. The previous attempt must have been resolved.
 
   void beforeCreate(Path path) {
     if (!exists(path)) {
-      pendingAttempt = new Attempt(path, NO_INODE, List.of());
+      pendingAttempt = new Attempt(Kind.CREATE, List.of(path), List.of(), null);
     }
   }
 
   void beforeRemove(Path path) throws IOException {
     if (exists(path)) {
-      pendingAttempt =
-          new Attempt(
-              path,
-              inodeAt(path),
-              List.of(backUpForRemoval(path, /* isReplacedByRename= */ false)));
+      Backup backup = backUp(path);
+      pendingAttempt = new Attempt(Kind.REMOVE, List.of(path), List.of(backup.target()), backup);
     }
   }
 
   void beforeRename(Path from, Path to, boolean isExchange) throws IOException {
-    if (exists(from)) {
-      Change rename = new Rename(List.of(from, to), isExchange);
-      List<Change> changes =
-          isExchange || !exists(to)
-              ? List.of(rename)
-              : List.of(backUpForRemoval(to, /* isReplacedByRename= */ true), rename);
-      pendingAttempt = new Attempt(from, inodeAt(from), changes);
+    if (exists(from) && (!isExchange || exists(to))) {
+      Target source = Target.at(entryOf(from));
+      pendingAttempt =
+          new Attempt(
+              isExchange ? Kind.EXCHANGE : Kind.RENAME,
+              List.of(from, to),
+              isExchange ? List.of(source, Target.at(entryOf(to))) : List.of(source),
+              isExchange || !exists(to) ? null : backUp(to));
     }
   }
 
-  private Removal backUpForRemoval(Path path, boolean isReplacedByRename) throws IOException {
-    return Files.isDirectory(path, NOFOLLOW_LINKS)
-        ? new Removal(
-            List.of(path), null, Files.readAttributes(path, OWNER_ATTRIBUTES), isReplacedByRename)
-        : new Removal(
-            List.of(path),
-            Files.createLink(nextBackupPath(path), path),
-            Map.of(),
-            isReplacedByRename);
+  private Backup backUp(Path path) throws IOException {
+    Target target = Target.at(entryOf(path));
+    if (target.directory() != null) {
+      return new Backup(target, null, 0, Files.readAttributes(path, OWNER_ATTRIBUTES));
+    }
+    long size = (long) Files.getAttribute(path, "size", NOFOLLOW_LINKS);
+    return new Backup(target, Files.createLink(nextBackupPath(path), path), size, Map.of());
   }
 
   private Path nextBackupPath(Path original) throws IOException {
-    Path backups = backupDirectoriesByMount.getOrDefault(mountOf(original), backupDirectory);
-    return Files.createDirectories(backups).resolve(Long.toString(++lastBackupNumber));
+    return Files.createDirectories(mount(original).backups)
+        .resolve(Long.toString(++lastBackupNumber));
   }
 
-  /** Logs the announced operation if it has taken place, and otherwise forgets it. */
-  void resolveAttempt() throws IOException {
+  /** Logs and returns the announced operation if it has taken place, and otherwise forgets it. */
+  @Nullable NameChange resolveAttempt() throws IOException {
     Attempt last = pendingAttempt;
     if (last == null) {
-      return;
+      return null;
     }
     pendingAttempt = null;
-    long inode = inodeAt(last.path);
-    if (inode == last.inode) {
-      deleteBackups(last.changes);
-    } else if (last.changes.isEmpty()) {
-      log.add(new Creation(List.of(last.path), inode));
-    } else {
-      log.addAll(last.changes);
+    Path path = last.paths.getFirst();
+    if (inodeAt(path) == (last.targets.isEmpty() ? NO_INODE : last.targets.getFirst().inode())) {
+      deleteBackup(last.backup);
+      return null;
     }
-    if (log.size() > MAX_CHANGES) {
-      commit(committedCount + atomicPrefix(log.size() / 2));
+    List<Directory.Entry> entries = last.paths.stream().map(this::entryOf).toList();
+    if (last.kind != Kind.CREATE) {
+      moveDirectories(entries, last.kind);
+    }
+    NameChange change =
+        new NameChange(
+            last.kind == Kind.CREATE && isLink(path) ? Kind.LINK : last.kind,
+            last.paths,
+            entries,
+            last.kind == Kind.CREATE ? List.of(Target.at(entries.getFirst())) : last.targets,
+            last.backup,
+            journal.append());
+    log.add(change);
+    backupBytes += last.backup == null ? 0 : last.backup.sizeBytes();
+    return change;
+  }
+
+  /** Returns whether a file with a new name existed before, perhaps only through O_TMPFILE. */
+  private static boolean isLink(Path path) throws IOException {
+    return Files.isRegularFile(path, NOFOLLOW_LINKS)
+        && (Files.size(path) > 0 || (int) Files.getAttribute(path, "unix:nlink") > 1);
+  }
+
+  private static void moveDirectories(List<Directory.Entry> entries, Kind kind) {
+    Directory first = entries.getFirst().detach();
+    Directory last = entries.getLast().detach();
+    entries.getLast().attach(kind == Kind.REMOVE ? null : first);
+    entries.getFirst().attach(kind == Kind.EXCHANGE ? last : null);
+  }
+
+  /** Makes the oldest changes durable while the log exceeds its limits. */
+  void trim() throws IOException {
+    while (log.size() > MAX_CHANGES || backupBytes > MAX_BACKUP_BYTES) {
+      commit(log.get((log.size() - 1) / 2).sequence + 1);
     }
   }
 
@@ -185,101 +213,141 @@ final class UnsyncedEntries {
   // Syncs.
 
   /**
-   * Returns the log position that an fsync of a file or directory commits, for {@link #commit}.
+   * Completes a sync of a file or directory that began at {@code mark}.
    *
-   * @param path its current name
-   * @param inode identifies a file that has been linked under another name
-   * @param coversRename whether a rename of the file itself counts, and not only its creation
+   * @param directory null for a file
+   * @param isDataOnly whether it was an fdatasync(2). On ext4 that does not cover a rename or link.
    */
-  long mark(Path path, long inode, boolean coversRename) {
-    Path name = path;
-    for (int i = log.size() - 1; i >= 0; i--) {
-      Change change = log.get(i);
-      boolean coversEntry = coversRename || !(change instanceof Rename);
-      if ((coversEntry && change.names().contains(name))
-          || changesChild(name, change)
-          || (change instanceof Creation creation && creation.inode == inode)) {
-        return committedCount + i + 1;
-      }
-      if (change instanceof Rename rename) {
-        name = nameBefore(rename, name);
+  void sync(long inode, @Nullable Directory directory, boolean isDataOnly, long mark)
+      throws IOException {
+    if (directory != null) {
+      journal.commit(EXT4, mark);
+    }
+    if (log.isEmpty()) {
+      return;
+    }
+    Predicate<NameChange> isOwn = change -> change.sequence < mark && change.affects(inode);
+    Predicate<NameChange> isInside =
+        change -> change.sequence < mark && directory != null && change.isIn(directory);
+    for (NameChange change : log) {
+      if (isOwn.test(change) || isInside.test(change)) {
+        change.hasDurableTarget |= movesInto(change, directory);
+        journal.commit(XFS, change.sequence + 1);
+        if (!isDataOnly || change.kind == Kind.CREATE) {
+          journal.commit(EXT4, change.sequence + 1);
+        }
       }
     }
-    return committedCount;
-  }
-
-  private static boolean changesChild(Path directory, Change change) {
-    return change.names().stream().anyMatch(name -> directory.equals(name.getParent()));
-  }
-
-  /** Returns what {@code path} was called before one of the directories above it was renamed. */
-  private static Path nameBefore(Rename rename, Path path) {
-    Path from = rename.names.getFirst();
-    Path to = rename.names.getLast();
-    if (path.startsWith(to)) {
-      return from.resolve(to.relativize(path));
+    Predicate<NameChange> staysInside = isInside.and(change -> !movesInto(change, directory));
+    for (NameChange change : log) {
+      if (isOwn.test(change) && !change.syncedOn.contains(POSIX)) {
+        change.syncedOn.remove(BTRFS); // The log has only the file's latest names.
+      }
     }
-    return rename.isExchange && path.startsWith(from) ? to.resolve(from.relativize(path)) : path;
+    markSynced(BTRFS, finalNames(inode, mark).or(staysInside));
+    markSynced(POSIX, isOwn.and(NameChange::addsName).or(staysInside));
+    dropDurable();
   }
 
-  /** Returns the position of the end of the log, for {@link #commit}. */
-  long mark() {
-    return committedCount + log.size();
+  /** Selects the changes to a file's names, except those that a later rename has superseded. */
+  private Predicate<NameChange> finalNames(long inode, long mark) {
+    Set<NameChange> selected = new HashSet<>();
+    Set<Directory.Entry> left = new HashSet<>();
+    for (NameChange change : log.reversed()) {
+      if (change.sequence < mark && change.affects(inode)) {
+        if (change.removes(inode) || !left.remove(change.entries.getLast())) {
+          selected.add(change);
+        }
+        if (change.kind == Kind.RENAME && !change.removes(inode)) {
+          left.add(change.entries.getFirst());
+        }
+      }
+    }
+    return selected::contains;
   }
 
-  /** Makes the changes before position {@code mark} durable. */
+  /** A durable change stays while it shares a name or a file with an earlier, uncertain one. */
+  private void dropDurable() throws IOException {
+    Set<Object> uncertain = new HashSet<>();
+    Set<NameChange> durable = new HashSet<>();
+    for (NameChange change : log) {
+      List<Object> subjects = change.subjects();
+      if (Stream.of(FileSystemType.values()).allMatch(type -> change.isDurableOn(type, journal))
+          && Collections.disjoint(uncertain, subjects)) {
+        durable.add(change);
+      } else {
+        uncertain.addAll(subjects);
+      }
+    }
+    drop(durable::contains);
+  }
+
+  private static boolean movesInto(NameChange change, @Nullable Directory directory) {
+    return directory != null && change.movesInto(directory);
+  }
+
+  private void markSynced(FileSystemType type, Predicate<NameChange> isCovered) {
+    NameChange.withDependencies(log, isCovered).forEach(change -> change.syncedOn.add(type));
+  }
+
+  /** Makes the changes before {@code mark} durable on all file systems. */
   void commit(long mark) throws IOException {
-    List<Change> oldest = log.subList(0, (int) Math.max(0, mark - committedCount));
-    committedCount += oldest.size();
-    deleteBackups(oldest);
-    oldest.clear();
+    journal.commit(mark);
+    drop(change -> change.sequence < mark);
   }
 
-  /** Notes that a sync would have committed up to {@code mark} if it had covered a rename. */
-  void noteSyncedRename(long mark) {
-    markWithRenames = Math.max(markWithRenames, mark);
-  }
-
-  private static void deleteBackups(List<Change> changes) throws IOException {
-    for (Change change : changes) {
-      if (change instanceof Removal removal && removal.backup != null) {
-        Files.deleteIfExists(removal.backup);
+  private void drop(Predicate<NameChange> isDurable) throws IOException {
+    for (NameChange change : log) {
+      if (change.backup != null && isDurable.test(change)) {
+        deleteBackup(change.backup);
+        backupBytes -= change.backup.sizeBytes();
       }
+    }
+    log.removeIf(isDurable);
+  }
+
+  private static void deleteBackup(@Nullable Backup backup) throws IOException {
+    if (backup != null && backup.link() != null) {
+      Files.deleteIfExists(backup.link());
     }
   }
 
   // Power loss.
 
-  /**
-   * Undoes a random number of the newest changes, or all of them if {@code losesAll} is set.
-   *
-   * @return the new name in a {@linkplain #noteSyncedRename synced rename} that was undone
-   */
-  Optional<Path> losePower(RandomGenerator random, boolean losesAll) throws IOException {
-    Optional<Path> lostName = Optional.empty();
-    if (!log.isEmpty()) {
-      int survivingCount = losesAll || random.nextBoolean() ? 0 : random.nextInt(log.size() + 1);
-      for (Change change : log.subList(atomicPrefix(survivingCount), log.size()).reversed()) {
-        if (change.names().stream().allMatch(this::hasRealParent)) {
-          undo(change);
-        }
-      }
-      if (markWithRenames > committedCount + atomicPrefix(survivingCount)) {
-        lostName =
-            Optional.of(log.get((int) (markWithRenames - committedCount) - 1).names().getLast());
-      }
-      commit(mark());
+  /** Returns the number of the oldest change that each state of the names would visibly lose. */
+  Map<CrashState, Long> exposure() {
+    if (log.isEmpty()) {
+      return Map.of();
     }
-    return lostName;
+    // Most syncs change nothing here.
+    long checksum = 0;
+    for (NameChange change : log) {
+      checksum =
+          31 * checksum + change.syncedOn.size() + (change.isDurableOn(EXT4, journal) ? 4 : 0);
+    }
+    List<Long> version = List.of((long) log.size(), log.getLast().sequence, checksum);
+    if (!version.equals(exposureVersion)) {
+      exposureVersion = version;
+      exposure.clear();
+      addExposure(CrashState.OLD_NAMES, EXT4, change -> true);
+      addExposure(CrashState.BTRFS_NAMES, BTRFS, change -> change.isDurableOn(EXT4, journal));
+      addExposure(CrashState.POSIX_NAMES, POSIX, change -> change.syncedOn.contains(BTRFS));
+    }
+    return exposure;
   }
 
-  /** Shortens a prefix of the log so that it does not end inside a rename; see rename(2). */
-  private int atomicPrefix(int length) {
-    return length > 0
-            && log.get(length - 1) instanceof Removal removal
-            && removal.isReplacedByRename
-        ? length - 1
-        : length;
+  private void addExposure(CrashState state, FileSystemType type, Predicate<NameChange> isSpecial) {
+    new NameOutcome(log, change -> change.isDurableOn(type, journal))
+        .visibleLosses().stream()
+            .filter(isSpecial)
+            .findFirst()
+            .ifPresent(change -> exposure.put(state, change.sequence));
+  }
+
+  /** Leaves the names of {@code outcome}, and makes them durable. */
+  void losePower(NameOutcome outcome) throws IOException {
+    new NameRollback(log, outcome, this::hasRealParent).apply();
+    commit(journal.mark());
   }
 
   /**
@@ -299,46 +367,11 @@ final class UnsyncedEntries {
     return true;
   }
 
-  /** Undoes the newest change, unless a change that was not reported has made that impossible. */
-  private void undo(Change change) throws IOException {
-    Path first = change.names().getFirst();
-    Path last = change.names().getLast();
-    switch (change) {
-      case Creation unused -> FileTree.delete(first);
-      case Removal removal -> {
-        if (!exists(first)) {
-          restore(removal, first);
-        }
-      }
-      case Rename rename -> {
-        if (rename.isExchange && exists(first) && exists(last)) {
-          Path temporary = Files.move(first, nextBackupPath(first), ATOMIC_MOVE);
-          Files.move(last, first, ATOMIC_MOVE);
-          Files.move(temporary, last, ATOMIC_MOVE);
-        } else if (!rename.isExchange && exists(last)) {
-          FileTree.delete(first); // RENAME_WHITEOUT leaves a device there.
-          Files.move(last, first, ATOMIC_MOVE);
-        }
-      }
-    }
-  }
-
-  private static void restore(Removal removal, Path path) throws IOException {
-    if (removal.backup != null) {
-      Files.move(removal.backup, path, ATOMIC_MOVE);
-      return;
-    }
-    Files.createDirectory(path);
-    for (Map.Entry<String, Object> attribute : removal.owner.entrySet()) {
-      Files.setAttribute(path, "unix:" + attribute.getKey(), attribute.getValue());
-    }
-  }
-
   /** Forgets all changes, and deletes the directory of backups. */
   void close() throws IOException {
     pendingAttempt = null;
-    committedCount = mark();
     log.clear();
-    FileTree.delete(backupDirectory);
+    backupBytes = 0;
+    FileTree.delete(dataDirectory.backups);
   }
 }

@@ -34,6 +34,9 @@ final class UnsyncedFile {
   /** Larger than any file, and small enough to be rounded up to a block without overflow. */
   private static final long MAX_OFFSET = 1L << 62;
 
+  /** Stands for a change that does not exist, and is newer than all others. */
+  static final long NONE = Long.MAX_VALUE;
+
   /**
    * A block that was synced on its own, while older writes to the file were not.
    *
@@ -45,7 +48,19 @@ final class UnsyncedFile {
   private final DataFile file;
   private final List<UnsyncedWrite> log = new ArrayList<>();
   private long logBytes;
-  private long nextSequence;
+  private final Journal journal;
+
+  /** The resizes before this mark are durable, although older writes are not. */
+  private long syncedResizeMark;
+
+  /** The number of the latest rename with which this file replaced another, or -1. */
+  private long replacementSequence = -1;
+
+  // A summary of the log, which every system call on a file may ask for.
+  private long oldestWrite = NONE;
+
+  private long oldestAppend = NONE;
+  private long newestResize = -1;
 
   /**
    * By block number. Undoing an older write can damage these blocks, so they are then rewritten.
@@ -63,7 +78,8 @@ final class UnsyncedFile {
   /** Whether the coming power loss tears the latest write, and keeps all earlier ones. */
   private boolean tearsAtPowerLoss;
 
-  UnsyncedFile(DataFile file) {
+  UnsyncedFile(DataFile file, Journal journal) {
+    this.journal = journal;
     this.file = file;
   }
 
@@ -77,18 +93,14 @@ final class UnsyncedFile {
   /** Saves the range that a write is about to change. Ignores a range that the kernel rejects. */
   void beforeWrite(long position, long length) throws IOException {
     if (position >= 0 && position < MAX_OFFSET && length >= 0) {
-      save(position, end(position, length), /* isResize= */ false);
+      save(position, end(position, length), UnsyncedWrite.Kind.WRITE);
     }
   }
 
-  /**
-   * Saves the range that changes when the file is truncated or extended to {@code size} bytes.
-   *
-   * @param isAtomic false if a power loss can leave a size between the old and the new one
-   */
-  void beforeResize(long size, boolean isAtomic) throws IOException {
+  /** Saves the range that changes when the file is truncated or extended to {@code size} bytes. */
+  void beforeResize(long size, UnsyncedWrite.Kind kind) throws IOException {
     if (size >= 0 && size < MAX_OFFSET) {
-      save(Math.min(size, file.length()), Math.max(size, file.length()), isAtomic);
+      save(Math.min(size, file.length()), Math.max(size, file.length()), kind);
       if (mappedPages != null) {
         mappedPages.extendTo(size);
       }
@@ -103,22 +115,28 @@ final class UnsyncedFile {
    * Adds the current contents of a range to the undo log. Beyond the memory limit, changes become
    * durable instead.
    */
-  private void save(long from, long to, boolean isResize) throws IOException {
+  private void save(long from, long to, UnsyncedWrite.Kind kind) throws IOException {
     // The change dirties whole blocks, so the next sync writes those again that failed before.
     Map<Long, byte[]> dirtied = failedBlocks.subMap(from / BLOCK_BYTES, alignUp(to) / BLOCK_BYTES);
     for (Map.Entry<Long, byte[]> block : dirtied.entrySet()) {
       long start = block.getKey() * BLOCK_BYTES;
       List<UnsyncedWrite.Extent> older = List.of(new UnsyncedWrite.Extent(start, block.getValue()));
       appendToUndoLog(
-          new UnsyncedWrite(nextSequence, start, start + BLOCK_BYTES, false, size(), older));
+          new UnsyncedWrite(
+              journal.append(),
+              start,
+              start + BLOCK_BYTES,
+              UnsyncedWrite.Kind.WRITE,
+              size(),
+              older));
     }
     dirtied.clear();
-    UnsyncedWrite write = UnsyncedWrite.save(nextSequence, file, from, to, isResize, MAX_LOG_BYTES);
+    UnsyncedWrite write = UnsyncedWrite.save(journal.append(), file, from, to, kind, MAX_LOG_BYTES);
     if (write != null) {
       appendToUndoLog(write);
     } else {
-      commitBefore(nextSequence);
-      if (isResize && mappedPages != null) {
+      commitBefore(journal.mark());
+      if (kind == UnsyncedWrite.Kind.RESIZE && mappedPages != null) {
         mappedPages.truncate(from);
       }
     }
@@ -129,13 +147,36 @@ final class UnsyncedFile {
 
   private void appendToUndoLog(UnsyncedWrite write) {
     log.add(write);
-    logBytes += write.memoryBytes();
-    nextSequence++;
+    summarize(write);
+  }
+
+  private void summarize(UnsyncedWrite change) {
+    logBytes += change.memoryBytes();
+    if (change.isMetadata()) {
+      newestResize = change.sequence();
+    } else {
+      oldestWrite = Math.min(oldestWrite, change.sequence());
+      oldestAppend = Math.min(oldestAppend, change.changesSize() ? change.sequence() : NONE);
+    }
+  }
+
+  private void summarizeLog() {
+    logBytes = 0;
+    oldestWrite = NONE;
+    oldestAppend = NONE;
+    newestResize = -1;
+    log.forEach(this::summarize);
+  }
+
+  /** Notes that the rename with this number has replaced another file with this one. */
+  void noteReplacement(long sequence) {
+    replacementSequence = sequence;
   }
 
   /** Notes that a range is about to get a shared, writable memory mapping. */
   void beforeMap(long position, long length) throws IOException {
     if (position >= 0 && position < MAX_OFFSET && length > 0) {
+      commitSyncedResizes();
       mappedPages = mappedPages == null ? new MappedPages(file) : mappedPages;
       mappedPages.add(position, end(position, length));
     }
@@ -167,9 +208,16 @@ final class UnsyncedFile {
 
   // Syncs.
 
-  /** Returns the position of the end of the log, for {@link #sync}. */
-  long mark() {
-    return nextSequence;
+  /** Commits the journal up to the latest change of the size in a range, before {@code mark}. */
+  void commitSize(long mark, long from, long to) {
+    for (UnsyncedWrite change : log.reversed()) {
+      if (change.sequence() < mark
+          && (change.isMetadata()
+              || (change.changesSize() && change.from() < to && change.to() > from))) {
+        journal.commit(change.sequence() + 1);
+        return;
+      }
+    }
   }
 
   /** Commits the changes before position {@code mark}, and the current contents of all mappings. */
@@ -188,19 +236,20 @@ final class UnsyncedFile {
    * Commits the current contents of the blocks in a range. Like fdatasync(2), it also commits the
    * metadata that is needed to read them: all resizes, and the size up to the end of the range.
    */
-  void syncRange(long from, long to) throws IOException {
+  void syncRange(long from, long to, boolean isVersion1) throws IOException {
     long start = alignDown(from);
     long end = alignUp(to);
-    for (int i = log.size() - 1; i >= 0; i--) {
-      if (log.get(i).isResize()) {
-        commitBefore(log.get(i).sequence() + 1);
-        break;
-      }
+    syncedResizeMark = journal.mark();
+    if (isVersion1 || mappedPages != null) {
+      commitSyncedResizes();
+    }
+    while (!isVersion1 && !log.isEmpty() && log.getFirst().leavesNoDataOutside(start, end)) {
+      commitBefore(log.getFirst().sequence() + 1);
     }
     if (areAllUnsyncedWritesWithin(start, end)) {
-      commitBefore(nextSequence);
+      commitBefore(journal.mark());
     } else {
-      saveSyncedBlocks(start, end);
+      saveSyncedBlocks(start, end, isVersion1);
     }
     failedSize = null;
     if (mappedPages != null) {
@@ -212,22 +261,37 @@ final class UnsyncedFile {
     }
   }
 
+  /** Also commits the writes before them, because a snapshot of mappings has only one size. */
+  private void commitSyncedResizes() {
+    for (UnsyncedWrite change : log.reversed()) {
+      if (change.isResize() && change.sequence() < syncedResizeMark) {
+        commitBefore(change.sequence() + 1);
+        return;
+      }
+    }
+  }
+
   /** Moves the changed blocks of a range out of the undo log, into {@link #syncedBlocks}. */
-  private void saveSyncedBlocks(long start, long end) throws IOException {
+  private void saveSyncedBlocks(long start, long end, boolean isVersion1) throws IOException {
     Set<Long> blocks =
         new TreeSet<>(syncedBlocks.subMap(start / BLOCK_BYTES, end / BLOCK_BYTES).keySet());
     long limit = Math.min(end, size());
     for (UnsyncedWrite write : log) {
-      long last = Math.min(limit, write.to());
-      for (long at = Math.max(start, alignDown(write.from())); at < last; at += BLOCK_BYTES) {
+      long last = mappedPages != null && write.reachesEnd() ? limit : Math.min(limit, write.to());
+      for (long at = Math.max(start, alignDown(startOfUndo(write))); at < last; at += BLOCK_BYTES) {
         blocks.add(at / BLOCK_BYTES);
       }
     }
     for (long block : blocks) {
-      syncedBlocks.put(block, new SyncedBlock(nextSequence, file.readBlock(block)));
+      syncedBlocks.put(block, new SyncedBlock(journal.mark(), file.readBlock(block)));
     }
-    log.removeIf(write -> isWithin(write, start, end));
-    logBytes = log.stream().mapToLong(UnsyncedWrite::memoryBytes).sum();
+    log.removeIf(write -> isWithin(write, start, end) && (isVersion1 || !write.isMetadata()));
+    summarizeLog();
+  }
+
+  /** Undoing a write beyond the end also drops the gap before it, which a mapping may have used. */
+  private long startOfUndo(UnsyncedWrite write) {
+    return mappedPages == null ? write.from() : Math.min(write.from(), write.fileSizeBefore());
   }
 
   private boolean areAllUnsyncedWritesWithin(long start, long end) {
@@ -243,13 +307,13 @@ final class UnsyncedFile {
     int count = 0;
     for (; count < log.size() && log.get(count).sequence() < mark; count++) {
       UnsyncedWrite write = log.get(count);
-      logBytes -= write.memoryBytes();
       if (mappedPages != null && write.isTruncation()) {
         mappedPages.truncate(write.from());
       }
     }
     log.subList(0, count).clear();
-    long oldest = log.isEmpty() ? nextSequence : log.getFirst().sequence();
+    summarizeLog();
+    long oldest = log.isEmpty() ? journal.mark() : log.getFirst().sequence();
     syncedBlocks.values().removeIf(block -> block.mark <= oldest);
   }
 
@@ -269,10 +333,11 @@ final class UnsyncedFile {
     Map<Long, byte[]> cached = new TreeMap<>();
     for (UnsyncedWrite write : log) {
       long end = write.reachesEnd() ? Math.max(size, write.fileSizeBefore()) : write.to();
-      if (end - write.from() > 2 * MAX_LOG_BYTES) {
+      long start = startOfUndo(write);
+      if (end - start > 2 * MAX_LOG_BYTES) {
         return; // Too large to copy. The changes stay dirty.
       }
-      for (long block = write.from() / BLOCK_BYTES; block * BLOCK_BYTES < end; block++) {
+      for (long block = start / BLOCK_BYTES; block * BLOCK_BYTES < end; block++) {
         if (!cached.containsKey(block)) {
           cached.put(block, file.readBlock(block));
         }
@@ -285,101 +350,84 @@ final class UnsyncedFile {
       cached.put(block, file.readBlock(block));
     }
     // Roll the file back to read what is on the disk, and then forward again.
-    undo(log);
-    restoreSyncedBlocks(log.getFirst().sequence());
+    for (UnsyncedWrite write : log.reversed()) {
+      write.undo(file);
+    }
+    restoreSyncedBlocks(log.getFirst().sequence(), Long.MAX_VALUE);
     failedSize = failedSize == null ? size() : failedSize;
     for (long block : cached.keySet()) {
       failedBlocks.putIfAbsent(block, Arrays.copyOf(file.readBlock(block), BLOCK_BYTES));
     }
-    writeBlocksAndResize(cached, size);
-    commitBefore(nextSequence);
+    file.writeBlocksAndResize(cached, size);
+    commitBefore(journal.mark());
   }
 
   // Power loss.
 
-  /**
-   * Undoes a random number of the newest changes and tears the oldest of those, or undoes all of
-   * them if {@code losesAll} is set. Also reverts mapped pages, and blocks whose sync failed. The
-   * log must not be used afterwards.
-   */
-  void losePower(RandomGenerator random, boolean losesAll, WritebackOrder order)
-      throws IOException {
-    if (tearsAtPowerLoss && canTearWrite(/* losesPower= */ true)) {
-      log.getLast().tearInside(file, random, log.getLast().atomicBytes());
-      restoreSyncedBlocks(log.getLast().sequence());
-    } else {
-      undoNewestChanges(random, losesAll, order);
-    }
-    if (mappedPages != null) {
-      mappedPages.losePower(random, losesAll);
-    }
-    writeBlocksAndResize(failedBlocks, failedSize == null ? size() : failedSize);
+  /** Returns the changes, the oldest first. The caller must not modify the list. */
+  List<UnsyncedWrite> log() {
+    return log;
   }
 
-  private void undoNewestChanges(RandomGenerator random, boolean losesAll, WritebackOrder order)
-      throws IOException {
-    int survivingCount =
-        log.isEmpty() || losesAll || random.nextBoolean() ? 0 : random.nextInt(log.size() + 1);
-    List<UnsyncedWrite> lost = log.subList(survivingCount, log.size());
-    if (!lost.isEmpty()) {
-      Map<Long, byte[]> outOfOrderBlocks =
-          order == WritebackOrder.ANY_ORDER && !losesAll ? pickBlocks(lost, random) : Map.of();
-      undo(lost.subList(1, lost.size()));
-      if (losesAll) {
-        lost.getFirst().undo(file);
-      } else {
-        lost.getFirst().tear(file, random, lost.getFirst().atomicBytes());
-      }
-      restoreSyncedBlocks(lost.getFirst().sequence());
-      writeBlocksAndResize(outOfOrderBlocks, size());
-    }
+  long syncedResizeMark() {
+    return syncedResizeMark;
   }
 
-  /**
-   * Returns the current contents of a random half of the blocks that {@code writes} overwrote.
-   * After a truncation the file has new blocks, whose data cannot appear in the old ones.
-   */
-  private Map<Long, byte[]> pickBlocks(List<UnsyncedWrite> writes, RandomGenerator random)
-      throws IOException {
-    Map<Long, byte[]> blocks = new TreeMap<>();
-    if (writes.stream().noneMatch(UnsyncedWrite::isTruncation)) {
-      for (UnsyncedWrite write : writes) {
-        long end = Math.min(write.to(), write.fileSizeBefore());
-        for (long at = write.from(); at < end; at = alignDown(at) + BLOCK_BYTES) {
-          blocks.put(at / BLOCK_BYTES, new byte[0]);
-        }
-      }
-    }
-    blocks.keySet().removeIf(unused -> random.nextBoolean());
-    for (Map.Entry<Long, byte[]> block : blocks.entrySet()) {
-      block.setValue(file.readBlock(block.getKey()));
-    }
-    return blocks;
+  long replacementSequence() {
+    return replacementSequence;
   }
 
-  private void undo(List<UnsyncedWrite> writes) throws IOException {
-    for (UnsyncedWrite write : writes.reversed()) {
-      write.undo(file);
-    }
+  /** Returns the number of the oldest change to data that can be lost, or {@link #NONE}. */
+  long oldestWrite() {
+    return mappedPages != null || !failedBlocks.isEmpty() ? 0 : oldestWrite;
   }
 
-  /** Rewrites the blocks that were synced after the change with number {@code oldestUndone}. */
-  private void restoreSyncedBlocks(long oldestUndone) throws IOException {
+  /** Returns the number of the oldest unsynced write that extended the file, or {@link #NONE}. */
+  long oldestAppend() {
+    return oldestAppend;
+  }
+
+  /** Returns the number of the newest truncation or allocation that can be lost, or -1. */
+  long newestResize() {
+    return newestResize < syncedResizeMark ? -1 : newestResize;
+  }
+
+  /** Returns whether the latest change to the whole disk is an unsynced write to this file. */
+  boolean hasLatestChange() {
+    return !log.isEmpty()
+        && !log.getLast().isMetadata()
+        && log.getLast().sequence() == journal.mark() - 1;
+  }
+
+  /** Returns whether {@link #tearWrite} has left a tear to the coming power loss. */
+  boolean tearsAtPowerLoss() throws IOException {
+    return tearsAtPowerLoss && canTearWrite(/* losesPower= */ true);
+  }
+
+  /** Rewrites the blocks that were synced between two changes, which are given by number. */
+  void restoreSyncedBlocks(long after, long before) throws IOException {
     for (Map.Entry<Long, SyncedBlock> block : syncedBlocks.entrySet()) {
-      if (block.getValue().mark > oldestUndone) {
+      if (block.getValue().mark > after && block.getValue().mark <= before) {
         file.writeBlock(block.getKey(), block.getValue().bytes);
       }
     }
   }
 
-  private void writeBlocksAndResize(Map<Long, byte[]> blocks, long newSizeBytes)
-      throws IOException {
-    for (Map.Entry<Long, byte[]> block : blocks.entrySet()) {
-      file.writeBlock(block.getKey(), block.getValue());
-    }
-    if (size() != newSizeBytes) {
-      file.setLength(newSizeBytes);
-    }
+  /** Returns the end of the last block that was synced on its own, or 0. */
+  long syncedBlocksEnd() {
+    Map.Entry<Long, SyncedBlock> last = syncedBlocks.lastEntry();
+    return last == null ? 0 : last.getKey() * BLOCK_BYTES + last.getValue().bytes.length;
+  }
+
+  /** Reverts all modified pages of mappings, or a random half. Returns whether there were any. */
+  boolean loseMappedPages(RandomGenerator random, boolean losesAll) throws IOException {
+    return mappedPages != null && mappedPages.losePower(random, losesAll);
+  }
+
+  /** Reverts the blocks whose sync failed. Returns whether there were any. */
+  boolean loseFailedWrites() throws IOException {
+    file.writeBlocksAndResize(failedBlocks, failedSize == null ? size() : failedSize);
+    return !failedBlocks.isEmpty();
   }
 
   /** Returns whether a power loss could undo nothing, and no mapping can change that. */

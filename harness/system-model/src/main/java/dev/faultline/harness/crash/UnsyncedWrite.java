@@ -13,21 +13,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * The undo record of one write or resize that has not been synced.
  *
- * @param sequence its position among all changes to the file
+ * @param sequence its number in the {@link Journal}
  * @param from the start of the changed range
  * @param to the end of the changed range, exclusive
- * @param isResize whether the change is a truncate(2), which is atomic
  * @param oldContents the previous contents of the range. If it {@linkplain #reachesEnd reaches the
  *     end} of the file, runs of zeros are left out, because servers truncate large preallocated
  *     files.
  */
 record UnsyncedWrite(
-    long sequence,
-    long from,
-    long to,
-    boolean isResize,
-    long fileSizeBefore,
-    List<Extent> oldContents) {
+    long sequence, long from, long to, Kind kind, long fileSizeBefore, List<Extent> oldContents) {
+
+  enum Kind {
+    WRITE,
+    /** A truncate(2), which is atomic. */
+    RESIZE,
+    /** A fallocate(2), which can be interrupted between blocks. */
+    ALLOCATION
+  }
 
   private static final int MAX_EXTENT_BYTES = 1 << 16;
   private static final byte[] ZEROS = new byte[MAX_EXTENT_BYTES];
@@ -44,7 +46,7 @@ record UnsyncedWrite(
    * maxBytes} of memory.
    */
   static @Nullable UnsyncedWrite save(
-      long sequence, DataFile file, long from, long to, boolean isResize, long maxBytes)
+      long sequence, DataFile file, long from, long to, Kind kind, long maxBytes)
       throws IOException {
     long size = file.length();
     boolean skipsZeros = to >= size;
@@ -66,7 +68,7 @@ record UnsyncedWrite(
       }
       at += bytes.length;
     }
-    return new UnsyncedWrite(sequence, from, to, isResize, size, oldContents);
+    return new UnsyncedWrite(sequence, from, to, kind, size, oldContents);
   }
 
   /** Returns whether the change covered the end of the file, or lay beyond it. */
@@ -74,8 +76,27 @@ record UnsyncedWrite(
     return to >= fileSizeBefore;
   }
 
+  boolean isResize() {
+    return kind == Kind.RESIZE;
+  }
+
+  /** Returns whether the change has no data, so that the journal alone makes it durable. */
+  boolean isMetadata() {
+    return kind != Kind.WRITE;
+  }
+
+  /** Returns whether it is a resize that has zeroed no part of a block outside a range. */
+  boolean leavesNoDataOutside(long start, long end) {
+    return isMetadata()
+        && (!isTruncation() || from % BLOCK_BYTES == 0 || (start <= from && from < end));
+  }
+
+  boolean changesSize() {
+    return isMetadata() || to > fileSizeBefore;
+  }
+
   boolean isTruncation() {
-    return isResize && from < fileSizeBefore;
+    return isResize() && from < fileSizeBefore;
   }
 
   long memoryBytes() {
@@ -105,7 +126,7 @@ record UnsyncedWrite(
    */
   void tear(DataFile file, RandomGenerator random, int unitBytes) throws IOException {
     long written = random.nextLong(Math.max(1, end(file) / unitBytes - from / unitBytes + 1));
-    if (written == 0 || isResize) {
+    if (written == 0 || isResize()) {
       undo(file);
     } else {
       keepUnits(file, written, unitBytes);
@@ -114,7 +135,7 @@ record UnsyncedWrite(
 
   /** Returns the number of unit boundaries that have a part of this write on each side. */
   long innerBoundaries(DataFile file, int unitBytes) throws IOException {
-    return isResize ? 0 : Math.max(0, (end(file) - 1) / unitBytes - from / unitBytes);
+    return isResize() ? 0 : Math.max(0, (end(file) - 1) / unitBytes - from / unitBytes);
   }
 
   /** Like {@link #tear}, but at one of the {@link #innerBoundaries}, of which there must be one. */

@@ -6,7 +6,10 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import dev.faultline.checkers.faults.DiskLosses;
+import dev.faultline.checkers.faults.FileSystemType;
 import dev.faultline.harness.FileTree;
+import dev.faultline.nemeses.CrashState;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.FileSystemException;
@@ -24,7 +27,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the undo logs against oracles that keep every state of the files, on random programs. */
 @Tag("nightly")
@@ -43,6 +47,10 @@ class CrashModelOracleTest {
 
   @TempDir Path temporary;
 
+  private static CrashRules rules(boolean isVersion1, boolean reordersWrites) {
+    return new CrashRules(isVersion1, reordersWrites, /* losesSyncedRenames= */ false);
+  }
+
   /** A program that works on one file, and reports each change to the model. */
   private final class FileProgram implements AutoCloseable {
     final SplittableRandom random;
@@ -52,13 +60,13 @@ class CrashModelOracleTest {
     final List<String> steps = new ArrayList<>();
     int lastValue;
 
-    FileProgram(long seed, WritebackOrder order) throws IOException {
+    FileProgram(long seed, CrashRules rules) throws IOException {
       random = new SplittableRandom(seed);
       path = Files.createDirectories(temporary.toRealPath().resolve("n1")).resolve("file");
       Files.deleteIfExists(path);
       file = new RandomAccessFile(path.toFile(), "rw");
       put(0, random.nextInt(SECTORS));
-      model = new CrashModel(path.resolveSibling(""), order, DataFile::new);
+      model = new CrashModel(path.resolveSibling(""), rules, DataFile::new);
       steps.add("seed " + seed + ", size " + size());
     }
 
@@ -88,7 +96,7 @@ class CrashModelOracleTest {
 
     CrashModel.Sync beginSync() throws IOException {
       steps.add("begin sync");
-      return model.beginSync(path, CrashModel.inode(path));
+      return model.beginSync(path, CrashModel.inode(path), /* isDataOnly= */ false);
     }
 
     int[] state() throws IOException {
@@ -106,9 +114,10 @@ class CrashModelOracleTest {
   }
 
   @Test
-  void aFileReturnsToAnEarlierStateOrATornWriteSinceItsLastSync() throws IOException {
+  void inVersion1AFileReturnsToAnEarlierStateOrATornWriteSinceItsLastSync() throws IOException {
     for (long seed = 0; seed < SEEDS; seed++) {
-      try (FileProgram program = new FileProgram(seed, WritebackOrder.IN_ORDER)) {
+      try (FileProgram program =
+          new FileProgram(seed, rules(/* isVersion1= */ true, /* reordersWrites= */ false))) {
         SplittableRandom random = program.random;
         int[] synced = program.state();
         List<int[]> possible = new ArrayList<>(List.of(synced));
@@ -152,16 +161,23 @@ class CrashModelOracleTest {
    * sector all values that it has had since the start of the last sync that covered it.
    */
   @ParameterizedTest
-  @EnumSource
-  void noSyncedSectorIsLostAndNoValueIsInvented(WritebackOrder order) throws IOException {
+  @CsvSource({"true, false", "true, true", "false, false", "false, true"})
+  void noSyncedSectorIsLostAndNoValueIsInvented(boolean isVersion1, boolean reordersWrites)
+      throws IOException {
     for (long seed = 0; seed < 3L * SEEDS; seed++) {
-      try (FileProgram program = new FileProgram(seed, order)) {
+      try (FileProgram program = new FileProgram(seed, rules(isVersion1, reordersWrites))) {
         SectorOracle oracle = new SectorOracle(program);
         for (int step = 0; step < STEPS; step++) {
           oracle.step();
         }
 
-        program.model.losePower(program.random, seed % 4 == 0);
+        List<CrashState> states = List.copyOf(program.model.exposure().keySet());
+        if (isVersion1 || states.isEmpty() || seed % 3 > 0) {
+          program.model.losePower(program.random, seed % 4 == 0);
+        } else {
+          program.model.losePower(
+              program.random, states.get(program.random.nextInt(states.size())));
+        }
 
         oracle.check();
       }
@@ -253,7 +269,11 @@ class CrashModelOracleTest {
       long inode = CrashModel.inode(program.path);
       program.model.complete(
           program.model.beginRangeSync(
-              program.path, inode, (long) from * SECTOR, (long) (to - from) * SECTOR));
+              program.path,
+              inode,
+              (long) from * SECTOR,
+              (long) (to - from) * SECTOR,
+              /* isDataOnly= */ true));
       for (int sector = from; sector < Math.min(to, program.size()); sector++) {
         // A hole has no data to sync, so it does not force the file's size to the disk.
         if (!failed.get(sector) && states.getLast()[sector] != 0) {
@@ -284,16 +304,19 @@ class CrashModelOracleTest {
 
   /**
    * The oracle identifies files by their contents and directories by their inode numbers, whereas
-   * the model follows their names.
+   * the model follows their names. This must hold whenever the model names XFS.
    */
-  @Test
-  void theNamesReturnToAStateSinceTheLastChangeThatWasSynced() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theNamesReturnToAStateSinceTheLastChangeThatWasSynced(boolean isVersion1)
+      throws IOException {
     for (long seed = 0; seed < SEEDS; seed++) {
       Path root = temporary.toRealPath().resolve("n2");
       FileTree.delete(root);
       Files.createDirectory(root);
       SplittableRandom random = new SplittableRandom(seed);
-      try (CrashModel model = new CrashModel(root, WritebackOrder.IN_ORDER, DataFile::new)) {
+      try (CrashModel model =
+          new CrashModel(root, rules(isVersion1, /* reordersWrites= */ true), DataFile::new)) {
         List<Map<Path, String>> states = new ArrayList<>(List.of(tree(root)));
         Map<Long, Integer> lastChange = new TreeMap<>();
         int oldest = 0;
@@ -302,7 +325,7 @@ class CrashModelOracleTest {
           Path path = existing.get(random.nextInt(existing.size()));
           long inode = CrashModel.inode(path);
           if (random.nextInt(8) == 0) {
-            model.complete(model.beginSync(path, inode));
+            model.complete(model.beginSync(path, inode, /* isDataOnly= */ false));
             oldest = Math.max(oldest, lastChange.getOrDefault(inode, 0));
             continue;
           }
@@ -316,9 +339,11 @@ class CrashModelOracleTest {
           }
         }
 
-        model.losePower(random, seed % 4 == 0);
+        DiskLosses losses = new DiskLosses(model.losePower(random, seed % 4 == 0));
 
-        assertThat(tree(root)).as("seed %d", seed).isIn(states.subList(oldest, states.size()));
+        if (losses.fileSystems().contains(FileSystemType.XFS)) {
+          assertThat(tree(root)).as("seed %d", seed).isIn(states.subList(oldest, states.size()));
+        }
       }
       assertThat(temporary.resolve("n2.attic")).doesNotExist();
     }

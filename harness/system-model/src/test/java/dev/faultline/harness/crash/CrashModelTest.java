@@ -5,6 +5,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.faultline.checkers.faults.DiskLoss;
+import dev.faultline.checkers.faults.DiskLosses;
+import dev.faultline.nemeses.CrashState;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -28,11 +31,16 @@ class CrashModelTest {
   @TempDir Path temporary;
   private Path root;
   private CrashModel model;
+  private boolean reordersWrites;
 
   @BeforeEach
   void create() throws IOException {
     root = Files.createDirectory(temporary.toRealPath().resolve("n1"));
-    model = new CrashModel(root, WritebackOrder.IN_ORDER, DataFile::new);
+    model = new CrashModel(root, rules(/* reordersWrites= */ false), DataFile::new);
+  }
+
+  private static CrashRules rules(boolean reordersWrites) {
+    return new CrashRules(/* isVersion1= */ false, reordersWrites, /* losesSyncedRenames= */ false);
   }
 
   @AfterEach
@@ -76,7 +84,8 @@ class CrashModelTest {
   }
 
   private CrashModel.Sync beginSync(String name) throws IOException {
-    return model.beginSync(root.resolve(name), CrashModel.inode(root.resolve(name)));
+    return model.beginSync(
+        root.resolve(name), CrashModel.inode(root.resolve(name)), /* isDataOnly= */ false);
   }
 
   private void sync(String name) throws IOException {
@@ -85,11 +94,21 @@ class CrashModelTest {
 
   private void sync(String name, long position, long length) throws IOException {
     Path path = root.resolve(name);
-    model.complete(model.beginRangeSync(path, CrashModel.inode(path), position, length));
+    model.complete(
+        model.beginRangeSync(
+            path, CrashModel.inode(path), position, length, /* isDataOnly= */ true));
   }
 
   private void loseAll() throws IOException {
     model.losePower(new SplittableRandom(1), true);
+  }
+
+  /** Returns the losses, each with its real file systems. */
+  private List<String> leave(CrashState state) throws IOException {
+    assertThat(model.exposure()).containsKey(state);
+    return model.losePower(new SplittableRandom(1), state).stream()
+        .map(loss -> loss.describe() + " " + new DiskLosses(List.of(loss)).fileSystems())
+        .toList();
   }
 
   /** Returns the file's text with each run of zeros as one dot. */
@@ -102,9 +121,10 @@ class CrashModelTest {
   }
 
   /** Returns the distinct results of a scenario over many seeds. */
-  private static Set<String> outcomes(Scenario scenario) throws IOException {
+  private Set<String> outcomes(Scenario scenario) throws IOException {
     Set<String> outcomes = new TreeSet<>();
-    for (long seed = 0; seed < 100; seed++) {
+    for (long seed = 0; seed < 300; seed++) {
+      model = new CrashModel(root, rules(reordersWrites), DataFile::new);
       outcomes.add(scenario.run(new SplittableRandom(seed)).toString());
     }
     return outcomes;
@@ -127,16 +147,16 @@ class CrashModelTest {
   }
 
   @Test
-  void anAppendIsTornAtBlockBoundaries() throws IOException {
+  void anAppendIsTornAtBlockBoundariesOrLeavesZeros() throws IOException {
     assertThat(
             outcomes(random -> {
               Files.writeString(root.resolve("log"), "first,");
               write("log", 6, "c".repeat(2 * BLOCK_BYTES));
               model.losePower(random, false);
-              assertThat(read("log")).matches("first,c*");
-              return read("log").length();
+              assertThat(read("log")).matches("first,(c*|\\.)");
+              return read("log").equals("first,.") ? "zeros" : read("log").length();
             }))
-        .containsExactlyInAnyOrder("6", "4096", "8192", "8198");
+        .containsExactlyInAnyOrder("6", "4096", "8192", "8198", "zeros");
   }
 
   @Test
@@ -177,7 +197,7 @@ class CrashModelTest {
           return read("pages").substring(BLOCK_BYTES - 1, BLOCK_BYTES + 1);
         };
     assertThat(outcomes(overwrite)).containsExactly("aa", "ba", "bb");
-    model = new CrashModel(root, WritebackOrder.ANY_ORDER, DataFile::new);
+    reordersWrites = true;
     assertThat(outcomes(overwrite)).containsExactly("aa", "ab", "ba", "bb");
   }
 
@@ -218,7 +238,7 @@ class CrashModelTest {
     write("later", 0, "c");
     sync("log");
 
-    loseAll();
+    leave(CrashState.OLD_NAMES);
 
     assertThat(read("log")).isEqualTo("b");
     assertThat(read("earlier")).isEmpty();
@@ -366,7 +386,7 @@ class CrashModelTest {
     model =
         new CrashModel(
             root,
-            WritebackOrder.IN_ORDER,
+            CrashRules.standard(),
             path -> {
               opened.add(new DataFile(path));
               return opened.getLast();
@@ -416,28 +436,91 @@ class CrashModelTest {
         .containsExactly("4096", "8192");
   }
 
+  /** Replaces a log, and then syncs the new file, another one, or the directory. */
   @ParameterizedTest
   @CsvSource({
-    "false, log, new, false",
-    "true, log, old, true",
-    "true, '', new, false",
-    "true, other, old, false"
+    "log, true, OLD_NAMES, '[EXT4]'",
+    "log, false, POSIX_NAMES, '[]'",
+    "other, false, BTRFS_NAMES, '[BTRFS]'"
   })
-  void aRenameCanRequireASyncOfItsDirectory(
-      boolean isRequired, String synced, String contents, boolean isReported) throws IOException {
-    List<Path> reported = new ArrayList<>();
-    if (isRequired) {
-      model.requireDirectorySyncForRenames(reported::add);
-    }
-    write("other", 0, "");
-    write("log", 0, "old");
-    sync("log");
+  void onlyASyncOfItsDirectoryMakesARenameDurableEverywhere(
+      String synced, boolean isDataOnly, CrashState state, String fileSystems) throws IOException {
+    Files.writeString(root.resolve("other"), "");
+    Files.writeString(root.resolve("log"), "old");
     write("log.tmp", 0, "new");
     sync("log.tmp");
     rename("log.tmp", "log");
-    sync(synced);
-    loseAll();
-    assertThat(read("log")).isEqualTo(contents);
-    assertThat(reported).isEqualTo(isReported ? List.of(root.resolve("log")) : List.of());
+    write("other", 0, synced.equals("other") ? "grown" : "");
+    Path path = root.resolve(synced);
+    model.complete(model.beginSync(path, CrashModel.inode(path), isDataOnly));
+
+    assertThat(leave(state)).contains("the rename to log " + fileSystems);
+    assertThat(read("log")).isEqualTo("old");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "OLD_DATA, '', 'unsynced writes to state [XFS, BTRFS]'",
+    "ZEROS, ., 'an append to state, which left zeros [EXT4, BTRFS]'"
+  })
+  void aFileThatIsRenamedBeforeItsSyncCanLackItsData(CrashState state, String text, String loss)
+      throws IOException {
+    Files.writeString(root.resolve("state"), "old");
+    write("state.tmp", 0, "new");
+    rename("state.tmp", "state");
+
+    assertThat(leave(state)).containsExactly(loss);
+    assertThat(read("state")).isEqualTo(text);
+  }
+
+  @Test
+  void aHeaderCanSurviveWithoutThePageThatItPointsTo() throws IOException {
+    Files.writeString(root.resolve("pages"), "o".repeat(2 * BLOCK_BYTES));
+    write("pages", BLOCK_BYTES, "page");
+    write("pages", 0, "header");
+
+    assertThat(leave(CrashState.LAST_WRITE))
+        .containsExactly("writes to pages, but not later ones [EXT4, XFS, BTRFS]");
+    assertThat(read("pages")).matches("headero+");
+  }
+
+  @Test
+  void aFileThatIsCreatedAndRemovedAgainExposesNothing() throws IOException {
+    write("probe", 0, "x");
+    model.beforeRemove(root.resolve("probe"));
+    Files.delete(root.resolve("probe"));
+
+    assertThat(model.exposure()).isEmpty();
+  }
+
+  @Test
+  void removedFilesAreNotKeptWithoutLimit() throws IOException {
+    for (int i = 0; i < 5; i++) {
+      Path path = root.resolve("segment" + i);
+      try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+        file.setLength(UnsyncedEntries.MAX_BACKUP_BYTES / 2);
+      }
+      model.beforeRemove(path);
+      Files.delete(path);
+    }
+    model.resolvePendingChange();
+
+    assertThat(root.resolveSibling("n1.attic").toFile().list()).hasSizeLessThanOrEqualTo(2);
+  }
+
+  @Test
+  void thePowerLossesOfARunAreAllPossibleOnOneFileSystem() throws IOException {
+    for (long seed = 0; seed < 20; seed++) {
+      model = new CrashModel(root, CrashRules.standard(), DataFile::new);
+      SplittableRandom random = new SplittableRandom(seed);
+      List<DiskLoss> losses = new ArrayList<>();
+      for (int i = 0; i < 20; i++) {
+        Files.writeString(root.resolve("state"), "old");
+        write("state.tmp", 0, "new");
+        rename("state.tmp", "state");
+        losses.addAll(model.losePower(random, false));
+      }
+      assertThat(new DiskLosses(losses).fileSystems()).as("%s", losses).isNotEmpty();
+    }
   }
 }

@@ -1,5 +1,7 @@
 package dev.faultline.harness.crash;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -92,7 +94,7 @@ record FileOperation(Kind kind, String path, String other, int offset, int lengt
         lastFile = oneOf(List.copyOf(sizes.keySet()));
       }
       String file = lastFile;
-      int[] size = sizes.get(file);
+      int[] size = requireNonNull(sizes.get(file));
       String name = someDirectory().replaceFirst("^\\./", "") + oneOf(NAMES);
       switch (random.nextInt(26)) {
         case 0, 1, 2, 3 -> write(Kind.WRITE, file, size[0]);
@@ -128,8 +130,9 @@ record FileOperation(Kind kind, String path, String other, int offset, int lengt
       }
     }
 
+    @SuppressWarnings("ReferenceEquality") // Links to one file share their size.
     private void addName(String file, String name) {
-      int[] size = sizes.get(file);
+      int[] size = requireNonNull(sizes.get(file));
       if (file.equals(TMPFILE) || random.nextInt(4) == 0) {
         if (sizes.putIfAbsent(name, size) == null) {
           add(Kind.LINK, file, name, 0, 0);
@@ -176,7 +179,8 @@ record FileOperation(Kind kind, String path, String other, int offset, int lengt
 
     private void write(Kind kind, String file, int offset) {
       int length = oneOf(LENGTHS);
-      sizes.get(file)[0] = Math.max(sizes.get(file)[0], offset + length);
+      int[] size = requireNonNull(sizes.get(file));
+      size[0] = Math.max(size[0], offset + length);
       add(kind, file, ".", offset, length);
     }
 

@@ -21,17 +21,18 @@ final class ModelledProgram implements AutoCloseable {
   private Path temporaryFile;
 
   /** Runs {@code operations} in a new directory below {@code parent}. */
-  ModelledProgram(Path parent, List<FileOperation> operations) throws IOException {
+  ModelledProgram(Path parent, CrashRules rules, List<FileOperation> operations)
+      throws IOException {
     FileTree.deleteContents(parent);
     root = Files.createDirectory(parent.toRealPath().resolve("data"));
     temporaryFile = root;
-    model = new CrashModel(root, WritebackOrder.ANY_ORDER, DataFile::new);
+    model = new CrashModel(root, rules, DataFile::new);
     for (FileOperation operation : operations) {
       perform(operation);
     }
   }
 
-  private void perform(FileOperation operation) throws IOException {
+  void perform(FileOperation operation) throws IOException {
     Path name = root.resolve(operation.path()).normalize();
     Path path = operation.path().equals(FileOperation.TMPFILE) ? temporaryFile : name;
     Path other = root.resolve(operation.other());
@@ -46,7 +47,11 @@ final class ModelledProgram implements AutoCloseable {
         write(path, operation);
         model.complete(
             model.beginRangeSync(
-                name, CrashModel.inode(path), operation.offset(), operation.length()));
+                name,
+                CrashModel.inode(path),
+                operation.offset(),
+                operation.length(),
+                /* isDataOnly= */ true));
       }
       case TRUNCATE -> {
         model.beforeResize(path, operation.length());
@@ -72,7 +77,10 @@ final class ModelledProgram implements AutoCloseable {
         model.beforeCreate(path);
         Files.createDirectory(path);
       }
-      case FSYNC, FDATASYNC -> model.complete(model.beginSync(name, CrashModel.inode(path)));
+      case FSYNC, FDATASYNC ->
+          model.complete(
+              model.beginSync(
+                  name, CrashModel.inode(path), operation.kind() == FileOperation.Kind.FDATASYNC));
       case SYNCFS -> model.syncAll();
       case WRITEBACK, COMMIT -> {}
     }
@@ -102,7 +110,8 @@ final class ModelledProgram implements AutoCloseable {
         if (Files.isDirectory(path)) {
           files.put(root.relativize(path) + "/", "");
         } else {
-          files.put(root.relativize(path).toString(), HexFormat.of().formatHex(Files.readAllBytes(path)));
+          files.put(
+              root.relativize(path).toString(), HexFormat.of().formatHex(Files.readAllBytes(path)));
         }
       }
     }

@@ -6,9 +6,12 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Sets;
 import com.google.common.io.Resources;
+import dev.faultline.checkers.faults.DiskLoss;
+import dev.faultline.checkers.faults.FileSystemType;
 import dev.faultline.harness.FileTree;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -21,18 +24,26 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Crashes real file systems after random programs. The crash model must be able to produce every
- * state that they leave. This cannot show that a state is impossible.
+ * state that they leave, and must name that file system as one on which it can happen. This cannot
+ * show that a state is impossible.
  */
 @Tag("nightly")
 class RealFileSystemsIT {
   private static final long FIRST_SEED = Long.getLong("filesystems.seed", 1);
-  private static final int PROGRAMS = Integer.getInteger("filesystems.programs", 60);
+  private static final int PROGRAMS = Integer.getInteger("filesystems.programs", 40);
+
+  /** Programs after which btrfs or XFS left states that surprised an earlier model. */
+  private static final long[] REGRESSIONS = {
+    1134, 1274, 1309, 1380, 1395, 1435, 1447, 1462, 1569, 1587, 1978, 1995, 3651, 3739, 3862, 4015,
+    4099
+  };
 
   private static final int MAX_ATTEMPTS = 5_000;
   private static final int ATTEMPTS_PER_RESTART = 250;
@@ -43,8 +54,10 @@ class RealFileSystemsIT {
   private static final int HEX_DIGITS_PER_BLOCK = 2 * DataFile.BLOCK_BYTES;
 
   @ParameterizedTest
-  @ValueSource(strings = {"ext4", "xfs", "btrfs"})
-  void theModelCanProduceEveryStateThatARealFileSystemLeaves(String type) throws Exception {
+  @EnumSource(names = {"EXT4", "XFS", "BTRFS"})
+  void theModelCanProduceEveryStateThatARealFileSystemLeaves(FileSystemType fileSystem)
+      throws Exception {
+    String type = Ascii.toLowerCase(fileSystem.label());
     assumeTrue(
         Files.isWritable(Path.of("/dev/loop-control"))
             && Files.exists(Path.of("/sbin/mkfs." + type))
@@ -62,12 +75,12 @@ class RealFileSystemsIT {
     try (Writer programs = real.outputWriter(UTF_8);
         BufferedReader states = real.inputReader(UTF_8)) {
       assertThat(states.readLine()).isEqualTo("ready");
-      for (long seed = FIRST_SEED; seed < FIRST_SEED + PROGRAMS; seed++) {
+      for (long seed : seeds()) {
         List<FileOperation> program = FileOperation.generate(seed);
         String text = program.stream().map(FileOperation::toString).collect(joining(";"));
         programs.append(text).append('\n').flush();
         Map<String, String> state = parse(requireNonNull(states.readLine(), text));
-        if (!canProduce(program, state, scratch)) {
+        if (!canProduce(program, state, fileSystem, scratch)) {
           missing.add("seed %d: %s%n  leaves %s".formatted(seed, text, describe(state)));
         }
       }
@@ -77,6 +90,12 @@ class RealFileSystemsIT {
       FileTree.delete(scratch);
     }
     assertThat(missing.size()).as("%s:%n%s%n", type, String.join("\n", missing)).isZero();
+  }
+
+  private static long[] seeds() {
+    return LongStream.concat(
+            LongStream.of(REGRESSIONS), LongStream.range(FIRST_SEED, FIRST_SEED + PROGRAMS))
+        .toArray();
   }
 
   private static Map<String, String> parse(String line) {
@@ -93,7 +112,8 @@ class RealFileSystemsIT {
    * rare to be met by chance, so this changes one number at a time, and keeps improvements.
    */
   private static boolean canProduce(
-      List<FileOperation> program, Map<String, String> state, Path scratch) throws IOException {
+      List<FileOperation> program, Map<String, String> state, FileSystemType type, Path scratch)
+      throws IOException {
     SplittableRandom random = new SplittableRandom(1);
     long[] best = {};
     int bestDistance = 0;
@@ -109,9 +129,11 @@ class RealFileSystemsIT {
       }
       int[] used = {0};
       RandomGenerator script = () -> choices[used[0]++ % CHOICES];
-      try (ModelledProgram modelled = new ModelledProgram(scratch, program)) {
-        modelled.model.losePower(script, /* losesAll= */ false);
-        int distance = distance(modelled.files(), state);
+      try (ModelledProgram modelled =
+          new ModelledProgram(scratch, CrashRules.standard(), program)) {
+        List<DiskLoss> losses = modelled.model.losePower(script, /* losesAll= */ false);
+        boolean namesType = losses.stream().allMatch(loss -> loss.fileSystems().contains(type));
+        int distance = distance(modelled.files(), state) + (namesType ? 0 : 1);
         if (distance == 0) {
           return true;
         }
@@ -129,8 +151,8 @@ class RealFileSystemsIT {
   private static int distance(Map<String, String> first, Map<String, String> second) {
     int distance = 10 * Sets.symmetricDifference(first.keySet(), second.keySet()).size();
     for (String name : Sets.intersection(first.keySet(), second.keySet())) {
-      String one = first.get(name);
-      String other = second.get(name);
+      String one = first.getOrDefault(name, "");
+      String other = second.getOrDefault(name, "");
       int common = Math.min(one.length(), other.length());
       distance += one.length() == other.length() ? 0 : 5;
       for (int at = 0; at < common; at += HEX_DIGITS_PER_BLOCK) {

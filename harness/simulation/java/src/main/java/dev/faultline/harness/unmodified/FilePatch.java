@@ -17,7 +17,7 @@ final class FilePatch {
       NOTIFIES sun.nio.ch.UnixFileDispatcherImpl.pwrite(FileDescriptor,long,int,long) beforeWriteAt 1 5 4
       NOTIFIES sun.nio.ch.UnixFileDispatcherImpl.writev(FileDescriptor,long,int) beforeWritev 1 2 4
       NOTIFIES sun.nio.ch.UnixFileDispatcherImpl.truncate(FileDescriptor,long) beforeResize 1 2
-      REPLACES sun.nio.ch.UnixFileDispatcherImpl.force(FileDescriptor,boolean) fsync 1
+      REPLACES sun.nio.ch.UnixFileDispatcherImpl.force(FileDescriptor,boolean) force 1 2
       NOTIFIES sun.nio.ch.FileDispatcherImpl.transferTo(FileDescriptor,long,long,FileDescriptor,boolean) beforeTransfer 6 4
       NOTIFIES sun.nio.ch.FileDispatcherImpl.transferFrom(FileDescriptor,FileDescriptor,long,long,boolean) beforeTransferAt 2 3 5
       NOTIFIES sun.nio.fs.LinuxFileSystem.directCopy(int,int,long) beforeCopy 1

@@ -1,6 +1,7 @@
 package dev.faultline.harness.unmodified;
 
 import dev.faultline.harness.crash.CrashModel;
+import dev.faultline.harness.crash.CrashRules;
 import dev.faultline.harness.crash.DataFile;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
@@ -9,6 +10,7 @@ import dev.faultline.harness.simulation.programs.ProgramDisk;
 import dev.faultline.harness.simulation.programs.SharedMapping;
 import dev.faultline.harness.unmodified.hooks.FileHooks;
 import dev.faultline.harness.unmodified.hooks.Jdk;
+import dev.faultline.nemeses.CrashState;
 import dev.faultline.nemeses.Failpoint;
 import java.io.FileDescriptor;
 import java.io.IOException;
@@ -44,6 +46,8 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
   /** This bit is also set in O_SYNC. See open(2). */
   private static final int O_DSYNC = 0x1000;
 
+  private static final int O_SYNC = 0x101000;
+
   /**
    * How long a thread sleeps after it has triggered a power failure. The failure takes effect
    * within this time.
@@ -69,6 +73,9 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     /** Whether each write is durable when it returns. */
     final boolean isSynchronous;
 
+    /** Whether that includes all of its metadata. */
+    final boolean syncsMetadata;
+
     /** Whether a sync through another descriptor has lost data, and the next one must fail too. */
     boolean hasWritebackError;
 
@@ -82,7 +89,9 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
       this.link = procFdLink(fd);
       this.name = Files.readSymbolicLink(link);
       this.isDataFile = model.contains(name) && Files.isRegularFile(link);
-      this.isSynchronous = isDataFile && (openFlags(fd) & O_DSYNC) != 0;
+      int flags = isDataFile ? openFlags(fd) : 0;
+      this.isSynchronous = (flags & O_DSYNC) != 0;
+      this.syncsMetadata = (flags & O_SYNC) == O_SYNC;
     }
   }
 
@@ -107,13 +116,14 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
    */
   JavaDisk(
       Path directory,
+      CrashRules rules,
       RandomGenerator random,
       RandomGenerator crashAfterWriteRandom,
       SimulatorFaultRates faultRates,
       boolean tracksWrites,
       Runnable onPowerLoss)
       throws IOException {
-    super(directory, DataFile::new, random, faultRates, tracksWrites, onPowerLoss);
+    super(directory, rules, DataFile::new, random, faultRates, tracksWrites, onPowerLoss);
     this.crashAfterWriteRandom = crashAfterWriteRandom;
   }
 
@@ -237,7 +247,9 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
       return;
     }
     if (file.isSynchronous) {
-      awaitSync(callModel(() -> syncOfRange(file.link, file.position, file.length)), file);
+      awaitSync(
+          callModel(() -> syncOfRange(file.link, file.position, file.length, !file.syncsMetadata)),
+          file);
     } else {
       countWrite();
     }
@@ -336,11 +348,27 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     return callModel(() -> canTearWrite(procFdLink(Jdk.fd(descriptor)), failpoint));
   }
 
+  @Override
+  protected Map<CrashState, Long> readExposure() throws IOException {
+    return callModel(super::readExposure);
+  }
+
   // Syncs.
+
+  /** See {@link #breakSync(Path, boolean)}. */
+  void breakSync(FileDescriptor descriptor, boolean isDataOnly) throws IOException {
+    updateModel(() -> breakSync(procFdLink(Jdk.fd(descriptor)), isDataOnly));
+  }
+
+  @Override
+  public void onFileCall() throws IOException {
+    updateModel(super::onFileCall);
+  }
 
   /** Drops the changes that an fsync would have made durable, as Linux does if it fails. */
   void failSync(FileDescriptor descriptor) throws IOException {
-    CrashModel.Sync sync = callModel(() -> syncOfFile(procFdLink(Jdk.fd(descriptor))));
+    CrashModel.Sync sync =
+        callModel(() -> syncOfFile(procFdLink(Jdk.fd(descriptor)), /* isDataOnly= */ false));
     updateModel(() -> model().fail(sync));
     recordFailure(sync, dataFile(descriptor));
   }
@@ -370,10 +398,10 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
   }
 
   @Override
-  public void sync(FileDescriptor descriptor) throws IOException {
+  public void sync(FileDescriptor descriptor, boolean isDataOnly) throws IOException {
     Path link = procFdLink(Jdk.fd(descriptor));
     OpenFile file = tracksWrites() ? dataFile(descriptor) : null;
-    awaitSync(callModel(() -> syncOfFile(link)), file);
+    awaitSync(callModel(() -> syncOfFile(link, isDataOnly)), file);
   }
 
   /** Waits for a random latency, during which the power may fail, and then finishes the sync. */

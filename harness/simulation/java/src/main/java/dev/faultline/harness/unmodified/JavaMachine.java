@@ -54,10 +54,11 @@ final class JavaMachine implements NodeMachine {
     this.disk =
         new JavaDisk(
             setup.dataDirectory(),
+            context.disks().rules(),
             context.seed().fork("disk of " + setup.node()).random(),
             context.randomStream("blackouts of " + setup.node()),
             context.faultRates().withDriftOnly(),
-            context.hasDiskFaults()
+            context.disks().tracksWrites()
                 || context.faultRates().rate(SimulatorFault.POWER_LOSS) > 0
                 || context.faultRates().rate(SimulatorFault.CRASH_AFTER_WRITE) > 0,
             setup.triggerPowerFailure());
@@ -72,6 +73,7 @@ final class JavaMachine implements NodeMachine {
   @Override
   public void reportCallsTo(CallSites sites) {
     this.sites = sites;
+    sites.onStart(setup.node(), disk);
   }
 
   @Override

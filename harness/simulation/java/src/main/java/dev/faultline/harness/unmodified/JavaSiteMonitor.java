@@ -4,6 +4,7 @@ import dev.faultline.harness.simulation.Tracer;
 import dev.faultline.harness.simulation.kernel.StreamSocket;
 import dev.faultline.harness.simulation.sites.CallSites;
 import dev.faultline.harness.simulation.sites.CallSites.Trigger;
+import dev.faultline.harness.simulation.sites.CallSites.Visit;
 import dev.faultline.harness.simulation.sites.StackFrame;
 import dev.faultline.harness.simulation.sites.ThreadStall;
 import dev.faultline.harness.system.NodeWatch;
@@ -32,8 +33,8 @@ final class JavaSiteMonitor implements FileHooks.Disk {
 
   private static final String IO_ERROR = "Input/output error";
 
-  /** A failpoint that fires when the thread's current call has ended. */
-  private record Pending(Thread thread, Trigger trigger) {}
+  /** A call in progress, and the failpoint that fires when it has ended. */
+  private record Pending(Thread thread, Visit visit, @Nullable Trigger trigger) {}
 
   private final JavaProcess process;
   private final JavaDisk disk;
@@ -79,7 +80,7 @@ final class JavaSiteMonitor implements FileHooks.Disk {
 
   @Override
   public void afterWrite(FileDescriptor file) throws IOException {
-    Trigger trigger = takeCurrentThreadTrigger();
+    Trigger trigger = end(takePending());
     if (trigger != null
         && trigger.failpoint().timing() == Timing.INSIDE
         && !disk.canTearWrite(file, trigger.failpoint())) {
@@ -133,9 +134,13 @@ final class JavaSiteMonitor implements FileHooks.Disk {
   }
 
   @Override
-  public void sync(FileDescriptor file) throws IOException {
-    beginCall(SiteCall.FSYNC, file);
-    Trigger trigger = takeCurrentThreadTrigger();
+  public void sync(FileDescriptor file, boolean isDataOnly) throws IOException {
+    if (!beginCall(SiteCall.FSYNC, file)) {
+      disk.breakSync(file, isDataOnly);
+      return;
+    }
+    Pending call = takePending();
+    Trigger trigger = call == null ? null : call.trigger;
     if (trigger != null && trigger.failpoint().timing() == Timing.DURING) {
       if (fireAndBlock(trigger)) {
         disk.failSync(file);
@@ -143,7 +148,8 @@ final class JavaSiteMonitor implements FileHooks.Disk {
       }
       trigger = null;
     }
-    disk.sync(file);
+    disk.sync(file, isDataOnly);
+    end(call);
     if (trigger != null && fireAndBlock(trigger)) {
       throw recordAndCreateError(trigger, "");
     }
@@ -157,8 +163,9 @@ final class JavaSiteMonitor implements FileHooks.Disk {
     if (file != null) {
       beginCall(SiteCall.FSYNC, file, "");
     }
-    Trigger trigger = takeCurrentThreadTrigger();
+    Pending call = takePending();
     disk.syncMemory(address, length);
+    Trigger trigger = end(call);
     if (trigger != null && fireAndBlock(trigger)) {
       throw recordAndCreateError(trigger, "");
     }
@@ -202,7 +209,7 @@ final class JavaSiteMonitor implements FileHooks.Disk {
 
   // Call sites.
 
-  private void beginCall(SiteCall call, FileDescriptor descriptor) throws IOException {
+  private boolean beginCall(SiteCall call, FileDescriptor descriptor) throws IOException {
     if (sites.isCounting() && descriptor.valid()) {
       if (!descriptor.equals(lastDescriptor)) {
         int steps = suspendPreemption();
@@ -210,8 +217,9 @@ final class JavaSiteMonitor implements FileHooks.Disk {
         lastDescriptor = descriptor;
         Statics.stepsLeft = steps;
       }
-      beginCall(call, lastFile, "");
+      return beginCall(call, lastFile, "");
     }
+    return true;
   }
 
   private void beginCall(SiteCall call, String path) throws IOException {
@@ -234,26 +242,38 @@ final class JavaSiteMonitor implements FileHooks.Disk {
    * {@link #pending}.
    *
    * @param path the path that the program passed; empty if it passed a descriptor
+   * @return false if a mutation replaces the call
    */
-  private void beginCall(SiteCall call, Path file, String path) throws IOException {
+  private boolean beginCall(SiteCall call, Path file, String path) throws IOException {
     endCall(); // The JDK reports the end of only some calls.
     if (!disk.model().contains(file)) {
-      return;
+      return true;
     }
     int steps = suspendPreemption();
     List<StackFrame> stack = stacks.current();
-    Trigger trigger =
-        sites.onFileCall(process.name(), call, disk.model().directory().relativize(file), stack);
+    Path name = disk.model().directory().relativize(file);
+    disk.onFileCall();
+    Visit visit =
+        call == SiteCall.FSYNC && disk.breaksSync(name, stack)
+            ? null
+            : sites.onFileCall(process.name(), call, name, stack);
     Statics.stepsLeft = steps;
-    if (trigger == null) {
-      return;
+    if (visit == null) {
+      return false;
     }
-    if (trigger.failpoint().timing() != Timing.BEFORE) {
-      pending = new Pending(Thread.currentThread(), trigger);
-    } else if ((trigger.failpoint().action() != Action.ERROR || canThrow(call, stack))
+    Trigger trigger = visit.trigger();
+    boolean isBefore = trigger != null && trigger.failpoint().timing() == Timing.BEFORE;
+    if (trigger != null
+        && isBefore
+        && (trigger.failpoint().action() != Action.ERROR || canThrow(call, stack))
         && fireAndBlock(trigger)) {
       throw recordAndCreateError(trigger, path);
     }
+    // A failpoint that waits for another thread's call takes precedence.
+    if (pending == null || pending.trigger == null || (trigger != null && !isBefore)) {
+      pending = new Pending(Thread.currentThread(), visit, isBefore ? null : trigger);
+    }
+    return true;
   }
 
   /** {@code File.delete} and {@code File.renameTo} return false instead, which a hook cannot. */
@@ -274,19 +294,30 @@ final class JavaSiteMonitor implements FileHooks.Disk {
 
   /** Fires the failpoint, if any, that was waiting for the end of this thread's call. */
   private void endCall() {
-    Trigger trigger = takeCurrentThreadTrigger();
+    Trigger trigger = end(takePending());
     if (trigger != null) {
       fireAndBlock(trigger);
     }
   }
 
-  private @Nullable Trigger takeCurrentThreadTrigger() {
+  private @Nullable Pending takePending() {
     Pending taken = pending;
     if (taken == null || !taken.thread.equals(Thread.currentThread())) {
       return null;
     }
     pending = null;
-    return taken.trigger;
+    return taken;
+  }
+
+  /** Records the end of a call, if there is one, and returns its failpoint. */
+  private static @Nullable Trigger end(@Nullable Pending call) {
+    if (call == null) {
+      return null;
+    }
+    int steps = suspendPreemption();
+    call.visit.end();
+    Statics.stepsLeft = steps;
+    return call.trigger;
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.simulation.DiskSettings;
 import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.SimulatorFault;
@@ -165,7 +166,7 @@ final class SimulatedProgram {
             NodeWatch.NONE,
             Path.of(told[2]),
             List.of(),
-            false,
+            DiskSettings.standard(/* tracksWrites= */ false),
             Optional.empty());
     Simulator simulator =
         new JavaSimulator(

@@ -114,9 +114,11 @@ final class LinuxMachine implements NodeMachine {
     this.disk =
         new LinuxDisk(
             setup.dataDirectory(),
+            context.disks().rules(),
             context.seed().fork("disk of " + setup.node()).random(),
             context.faultRates().withDriftOnly(),
-            context.hasDiskFaults() || context.faultRates().rate(SimulatorFault.POWER_LOSS) > 0,
+            context.disks().tracksWrites()
+                || context.faultRates().rate(SimulatorFault.POWER_LOSS) > 0,
             setup.triggerPowerFailure());
     disk.attach(setup.node(), context, context.scheduler()::nowNanos);
   }
@@ -146,6 +148,7 @@ final class LinuxMachine implements NodeMachine {
   @Override
   public void reportCallsTo(CallSites sites) {
     this.sites = sites;
+    sites.onStart(setup.node(), disk);
   }
 
   @Override
@@ -216,7 +219,7 @@ final class LinuxMachine implements NodeMachine {
 
   /** A run with failpoints counts as having disk faults. */
   private boolean mayNeedBreakpoints() {
-    return context.hasDiskFaults()
+    return context.disks().tracksWrites()
         || context.watch() instanceof FunctionCoverage
         || !StallSchedule.kindsOf(context.faultRates()).isEmpty();
   }

@@ -12,6 +12,7 @@ import dev.faultline.harness.image.ImageConfiguration;
 import dev.faultline.harness.image.ImageOwners;
 import dev.faultline.harness.image.UnpackedImage;
 import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.simulation.DiskSettings;
 import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.SimulatedNetwork;
 import dev.faultline.harness.simulation.SimulationContext;
@@ -66,7 +67,7 @@ final class ContainerFixture implements AutoCloseable {
             watch,
             scratch,
             List.of(),
-            /* hasDiskFaults= */ true,
+            DiskSettings.standard(/* tracksWrites= */ true),
             Optional.empty());
     SimulatedNetwork links =
         new SimulatedNetwork(scheduler, context.randomStream("network"), SimulatorFaultRates.CALM);

@@ -3,6 +3,7 @@ package dev.faultline.harness.linux;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.Seed;
+import dev.faultline.harness.crash.CrashRules;
 import dev.faultline.harness.linux.fs.Confinement;
 import dev.faultline.harness.linux.fs.FileSystemView;
 import dev.faultline.harness.linux.fs.LinuxDisk;
@@ -128,7 +129,12 @@ record OneProgram(String output, int status, Duration time, @Nullable String pos
         (time, state) -> scheduler.at(time.toNanos(), () -> clock.setState(state, time.toNanos())));
     LinuxDisk disk =
         new LinuxDisk(
-            folder, chance.fork("disk").random(), SimulatorFaultRates.CALM, true, () -> {});
+            folder,
+            CrashRules.standard(),
+            chance.fork("disk").random(),
+            SimulatorFaultRates.CALM,
+            true,
+            () -> {});
     disk.setFaults(options.diskFaults);
     try (PrivateDirectories directories = new PrivateDirectories(ours.resolve("private"));
         SimulatedKernel world =

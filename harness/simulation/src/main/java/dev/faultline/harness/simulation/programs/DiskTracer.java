@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation.programs;
 
+import dev.faultline.checkers.faults.DiskLoss;
 import dev.faultline.harness.crash.CrashModel;
 import dev.faultline.harness.simulation.InjectedFault;
 import dev.faultline.harness.simulation.TraceEvent;
@@ -16,9 +17,9 @@ import java.util.function.Supplier;
 /** Reports the changes, syncs and power losses of one {@link ProgramDisk} to a {@link Tracer}. */
 final class DiskTracer implements CrashModel.Listener {
 
-  /** Discards unsynced changes. */
+  /** Discards unsynced changes, and returns them. */
   interface PowerLoss {
-    void apply() throws IOException;
+    List<DiskLoss> apply() throws IOException;
   }
 
   private record PendingSync(CrashModel.Sync sync, long id) {}
@@ -86,13 +87,16 @@ final class DiskTracer implements CrashModel.Listener {
     return tracer.allows(new InjectedFault(nowNanos.getAsLong(), kind, node, "", durationNanos));
   }
 
-  /** Applies a power loss, and then restores each file whose loss the tracer suppresses. */
-  void losePower(PowerLoss powerLoss) throws IOException {
+  /**
+   * Applies a power loss, and then restores each file whose loss the tracer suppresses. Returns the
+   * other losses.
+   */
+  List<DiskLoss> losePower(PowerLoss powerLoss) throws IOException {
     List<DirectorySnapshot> snapshots = new ArrayList<>();
     for (DiskMount mount : layout.get().mounts()) {
       snapshots.add(new DirectorySnapshot(mount));
     }
-    powerLoss.apply();
+    List<DiskLoss> remaining = new ArrayList<>(powerLoss.apply());
     pendingSyncs.clear();
     long nanos = nowNanos.getAsLong();
     List<Loss> losses = new ArrayList<>();
@@ -107,7 +111,9 @@ final class DiskTracer implements CrashModel.Listener {
       String file = loss.event.file();
       if (!tracer.allows(new InjectedFault(nanos, InjectedFault.Kind.LOST_WRITE, node, file, 0))) {
         loss.before.restore(file);
+        remaining.removeIf(each -> Path.of(file).endsWith(each.file()));
       }
     }
+    return remaining;
   }
 }

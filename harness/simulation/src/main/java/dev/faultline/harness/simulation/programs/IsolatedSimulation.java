@@ -4,6 +4,7 @@ import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.simulation.DiskSettings;
 import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.SimulatedNetwork;
 import dev.faultline.harness.simulation.SimulationContext;
@@ -50,7 +51,7 @@ public record IsolatedSimulation(
             NodeWatch.NONE,
             logDirectory,
             inputs,
-            false,
+            DiskSettings.standard(/* tracksWrites= */ false),
             Optional.empty());
     SimulatedNetwork links =
         new SimulatedNetwork(scheduler, context.randomStream("network"), noFaults);

@@ -489,6 +489,11 @@ public final class ProgramCluster extends VirtualCluster {
   }
 
   @Override
+  public boolean withdraw(String id) {
+    return sites.withdraw(id);
+  }
+
+  @Override
   public List<SiteCount> callSites() {
     return sites.counts();
   }

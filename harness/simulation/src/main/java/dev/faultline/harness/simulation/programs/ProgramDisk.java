@@ -1,20 +1,30 @@
 package dev.faultline.harness.simulation.programs;
 
+import dev.faultline.checkers.faults.DiskLoss;
 import dev.faultline.harness.crash.CrashModel;
+import dev.faultline.harness.crash.CrashRules;
 import dev.faultline.harness.crash.DataFile;
-import dev.faultline.harness.crash.WritebackOrder;
 import dev.faultline.harness.simulation.InjectedFault;
 import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Tracer;
+import dev.faultline.harness.simulation.sites.BrokenSync;
+import dev.faultline.harness.simulation.sites.CallSite;
+import dev.faultline.harness.simulation.sites.CallSites;
+import dev.faultline.harness.simulation.sites.StackFrame;
+import dev.faultline.nemeses.CrashState;
 import dev.faultline.nemeses.DiskState;
 import dev.faultline.nemeses.Failpoint;
+import dev.faultline.nemeses.SiteCall;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -24,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * The disk of a simulated machine that runs an unmodified program: its injected faults, and the
  * {@link CrashModel} of its data directory. Each simulator extends it with the latency of syncs.
  */
-public abstract class ProgramDisk {
+public abstract class ProgramDisk implements CallSites.Disk {
 
   /** After this many writes without a sync, each further write can trigger a power loss. */
   private static final int MAX_UNSYNCED_WRITES = 16;
@@ -32,6 +42,7 @@ public abstract class ProgramDisk {
   private final CrashModel model;
   private final RandomGenerator random;
   private final boolean tracksWrites;
+  private final boolean isVersion1;
   private final Runnable onPowerLoss;
 
   /** Wakes blocked syncs when the injected faults change. */
@@ -43,6 +54,17 @@ public abstract class ProgramDisk {
   private int writesSinceSync;
   private boolean hasReturnedError;
   private @Nullable DiskTracer tracer;
+  private Consumer<List<DiskLoss>> lossListener = losses -> {};
+
+  /** What the next power loss leaves; null for a random state. */
+  private @Nullable CrashState nextState;
+
+  private Optional<BrokenSync> brokenSync = Optional.empty();
+
+  /** Broken syncs that take effect after the next call on a file, and those that are due. */
+  private CrashModel.Sync postponedSync = CrashModel.Sync.NONE;
+
+  private CrashModel.Sync dueSync = CrashModel.Sync.NONE;
 
   /**
    * Creates a disk without faults.
@@ -54,13 +76,15 @@ public abstract class ProgramDisk {
    */
   protected ProgramDisk(
       Path directory,
+      CrashRules rules,
       DataFile.Opener opener,
       RandomGenerator random,
       SimulatorFaultRates faultRates,
       boolean tracksWrites,
       Runnable onPowerLoss)
       throws IOException {
-    this.model = new CrashModel(directory, WritebackOrder.IN_ORDER, opener);
+    this.model = new CrashModel(directory, rules, opener);
+    this.isVersion1 = rules.isVersion1();
     this.layout = new DiskLayout(model.directory(), List.of(), UnaryOperator.identity());
     this.random = random;
     this.faultRates = faultRates;
@@ -69,14 +93,12 @@ public abstract class ProgramDisk {
   }
 
   /**
-   * Makes this the disk of {@code node} in a run. It takes the run's rule for renames, and reports
-   * to its {@link Tracer}, if there is one.
+   * Makes this the disk of {@code node} in a run. It reports its losses to the run, and everything
+   * to the run's {@link Tracer}, if there is one.
    */
   public final void attach(String node, SimulationContext context, LongSupplier now) {
-    if (context.faultRates().rate(SimulatorFault.LOST_RENAMES) > 0) {
-      model.requireDirectorySyncForRenames(file ->
-          context.events().renameLost(Objects.requireNonNullElse(layout.nameOf(file), file)));
-    }
+    lossListener = losses -> context.events().diskLost(node, losses);
+    brokenSync = context.disks().brokenSync();
     if (context.watch() instanceof Tracer observer) {
       tracer = new DiskTracer(observer, node, this::layout, now);
       model.setListener(tracer);
@@ -124,10 +146,6 @@ public abstract class ProgramDisk {
   /** Sets the sync latency and the rates of random faults, and makes all earlier writes durable. */
   public final void setFaultRates(SimulatorFaultRates rates) throws IOException {
     faultRates = rates;
-    model.setWritebackOrder(
-        rates.rate(SimulatorFault.WRITE_REORDERING) > 0
-            ? WritebackOrder.ANY_ORDER
-            : WritebackOrder.IN_ORDER);
     model.syncAll();
   }
 
@@ -184,6 +202,57 @@ public abstract class ProgramDisk {
     }
   }
 
+  @Override
+  public final Map<CrashState, Long> exposure() {
+    try {
+      return tracksWrites ? readExposure() : Map.of();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Asks the model for the {@link #exposure}. */
+  protected Map<CrashState, Long> readExposure() throws IOException {
+    return model.exposure();
+  }
+
+  @Override
+  public final void leaveAtPowerLoss(CrashState state) {
+    nextState = state;
+  }
+
+  /** Returns whether calls on files without a name have call sites. Earlier releases had none. */
+  public final boolean hasSitesOfDeletedFiles() {
+    return !isVersion1;
+  }
+
+  // Mutations.
+
+  /** Returns whether the sync of {@code file} that {@code stack} makes is to be broken. */
+  public final boolean breaksSync(Path file, List<StackFrame> stack) {
+    return brokenSync.isPresent()
+        && CallSite.of(SiteCall.FSYNC, CallSite.fileKind(file), stack)
+            .matches(brokenSync.get().site());
+  }
+
+  /** Takes the place of a sync that {@link #breaksSync}. The call must return at once. */
+  public final void breakSync(Path link, boolean isDataOnly) throws IOException {
+    if (brokenSync.orElseThrow().isPostponed() && tracksWrites) {
+      postponedSync =
+          postponedSync.and(
+              model.beginSync(layout.targetOf(link), CrashModel.inode(link), isDataOnly));
+    }
+  }
+
+  /** Must precede each call on a file. Completes the syncs that were postponed past the last. */
+  public void onFileCall() throws IOException {
+    if (brokenSync.isPresent()) {
+      model.complete(dueSync);
+      dueSync = postponedSync;
+      postponedSync = CrashModel.Sync.NONE;
+    }
+  }
+
   // Random power losses.
 
   /** Counts an unsynced write. Many of them may trigger a power loss, for nodes that never sync. */
@@ -215,25 +284,34 @@ public abstract class ProgramDisk {
 
   // Syncs.
 
-  /** Returns what an fsync(2) covers. {@code link} is the descriptor's entry in {@code /proc}. */
-  public final CrashModel.Sync syncOfFile(Path link) throws IOException {
+  /**
+   * Returns what an fsync(2) or fdatasync(2) covers. {@code link} is the descriptor's entry in
+   * {@code /proc}.
+   */
+  public final CrashModel.Sync syncOfFile(Path link, boolean isDataOnly) throws IOException {
     return tracksWrites
-        ? syncOfFile(link, layout.targetOf(link), CrashModel.inode(link))
+        ? syncOfFile(link, layout.targetOf(link), CrashModel.inode(link), isDataOnly)
         : traceSyncStart(link, CrashModel.Sync.NONE);
   }
 
-  /** Like {@link #syncOfFile(Path)}, for a caller that knows the file's path and inode number. */
-  public final CrashModel.Sync syncOfFile(Path link, Path name, long inode) throws IOException {
-    return traceSyncStart(link, tracksWrites ? model.beginSync(name, inode) : CrashModel.Sync.NONE);
+  /**
+   * Like {@link #syncOfFile(Path, boolean)}, for a caller that knows the file's path and inode
+   * number.
+   */
+  public final CrashModel.Sync syncOfFile(Path link, Path name, long inode, boolean isDataOnly)
+      throws IOException {
+    return traceSyncStart(
+        link, tracksWrites ? model.beginSync(name, inode, isDataOnly) : CrashModel.Sync.NONE);
   }
 
   /** Like {@link #syncOfFile}, for a write with O_DSYNC, which syncs only what it has written. */
-  public final CrashModel.Sync syncOfRange(Path link, long position, long length)
-      throws IOException {
+  public final CrashModel.Sync syncOfRange(
+      Path link, long position, long length, boolean isDataOnly) throws IOException {
     return traceSyncStart(
         link,
         tracksWrites
-            ? model.beginRangeSync(layout.targetOf(link), CrashModel.inode(link), position, length)
+            ? model.beginRangeSync(
+                layout.targetOf(link), CrashModel.inode(link), position, length, isDataOnly)
             : CrashModel.Sync.NONE);
   }
 
@@ -263,7 +341,13 @@ public abstract class ProgramDisk {
     CrashModel.Sync sync = CrashModel.Sync.NONE;
     for (SharedMapping each : mappings) {
       sync =
-          sync.and(model.beginRangeSync(each.file(), each.inode(), each.position(), each.length()));
+          sync.and(
+              model.beginRangeSync(
+                  each.file(),
+                  each.inode(),
+                  each.position(),
+                  each.length(),
+                  /* isDataOnly= */ true));
     }
     return mappings.isEmpty() ? sync : traceSyncStart(mappings.getFirst().file(), sync);
   }
@@ -287,6 +371,8 @@ public abstract class ProgramDisk {
   /** Notes that a new incarnation of the program starts. */
   public final void onProgramStart() {
     hasReturnedError = false;
+    postponedSync = CrashModel.Sync.NONE;
+    dueSync = CrashModel.Sync.NONE;
   }
 
   /** Returns whether a write or a sync has failed since the program started. */
@@ -303,13 +389,16 @@ public abstract class ProgramDisk {
     return faults.losesUnsyncedWrites();
   }
 
-  /** Undoes a random part of the unsynced changes. Half of the planned power losses undo all. */
+  /** Undoes a part of the unsynced changes. Half of the planned power losses undo all. */
   public void losePower() throws IOException {
     boolean losesAll = faults.losesUnsyncedWrites() && random.nextBoolean();
-    if (tracer == null) {
-      model.losePower(random, losesAll);
-    } else {
-      tracer.losePower(() -> model.losePower(random, losesAll));
+    CrashState state = nextState;
+    nextState = null;
+    DiskTracer.PowerLoss loss =
+        () -> state == null ? model.losePower(random, losesAll) : model.losePower(random, state);
+    List<DiskLoss> losses = tracer == null ? loss.apply() : tracer.losePower(loss);
+    if (!losses.isEmpty()) {
+      lossListener.accept(losses);
     }
   }
 

@@ -1,6 +1,10 @@
 package dev.faultline.harness.simulation.sites;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.nemeses.CrashCheck;
+import dev.faultline.nemeses.CrashState;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.FailpointHit;
 import dev.faultline.nemeses.SiteCall;
@@ -13,6 +17,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  * run.
  *
  * <p>A simulator reports each call with {@link #onFileCall} or {@link #onSend} before it executes
- * the call. If it gets a {@link Trigger}, it {@linkplain Trigger#fire fires} that with the
- * failpoint's timing. Only one thread at a time may use this class.
+ * the call, and ends the resulting {@link Visit} if the call succeeds. If it gets a {@link
+ * Trigger}, it {@linkplain Trigger#fire fires} that with the failpoint's timing. Only one thread at
+ * a time may use this class.
  */
 public final class CallSites {
 
@@ -41,6 +47,41 @@ public final class CallSites {
 
     /** Kills a node, or cuts its power. Called on the event loop. */
     void crash(String node, boolean losesPower);
+  }
+
+  /** The disk of a node. */
+  public interface Disk {
+
+    /** See {@link dev.faultline.harness.crash.CrashModel#exposure}. */
+    Map<CrashState, Long> exposure();
+
+    /** Makes the next power loss leave {@code state}. */
+    void leaveAtPowerLoss(CrashState state);
+  }
+
+  /** A call on a file that is about to execute. */
+  public final class Visit {
+    private final String node;
+    private final NamedSite site;
+    private final @Nullable Trigger trigger;
+
+    private Visit(String node, NamedSite site, @Nullable Trigger trigger) {
+      this.node = node;
+      this.site = site;
+      this.trigger = trigger;
+    }
+
+    /** Returns the failpoint that the call triggers, if any. */
+    public @Nullable Trigger trigger() {
+      return trigger;
+    }
+
+    /** Records the state of the disk after the call has succeeded. */
+    public void end() {
+      if (isCounting) {
+        site.recorder.afterCall(node, exposure(node), isOutsideRecovery());
+      }
+    }
   }
 
   /** Sends are frequent and have few sites, so only one in this many has its stack taken. */
@@ -76,22 +117,53 @@ public final class CallSites {
   }
 
   /** A site under its name, which is kept as text because it is needed for every call. */
-  private record NamedSite(String name, SiteCount count) {}
+  private record NamedSite(String name, SiteCount count, ReachRecorder recorder) {
+    NamedSite(CallSite site) {
+      this(new SiteCount(site, new TreeMap<>()));
+    }
+
+    private NamedSite(SiteCount count) {
+      this(count.site().name().toString(), count, new ReachRecorder(count.reaches()));
+    }
+  }
 
   private final Scheduler scheduler;
   private final Nodes nodes;
   private final Map<SiteKey, NamedSite> byStack = new HashMap<>();
-  private final Map<String, SiteCount> byName = new TreeMap<>();
+  private final Map<String, NamedSite> byName = new TreeMap<>();
   private final Map<String, String> fileKindsByPath = new HashMap<>();
   private final Map<String, ArmedFailpoint> armed = new LinkedHashMap<>();
   private final List<ThreadStall> stalls = new ArrayList<>();
+  private final Map<String, Disk> disks = new HashMap<>();
   private boolean isCounting;
+  private boolean hasRestartedNode;
   private long sendCount;
 
   /** Creates an instance that ignores all calls until {@link #setCounting}. */
   public CallSites(Scheduler scheduler, Nodes nodes) {
     this.scheduler = scheduler;
     this.nodes = nodes;
+  }
+
+  /** Notes that {@code node} starts, with this disk. */
+  public void onStart(String node, Disk disk) {
+    disks.put(node, disk);
+    hasRestartedNode |= isCounting;
+  }
+
+  private Map<CrashState, Long> exposure(String node) {
+    Disk disk = disks.get(node);
+    return disk == null ? Map.of() : disk.exposure();
+  }
+
+  /** Failpoints that take turns are armed only while the system serves. */
+  private boolean isOutsideRecovery() {
+    for (ArmedFailpoint each : armed.values()) {
+      if (!each.hasFired && !each.failpoint.check().map(CrashCheck::inRecovery).orElse(true)) {
+        return true;
+      }
+    }
+    return !hasRestartedNode;
   }
 
   /** Starts or stops counting. Failpoints are triggered only in between. */
@@ -106,7 +178,10 @@ public final class CallSites {
 
   /** Returns the sites that have been reached, the rarest first. */
   public List<SiteCount> counts() {
-    return byName.values().stream().sorted(Comparator.comparingLong(SiteCount::total)).toList();
+    return byName.values().stream()
+        .map(NamedSite::count)
+        .sorted(Comparator.comparingLong(SiteCount::total))
+        .toList();
   }
 
   // Failpoints.
@@ -121,6 +196,16 @@ public final class CallSites {
     targets.forEach(node -> added.calls.put(node, 0));
     armed.put(id, added);
     return added.hit;
+  }
+
+  /** Disarms a failpoint unless it has fired, and returns whether it did. */
+  public boolean withdraw(String id) {
+    ArmedFailpoint failpoint = armed.get(id);
+    if (failpoint != null && failpoint.hasFired) {
+      return false;
+    }
+    disarm(id);
+    return true;
   }
 
   /** Removes a failpoint, and releases the thread that it stalls. Idempotent. */
@@ -184,29 +269,32 @@ public final class CallSites {
    * any.
    */
   public @Nullable Trigger onInstruction(String node, CallSite site) {
-    String name = site.name().toString();
-    SiteCount count = byName.computeIfAbsent(name, unused -> new SiteCount(site, new TreeMap<>()));
-    count.calls().merge(node, 1L, Long::sum);
-    return countAndFindTrigger(node, new NamedSite(name, count), site.stack());
+    NamedSite named = byName.computeIfAbsent(site.name().toString(), unused -> new NamedSite(site));
+    named.count.calls().merge(node, 1L, Long::sum);
+    return countAndFindTrigger(node, named, site.stack());
   }
 
   /**
-   * Counts a call on a file, and returns the failpoint that it triggers, if any.
+   * Counts a call on a file.
    *
    * @param file a path relative to the node's data directory
    */
-  public @Nullable Trigger onFileCall(
-      String node, SiteCall call, Path file, List<StackFrame> stack) {
+  public Visit onFileCall(String node, SiteCall call, Path file, List<StackFrame> stack) {
     if (fileKindsByPath.size() > MAX_STACKS) {
       fileKindsByPath.clear();
     }
     String kind =
         fileKindsByPath.computeIfAbsent(file.toString(), unused -> CallSite.fileKind(file));
-    return onCall(node, new SiteKey(call.label(), kind, stack), call, 1);
+    Visit visit = onCall(node, new SiteKey(call.label(), kind, stack), call, 1);
+    if (call == SiteCall.FSYNC) {
+      visit.site.recorder.duringSync(exposure(node), isOutsideRecovery());
+    }
+    return visit;
   }
 
   /**
-   * Like {@link #onFileCall}, for a write to a socket. Connections within a node do not count.
+   * Counts a write to a socket, and returns the failpoint that it triggers, if any. Connections
+   * within a node do not count.
    *
    * @param peer the host at the other end; null if there is none
    */
@@ -217,48 +305,70 @@ public final class CallSites {
       return null;
     }
     String kind = nodes.contains(peer) ? "peer" : "client";
-    return onCall(
-        node, new SiteKey(SiteCall.SEND.label(), kind, stack.get()), SiteCall.SEND, weight);
+    Visit visit =
+        onCall(node, new SiteKey(SiteCall.SEND.label(), kind, stack.get()), SiteCall.SEND, weight);
+    visit.end();
+    return visit.trigger;
   }
 
-  /**
-   * Counts a call {@code weight} times, to make up for sampling. Returns the failpoint that it
-   * triggers, if any.
-   */
-  private @Nullable Trigger onCall(String node, SiteKey key, SiteCall call, long weight) {
+  /** Counts a call {@code weight} times, to make up for sampling. */
+  private Visit onCall(String node, SiteKey key, SiteCall call, long weight) {
     NamedSite site = byStack.get(key);
     if (site == null) {
-      CallSite found = CallSite.of(call, key.target, key.stack);
-      String name = found.name().toString();
-      site = new NamedSite(name, byName.getOrDefault(name, new SiteCount(found, new TreeMap<>())));
+      NamedSite found = new NamedSite(CallSite.of(call, key.target, key.stack));
+      site = byName.getOrDefault(found.name, found);
       if (byStack.size() < MAX_STACKS) {
-        byName.put(name, site.count);
+        byName.put(site.name, site);
         byStack.put(key, site);
       }
     }
     site.count.calls().merge(node, weight, Long::sum);
-    return armed.isEmpty() ? null : countAndFindTrigger(node, site, key.stack);
+    return new Visit(
+        node, site, armed.isEmpty() ? null : countAndFindTrigger(node, site, key.stack));
   }
 
   /**
    * Counts the call for each matching failpoint that has not fired, and returns the first that it
-   * triggers, or null.
+   * triggers, or null. Failpoints that wait for a state are counted when they are due.
    */
   private @Nullable Trigger countAndFindTrigger(
       String node, NamedSite site, List<StackFrame> stack) {
     CallSite currentSite = new CallSite(site.count.site().name(), stack);
-    Trigger first = null;
+    List<ArmedFailpoint> candidates = new ArrayList<>(0);
     for (ArmedFailpoint each : new ArrayList<>(armed.values())) {
       if (!each.hasFired
           && each.calls.containsKey(node)
           && each.matchesBySiteName.computeIfAbsent(
               site.name, unused -> currentSite.matches(each.failpoint.site()))
-          && each.calls.merge(node, 1, Integer::sum) >= each.failpoint.call()
-          && first == null) {
-        first = new Trigger(each, node, currentSite);
+          && (each.failpoint.state().isPresent()
+              || each.calls.merge(node, 1, Integer::sum) >= each.failpoint.call())) {
+        candidates.add(each);
       }
     }
-    return first;
+    // A state after the call is not known yet. Waiting for it could starve the other failpoints.
+    ArmedFailpoint early =
+        candidates.stream()
+            .filter(each -> isDueEarly(each.failpoint, node))
+            .findFirst()
+            .orElse(null);
+    if (early != null && candidates.getFirst().failpoint.state().isPresent()) {
+      return new Trigger(List.of(early), node, currentSite);
+    }
+    ArmedFailpoint first = candidates.isEmpty() ? null : candidates.getFirst();
+    candidates.removeIf(each -> each != first && !canStandIn(each, requireNonNull(first)));
+    return candidates.isEmpty() ? null : new Trigger(candidates, node, currentSite);
+  }
+
+  private boolean isDueEarly(Failpoint failpoint, String node) {
+    return failpoint.timing() != Failpoint.Timing.AFTER
+        && failpoint.state().map(exposure(node)::containsKey).orElse(true);
+  }
+
+  /** Returns whether {@code other} can act if {@code first} does not find its state. */
+  private static boolean canStandIn(ArmedFailpoint other, ArmedFailpoint first) {
+    return first.failpoint.state().isPresent()
+        && other.failpoint.timing() == first.failpoint.timing()
+        && other.failpoint.action() != Failpoint.Action.ERROR;
   }
 
   /**
@@ -267,12 +377,14 @@ public final class CallSites {
    */
   public final class Trigger {
 
-    private final ArmedFailpoint armed;
+    private final List<ArmedFailpoint> candidates;
+    private ArmedFailpoint armed;
     private final String node;
     private final CallSite site;
 
-    private Trigger(ArmedFailpoint armed, String node, CallSite site) {
-      this.armed = armed;
+    private Trigger(List<ArmedFailpoint> candidates, String node, CallSite site) {
+      this.candidates = candidates;
+      this.armed = candidates.getFirst();
       this.node = node;
       this.site = site;
     }
@@ -290,9 +402,11 @@ public final class CallSites {
      * @return false if the failpoint has fired elsewhere or been disarmed, so that nothing happens
      */
     public boolean fire(Runnable wake) {
-      if (armed.hasFired || armed.isDisarmed || !isCounting) {
+      ArmedFailpoint due = isCounting ? findDue() : null;
+      if (due == null) {
         return false;
       }
+      armed = due;
       armed.hasFired = true;
       if (armed.failpoint.action() == Failpoint.Action.STALL || cutsPowerDuringSync()) {
         armed.wakeBlockedThread = wake;
@@ -310,6 +424,20 @@ public final class CallSites {
       return true;
     }
 
+    private @Nullable ArmedFailpoint findDue() {
+      for (ArmedFailpoint each : candidates) {
+        Optional<CrashState> state = each.failpoint.state();
+        if (!each.hasFired
+            && !each.isDisarmed
+            && (state.isEmpty()
+                || (exposure(node).containsKey(state.get())
+                    && each.calls.merge(node, 1, Integer::sum) >= each.failpoint.call()))) {
+          return each;
+        }
+      }
+      return null;
+    }
+
     private void applyUnlessDisarmed() {
       if (!armed.isDisarmed) {
         armed.wakeBlockedThread = () -> {}; // The thread dies with its node.
@@ -318,8 +446,13 @@ public final class CallSites {
     }
 
     private void applyAndReportHit() {
+      boolean losesPower = armed.failpoint.action() == Failpoint.Action.POWER_LOSS;
+      Disk disk = disks.get(node);
+      if (losesPower && disk != null) {
+        armed.failpoint.state().ifPresent(disk::leaveAtPowerLoss);
+      }
       if (crashesNode()) {
-        nodes.crash(node, armed.failpoint.action() == Failpoint.Action.POWER_LOSS);
+        nodes.crash(node, losesPower);
       }
       armed.hit.complete(new FailpointHit(node, site.name(), site.summary()));
     }

@@ -8,6 +8,7 @@ import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.image.ImageResolver;
 import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.simulation.DiskSettings;
 import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.system.NodeWatch;
@@ -65,7 +66,7 @@ class ProgramClusterTest {
             NodeWatch.NONE,
             directory,
             List.of(),
-            false,
+            DiskSettings.standard(/* tracksWrites= */ false),
             Optional.empty());
     cluster =
         new ProgramCluster(

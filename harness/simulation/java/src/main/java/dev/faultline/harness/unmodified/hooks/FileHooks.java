@@ -70,7 +70,7 @@ public final class FileHooks {
     void afterChange(String path);
 
     /** Simulates an fsync(2) of a file or directory. */
-    void sync(FileDescriptor file) throws IOException;
+    void sync(FileDescriptor file, boolean isDataOnly) throws IOException;
 
     /** Simulates an msync(2) with MS_SYNC. */
     void syncMemory(long address, long length) throws IOException;
@@ -229,12 +229,17 @@ public final class FileHooks {
    * skipped.
    */
   public static boolean fsync(FileDescriptor file) throws IOException {
+    return force(file, /* includesMetadata= */ true);
+  }
+
+  /** Like {@link #fsync}, for {@code FileChannel.force}. */
+  public static boolean force(FileDescriptor file, boolean includesMetadata) throws IOException {
     if (Hooks.process() == null || !file.valid()) {
       return false;
     }
     Disk disk = currentProcessDisk();
     if (disk != null) {
-      disk.sync(file);
+      disk.sync(file, !includesMetadata);
     }
     return true;
   }

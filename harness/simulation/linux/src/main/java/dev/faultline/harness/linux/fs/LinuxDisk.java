@@ -3,6 +3,7 @@ package dev.faultline.harness.linux.fs;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import dev.faultline.harness.crash.CrashModel;
+import dev.faultline.harness.crash.CrashRules;
 import dev.faultline.harness.crash.DataFile;
 import dev.faultline.harness.linux.trace.CLibrary;
 import dev.faultline.harness.simulation.SimulatorFault;
@@ -48,12 +49,13 @@ public final class LinuxDisk extends ProgramDisk {
   /** Creates a disk without faults. The parameters are those of {@link ProgramDisk}. */
   public LinuxDisk(
       Path directory,
+      CrashRules rules,
       RandomGenerator random,
       SimulatorFaultRates faultRates,
       boolean tracksWrites,
       Runnable onPowerLoss)
       throws IOException {
-    super(directory, sparseFileOpener(), random, faultRates, tracksWrites, onPowerLoss);
+    super(directory, rules, sparseFileOpener(), random, faultRates, tracksWrites, onPowerLoss);
     this.metadata = new FileMetadata(model().directory());
   }
 

@@ -204,7 +204,10 @@ final class AioCalls implements SyscallHandler {
         beginSync(
             call.process(),
             fd,
-            call.process().node().disk().syncOfFile(FdInfo.procLink(call, fd)),
+            call.process()
+                .node()
+                .disk()
+                .syncOfFile(FdInfo.procLink(call, fd), opcode == IOCB_CMD_FDSYNC),
             request,
             0);
         yield 0;
@@ -266,7 +269,11 @@ final class AioCalls implements SyscallHandler {
         beginSync(
             call.process(),
             data.fd(),
-            disk.syncOfRange(data.file().link(), data.position(), result),
+            disk.syncOfRange(
+                data.file().link(),
+                data.position(),
+                result,
+                !data.syncsMetadata() && (flags & RWF_SYNC) == 0),
             request,
             result);
       } else {

@@ -110,7 +110,7 @@ final class DiskCalls implements SyscallHandler {
    */
   private record PendingSync(CrashModel.Sync sync, long dueNanos, long result) {}
 
-  /** Implements fsync(2) and fdatasync(2), which behave alike here. */
+  /** Implements fsync(2) and fdatasync(2). */
   private long fsync(Call call) throws IOException {
     FdInfo file = FdInfo.of(call, call.argument(0));
     if (file == null || file.hasFlag(O_PATH)) {
@@ -119,7 +119,12 @@ final class DiskCalls implements SyscallHandler {
     disk(call).noteSync(file.diskPath());
     return switch (file.type()) {
       case S_IFREG, S_IFDIR, S_IFBLK ->
-          beginSync(call, disk(call).syncOfFile(file.link(), file.diskPath(), file.inode()), 0);
+          beginSync(
+              call,
+              disk(call)
+                  .syncOfFile(
+                      file.link(), file.diskPath(), file.inode(), call.syscall() == FDATASYNC),
+              0);
       default -> -Errno.EINVAL;
     };
   }
@@ -235,7 +240,10 @@ final class DiskCalls implements SyscallHandler {
             : call.inject(call.syscall(), call.arguments());
     return result < 0 || !write.isSynchronous()
         ? result
-        : beginSync(call, disk.syncOfRange(write.file().link(), write.position(), result), result);
+        : beginSync(
+            call,
+            disk.syncOfRange(write.file().link(), write.position(), result, !write.syncsMetadata()),
+            result);
   }
 
   /**
@@ -286,7 +294,7 @@ final class DiskCalls implements SyscallHandler {
 
     if (file.hasFlag(O_DSYNC)) {
       // A write that is not reported is durable, unless an earlier one is undone.
-      disk.model().complete(disk.syncOfFile(file.link()));
+      disk.model().complete(disk.syncOfFile(file.link(), /* isDataOnly= */ false));
     } else {
       long position = offset < 0 ? file.position() : offset;
       disk.model()

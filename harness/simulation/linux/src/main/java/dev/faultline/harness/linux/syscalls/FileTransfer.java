@@ -2,6 +2,7 @@ package dev.faultline.harness.linux.syscalls;
 
 import static dev.faultline.harness.linux.abi.Fcntl.O_APPEND;
 import static dev.faultline.harness.linux.abi.Fcntl.O_DSYNC;
+import static dev.faultline.harness.linux.abi.Fcntl.O_SYNC;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 import static dev.faultline.harness.linux.abi.Uio.RWF_APPEND;
 import static dev.faultline.harness.linux.abi.Uio.RWF_DSYNC;
@@ -26,8 +27,15 @@ import org.jspecify.annotations.Nullable;
  * @param position the file offset at which the transfer takes place
  * @param buffers the program's memory; for copy_file_range(2), only its size has a meaning
  * @param isSynchronous whether a write must be durable when it returns
+ * @param syncsMetadata whether that includes all of the file's metadata, as with O_SYNC
  */
-record FileTransfer(int fd, FdInfo file, long position, IoVector buffers, boolean isSynchronous) {
+record FileTransfer(
+    int fd,
+    FdInfo file,
+    long position,
+    IoVector buffers,
+    boolean isSynchronous,
+    boolean syncsMetadata) {
 
   static final Set<SystemCall> READS = EnumSet.of(READ, READV, PREAD64, PREADV, PREADV2);
   static final Set<SystemCall> WRITES = EnumSet.of(WRITE, WRITEV, PWRITE64, PWRITEV, PWRITEV2);
@@ -78,7 +86,8 @@ record FileTransfer(int fd, FdInfo file, long position, IoVector buffers, boolea
         file,
         appends ? file.sizeBytes() : offset == CURRENT_OFFSET ? file.position() : offset,
         buffers,
-        file.hasFlag(O_DSYNC) || (flags & (RWF_DSYNC | RWF_SYNC)) != 0); // O_SYNC includes O_DSYNC.
+        file.hasFlag(O_DSYNC) || (flags & (RWF_DSYNC | RWF_SYNC)) != 0, // O_SYNC includes O_DSYNC.
+        (file.flags() & O_SYNC) == O_SYNC || (flags & RWF_SYNC) != 0);
   }
 
   long length() {

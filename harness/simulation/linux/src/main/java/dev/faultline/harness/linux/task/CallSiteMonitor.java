@@ -15,6 +15,8 @@ import dev.faultline.harness.simulation.kernel.StreamSocket;
 import dev.faultline.harness.simulation.programs.SharedMapping;
 import dev.faultline.harness.simulation.sites.CallSites;
 import dev.faultline.harness.simulation.sites.CallSites.Trigger;
+import dev.faultline.harness.simulation.sites.CallSites.Visit;
+import dev.faultline.harness.simulation.sites.StackFrame;
 import dev.faultline.nemeses.Failpoint.Action;
 import dev.faultline.nemeses.Failpoint.Timing;
 import dev.faultline.nemeses.SiteCall;
@@ -24,6 +26,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reports system calls to their node's {@link CallSites}, and carries out failpoints. */
@@ -42,11 +45,12 @@ final class CallSiteMonitor {
     }
   }
 
-  /** How {@code /proc} marks a file that has no name left, and so cannot affect a recovery. */
+  /** How {@code /proc} marks a file without a name. It may get one, or get its old one back. */
   private static final String DELETED = " (deleted)";
 
   private final SyscallTable table;
   private final Map<LinuxThread, TriggeringCall> triggeringCalls = new HashMap<>();
+  private final Map<LinuxThread, Visit> visits = new HashMap<>();
 
   CallSiteMonitor(SyscallTable table) {
     this.table = table;
@@ -54,16 +58,24 @@ final class CallSiteMonitor {
 
   /** Like {@link SyscallTable#dispatch}, but a failpoint may fail or block the call. */
   long dispatch(LinuxThread thread) {
-    Trigger trigger = thread.isRetry() ? null : report(thread);
-    if (trigger != null) {
-      triggeringCalls.put(thread, new TriggeringCall(trigger));
-      thread.onCompletion(() -> triggeringCalls.remove(thread));
-    }
-    TriggeringCall call = triggeringCalls.isEmpty() ? null : triggeringCalls.get(thread);
     try {
-      return call == null ? table.dispatch(thread) : advanceFailpoint(thread, call);
+      if (!thread.isRetry()
+          && !report(thread, visit -> follow(thread, visit), trigger -> follow(thread, trigger))) {
+        return 0;
+      }
+      TriggeringCall call = triggeringCalls.isEmpty() ? null : triggeringCalls.get(thread);
+      long result = call == null ? table.dispatch(thread) : advanceFailpoint(thread, call);
+      endVisit(thread, result);
+      return result;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  private void endVisit(LinuxThread thread, long result) {
+    Visit visit = visits.isEmpty() || result == WAIT ? null : visits.remove(thread);
+    if (visit != null && (result >= 0 || result == PASS_THROUGH)) {
+      visit.end();
     }
   }
 
@@ -85,6 +97,7 @@ final class CallSiteMonitor {
       if (!isDue) {
         return call.result;
       }
+      endVisit(thread, call.result);
       boolean isSkipped =
           timing == Timing.INSIDE
               && !disk(thread)
@@ -125,7 +138,8 @@ final class CallSiteMonitor {
     LinuxDisk disk = disk(thread);
     disk.noteError();
     if (trigger.failpoint().timing() == Timing.DURING && thread.syscall() != SystemCall.MSYNC) {
-      CrashModel.Sync sync = disk.syncOfFile(FdInfo.procLink(thread, thread.argument(0)));
+      CrashModel.Sync sync =
+          disk.syncOfFile(FdInfo.procLink(thread, thread.argument(0)), /* isDataOnly= */ false);
       disk.model().fail(sync);
       WritebackErrors.recordFailure(thread.process(), (int) thread.argument(0), sync);
     }
@@ -140,27 +154,77 @@ final class CallSiteMonitor {
     return sites != null && sites.needsAllSends(node.name());
   }
 
-  /** Counts a new call if it has a site, and returns the failpoint that it triggers, if any. */
-  static @Nullable Trigger report(LinuxThread thread) {
+  /** Counts a call that bypasses the scheduler, which none does while a failpoint could act. */
+  static void countUnscheduled(LinuxThread thread) {
+    try {
+      report(thread, Visit::end, unused -> {});
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Counts a new call if it has a site. Returns false if a mutation replaces the call. */
+  private static boolean report(
+      LinuxThread thread, Consumer<Visit> onVisit, Consumer<@Nullable Trigger> onTrigger)
+      throws IOException {
     CallSites sites = thread.process().node().callSites();
     SiteCall kind =
         sites != null && sites.isCounting() && thread.isKnownSyscall()
             ? siteCallKind(thread)
             : null;
     if (sites == null || kind == null || thread.process().command() != null) {
-      return null;
+      return true;
     }
     String node = thread.process().nodeName();
     if (kind == SiteCall.SEND) {
       StreamSocket socket = streamSocketArgument(thread);
-      return socket == null ? null : sites.onSend(node, socket.peerName(), thread::stack);
+      onTrigger.accept(
+          socket == null ? null : sites.onSend(node, socket.peerName(), thread::stack));
+      return true;
     }
+    Path name = siteName(thread);
+    if (name == null) {
+      return true;
+    }
+    List<StackFrame> stack = thread.stack();
+    LinuxDisk disk = disk(thread);
+    disk.onFileCall();
+    if (kind == SiteCall.FSYNC
+        && thread.syscall() != SystemCall.MSYNC
+        && disk.breaksSync(name, stack)) {
+      disk.breakSync(
+          FdInfo.procLink(thread, thread.argument(0)), thread.syscall() == SystemCall.FDATASYNC);
+      return false;
+    }
+    Visit visit = sites.onFileCall(node, kind, name, stack);
+    onVisit.accept(visit);
+    onTrigger.accept(visit.trigger());
+    return true;
+  }
+
+  private void follow(LinuxThread thread, Visit visit) {
+    visits.put(thread, visit);
+    thread.onCompletion(() -> visits.remove(thread));
+  }
+
+  private void follow(LinuxThread thread, @Nullable Trigger trigger) {
+    if (trigger != null) {
+      triggeringCalls.put(thread, new TriggeringCall(trigger));
+      thread.onCompletion(() -> triggeringCalls.remove(thread));
+    }
+  }
+
+  /** Returns the name on the disk of the file that a call acts on, if it has a site. */
+  private static @Nullable Path siteName(LinuxThread thread) {
     try {
       Path file = file(thread);
       Path name = file == null ? null : disk(thread).layout().nameOf(file);
-      return name == null || name.toString().endsWith(DELETED)
-          ? null
-          : sites.onFileCall(node, kind, name, thread.stack());
+      if (name == null || !name.toString().endsWith(DELETED)) {
+        return name;
+      }
+      return disk(thread).hasSitesOfDeletedFiles()
+          ? Path.of(name.toString().replace(DELETED, ""))
+          : null;
     } catch (IOException | BadAddressException _) {
       return null; // The kernel rejects the call.
     }

@@ -252,7 +252,7 @@ public final class ProcessLifecycle {
     if (!SeccompFilter.isUnscheduled(thread.syscall(), node)) {
       return false;
     }
-    var _ = CallSiteMonitor.report(thread); // With failpoints, such calls are scheduled instead.
+    CallSiteMonitor.countUnscheduled(thread);
     if (!calls.completeUnscheduled(thread)
         && !AliasCalls.intercept(thread)
         && !ProcPath.intercept(thread)

@@ -2,6 +2,7 @@ package dev.faultline.harness.linux.fs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.faultline.harness.crash.CrashRules;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,7 +15,13 @@ class LinuxDiskTest {
   @Test
   void onlyARecoveryThatSyncsManyFilesGetsAFastDisk(@TempDir Path folder) throws IOException {
     LinuxDisk disk =
-        new LinuxDisk(folder, new SplittableRandom(1), SimulatorFaultRates.CALM, false, () -> {});
+        new LinuxDisk(
+            folder,
+            CrashRules.standard(),
+            new SplittableRandom(1),
+            SimulatorFaultRates.CALM,
+            false,
+            () -> {});
     long slowNanos = syncAThousandTimes(disk, 1000);
 
     disk.beginRecovery();

@@ -1,0 +1,178 @@
+package dev.faultline.harness.hunt;
+
+import static dev.faultline.nemeses.CrashCheck.Kind.CHECK;
+import static dev.faultline.nemeses.CrashCheck.Kind.LATE_POWER_LOSS;
+
+import dev.faultline.checkers.faults.FileSystemType;
+import dev.faultline.harness.simulation.sites.SiteReach;
+import dev.faultline.nemeses.CrashCheck;
+import dev.faultline.nemeses.CrashState;
+import dev.faultline.nemeses.Failpoint;
+import dev.faultline.nemeses.Failpoint.Action;
+import dev.faultline.nemeses.Failpoint.Timing;
+import dev.faultline.nemeses.SiteCall;
+import dev.faultline.nemeses.SitePattern;
+import dev.faultline.nemeses.plan.FailpointText;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** A call site, what goes wrong there, and the state in which that leaves the disk. */
+record CrashPoint(
+    SitePattern site,
+    Action action,
+    Timing timing,
+    Optional<CrashState> state,
+    CrashCheck.Kind then) {
+
+  private static final Duration DOWNTIME = Duration.ofMillis(10);
+
+  /** After an error, the node must get the time to acknowledge the write. */
+  private static final Duration ERROR_DURATION = Duration.ofMillis(100);
+
+  /** Returns the crash points that a situation at a site offers. */
+  static List<CrashPoint> at(SitePattern site, SiteReach reach) {
+    SiteCall call = site.call();
+    CrashState state = reach.state();
+    if (state == null) {
+      return List.of(
+          new CrashPoint(site, Action.CRASH, Timing.AFTER, Optional.empty(), CHECK),
+          new CrashPoint(site, Action.ERROR, Timing.BEFORE, Optional.empty(), CHECK));
+    }
+    boolean isWrite = call == SiteCall.WRITE;
+    // These states are about the latest write, so other calls would only repeat them.
+    boolean damagesTail = state == CrashState.ZEROS || state == CrashState.TORN_WRITE;
+    if ((damagesTail || state == CrashState.LAST_WRITE)
+        && !isWrite
+        && !(state == CrashState.ZEROS && call == SiteCall.RENAME)) {
+      return List.of();
+    }
+    Optional<CrashState> left = Optional.of(state);
+    List<CrashPoint> points = new ArrayList<>();
+    // A faulty repair of a damaged tail does its harm only at the next restart.
+    points.add(
+        new CrashPoint(
+            site,
+            Action.POWER_LOSS,
+            reach.timing(),
+            left,
+            damagesTail && isWrite ? LATE_POWER_LOSS : CHECK));
+    // A restarted program may rely on a change that it has found, but has not synced.
+    if (isWrite ? state == CrashState.OLD_DATA : isOwnName(call, state)) {
+      points.add(new CrashPoint(site, Action.CRASH, Timing.AFTER, left, LATE_POWER_LOSS));
+      points.add(
+          new CrashPoint(site, Action.CRASH, Timing.AFTER, left, CrashCheck.Kind.POWER_LOSS));
+    }
+    return points;
+  }
+
+  private static boolean isOwnName(SiteCall call, CrashState state) {
+    return call == SiteCall.RENAME && state == CrashState.OLD_NAMES;
+  }
+
+  /** Returns the point that {@code failpoint} tries if it acts at {@code site}. */
+  static CrashPoint of(Failpoint failpoint, SitePattern site) {
+    return new CrashPoint(
+        site,
+        failpoint.action(),
+        failpoint.timing(),
+        failpoint.state(),
+        failpoint.check().map(CrashCheck::kind).orElse(CHECK));
+  }
+
+  /** Parses the result of {@link #toString}. */
+  static CrashPoint parse(String text) {
+    Failpoint failpoint = FailpointText.parse(text).failpoint();
+    return of(failpoint, failpoint.site());
+  }
+
+  /** Returns the name of the site in the result of {@link #toString}, without parsing it. */
+  static String siteIn(String text) {
+    return text.split(" ", 4)[2];
+  }
+
+  boolean leaves(CrashState other) {
+    return state.equals(Optional.of(other));
+  }
+
+  /** Returns whether it is a kill or a real power loss at a call on a file, and nothing more. */
+  boolean isBasic() {
+    return site.call() != SiteCall.SEND
+        && (action == Action.CRASH ? then == CHECK : action == Action.POWER_LOSS)
+        && !leaves(CrashState.POSIX_NAMES);
+  }
+
+  String actionAtSite() {
+    return action + " " + site;
+  }
+
+  /** Returns whether it needs a power loss. */
+  boolean cutsPower() {
+    return action == Action.POWER_LOSS || then != CHECK;
+  }
+
+  /**
+   * Returns how soon it is to be tried, from 0. Most likely to harm is data that is not synced when
+   * a file is renamed, truncated or deleted, or when a request is acknowledged.
+   *
+   * @param lasts whether the change that it loses stays unsynced over several calls
+   */
+  int rank(boolean lasts) {
+    SiteCall call = site.call();
+    boolean changesName =
+        call == SiteCall.RENAME || call == SiteCall.UNLINK || call == SiteCall.RESIZE;
+    boolean isAcknowledged = call == SiteCall.SEND && lasts;
+    if (action == Action.ERROR) {
+      return call == SiteCall.WRITE || call == SiteCall.FSYNC ? 3 : 4;
+    }
+    if (action == Action.CRASH) {
+      return then != CHECK || call == SiteCall.SEND ? 3 : changesName ? 1 : 2;
+    }
+    return switch (state.orElse(CrashState.OLD_DATA)) {
+      case OLD_DATA -> changesName || isAcknowledged ? 0 : lasts || call == SiteCall.SEND ? 1 : 2;
+      case OLD_NAMES, BTRFS_NAMES -> lasts || call == SiteCall.FSYNC ? 1 : 2;
+      case ZEROS, LAST_WRITE, TORN_WRITE -> 2;
+      case POSIX_NAMES -> 4;
+    };
+  }
+
+  /** Returns whether one file system can leave the states of both points. */
+  boolean canShareRunWith(CrashPoint other) {
+    return state.isEmpty() || other.state.isEmpty() || fileSystem() == other.fileSystem();
+  }
+
+  /** Returns a file system that can always leave this point's state. */
+  private FileSystemType fileSystem() {
+    return switch (state.orElseThrow()) {
+      case OLD_NAMES, ZEROS, TORN_WRITE -> FileSystemType.EXT4;
+      case OLD_DATA, LAST_WRITE, BTRFS_NAMES -> FileSystemType.BTRFS;
+      case POSIX_NAMES -> FileSystemType.POSIX;
+    };
+  }
+
+  /** Returns the failpoint that tries this point at the given one of the suitable calls. */
+  FailpointText failpoint(int call, boolean inRecovery, boolean withBareMajority) {
+    return new FailpointText(
+        new Failpoint(
+            action,
+            timing,
+            site,
+            call,
+            /* isOptional= */ true,
+            state,
+            Optional.of(new CrashCheck(then, inRecovery, withBareMajority))),
+        "",
+        Duration.ZERO,
+        action == Action.ERROR ? ERROR_DURATION : DOWNTIME);
+  }
+
+  /** Returns it in the syntax of {@code --failpoint}. */
+  @Override
+  public String toString() {
+    return String.join(" ", action.label(), timing.label(), site.toString())
+        + state.map(each -> " leaving " + each.label()).orElse("")
+        + " then "
+        + then.label();
+  }
+}

@@ -1,0 +1,286 @@
+package dev.faultline.harness.hunt;
+
+import static dev.faultline.nemeses.fault.StandardFault.RESET;
+
+import dev.faultline.checkers.Finding;
+import dev.faultline.harness.Seed;
+import dev.faultline.harness.hunt.CrashPoints.Entry;
+import dev.faultline.harness.hunt.CrashPoints.Example;
+import dev.faultline.harness.hunt.CrashPoints.Hit;
+import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.nemeses.CrashCheck;
+import dev.faultline.nemeses.CrashState;
+import dev.faultline.nemeses.Failpoint.Action;
+import dev.faultline.nemeses.SiteCall;
+import dev.faultline.nemeses.plan.FailpointText;
+import dev.faultline.results.campaign.Shard;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Works through a hunt's {@link CrashPoints}, the riskiest first. Not thread-safe.
+ *
+ * <p>An aimed run repeats the options and the seed of a run that passed a point, and adds {@code
+ * --failpoint}. Starting a cluster costs more than several crashes, so the run also gets other
+ * points of that example, which take turns. If it has a new finding, its points are tried again one
+ * at a time, so that the finding is shown with a single fault.
+ */
+final class CrashPointSearch {
+  static final String PART = "crash-points";
+  static final String SINGLE_PART = "single-crash-point";
+  static final int POINTS_PER_RUN = 24;
+
+  /** A point that this many runs have missed waits until the others have been tried. */
+  private static final int MAX_MISSES = 4;
+
+  private static final int MAX_SUSPECTS = 6;
+
+  private record Candidate(String text, CrashPoint point, Entry entry, Example example) {
+    int rank() {
+      return point.rank(entry.call() > 1) + Math.max(0, entry.misses() - 1);
+    }
+
+    /** Most points do not need their example's faults, which cost time and obscure the cause. */
+    boolean triesCalmRun() {
+      return !example.calm() && entry.tries() == 0 && entry.misses() == 0;
+    }
+
+    boolean usesCalmRun() {
+      return example.calm() || triesCalmRun();
+    }
+  }
+
+  /** A run with only one of the crash points of a run that had a finding of this kind. */
+  private record Suspect(String kind, GivenOptions options) {}
+
+  private final ScenarioGenerator generator;
+  private final List<ScenarioKey<?>> ignoredKeys;
+  private final SiteCoverage sites;
+  private final Shard shard;
+  private final Predicate<CrashPoint> isAllowed;
+
+  /** The points of the runs that are planned but not finished, by the run's position. */
+  private final Map<Long, List<String>> inProgress = new HashMap<>();
+
+  private final Map<String, CrashPoint> parsed = new HashMap<>();
+  private final Set<String> seenKinds = new HashSet<>();
+  private final Deque<Suspect> suspects = new ArrayDeque<>();
+
+  /** Creates a search. Its runs lack {@code ignoredKeys}, which the system does not use. */
+  CrashPointSearch(
+      ScenarioGenerator generator,
+      List<ScenarioKey<?>> ignoredKeys,
+      SiteCoverage sites,
+      Shard shard) {
+    this.generator = generator;
+    this.ignoredKeys = ignoredKeys;
+    this.sites = sites;
+    this.shard = shard;
+    this.isAllowed = allowedIn(generator.space());
+  }
+
+  /** Selects the points that the system should tolerate: none if the user has chosen the faults. */
+  static Predicate<CrashPoint> allowedIn(SearchSpace space) {
+    List<SimulatorFault> disabled = space.given().value(SimulatorFaultOptions.WITHOUT);
+    return point ->
+        space.allowsCrashPoints()
+            && (!point.cutsPower() || space.diskFaults().contains(SearchSpace.POWER_CUT))
+            && (point.action() != Action.ERROR
+                || point.site().call() != SiteCall.SEND
+                || space.allows(RESET))
+            && !(point.leaves(CrashState.POSIX_NAMES)
+                && disabled.contains(SimulatorFault.LOST_RENAMES))
+            && !(point.leaves(CrashState.LAST_WRITE)
+                && disabled.contains(SimulatorFault.WRITE_REORDERING));
+  }
+
+  /** Adds the finished run at {@code position}. */
+  void add(long position, HuntedRun run) {
+    inProgress.remove(position);
+    sites.add(run, isAllowed);
+    if (!run.hasUnacceptedViolation() || !run.isIndependent()) {
+      return;
+    }
+    List<Hit> hits = CrashPoints.hitsOf(run);
+    if (hits.size() == 1) {
+      suspects.removeIf(suspect -> suspect.kind.equals(run.kind()));
+    }
+    if (seenKinds.add(run.kind()) && hits.size() > 1) {
+      GivenOptions options = GivenOptions.ofOptions(run.generatedOptions());
+      for (Hit hit : bySuspicion(hits, run)) {
+        FailpointText single =
+            hit.point()
+                .failpoint(hit.failpoint().failpoint().call(), false, usesBareMajority(options));
+        if (!hit.failpoint().failpoint().check().orElseThrow().inRecovery()
+            || hit.equals(hits.getFirst())) {
+          suspects.add(new Suspect(run.kind(), withPoints(options, List.of(single), false)));
+        } else { // It needs a crash to recover from.
+          List<FailpointText> pair =
+              List.of(hits.get(hits.indexOf(hit) - 1).failpoint(), hit.failpoint());
+          suspects.add(new Suspect(run.kind(), withPoints(options, pair, false)));
+        }
+      }
+    }
+  }
+
+  /** The cause is probably the first crash after the evidence begins, or the last before it. */
+  private static List<Hit> bySuspicion(List<Hit> hits, HuntedRun run) {
+    List<Integer> evidence =
+        run.run().results().stream()
+            .flatMap(result -> result.violations().stream())
+            .findFirst()
+            .map(Finding::events)
+            .orElse(List.of());
+    int end = evidence.stream().mapToInt(each -> each).max().orElse(Integer.MAX_VALUE);
+    return hits.reversed().stream()
+        .sorted(Comparator.comparing(hit -> hit.event() > end))
+        .limit(MAX_SUSPECTS)
+        .toList();
+  }
+
+  /** Returns the options of a run that tries one point of an earlier run with a finding. */
+  Optional<GivenOptions> isolate() {
+    return Optional.ofNullable(suspects.poll()).map(Suspect::options);
+  }
+
+  /**
+   * Returns the options of the aimed run at {@code position}; empty if there is no point for it.
+   *
+   * @param retries whether points that have been tried may be tried again
+   */
+  Optional<GivenOptions> aim(long position, Seed seed, boolean retries) {
+    Set<String> taken =
+        inProgress.values().stream().flatMap(List::stream).collect(Collectors.toSet());
+    List<Candidate> candidates = new ArrayList<>();
+    CrashPoints all = sites.crashPoints();
+    sites
+        .listedCrashPoints()
+        .forEach((text, entry) -> {
+          CrashPoint point = parse(text);
+          if (!taken.contains(text) && isAllowed.test(point) && (retries || round(entry) == 0)) {
+            candidates.add(new Candidate(text, point, entry, all.example(entry)));
+          }
+        });
+    if (candidates.isEmpty()) {
+      return Optional.empty();
+    }
+    sort(candidates, taken, seed.fork(PART).random().nextLong());
+    Candidate first = candidates.getFirst();
+    List<Candidate> chosen = chooseCompanions(candidates);
+    inProgress.put(position, chosen.stream().map(Candidate::text).toList());
+    GivenOptions options =
+        first.triesCalmRun()
+            ? generator
+                .plan(Seed.parse(first.example.seed()), CrashSurvey.FORCED, true)
+                .options()
+                .withoutAll(ignoredKeys::contains)
+            : GivenOptions.ofOptions(first.example.options());
+    List<FailpointText> failpoints = new ArrayList<>();
+    for (Candidate each : chosen) {
+      failpoints.add(
+          each.point.failpoint(
+              each.entry.misses() > 1 ? 1 : each.entry.call(),
+              !each.entry.isOrdinary(),
+              usesBareMajority(options)));
+    }
+    // The example's own crash points may have led there, as to the repair of a log.
+    boolean keepsEarlier =
+        first.entry.misses() > (first.example.calm() ? 0 : 1)
+            || chosen.stream().noneMatch(each -> each.entry.isOrdinary());
+    return Optional.of(withPoints(options, failpoints, keepsEarlier));
+  }
+
+  /**
+   * Puts the most urgent points first. Each site gets a kill and its riskiest power loss before any
+   * gets more, because a large program has more points than a short hunt can try.
+   */
+  private void sort(List<Candidate> candidates, Set<String> taken, long salt) {
+    Comparator<Candidate> byRisk =
+        Comparator.comparingInt(Candidate::rank)
+            .thenComparing(each -> !each.example.calm())
+            .thenComparingLong(each -> Long.reverse((each.text.hashCode() * (salt | 1)) >>> 16));
+    candidates.sort(byRisk);
+    Set<String> served = new HashSet<>();
+    sites
+        .crashPoints()
+        .points()
+        .forEach((text, entry) -> {
+          if (entry.tries() > 0 || taken.contains(text)) {
+            served.add(parse(text).actionAtSite());
+          }
+        });
+    Set<String> firstAtSite = new HashSet<>();
+    for (Candidate each : candidates) {
+      if (each.point.isBasic() && round(each.entry) == 0 && served.add(each.point.actionAtSite())) {
+        firstAtSite.add(each.text);
+      }
+    }
+    candidates.sort(
+        Comparator.<Candidate>comparingInt(each -> round(each.entry))
+            .thenComparing(each -> !isOwn(each.text))
+            .thenComparing(each -> each.rank() > 0 && !firstAtSite.contains(each.text)));
+  }
+
+  private CrashPoint parse(String text) {
+    return parsed.computeIfAbsent(text, CrashPoint::parse);
+  }
+
+  /** Returns the number of planned runs that have not finished. */
+  int unfinishedRuns() {
+    return inProgress.size();
+  }
+
+  private static int round(Entry point) {
+    return point.tries() + point.misses() / MAX_MISSES;
+  }
+
+  /** Each shard tries its share first, and then what the others may not have seen. */
+  private boolean isOwn(String point) {
+    return Math.floorMod(point.hashCode(), shard.shardCount()) == shard.number() - 1;
+  }
+
+  /** Returns the first candidate, and the next ones that the same run is likely to reach. */
+  private static List<Candidate> chooseCompanions(List<Candidate> candidates) {
+    Candidate first = candidates.getFirst();
+    List<Candidate> chosen = new ArrayList<>();
+    for (Candidate each : candidates) {
+      // Aimed runs keep the seed of their example.
+      if (chosen.size() < POINTS_PER_RUN
+          && round(each.entry) == round(first.entry)
+          && each.example.seed().equals(first.example.seed())
+          && each.usesCalmRun() == first.usesCalmRun()
+          && chosen.stream().allMatch(other -> other.point.canShareRunWith(each.point))) {
+        chosen.add(each);
+      }
+    }
+    return chosen;
+  }
+
+  private static boolean usesBareMajority(GivenOptions options) {
+    return options.value(FaultSettings.FAILPOINT).stream()
+        .anyMatch(
+            each -> each.failpoint().check().filter(CrashCheck::withBareMajority).isPresent());
+  }
+
+  private static GivenOptions withPoints(
+      GivenOptions options, List<FailpointText> points, boolean keepsEarlier) {
+    List<FailpointText> all = new ArrayList<>(options.value(FaultSettings.FAILPOINT));
+    all.removeIf(each -> each.failpoint().check().isPresent() && !keepsEarlier);
+    points.stream().filter(each -> !all.contains(each)).forEach(all::add);
+    return options.withValue(FaultSettings.FAILPOINT, all);
+  }
+}

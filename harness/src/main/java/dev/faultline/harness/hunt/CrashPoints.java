@@ -1,0 +1,194 @@
+package dev.faultline.harness.hunt;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.faultline.checkers.faults.FaultWindow;
+import dev.faultline.checkers.faults.FaultWindows;
+import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.simulation.sites.SiteCount;
+import dev.faultline.harness.simulation.sites.SiteReach;
+import dev.faultline.nemeses.SitePattern;
+import dev.faultline.nemeses.plan.FailpointText;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * The crash points that a hunt's runs have passed, and how often each has been tried. For each it
+ * keeps one run that passed it, because a rare point may need that run's options, such as a
+ * maintenance operation. Not thread-safe.
+ */
+public final class CrashPoints {
+
+  /**
+   * What is known of one point.
+   *
+   * @param tries how often a failpoint has acted at it
+   * @param misses how many runs were aimed at it in vain since then
+   * @param example the number of a run that passed it
+   * @param call at which of the suitable calls the most can be lost
+   * @param isOrdinary whether the example passed it outside the recovery from a crash
+   */
+  record Entry(int tries, int misses, long example, int call, boolean isOrdinary) {
+    private Entry withCounts(int newTries, int newMisses) {
+      return new Entry(newTries, newMisses, example, call, isOrdinary);
+    }
+  }
+
+  /**
+   * A run that is the example of some point.
+   *
+   * @param calm see {@link CrashSurvey#isCalm}
+   * @param cost see {@link HuntedRun#cost}
+   */
+  record Example(
+      boolean valid, boolean calm, LinkedHashMap<ScenarioKey<?>, String> options, long cost) {
+
+    String seed() {
+      return options.getOrDefault(Scenario.SEED, "");
+    }
+
+    /** A run with a finding would show it again, and other faults obscure the cause of one. */
+    private boolean isBetterThan(Example other) {
+      int score = (valid ? 1 : 0) + (calm ? 2 : 0);
+      int otherScore = (other.valid ? 1 : 0) + (other.calm ? 2 : 0);
+      return score > otherScore || (score == otherScore && !calm && 2 * cost < other.cost);
+    }
+  }
+
+  /** A run with more failpoints would make ever longer ones if it became an example. */
+  private static final int MAX_EXAMPLE_FAILPOINTS = 2 * CrashPointSearch.POINTS_PER_RUN;
+
+  /** By the {@linkplain CrashPoint#toString text} of the point. */
+  @JsonProperty private final SortedMap<String, Entry> points;
+
+  @JsonProperty private final SortedMap<Long, Example> examples;
+
+  /** Creates the list of a hunt without runs. */
+  public CrashPoints() {
+    this(Map.of(), Map.of());
+  }
+
+  @JsonCreator
+  CrashPoints(
+      @JsonProperty("points") Map<String, Entry> points,
+      @JsonProperty("examples") Map<Long, Example> examples) {
+    this.points = new TreeMap<>(points);
+    this.examples = new TreeMap<>(examples);
+    this.points.values().removeIf(point -> !examples.containsKey(point.example));
+  }
+
+  /**
+   * Adds a run. Regression runs and branches are left out, because they cannot be examples.
+   *
+   * @param isAllowed selects the points that the system should tolerate
+   */
+  void add(HuntedRun run, Predicate<CrashPoint> isAllowed) {
+    if (!run.isIndependent()) {
+      return;
+    }
+    List<FailpointText> failpoints = failpointsOf(run);
+    Example example =
+        new Example(
+            run.run().foundNothing(),
+            CrashSurvey.isCalm(GivenOptions.ofOptions(run.generatedOptions())),
+            new LinkedHashMap<>(run.generatedOptions()),
+            run.cost());
+    examples.put(run.number(), example);
+    for (SiteCount count :
+        failpoints.size() > MAX_EXAMPLE_FAILPOINTS ? List.<SiteCount>of() : run.run().sites()) {
+      for (SiteReach reach : count.reaches()) {
+        Entry seen = new Entry(0, 0, run.number(), reach.streak(), reach.isOrdinary());
+        CrashPoint.at(count.site().name(), reach).stream()
+            .filter(isAllowed)
+            .forEach(point -> points.merge(point.toString(), seen, this::merge));
+      }
+    }
+    List<CrashPoint> hits = hitsOf(run).stream().map(Hit::point).toList();
+    for (FailpointText failpoint : failpoints) {
+      CrashPoint aim = CrashPoint.of(failpoint.failpoint(), failpoint.failpoint().site());
+      // A finding may have ended the run before the point had its turn.
+      if (!hits.contains(aim) && (run.run().foundNothing() || hits.isEmpty())) {
+        points.computeIfPresent(
+            aim.toString(), (unused, point) -> point.withCounts(point.tries, point.misses + 1));
+      }
+    }
+    for (CrashPoint hit : hits) {
+      points.computeIfPresent(
+          hit.toString(), (unused, point) -> point.withCounts(point.tries + 1, 0));
+    }
+    dropUnusedExamples();
+  }
+
+  /** Adds the list of another shard of the same hunt. */
+  void add(CrashPoints other) {
+    examples.putAll(other.examples);
+    other.points.forEach((text, point) -> points.merge(text, point, this::merge));
+    dropUnusedExamples();
+  }
+
+  /** Once a point has been tried, the latest example gives its next try other circumstances. */
+  private Entry merge(Entry known, Entry added) {
+    boolean replaces =
+        added.isOrdinary == known.isOrdinary
+            ? example(added).isBetterThan(example(known))
+                || (known.tries > 0 && example(added).valid)
+                || (added.call > known.call && !example(known).isBetterThan(example(added)))
+            : added.isOrdinary;
+    return (replaces ? added : known)
+        .withCounts(known.tries + added.tries, Math.max(known.misses, added.misses));
+  }
+
+  private void dropUnusedExamples() {
+    Set<Long> used = points.values().stream().map(Entry::example).collect(Collectors.toSet());
+    examples.keySet().retainAll(used);
+  }
+
+  /**
+   * A crash point at which a failpoint has acted.
+   *
+   * @param failpoint as the run's options have it
+   * @param event when it acted, as an index into the history
+   */
+  record Hit(CrashPoint point, FailpointText failpoint, int event) {}
+
+  /** Returns the crash points that {@code run} has tried, in order. */
+  static List<Hit> hitsOf(HuntedRun run) {
+    List<FailpointText> failpoints = failpointsOf(run);
+    List<Hit> hits = new ArrayList<>();
+    for (FaultWindow window : FaultWindows.of(run.run().history()).windows()) {
+      for (int i = 0; i < failpoints.size(); i++) {
+        FailpointText text = failpoints.get(i);
+        if (window.id().equals(FailpointText.stepId(i)) && text.failpoint().check().isPresent()) {
+          SitePattern site = SitePattern.parse(window.attributes().site());
+          hits.add(new Hit(CrashPoint.of(text.failpoint(), site), text, window.startEvent()));
+        }
+      }
+    }
+    return hits;
+  }
+
+  private static List<FailpointText> failpointsOf(HuntedRun run) {
+    return GivenOptions.ofOptions(run.generatedOptions()).value(FaultSettings.FAILPOINT);
+  }
+
+  /** Returns the points by their text. */
+  SortedMap<String, Entry> points() {
+    return Collections.unmodifiableSortedMap(points);
+  }
+
+  Example example(Entry point) {
+    return Objects.requireNonNull(examples.get(point.example));
+  }
+}

@@ -1,0 +1,43 @@
+package dev.faultline.nemeses;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** A state in which a power loss can leave a disk. Each is the worst case for one kind of bug. */
+public enum CrashState {
+  /** No unsynced write survives, but all changes to names and all truncations do. */
+  OLD_DATA,
+  /** Everything is lost that ext4 can lose, including changes to names. */
+  OLD_NAMES,
+  /** Like {@link #OLD_DATA}, but files keep their new sizes, so they end in zeros. */
+  ZEROS,
+  /** Like {@link #OLD_DATA}, but the latest write survives. */
+  LAST_WRITE,
+  /** Everything survives, except the end of the latest write. */
+  TORN_WRITE,
+  /** Everything is lost that btrfs can lose. There, a sync commits no change to other files. */
+  BTRFS_NAMES,
+  /** Like {@link #BTRFS_NAMES}, and a rename is lost even if the file has been synced since. */
+  POSIX_NAMES;
+
+  /** Returns its name, as users write it. */
+  public String label() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /**
+   * Parses a {@link #label}.
+   *
+   * @throws PlanException if there is no such state
+   */
+  public static CrashState parse(String label) {
+    List<String> labels = Stream.of(values()).map(CrashState::label).toList();
+    if (!labels.contains(label)) {
+      throw new PlanException(
+          "unknown disk state '" + label + "'" + NearestName.hint(label, labels),
+          "A power loss can leave " + String.join(", ", labels) + ".");
+    }
+    return values()[labels.indexOf(label)];
+  }
+}
