@@ -20,3 +20,20 @@ bugs:
     what: Compare-and-set releases the lock between the comparison and the write.
   snapshot-race:
     what: The writer releases the lock between choosing a snapshot's sequence number and copying the table.
+syncs:
+  commit: {site: 'fsync:log:run_writer/commit'}
+  snapshot: {site: 'fsync:snapshot.tmp:run_writer/compact'}
+  snapshot-directory:
+    site: fsync:.:run_writer/compact
+    postpone: Only POSIX lets the truncation of the log persist, unsynced, without the earlier rename.
+  emptied-log:
+    site: fsync:log:run_writer/compact
+    skip: &stale Old records may return, but replay skips those that the snapshot covers.
+    postpone: *stale
+  recovered-log:
+    site: fsync:log:main/recover
+    postpone: It completes before the store listens.
+  recovered-directory:
+    site: fsync:.:main/recover
+    skip: &name Only POSIX lets a synced file lose its name.
+    postpone: *name

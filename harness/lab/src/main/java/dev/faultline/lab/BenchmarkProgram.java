@@ -29,13 +29,18 @@ import java.util.stream.Stream;
  * @param isReserved whether it is held out, so that the search is not tuned for it
  * @param fixedOptions select the build without the bugs
  * @param randomFaultOptions restrict a hunt to plain random faults
+ * @param mutants the fixed build, with one of its syncs skipped or postponed
  */
 record BenchmarkProgram(
     Path source,
     boolean isReserved,
     List<String> fixedOptions,
     List<String> randomFaultOptions,
-    List<BenchmarkBug> bugs) {
+    List<BenchmarkBug> bugs,
+    List<Mutant> mutants) {
+
+  /** A mutant is harmless if no crash on ext4, XFS or btrfs can show it. */
+  record Mutant(BenchmarkBug bug, boolean isHarmless) {}
 
   private static final String FILE_NAME = "bugs.yaml";
   private static final String RANDOM_FAULTS =
@@ -69,17 +74,45 @@ record BenchmarkProgram(
                     "random",
                     "reached",
                     "triggered",
-                    "bugs"));
+                    "bugs",
+                    "syncs"));
     List<BenchmarkBug> bugs = new ArrayList<>();
     file.childMapping("bugs", List.of())
         .entries()
         .forEach((name, entry) -> bugs.add(readBug(name, entry.value(), file)));
+    List<String> fixed = split(file.required("fixed", "every program needs this key").value());
+    List<Mutant> mutants = new ArrayList<>();
+    file.childMapping("syncs", List.of())
+        .entries()
+        .forEach((name, entry) -> mutants.addAll(readMutants(name, entry.value(), fixed)));
     return new BenchmarkProgram(
         directory,
         isTrue(file, "reserved"),
-        split(file.required("fixed", "every program needs this key").value()),
+        fixed,
         split(file.text("random").map(YamlNode.Text::value).orElse(RANDOM_FAULTS)),
-        bugs);
+        bugs,
+        mutants);
+  }
+
+  private static List<Mutant> readMutants(String name, YamlNode node, List<String> fixed) {
+    YamlNode.Mapping sync = node.mapping(name, List.of("site", "kind", "skip", "postpone"));
+    String site = sync.required("site", "every sync needs this key").value();
+    Pattern kind = Pattern.compile(sync.text("kind").map(YamlNode.Text::value).orElse(""));
+    List<Mutant> mutants = new ArrayList<>();
+    for (String how : List.of("skip", "postpone")) {
+      List<String> options = new ArrayList<>(fixed);
+      options.add("--break-sync=" + how + ":" + site);
+      BenchmarkBug bug =
+          new BenchmarkBug(
+              how + "-" + name,
+              options,
+              Optional.empty(),
+              Optional.empty(),
+              kind,
+              /* isOnlyLogged= */ false);
+      mutants.add(new Mutant(bug, sync.text(how).isPresent()));
+    }
+    return mutants;
   }
 
   private static BenchmarkBug readBug(String name, YamlNode node, YamlNode.Mapping file) {
@@ -132,7 +165,23 @@ record BenchmarkProgram(
         isReserved,
         fixedOptions,
         randomFaultOptions,
-        bugs.stream().filter(isSelected).toList());
+        bugs.stream().filter(isSelected).toList(),
+        mutants);
+  }
+
+  /** Returns this program with its mutants in place of its bugs. */
+  BenchmarkProgram mutated() {
+    return new BenchmarkProgram(
+        source,
+        isReserved,
+        fixedOptions,
+        randomFaultOptions,
+        mutants.stream().map(Mutant::bug).toList(),
+        mutants);
+  }
+
+  boolean isHarmless(BenchmarkBug bug) {
+    return mutants.contains(new Mutant(bug, /* isHarmless= */ true));
   }
 
   /** Returns the groups of bugs that are in one build. */

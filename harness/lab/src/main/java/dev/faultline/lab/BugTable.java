@@ -15,7 +15,16 @@ final class BugTable {
 
   private record Entry(String search, BenchmarkProgram program, HuntScore score) {
     Stream<Trial> trials() {
-      return score.bugs().stream().map(bug -> new Trial(program.name() + "/" + bug, bug, score));
+      return isControl()
+          ? Stream.empty()
+          : score.bugs().stream().map(bug -> new Trial(program.name() + "/" + bug, bug, score));
+    }
+
+    /** Returns whether the hunted build is the fixed one, or a harmless mutant. */
+    boolean isControl() {
+      return program.bugs().stream()
+          .filter(bug -> score.bugs().contains(bug.name()))
+          .allMatch(program::isHarmless);
     }
 
     /** A fixed release may have real bugs that are not listed, so only the listed kinds count. */
@@ -24,7 +33,12 @@ final class BugTable {
     }
 
     long falseAlarms() {
-      return score.otherFindings().stream().filter(this::isFalseAlarm).count();
+      return score.otherFindings().stream().filter(this::isFalseAlarm).count()
+          + reportedHarmlessMutants().count();
+    }
+
+    Stream<String> reportedHarmlessMutants() {
+      return isControl() ? score.reported().keySet().stream() : Stream.empty();
     }
   }
 
@@ -59,8 +73,8 @@ final class BugTable {
             column ->
                 Long.toString(
                     column.stream()
+                        .filter(Entry::isControl)
                         .map(Entry::score)
-                        .filter(score -> score.bugs().isEmpty())
                         .mapToLong(HuntScore::runs)
                         .sum())));
     rows.add(
@@ -74,13 +88,15 @@ final class BugTable {
   List<String> otherFindings() {
     return entries.stream()
         .flatMap(entry ->
+            Stream.concat(
+            entry.reportedHarmlessMutants().map(name -> "FALSE ALARM in " + entry.program.name() + "/" + name),
             entry.score.otherFindings().stream()
                 .map(kind ->
                     "%s in %s: %s"
                         .formatted(
                             entry.isFalseAlarm(kind) ? "FALSE ALARM" : "other finding",
                             entry.program.name(),
-                            kind)))
+                            kind))))
         .distinct()
         .toList();
   }

@@ -1,5 +1,6 @@
 package dev.faultline.lab;
 
+import static java.util.Objects.requireNonNullElse;
 import com.google.common.collect.Comparators;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.UserError;
@@ -35,6 +36,7 @@ final class BugsCampaign extends LabCommand {
   private static final Duration QUICK_TIER_BUDGET = Duration.ofMinutes(20);
   private static final Duration FULL_HUNT_BUDGET = Duration.ofMinutes(5);
   private static final Duration PARTS_BUDGET_PER_BUG = Duration.ofSeconds(90);
+  private static final Duration MUTANT_BUDGET = Duration.ofMinutes(1);
   private static final int FULL_TIER_SEEDS = 3;
   private static final JsonMapper MAPPER = new JsonMapper();
 
@@ -63,6 +65,14 @@ final class BugsCampaign extends LabCommand {
       description = "hunt past the first report, and measure each part of the planner")
   boolean measuresParts;
 
+  @Option(
+      names = "--mutants",
+      description = "skip or postpone each sync of the fixed builds, and hunt for one CPU minute")
+  boolean testsMutants;
+
+  @Option(names = "--seeds", description = "the number of seeds. Default: 1, or 3 with --full")
+  @Nullable Integer seedCount;
+
   @Option(names = "--seed", description = "the first seed. Default: 1")
   long firstSeed = 1;
 
@@ -86,14 +96,19 @@ final class BugsCampaign extends LabCommand {
     require(
         baseline == null || Files.isExecutable(baseline.resolve("faultline")),
         "--baseline must be a checkout of Faultline");
-    List<BenchmarkProgram> all = BenchmarkProgram.all();
+    require(!testsMutants || (baseline == null && !checksPlans), "--mutants excludes --baseline and --check-plans");
+    List<BenchmarkProgram> all =
+        BenchmarkProgram.all().stream()
+            .map(program -> testsMutants ? program.mutated() : program)
+            .filter(program -> !program.bugs().isEmpty())
+            .toList();
     List<BenchmarkProgram> programs = select(all);
     if (measuresParts) {
       require(baseline == null && !checksPlans, "--parts excludes --baseline and --check-plans");
       measureParts(programs);
       return ExitCode.VALID.status();
     }
-    boolean passed = checksPlans ? checkPlans(programs) : measure(programs, quickBudgetPerBug(all));
+    boolean passed = checksPlans ? checkPlans(programs) : measure(programs, testsMutants ? MUTANT_BUDGET : quickBudgetPerBug(all));
     return (passed ? ExitCode.VALID : ExitCode.INVALID).status();
   }
 
@@ -157,7 +172,7 @@ final class BugsCampaign extends LabCommand {
   }
 
   /** The searches take turns, so that a change in the machine's load affects them alike. */
-  private boolean measure(List<BenchmarkProgram> programs, Duration quickBudgetPerBug)
+  private boolean measure(List<BenchmarkProgram> programs, Duration budgetPerBug)
       throws IOException, InterruptedException {
     BugTable table = new BugTable();
     for (BenchmarkProgram program : programs) {
@@ -165,8 +180,9 @@ final class BugsCampaign extends LabCommand {
       List<List<BenchmarkBug>> builds = new ArrayList<>(program.bugsByBuild());
       builds.addFirst(List.of()); // The control comes first, since it fills the caches.
       for (List<BenchmarkBug> bugs : builds) {
-        Duration budget = budget(bugs, quickBudgetPerBug);
-        for (long seed : seeds()) {
+        Duration budget = budget(bugs, budgetPerBug);
+        boolean isHarmless = bugs.stream().anyMatch(program::isHarmless);
+        for (long seed : isHarmless ? new long[] {firstSeed} : seeds()) {
           for (Search search : searches) {
             table.add(search.name, program, hunt(search, program, bugs, seed, budget));
           }
@@ -206,7 +222,8 @@ final class BugsCampaign extends LabCommand {
   }
 
   private long[] seeds() {
-    return LongStream.range(firstSeed, firstSeed + (isFull ? FULL_TIER_SEEDS : 1)).toArray();
+    int count = requireNonNullElse(seedCount, isFull ? FULL_TIER_SEEDS : 1);
+    return LongStream.range(firstSeed, firstSeed + count).toArray();
   }
 
   private List<Search> searches(BenchmarkProgram program) throws IOException {

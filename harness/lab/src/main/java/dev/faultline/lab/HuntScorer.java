@@ -23,7 +23,7 @@ import java.util.function.BiPredicate;
 /**
  * Scores a hunt from the files that it writes, so that earlier releases are measured alike. A bug
  * is reported if the hunt lists a finding or a logged error of its kind, with a stored run that
- * triggered it.
+ * triggered it. A finding that only POSIX permits does not count.
  */
 final class HuntScorer implements MeteredHunt.Observer, Closeable {
   private final Path directory;
@@ -48,7 +48,7 @@ final class HuntScorer implements MeteredHunt.Observer, Closeable {
     double now = seconds(cpuTime);
     readRuns(now);
     for (HuntFinding finding : saved.findings()) {
-      if (finding.isViolation() && finding.storedDirectory() != null) {
+      if (finding.isViolation() && !finding.needsPosix() && finding.storedDirectory() != null) {
         attribute(finding.kind(), finding.storedDirectory(), now);
       }
     }

@@ -147,10 +147,17 @@ final class NameChange {
 
   /** Returns whether it moves a file from another directory. btrfs can then keep both names. */
   boolean movesInto(Directory directory) {
+    return movesFileBetweenDirectories() && entries.getLast().parent() == directory;
+  }
+
+  boolean movesOutOf(Directory directory) {
+    return movesFileBetweenDirectories() && entries.getFirst().parent() == directory;
+  }
+
+  private boolean movesFileBetweenDirectories() {
     return kind == Kind.RENAME
         && targets.getFirst().directory == null
-        && entries.getFirst().parent() != directory
-        && entries.getLast().parent() == directory;
+        && entries.getFirst().parent() != entries.getLast().parent();
   }
 
   /** Returns whether a power loss on this file system must keep it. */

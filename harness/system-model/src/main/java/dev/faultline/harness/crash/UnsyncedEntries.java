@@ -244,13 +244,22 @@ final class UnsyncedEntries {
         change.syncedOn.remove(BTRFS); // The log has only the file's latest names.
       }
     }
-    markSynced(BTRFS, finalNames(inode, mark).or(staysInside));
+    Set<NameChange> logged = finalNames(inode, mark);
+    for (NameChange change : log) {
+      if (directory != null && staysInside.test(change)) {
+        logged.addAll(
+            change.movesOutOf(directory)
+                ? finalNames(change.targets.getFirst().inode(), mark)
+                : Set.of(change));
+      }
+    }
+    markSynced(BTRFS, logged::contains);
     markSynced(POSIX, isOwn.and(NameChange::addsName).or(staysInside));
     dropDurable();
   }
 
-  /** Selects the changes to a file's names, except those that a later rename has superseded. */
-  private Predicate<NameChange> finalNames(long inode, long mark) {
+  /** Returns the changes to a file's names, except those that a later rename has superseded. */
+  private Set<NameChange> finalNames(long inode, long mark) {
     Set<NameChange> selected = new HashSet<>();
     Set<Directory.Entry> left = new HashSet<>();
     for (NameChange change : log.reversed()) {
@@ -263,7 +272,7 @@ final class UnsyncedEntries {
         }
       }
     }
-    return selected::contains;
+    return selected;
   }
 
   /** A durable change stays while it shares a name or a file with an earlier, uncertain one. */
