@@ -103,6 +103,20 @@ record CrashPoint(
         && !leaves(CrashState.POSIX_NAMES);
   }
 
+  /** Returns whether it can leave a file damaged, so that the recovery must repair it. */
+  boolean damagesFile() {
+    return leaves(CrashState.TORN_WRITE) || leaves(CrashState.ZEROS) || leaves(CrashState.LAST_WRITE);
+  }
+
+  /** Returns whether it can undo a part of a repair. */
+  boolean losesData() {
+    return action == Action.POWER_LOSS && (leaves(CrashState.OLD_DATA) || leaves(CrashState.LAST_WRITE));
+  }
+
+  CrashPoint withoutPowerLossAfterwards() {
+    return new CrashPoint(site, action, timing, state, CHECK);
+  }
+
   String actionAtSite() {
     return action + " " + site;
   }

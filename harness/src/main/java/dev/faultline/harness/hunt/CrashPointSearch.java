@@ -77,6 +77,7 @@ final class CrashPointSearch {
   private final Map<Long, List<String>> inProgress = new HashMap<>();
 
   private final Map<String, CrashPoint> parsed = new HashMap<>();
+  private final Set<String> combined = new HashSet<>();
   private final Set<String> seenKinds = new HashSet<>();
   private final Deque<Suspect> suspects = new ArrayDeque<>();
 
@@ -171,23 +172,26 @@ final class CrashPointSearch {
         .listedCrashPoints()
         .forEach((text, entry) -> {
           CrashPoint point = parse(text);
-          if (!taken.contains(text) && isAllowed.test(point) && (retries || round(entry) == 0)) {
+          if (!taken.contains(text) && isAllowed.test(point)) {
             candidates.add(new Candidate(text, point, entry, all.example(entry)));
           }
         });
-    if (candidates.isEmpty()) {
-      return Optional.empty();
-    }
     sort(candidates, taken, seed.fork(PART).random().nextLong());
+    if (candidates.isEmpty() || round(candidates.getFirst().entry) > 0) {
+      Optional<GivenOptions> pairs = crashDuringRepair(candidates, seed);
+      if (pairs.isPresent()) {
+        inProgress.put(position, List.of());
+      }
+      if (pairs.isPresent() || candidates.isEmpty() || !retries) {
+        return pairs;
+      }
+    }
     Candidate first = candidates.getFirst();
     List<Candidate> chosen = chooseCompanions(candidates);
     inProgress.put(position, chosen.stream().map(Candidate::text).toList());
     GivenOptions options =
         first.triesCalmRun()
-            ? generator
-                .plan(Seed.parse(first.example.seed()), CrashSurvey.FORCED, true)
-                .options()
-                .withoutAll(ignoredKeys::contains)
+            ? calmRun(Seed.parse(first.example.seed()))
             : GivenOptions.ofOptions(first.example.options());
     List<FailpointText> failpoints = new ArrayList<>();
     for (Candidate each : chosen) {
@@ -202,6 +206,35 @@ final class CrashPointSearch {
         first.entry.misses() > (first.example.calm() ? 0 : 1)
             || chosen.stream().noneMatch(each -> each.entry.isOrdinary());
     return Optional.of(withPoints(options, failpoints, keepsEarlier));
+  }
+
+  private GivenOptions calmRun(Seed seed) {
+    return generator.plan(seed, CrashSurvey.FORCED, true).options().withoutAll(ignoredKeys::contains);
+  }
+
+  /**
+   * What a crash in the recovery does depends on the damage that is being repaired. So once the
+   * list is exhausted, each point that damages a file is combined with the points of the recovery.
+   */
+  private Optional<GivenOptions> crashDuringRepair(List<Candidate> candidates, Seed seed) {
+    List<Candidate> inRecovery =
+        candidates.stream()
+            .filter(each -> !each.entry.isOrdinary() && each.point.losesData())
+            .limit(POINTS_PER_RUN)
+            .toList();
+    for (Candidate damage : inRecovery.isEmpty() ? List.<Candidate>of() : candidates) {
+      if (damage.entry.isOrdinary() && damage.point.damagesFile() && combined.add(damage.text)) {
+        GivenOptions options = calmRun(seed);
+        boolean withBareMajority = usesBareMajority(options);
+        List<FailpointText> failpoints = new ArrayList<>();
+        for (Candidate each : inRecovery) {
+          failpoints.add(damage.point.withoutPowerLossAfterwards().failpoint(1, false, withBareMajority));
+          failpoints.add(each.point.failpoint(1, true, withBareMajority));
+        }
+        return Optional.of(withPoints(options, failpoints, false));
+      }
+    }
+    return Optional.empty();
   }
 
   /**
@@ -280,7 +313,7 @@ final class CrashPointSearch {
       GivenOptions options, List<FailpointText> points, boolean keepsEarlier) {
     List<FailpointText> all = new ArrayList<>(options.value(FaultSettings.FAILPOINT));
     all.removeIf(each -> each.failpoint().check().isPresent() && !keepsEarlier);
-    points.stream().filter(each -> !all.contains(each)).forEach(all::add);
+    all.addAll(points.stream().filter(each -> !all.contains(each)).toList());
     return options.withValue(FaultSettings.FAILPOINT, all);
   }
 }

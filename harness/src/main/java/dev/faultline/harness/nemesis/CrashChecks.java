@@ -143,11 +143,16 @@ public final class CrashChecks {
     if (hasGivenUp) {
       return;
     }
+    // A crash in the recovery would take the place of the power loss that is to follow. And it may
+    // repair the damage, so if the first crash is to be repeated, the next one waits for that.
+    Failpoint interrupted = current == null ? null : current.failpoint;
+    boolean sparesRecovery =
+        failpoint.check().cutsPower()
+            || waiting.stream().anyMatch(each -> each.failpoint.equals(interrupted));
     current = failpoint;
     isArmed = false;
-    // A crash in the recovery would take the place of the power loss that is to follow.
     waiting.stream()
-        .filter(each -> !each.check().inRecovery() || failpoint.check().cutsPower())
+        .filter(each -> !each.check().inRecovery() || sparesRecovery)
         .forEach(FailpointInjector::withdraw);
     // After an error, the node must get the chance to acknowledge what it could not write.
     holdsWrites = reads > 0 && failpoint.definition.fault().action().killsTargets();

@@ -1,5 +1,6 @@
 package dev.faultline.harness.disk;
 
+import dev.faultline.harness.cluster.ClusterEvents;
 import com.google.common.io.Closer;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.ClusterLayout;
@@ -13,9 +14,11 @@ import java.util.List;
 public final class ClusterDisks implements Closeable {
 
   private final RunLedger ledger;
+  private final ClusterEvents events;
   private final List<NodeDisk> disks = new ArrayList<>();
 
-  public ClusterDisks(RunLedger ledger) {
+  public ClusterDisks(RunLedger ledger, ClusterEvents events) {
+    this.events = events;
     this.ledger = ledger;
   }
 
@@ -31,6 +34,7 @@ public final class ClusterDisks implements Closeable {
                 ledger,
                 new Seed(layout.linkSeed()).fork("disk/" + node).random())
             : NodeDisk.plainDirectory(layout.dataDirectory().resolve(node));
+    disk.setLossListener(losses -> events.diskLost(node, losses));
     disks.add(disk);
     return disk;
   }

@@ -1,5 +1,9 @@
 package dev.faultline.harness.disk;
 
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import dev.faultline.checkers.faults.FileSystemType;
+import dev.faultline.checkers.faults.DiskLoss;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
 import com.sun.jna.Native;
@@ -61,6 +65,9 @@ public final class DiskAgent {
   /** Prefix of an error response, which is followed by the reason. */
   public static final String ERROR_PREFIX = "failed: ";
 
+  /** Prefix of the lines before a response that each have one {@linkplain #decodeLoss loss}. */
+  public static final String LOSS_PREFIX = "lost: ";
+
   private final NodeDisk disk;
   private final BooleanSupplier isNodeRunning;
 
@@ -78,6 +85,7 @@ public final class DiskAgent {
             DiskAgent.class,
             DiskFaultSupport.class,
             DiskState.class,
+            DiskLoss.class,
             Native.class,
             ImmutableMap.class)
         .map(DiskAgent::jarOf)
@@ -113,6 +121,7 @@ public final class DiskAgent {
       System.out.println(ERROR_PREFIX + e.getMessage());
       return;
     }
+    disk.setLossListener(losses -> losses.forEach(loss -> System.out.println(encodeLoss(loss))));
     try {
       new DiskAgent(disk, () -> Files.exists(Path.of(arguments[1]))).serveStandardInput();
     } finally {
@@ -160,6 +169,24 @@ public final class DiskAgent {
       }
       case PROBE -> encode(disk.probe(isNodeRunning.getAsBoolean()));
     };
+  }
+
+  private static String encodeLoss(DiskLoss loss) {
+    return LOSS_PREFIX
+        + String.join(
+            " ",
+            loss.kind().name(),
+            loss.fileSystems().stream().map(Enum::name).collect(Collectors.joining(",")),
+            URLEncoder.encode(loss.file(), StandardCharsets.UTF_8));
+  }
+
+  /** Decodes a line that starts with {@link #LOSS_PREFIX}. */
+  public static DiskLoss decodeLoss(String line) {
+    List<String> parts = Splitter.on(' ').splitToList(line.substring(LOSS_PREFIX.length()));
+    return new DiskLoss(
+        DiskLoss.Kind.valueOf(parts.get(0)),
+        URLDecoder.decode(parts.get(2), StandardCharsets.UTF_8),
+        Splitter.on(',').splitToStream(parts.get(1)).map(FileSystemType::valueOf).collect(Collectors.toSet()));
   }
 
   /** Encodes {@code state} for requests and responses. */

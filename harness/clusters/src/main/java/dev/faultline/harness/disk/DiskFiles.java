@@ -1,5 +1,6 @@
 package dev.faultline.harness.disk;
 
+import dev.faultline.checkers.faults.DiskLoss;
 import com.sun.jna.LastErrorException;
 import dev.faultline.harness.crash.CrashModel;
 import dev.faultline.harness.crash.CrashRules;
@@ -399,10 +400,11 @@ final class DiskFiles {
    * Simulates a power loss. With equal probability, it discards all unsynced writes or a random
    * part. The probe file always loses all, because it is used to verify the fault.
    */
-  synchronized void losePower() throws IOException {
-    model.losePower(random, /* losesAll= */ !random.nextBoolean());
+  synchronized List<DiskLoss> losePower() throws IOException {
+    List<DiskLoss> losses = model.losePower(random, /* losesAll= */ !random.nextBoolean());
     probeModel.losePower(random, /* losesAll= */ true);
     evictStaleEntries(fileByNodeId(ROOT_ID));
+    return losses;
   }
 
   /**

@@ -1,5 +1,8 @@
 package dev.faultline.harness.disk;
 
+import java.util.function.Consumer;
+import java.util.List;
+import dev.faultline.checkers.faults.DiskLoss;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -40,6 +43,7 @@ public final class NodeDisk {
 
   private final @Nullable DiskFiles files;
   private final @Nullable SyncDetector syncs;
+  private Consumer<List<DiskLoss>> lossListener = losses -> {};
 
   private NodeDisk(Path nodePath, @Nullable DiskFiles files, @Nullable SyncDetector syncs) {
     this.nodePath = nodePath;
@@ -101,6 +105,11 @@ public final class NodeDisk {
     return nodePath;
   }
 
+  /** Sets the listener that is told what each power loss has lost. */
+  void setLossListener(Consumer<List<DiskLoss>> listener) {
+    lossListener = listener;
+  }
+
   public boolean supportsFaults() {
     return files != null;
   }
@@ -127,7 +136,10 @@ public final class NodeDisk {
   public void onNodeKilled() throws IOException {
     if (files != null && syncs != null && files.state().losesUnsyncedWrites()) {
       syncs.applyPendingSync();
-      files.losePower();
+      List<DiskLoss> losses = files.losePower();
+      if (!losses.isEmpty()) {
+        lossListener.accept(losses);
+      }
     }
   }
 

@@ -83,7 +83,7 @@ final class DockerInfrastructure implements Closeable {
     this.engineMonitor = new EngineMonitor(engine, events);
     this.services = services;
     this.cleanExits = new CleanExits(nodes, events);
-    this.disks = new ClusterDisks(ledger);
+    this.disks = new ClusterDisks(ledger, events);
     this.mounts = new RunMounts(engine.client(), ledger.id());
     this.ledger = ledger;
   }

@@ -65,7 +65,7 @@ public final class ProcessCluster {
             layout.system(), layout.nodes(), (port, node) -> ports.next());
     Map<String, InetSocketAddress> clients = allocateAddresses(layout.nodes(), ports);
     ClusterLinks links = createLinks(layout, peers, extraPorts, clients);
-    ClusterDisks disks = new ClusterDisks(ledger);
+    ClusterDisks disks = new ClusterDisks(ledger, events);
     try {
       Map<String, InetSocketAddress> metrics = allocateAddresses(layout.nodes(), ports);
       Map<String, NodeAddresses> configured = new LinkedHashMap<>();

@@ -1,5 +1,8 @@
 package dev.faultline.harness.ssh;
 
+import java.util.function.Consumer;
+import java.util.ArrayList;
+import dev.faultline.checkers.faults.DiskLoss;
 import dev.faultline.harness.disk.DiskAgent;
 import dev.faultline.harness.disk.DiskAgent.Request;
 import dev.faultline.nemeses.DiskState;
@@ -16,6 +19,7 @@ final class HostDisk {
 
   private final SshHost host;
   private final List<String> agentCommand;
+  private final Consumer<List<DiskLoss>> lossListener;
   private Process agent;
   private DiskState state = DiskState.HEALTHY;
 
@@ -25,7 +29,8 @@ final class HostDisk {
    * @param agentCommand starts the agent on the host
    * @throws IOException with a message for the user if the disk cannot be mounted
    */
-  HostDisk(SshHost host, List<String> agentCommand) throws IOException {
+  HostDisk(SshHost host, List<String> agentCommand, Consumer<List<DiskLoss>> lossListener) throws IOException {
+    this.lossListener = lossListener;
     this.host = host;
     this.agentCommand = agentCommand;
     this.agent = startAgent();
@@ -99,8 +104,16 @@ final class HostDisk {
 
   private String readResponse(Process process) throws IOException {
     String reason = "the disk agent exited without an error message";
+    List<DiskLoss> losses = new ArrayList<>();
     for (String line; (line = process.inputReader().readLine()) != null; ) {
+      if (line.startsWith(DiskAgent.LOSS_PREFIX)) {
+        losses.add(DiskAgent.decodeLoss(line));
+        continue;
+      }
       if (line.startsWith(DiskAgent.SUCCESS_PREFIX)) {
+        if (!losses.isEmpty()) {
+          lossListener.accept(losses);
+        }
         return line.substring(DiskAgent.SUCCESS_PREFIX.length());
       }
       if (line.startsWith(DiskAgent.ERROR_PREFIX)) {

@@ -1,5 +1,6 @@
 package dev.faultline.harness.ssh;
 
+import dev.faultline.harness.cluster.ClusterEvents;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSet;
 import dev.faultline.harness.EnvironmentException;
@@ -118,7 +119,7 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
   }
 
   /** Mounts a faulty disk for {@code node}. Returns null if the run has no disk faults. */
-  @Nullable HostDisk mountDisk(SshHost host, String node) throws IOException, EnvironmentException {
+  @Nullable HostDisk mountDisk(SshHost host, String node, ClusterEvents events) throws IOException, EnvironmentException {
     if (!layout.disksCanFail()) {
       return null;
     }
@@ -137,7 +138,7 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
             host.directory() + "/session",
             Long.toString(new Seed(layout.linkSeed()).fork("disk/" + node).random().nextLong()));
     try {
-      return new HostDisk(host, command);
+      return new HostDisk(host, command, losses -> events.diskLost(node, losses));
     } catch (IOException e) {
       throw new EnvironmentException(
           String.valueOf(e.getMessage()),

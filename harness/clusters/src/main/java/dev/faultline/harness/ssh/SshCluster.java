@@ -277,7 +277,7 @@ public final class SshCluster implements Closeable {
               addresses,
               hosts.hostOf(node),
               launches.setup(hosts.hostOf(node), addresses),
-              launches.mountDisk(hosts.hostOf(node), node),
+              launches.mountDisk(hosts.hostOf(node), node, events),
               layout.output(node),
               events,
               requiredCapabilities.contains(Capability.CLOCK_SET)));

@@ -499,15 +499,17 @@ final class RunLifecycle {
     }
   }
 
-  /** Records what a power loss has done. Called on the scheduler, like {@link #powerFailed}. */
+  /** Records what a power loss has done. Any thread may call this. */
   void diskLost(String node, List<DiskLoss> losses) {
-    if (!isFinished) {
-      recorder.record(
-          NemesisEvents.event(
-              scheduler.nowNanos(),
-              DiskLosses.EVENT_FUNCTION,
-              new DiskLosses(losses).eventValue(node)));
-    }
+    scheduler.post(() -> {
+      if (!isFinished) {
+        recorder.record(
+            NemesisEvents.event(
+                scheduler.nowNanos(),
+                DiskLosses.EVENT_FUNCTION,
+                new DiskLosses(losses).eventValue(node)));
+      }
+    });
   }
 
   private void restarting(String node) {

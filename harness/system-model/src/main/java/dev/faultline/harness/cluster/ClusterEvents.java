@@ -39,7 +39,7 @@ public interface ClusterEvents {
    */
   default void featureIgnored(String feature) {}
 
-  /** Reports what a power loss has done to a node's disk. A simulator calls it on its scheduler. */
+  /** Reports what a power loss has done to a node's disk. */
   default void diskLost(String node, List<DiskLoss> losses) {}
 
   /**

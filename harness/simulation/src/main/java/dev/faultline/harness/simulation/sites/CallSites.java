@@ -1,5 +1,7 @@
 package dev.faultline.harness.simulation.sites;
 
+import java.util.HashSet;
+import java.util.Set;
 import static java.util.Objects.requireNonNull;
 
 import dev.faultline.harness.loop.Scheduler;
@@ -79,7 +81,7 @@ public final class CallSites {
     /** Records the state of the disk after the call has succeeded. */
     public void end() {
       if (isCounting) {
-        site.recorder.afterCall(node, exposure(node), isOutsideRecovery());
+        site.recorder.afterCall(node, exposure(node), isOutsideRecovery(node));
       }
     }
   }
@@ -135,6 +137,10 @@ public final class CallSites {
   private final Map<String, ArmedFailpoint> armed = new LinkedHashMap<>();
   private final List<ThreadStall> stalls = new ArrayList<>();
   private final Map<String, Disk> disks = new HashMap<>();
+
+  /** The nodes that have restarted, and have not yet sent anything. */
+  private final Set<String> startingNodes = new HashSet<>();
+
   private boolean isCounting;
   private boolean hasRestartedNode;
   private long sendCount;
@@ -148,7 +154,10 @@ public final class CallSites {
   /** Notes that {@code node} starts, with this disk. */
   public void onStart(String node, Disk disk) {
     disks.put(node, disk);
-    hasRestartedNode |= isCounting;
+    if (isCounting) {
+      hasRestartedNode = true;
+      startingNodes.add(node);
+    }
   }
 
   private Map<CrashState, Long> exposure(String node) {
@@ -157,7 +166,10 @@ public final class CallSites {
   }
 
   /** Failpoints that take turns are armed only while the system serves. */
-  private boolean isOutsideRecovery() {
+  private boolean isOutsideRecovery(String node) {
+    if (startingNodes.contains(node)) {
+      return false;
+    }
     for (ArmedFailpoint each : armed.values()) {
       if (!each.hasFired && !each.failpoint.check().map(CrashCheck::inRecovery).orElse(true)) {
         return true;
@@ -287,7 +299,7 @@ public final class CallSites {
         fileKindsByPath.computeIfAbsent(file.toString(), unused -> CallSite.fileKind(file));
     Visit visit = onCall(node, new SiteKey(call.label(), kind, stack), call, 1);
     if (call == SiteCall.FSYNC) {
-      visit.site.recorder.duringSync(exposure(node), isOutsideRecovery());
+      visit.site.recorder.duringSync(exposure(node), isOutsideRecovery(node));
     }
     return visit;
   }
@@ -300,6 +312,7 @@ public final class CallSites {
    */
   public @Nullable Trigger onSend(
       String node, @Nullable String peer, Supplier<List<StackFrame>> stack) {
+    startingNodes.remove(node);
     int weight = needsAllSends(node) ? 1 : SEND_SAMPLE_INTERVAL;
     if (peer == null || peer.equals(node) || sendCount++ % weight != 0) {
       return null;
