@@ -1,5 +1,6 @@
 package dev.faultline.harness.cli;
 
+import dev.faultline.harness.crash.DiskModel;
 import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.TextFile;
@@ -304,7 +305,7 @@ record HuntReport(
       options.putAll(finding.options());
       options.putIfAbsent(
           SimulatorFaultOptions.DISK_MODEL,
-          String.valueOf(SimulatorFaultOptions.CURRENT_DISK_MODEL));
+          DiskModel.ALL.label());
       regressions.add(options, buildId(finding, options), finding.summary());
       printLabelled("added to", regressions.path().toString());
     }

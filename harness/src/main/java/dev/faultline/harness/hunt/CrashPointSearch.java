@@ -1,5 +1,8 @@
 package dev.faultline.harness.hunt;
 
+import java.util.stream.Stream;
+import java.util.EnumSet;
+import dev.faultline.harness.crash.DiskModel;
 import static dev.faultline.nemeses.fault.StandardFault.RESET;
 
 import dev.faultline.checkers.Finding;
@@ -42,12 +45,15 @@ import java.util.stream.Collectors;
 final class CrashPointSearch {
   static final String PART = "crash-points";
   static final String SINGLE_PART = "single-crash-point";
-  static final int POINTS_PER_RUN = 24;
+  private static final int POINTS_PER_RUN = 24;
+
+  /** The limit including the points that a calm run may reach by chance. */
+  static final int MAX_POINTS_PER_RUN = 64;
 
   /** A point that this many runs have missed waits until the others have been tried. */
   private static final int MAX_MISSES = 4;
 
-  private static final int MAX_SUSPECTS = 6;
+  private static final int MAX_SUSPECTS = 2;
 
   private record Candidate(String text, CrashPoint point, Entry entry, Example example) {
     int rank() {
@@ -77,6 +83,7 @@ final class CrashPointSearch {
   private final Map<Long, List<String>> inProgress = new HashMap<>();
 
   private final Map<String, CrashPoint> parsed = new HashMap<>();
+  private final Set<CrashState> harmfulStates = EnumSet.noneOf(CrashState.class);
   private final Set<String> combined = new HashSet<>();
   private final Set<String> seenKinds = new HashSet<>();
   private final Deque<Suspect> suspects = new ArrayDeque<>();
@@ -97,14 +104,17 @@ final class CrashPointSearch {
   /** Selects the points that the system should tolerate: none if the user has chosen the faults. */
   static Predicate<CrashPoint> allowedIn(SearchSpace space) {
     List<SimulatorFault> disabled = space.given().value(SimulatorFaultOptions.WITHOUT);
+    DiskModel model = space.given().value(SimulatorFaultOptions.DISK_MODEL);
     return point ->
         space.allowsCrashPoints()
+            && (point.state().isEmpty() || model != DiskModel.V1)
+            && (!point.leaves(CrashState.BTRFS_NAMES) || model == DiskModel.ALL || model == DiskModel.BTRFS)
             && (!point.cutsPower() || space.diskFaults().contains(SearchSpace.POWER_CUT))
             && (point.action() != Action.ERROR
                 || point.site().call() != SiteCall.SEND
                 || space.allows(RESET))
             && !(point.leaves(CrashState.POSIX_NAMES)
-                && disabled.contains(SimulatorFault.LOST_RENAMES))
+                && (model != DiskModel.ALL || disabled.contains(SimulatorFault.LOST_RENAMES)))
             && !(point.leaves(CrashState.LAST_WRITE)
                 && disabled.contains(SimulatorFault.WRITE_REORDERING));
   }
@@ -117,6 +127,9 @@ final class CrashPointSearch {
       return;
     }
     List<Hit> hits = CrashPoints.hitsOf(run);
+    if (!hits.isEmpty() && hits.getLast().point().losesNames()) {
+      harmfulStates.add(hits.getLast().point().state().orElseThrow());
+    }
     if (hits.size() == 1) {
       suspects.removeIf(suspect -> suspect.kind.equals(run.kind()));
     }
@@ -176,7 +189,7 @@ final class CrashPointSearch {
             candidates.add(new Candidate(text, point, entry, all.example(entry)));
           }
         });
-    sort(candidates, taken, seed.fork(PART).random().nextLong());
+    Set<String> urgent = sort(candidates, taken, seed.fork(PART).random().nextLong());
     if (candidates.isEmpty() || round(candidates.getFirst().entry) > 0) {
       Optional<GivenOptions> pairs = crashDuringRepair(candidates, seed);
       if (pairs.isPresent()) {
@@ -187,7 +200,7 @@ final class CrashPointSearch {
       }
     }
     Candidate first = candidates.getFirst();
-    List<Candidate> chosen = chooseCompanions(candidates);
+    List<Candidate> chosen = chooseCompanions(candidates, urgent);
     inProgress.put(position, chosen.stream().map(Candidate::text).toList());
     GivenOptions options =
         first.triesCalmRun()
@@ -198,7 +211,7 @@ final class CrashPointSearch {
       failpoints.add(
           each.point.failpoint(
               each.entry.misses() > 1 ? 1 : each.entry.call(),
-              !each.entry.isOrdinary(),
+              !each.entry.isOrdinary() || sites.isRare(each.point.site()),
               usesBareMajority(options)));
     }
     // The example's own crash points may have led there, as to the repair of a log.
@@ -239,11 +252,12 @@ final class CrashPointSearch {
 
   /**
    * Puts the most urgent points first. Each site gets a kill and its riskiest power loss before any
-   * gets more, because a large program has more points than a short hunt can try.
+   * gets more, because a large program has more points than a short hunt can try. Returns the urgent ones.
    */
-  private void sort(List<Candidate> candidates, Set<String> taken, long salt) {
+  private Set<String> sort(List<Candidate> candidates, Set<String> taken, long salt) {
     Comparator<Candidate> byRisk =
-        Comparator.comparingInt(Candidate::rank)
+        Comparator.<Candidate, Boolean>comparing(each -> isKnownToHarm(each.point))
+            .thenComparingInt(Candidate::rank)
             .thenComparing(each -> !each.example.calm())
             .thenComparingLong(each -> Long.reverse((each.text.hashCode() * (salt | 1)) >>> 16));
     candidates.sort(byRisk);
@@ -256,16 +270,24 @@ final class CrashPointSearch {
             served.add(parse(text).actionAtSite());
           }
         });
-    Set<String> firstAtSite = new HashSet<>();
+    Set<String> urgent = new HashSet<>();
     for (Candidate each : candidates) {
-      if (each.point.isBasic() && round(each.entry) == 0 && served.add(each.point.actionAtSite())) {
-        firstAtSite.add(each.text);
+      if (round(each.entry) == 0
+          && ((each.point.isBasic() && served.add(each.point.actionAtSite())) || each.rank() == 0)) {
+        urgent.add(each.text);
       }
     }
     candidates.sort(
         Comparator.<Candidate>comparingInt(each -> round(each.entry))
             .thenComparing(each -> !isOwn(each.text))
-            .thenComparing(each -> each.rank() > 0 && !firstAtSite.contains(each.text)));
+            .thenComparing(each -> isKnownToHarm(each.point))
+            .thenComparing(each -> !urgent.contains(each.text)));
+    return urgent;
+  }
+
+  /** Such a point probably ends its run with the same finding, before the others have a turn. */
+  private boolean isKnownToHarm(CrashPoint point) {
+    return point.state().filter(harmfulStates::contains).isPresent();
   }
 
   private CrashPoint parse(String text) {
@@ -287,20 +309,43 @@ final class CrashPointSearch {
   }
 
   /** Returns the first candidate, and the next ones that the same run is likely to reach. */
-  private static List<Candidate> chooseCompanions(List<Candidate> candidates) {
+  private List<Candidate> chooseCompanions(List<Candidate> candidates, Set<String> urgent) {
     Candidate first = candidates.getFirst();
+    List<Candidate> alike =
+        candidates.stream()
+            .filter(each ->
+                round(each.entry) == round(first.entry)
+                    && isKnownToHarm(each.point) == isKnownToHarm(first.point)
+                    && isOwn(each.text) == isOwn(first.text))
+            .toList();
     List<Candidate> chosen = new ArrayList<>();
-    for (Candidate each : candidates) {
-      // Aimed runs keep the seed of their example.
-      if (chosen.size() < POINTS_PER_RUN
-          && round(each.entry) == round(first.entry)
-          && each.example.seed().equals(first.example.seed())
-          && each.usesCalmRun() == first.usesCalmRun()
+    // Aimed runs keep the seed of their example.
+    addUpTo(
+        POINTS_PER_RUN,
+        chosen,
+        alike.stream()
+            .filter(each ->
+                each.example.seed().equals(first.example.seed())
+                    && each.usesCalmRun() == first.usesCalmRun()
+                    && (each.equals(first) || urgent.contains(each.text) || urgent.size() < POINTS_PER_RUN)));
+    if (first.usesCalmRun()) {
+      addUpTo(
+          MAX_POINTS_PER_RUN,
+          chosen,
+          alike.stream()
+              .filter(each -> urgent.contains(each.text) && !chosen.contains(each))
+              .sorted(Comparator.comparingLong(each -> -sites.runsThatReached(each.point.site()))));
+    }
+    return chosen;
+  }
+
+  private static void addUpTo(int limit, List<Candidate> chosen, Stream<Candidate> candidates) {
+    for (Candidate each : candidates.toList()) {
+      if (chosen.size() < limit
           && chosen.stream().allMatch(other -> other.point.canShareRunWith(each.point))) {
         chosen.add(each);
       }
     }
-    return chosen;
   }
 
   private static boolean usesBareMajority(GivenOptions options) {
@@ -309,10 +354,10 @@ final class CrashPointSearch {
             each -> each.failpoint().check().filter(CrashCheck::withBareMajority).isPresent());
   }
 
-  private static GivenOptions withPoints(
+  private GivenOptions withPoints(
       GivenOptions options, List<FailpointText> points, boolean keepsEarlier) {
     List<FailpointText> all = new ArrayList<>(options.value(FaultSettings.FAILPOINT));
-    all.removeIf(each -> each.failpoint().check().isPresent() && !keepsEarlier);
+    all.removeIf(each -> each.failpoint().check().isPresent() && (!keepsEarlier || each.failpoint().state().filter(harmfulStates::contains).isPresent()));
     all.addAll(points.stream().filter(each -> !all.contains(each)).toList());
     return options.withValue(FaultSettings.FAILPOINT, all);
   }

@@ -63,12 +63,12 @@ public final class CrashPoints {
     private boolean isBetterThan(Example other) {
       int score = (valid ? 1 : 0) + (calm ? 2 : 0);
       int otherScore = (other.valid ? 1 : 0) + (other.calm ? 2 : 0);
-      return score > otherScore || (score == otherScore && !calm && 2 * cost < other.cost);
+      return score > otherScore || (score == otherScore && 2 * cost < other.cost);
     }
   }
 
   /** A run with more failpoints would make ever longer ones if it became an example. */
-  private static final int MAX_EXAMPLE_FAILPOINTS = 2 * CrashPointSearch.POINTS_PER_RUN;
+  private static final int MAX_EXAMPLE_FAILPOINTS = 2 * CrashPointSearch.MAX_POINTS_PER_RUN;
 
   /** By the {@linkplain CrashPoint#toString text} of the point. */
   @JsonProperty private final SortedMap<String, Entry> points;
@@ -118,10 +118,10 @@ public final class CrashPoints {
     List<CrashPoint> hits = hitsOf(run).stream().map(Hit::point).toList();
     for (FailpointText failpoint : failpoints) {
       CrashPoint aim = CrashPoint.of(failpoint.failpoint(), failpoint.failpoint().site());
-      // A finding may have ended the run before the point had its turn.
-      if (!hits.contains(aim) && (run.run().foundNothing() || hits.isEmpty())) {
+      // Another point may have ended the run with a finding, or have diverted it from its example.
+      if (!hits.contains(aim) && (hits.isEmpty() || (example.valid && example.calm))) {
         points.computeIfPresent(
-            aim.toString(), (unused, point) -> point.withCounts(point.tries, point.misses + 1));
+            aim.toString(), (unused, point) -> example(point).seed().equals(example.seed()) ? point.withCounts(point.tries, point.misses + 1) : point);
       }
     }
     for (CrashPoint hit : hits) {
@@ -170,7 +170,7 @@ public final class CrashPoints {
     for (FaultWindow window : FaultWindows.of(run.run().history()).windows()) {
       for (int i = 0; i < failpoints.size(); i++) {
         FailpointText text = failpoints.get(i);
-        if (window.id().equals(FailpointText.stepId(i)) && text.failpoint().check().isPresent()) {
+        if (window.effect() == FaultWindow.Effect.EFFECTIVE && window.id().equals(FailpointText.stepId(i)) && text.failpoint().check().isPresent()) {
           SitePattern site = SitePattern.parse(window.attributes().site());
           hits.add(new Hit(CrashPoint.of(text.failpoint(), site), text, window.startEvent()));
         }

@@ -51,6 +51,7 @@ final class CrashSurvey {
       List.of("ordered-list", "ordered-list", "write-once");
 
   private static final Duration DURATION = Duration.ofSeconds(3);
+  private static final Duration DURATION_WITH_MAINTENANCE = Duration.ofSeconds(10);
   private static final int ELECTION_TIMEOUTS = 6;
 
   private CrashSurvey() {}
@@ -78,7 +79,9 @@ final class CrashSurvey {
     space.cheapSnapshots().ifPresent(rule -> rule.arguments().forEach(run::addArgument));
     boolean isReplicated = run.canFailOver();
     if (isReplicated) {
-      run.set(ClusterSettings.NODES, FaultSequence.MIN_NODES);
+      if (space.variants().allows(ClusterSettings.NODES, String.valueOf(FaultSequence.MIN_NODES))) {
+        run.replace(ClusterSettings.NODES, FaultSequence.MIN_NODES);
+      }
       run.set(LoadSettings.CLIENTS, ClientRouting.ROAMING);
     }
     run.setClientsPerNode(isReplicated ? 2 : 4);
@@ -92,8 +95,9 @@ final class CrashSurvey {
     }
     run.set(ClusterSettings.ELECTION, election);
     run.heartbeatsPerTimeout = 5;
+    run.set(FaultSettings.EVERY, Duration.ofSeconds(1));
     run.set(
-        LoadSettings.DURATION, Comparators.max(DURATION, election.multipliedBy(ELECTION_TIMEOUTS)));
+        LoadSettings.DURATION, Comparators.max(space.maintenance().isEmpty() ? DURATION : DURATION_WITH_MAINTENANCE, election.multipliedBy(ELECTION_TIMEOUTS)));
     boolean withBareMajority = isReplicated && !space.usableSequences().isEmpty();
     run.set(
         FaultSettings.FAILPOINT,

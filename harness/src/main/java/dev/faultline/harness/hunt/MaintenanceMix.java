@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Adds one or two of a system's maintenance operations to some runs. The plan makes them coincide
+ * Adds one or two of a system's maintenance operations to some runs, and all to a {@link CrashSurvey}. The plan makes them coincide
  * with any crashes and snapshots.
  */
 record MaintenanceMix(List<FaultSpec> operations) implements Modifier {
@@ -22,7 +22,9 @@ record MaintenanceMix(List<FaultSpec> operations) implements Modifier {
           .forEach(index -> run.addFault(operations.get(index)));
       return;
     }
-    if (run.draws("maintenance")) {
+    if (run.isCalm) {
+      operations.forEach(run::addFault);
+    } else if (run.draws("maintenance")) {
       random
           .ints(2, 0, operations.size())
           .distinct()

@@ -1,5 +1,6 @@
 package dev.faultline.harness.hunt;
 
+import dev.faultline.harness.crash.DiskModel;
 import dev.faultline.harness.TextFile;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.run.setup.ProgramChecksums;
@@ -85,7 +86,7 @@ public record RegressionFile(Path path) {
   /** Adds the disk crash model to a run that an earlier release has listed without it. */
   static SequencedMap<ScenarioKey<?>, String> withDiskModel(Map<ScenarioKey<?>, String> run) {
     SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(run);
-    options.putIfAbsent(SimulatorFaultOptions.DISK_MODEL, "1");
+    options.putIfAbsent(SimulatorFaultOptions.DISK_MODEL, DiskModel.V1.label());
     return options;
   }
 

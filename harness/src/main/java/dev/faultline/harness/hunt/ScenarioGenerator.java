@@ -297,6 +297,9 @@ public final class ScenarioGenerator {
     if (space.faultsDisabled()) {
       generatedOptions = withOnlyMaintenance(run, generatedOptions);
     }
+    if (run.isCalm) { // Only now does it have its maintenance operations, which use --every.
+      scenario = Scenario.resolve(given.overlaidWith(generatedOptions).overlaidWith(SIMULATED));
+    }
     generatedOptions = withoutUnused(scenario, generatedOptions);
     generatedOptions =
         withUnion(
@@ -361,6 +364,7 @@ public final class ScenarioGenerator {
     if (rewritesFiles
         && hasOnlyMaintenanceAdded
         && run.choosesFaults()
+        && !run.isCalm
         && run.draws("final-restart")) {
       run.set(FaultSettings.FINAL_RESTART, true);
       run.set(FaultSettings.AWAIT_CATCH_UP, true);

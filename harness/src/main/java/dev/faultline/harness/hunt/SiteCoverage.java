@@ -52,6 +52,8 @@ public final class SiteCoverage {
   /** A short random name can appear in two runs by chance. */
   private static final int MAX_RUNS_OF_RANDOM_NAME = 2;
 
+  private static final int MAX_RARE_CALLS_PER_RUN = 20;
+
   @JsonProperty private final SortedMap<String, Site> sites;
   @JsonProperty private final CrashPoints crashPoints;
 
@@ -123,6 +125,17 @@ public final class SiteCoverage {
       }
     }
     return distinct;
+  }
+
+  long runsThatReached(SitePattern site) {
+    Site known = sites.get(site.toString());
+    return known == null ? 0 : known.runs;
+  }
+
+  /** Returns whether the runs that reach a site call it only a few times. */
+  boolean isRare(SitePattern site) {
+    Site known = sites.get(site.toString());
+    return known == null || known.calls < MAX_RARE_CALLS_PER_RUN * known.runs;
   }
 
   CrashPoints crashPoints() {

@@ -113,6 +113,13 @@ record SystemVariants(
     return setting.values().stream().filter(value -> !value.equals(Variants.DEFAULT));
   }
 
+  /** Returns whether the run option {@code key} may have a value: it is a variant, or there are none. */
+  boolean allows(ScenarioKey<?> key, String value) {
+    return settings.stream()
+        .filter(setting -> !setting.isArgument() && requireScenarioKey(setting).equals(key))
+        .allMatch(setting -> setting.values().contains(value));
+  }
+
   /** Returns the part of an argument before its value. */
   static String name(String argument) {
     return argument.split("=", 2)[0];

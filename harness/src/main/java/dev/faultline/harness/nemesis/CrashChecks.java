@@ -154,11 +154,12 @@ public final class CrashChecks {
     waiting.stream()
         .filter(each -> !each.check().inRecovery() || sparesRecovery)
         .forEach(FailpointInjector::withdraw);
-    // After an error, the node must get the chance to acknowledge what it could not write.
-    holdsWrites = reads > 0 && failpoint.definition.fault().action().killsTargets();
-    if (failpoint.check().withBareMajority()) {
+    // Until clients have written again, the peers that are cut off must not refill the last node.
+    if (failpoint.check().withBareMajority() && (!holdsWrites || minority.contains(node))) {
       replaceMinority(failpoint.definition.id(), node);
     }
+    // After an error, the node must get the chance to acknowledge what it could not write.
+    holdsWrites = reads > 0 && failpoint.definition.fault().action().killsTargets();
   }
 
   /** Cuts off as many nodes as possible, other than {@code spared}: first those that were not. */

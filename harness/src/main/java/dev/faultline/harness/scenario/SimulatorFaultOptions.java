@@ -1,5 +1,6 @@
 package dev.faultline.harness.scenario;
 
+import dev.faultline.harness.crash.DiskModel;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.compat.StoredNames;
 import dev.faultline.harness.crash.CrashRules;
@@ -18,11 +19,8 @@ public record SimulatorFaultOptions(
     List<SimulatorFault> disabled,
     List<Branch> branches,
     List<SimulatorFeature> forcedFeatures,
-    int diskModel,
+    DiskModel diskModel,
     Optional<BrokenSync> brokenSync) {
-
-  /** The version of the disk crash model that new runs use. */
-  public static final int CURRENT_DISK_MODEL = 2;
 
   public static final ScenarioKey<List<SimulatorFault>> WITH =
       simulatorListKey(
@@ -80,15 +78,14 @@ public record SimulatorFaultOptions(
               kind -> kind.map(ProgramKind::word).orElse(""))
           .unusedWhen(SimulatorFaultOptions::unusedReason);
 
-  public static final ScenarioKey<Integer> DISK_MODEL =
-      new ScenarioKey<Integer>(
+  public static final ScenarioKey<DiskModel> DISK_MODEL =
+      new ScenarioKey<DiskModel>(
               "disk-model",
-              "1|2",
-              "2",
-              "Version of the disk crash model. Runs that earlier releases stored use 1.",
-              (given, unused) ->
-                  ScenarioKey.parseChoice(given.text(), new Integer[] {1, 2}, String::valueOf),
-              version -> version == CURRENT_DISK_MODEL ? "" : version.toString())
+              "NAME",
+              DiskModel.ALL.label(),
+              "File system whose power losses are simulated: ext4, xfs, btrfs or all. Runs that earlier releases stored use v1.",
+              (given, unused) -> ScenarioKey.parseChoice(given.text(), DiskModel.values(), DiskModel::label),
+              model -> model == DiskModel.ALL ? "" : model.label())
           .unusedWhen(SimulatorFaultOptions::unusedReason);
 
   public static final ScenarioKey<Optional<BrokenSync>> BREAK_SYNC =
@@ -106,10 +103,9 @@ public record SimulatorFaultOptions(
 
   /** Returns new rules for the power losses of one run. */
   public CrashRules crashRules() {
-    boolean isVersion1 = diskModel == 1;
     return new CrashRules(
-        isVersion1,
-        (!isVersion1 || enabled.contains(SimulatorFault.WRITE_REORDERING))
+        diskModel,
+        (diskModel != DiskModel.V1 || enabled.contains(SimulatorFault.WRITE_REORDERING))
             && !disabled.contains(SimulatorFault.WRITE_REORDERING),
         enabled.contains(SimulatorFault.LOST_RENAMES)
             && !disabled.contains(SimulatorFault.LOST_RENAMES));

@@ -1,5 +1,6 @@
 package dev.faultline.harness.scenario;
 
+import dev.faultline.harness.crash.DiskModel;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.image.ArchiveReference;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoredScenario {
   /** Earlier releases stored no value, and had the first model. */
-  private static final ScenarioKey<Integer> DISK_MODEL = SimulatorFaultOptions.DISK_MODEL;
+  private static final ScenarioKey<DiskModel> DISK_MODEL = SimulatorFaultOptions.DISK_MODEL;
 
   /** The keys whose values are paths on this machine, if they are absolute. */
   private static final List<ScenarioKey<?>> FILE_KEYS =
@@ -49,7 +50,7 @@ public final class StoredScenario {
     }
     if (scenario.cluster().kind() == ClusterKind.SIMULATED
         && scenario.storedYamlLine(DISK_MODEL).isEmpty()) {
-      yaml.append(DISK_MODEL.word() + ": " + scenario.simulatorFaults().diskModel() + "\n");
+      yaml.append(DISK_MODEL.word() + ": " + scenario.simulatorFaults().diskModel().label() + "\n");
     }
     Files.writeString(run.scenarioYaml(), yaml);
     RunOrigin.write(run, scenario.faults().plan());
@@ -88,7 +89,7 @@ public final class StoredScenario {
     }
     if (cluster == ClusterKind.SIMULATED) {
       values.putIfAbsent(
-          DISK_MODEL, new GivenOptions.RawValue(List.of("1"), file + ":1", run.path()));
+          DISK_MODEL, new GivenOptions.RawValue(List.of(DiskModel.V1.label()), file + ":1", run.path()));
       UnaryOperator<Path> findArchive =
           archive -> isInWorkingDirectory(archive) ? archive : files.find(archive).orElse(archive);
       rewriteValuesOfKeys(

@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation;
 
+import dev.faultline.harness.crash.DiskModel;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -73,7 +74,7 @@ class CrashContractTest {
           new CrashModel(
               data,
               new CrashRules(
-                  /* isVersion1= */ true,
+                  DiskModel.V1,
                   /* reordersWrites= */ false,
                   /* losesSyncedRenames= */ false),
               DataFile::new));

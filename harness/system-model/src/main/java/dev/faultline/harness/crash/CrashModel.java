@@ -567,7 +567,7 @@ public final class CrashModel implements Closeable {
   public List<DiskLoss> losePower(RandomGenerator random, CrashState state) throws IOException {
     resolvePendingChange();
     PowerLoss loss = new PowerLoss(journal, entries.log(), files, random);
-    loss.choose(state);
+    loss.choose(state, rules);
     return apply(loss);
   }
 

@@ -1,7 +1,6 @@
 package dev.faultline.harness.crash;
 
 import dev.faultline.checkers.faults.FileSystemType;
-import java.util.EnumSet;
 import java.util.Set;
 
 /**
@@ -9,22 +8,24 @@ import java.util.Set;
  * keeps them to the behavior of a single file system. Not thread-safe.
  */
 public final class CrashRules {
+  final DiskModel model;
   final boolean isVersion1;
   final boolean reordersWrites;
   final boolean losesSyncedRenames;
 
-  /** The real file systems on which all random power losses so far could have happened. */
-  final Set<FileSystemType> candidates = EnumSet.range(FileSystemType.EXT4, FileSystemType.BTRFS);
+  /** The real file systems on which all power losses so far could have happened. */
+  final Set<FileSystemType> candidates;
 
   /**
    * Creates rules.
    *
-   * @param isVersion1 whether to use the model of earlier releases, to replay their runs
    * @param reordersWrites whether a later write to a file can survive without an earlier one
    * @param losesSyncedRenames whether only a sync of its directory makes a rename durable
    */
-  public CrashRules(boolean isVersion1, boolean reordersWrites, boolean losesSyncedRenames) {
-    this.isVersion1 = isVersion1;
+  public CrashRules(DiskModel model, boolean reordersWrites, boolean losesSyncedRenames) {
+    this.model = model;
+    this.isVersion1 = model == DiskModel.V1;
+    this.candidates = model.fileSystems();
     this.reordersWrites = reordersWrites;
     this.losesSyncedRenames = losesSyncedRenames;
   }
@@ -32,7 +33,7 @@ public final class CrashRules {
   /** Returns rules that allow whatever ext4, XFS or btrfs can do. */
   public static CrashRules standard() {
     return new CrashRules(
-        /* isVersion1= */ false, /* reordersWrites= */ true, /* losesSyncedRenames= */ false);
+        DiskModel.ALL, /* reordersWrites= */ true, /* losesSyncedRenames= */ false);
   }
 
   /** Returns whether these are the rules of earlier releases. */

@@ -66,13 +66,7 @@ final class PowerLoss {
       } else {
         loseSome(type, rules.reordersWrites);
       }
-      Set<FileSystemType> possible = EnumSet.copyOf(rules.candidates);
-      losses().forEach(loss -> possible.retainAll(loss.fileSystems()));
-      if (!possible.isEmpty()) {
-        rules.candidates.retainAll(possible);
-        return;
-      }
-      if (type == POSIX) {
+      if (narrowDown(rules) || type == POSIX) {
         return;
       }
     }
@@ -80,8 +74,28 @@ final class PowerLoss {
     outcomes.values().forEach(FileOutcome::keepAll);
   }
 
-  /** Chooses a state that {@link CrashModel#exposure} has listed. */
-  void choose(CrashState state) throws IOException {
+  /** Limits the run to the file systems that can leave the chosen state, if it has such. */
+  private boolean narrowDown(CrashRules rules) {
+    Set<FileSystemType> possible = EnumSet.copyOf(rules.candidates);
+    losses().forEach(loss -> possible.retainAll(loss.fileSystems()));
+    if (!possible.isEmpty()) {
+      rules.candidates.retainAll(possible);
+    }
+    return !possible.isEmpty();
+  }
+
+  /**
+   * Chooses a state that {@link CrashModel#exposure} has listed. If the user has named a file system
+   * that cannot leave it, that loses all it can instead.
+   */
+  void choose(CrashState state, CrashRules rules) throws IOException {
+    choose(state);
+    if (!narrowDown(rules) && rules.model.fileSystems().size() == 1) {
+      chooseAtRandom(rules, /* losesAll= */ true);
+    }
+  }
+
+  private void choose(CrashState state) throws IOException {
     keepMetadata(journal.mark(), change -> true);
     losesMappedPages = Optional.of(state != CrashState.TORN_WRITE);
     switch (state) {

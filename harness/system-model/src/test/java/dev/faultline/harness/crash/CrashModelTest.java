@@ -40,7 +40,7 @@ class CrashModelTest {
   }
 
   private static CrashRules rules(boolean reordersWrites) {
-    return new CrashRules(/* isVersion1= */ false, reordersWrites, /* losesSyncedRenames= */ false);
+    return new CrashRules(DiskModel.ALL, reordersWrites, /* losesSyncedRenames= */ false);
   }
 
   @AfterEach

@@ -43,7 +43,7 @@ class NameGuaranteesTest {
     List<FileOperation> operations = FileOperation.generate(seed);
     CrashRules rules =
         new CrashRules(
-            /* isVersion1= */ false, /* reordersWrites= */ true, /* losesSyncedRenames= */ true);
+            DiskModel.ALL, /* reordersWrites= */ true, /* losesSyncedRenames= */ true);
     List<FileChannel> handles = new ArrayList<>();
     try (ModelledProgram program = new ModelledProgram(temporary, rules, List.of())) {
       Path root = program.model.directory();

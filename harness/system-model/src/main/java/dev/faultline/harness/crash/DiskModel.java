@@ -1,0 +1,31 @@
+package dev.faultline.harness.crash;
+
+import dev.faultline.checkers.faults.FileSystemType;
+import java.util.EnumSet;
+import java.util.Locale;
+import java.util.Set;
+
+/** Whose behavior at a power loss a run's disks have. */
+public enum DiskModel {
+  /** Any one of the following three, for each run. */
+  ALL,
+  EXT4,
+  XFS,
+  BTRFS,
+  /** The model of earlier releases, with which their runs are replayed. */
+  V1;
+
+  /** Returns its name, as users write it. */
+  public String label() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  Set<FileSystemType> fileSystems() {
+    return switch (this) {
+      case ALL, V1 -> EnumSet.range(FileSystemType.EXT4, FileSystemType.BTRFS);
+      case EXT4 -> EnumSet.of(FileSystemType.EXT4);
+      case XFS -> EnumSet.of(FileSystemType.XFS);
+      case BTRFS -> EnumSet.of(FileSystemType.BTRFS);
+    };
+  }
+}
