@@ -89,14 +89,16 @@ final class BugTable {
     return entries.stream()
         .flatMap(entry ->
             Stream.concat(
-            entry.reportedHarmlessMutants().map(name -> "FALSE ALARM in " + entry.program.name() + "/" + name),
-            entry.score.otherFindings().stream()
-                .map(kind ->
-                    "%s in %s: %s"
-                        .formatted(
-                            entry.isFalseAlarm(kind) ? "FALSE ALARM" : "other finding",
-                            entry.program.name(),
-                            kind))))
+                entry
+                    .reportedHarmlessMutants()
+                    .map(name -> "FALSE ALARM in " + entry.program.name() + "/" + name),
+                entry.score.otherFindings().stream()
+                    .map(kind ->
+                        "%s in %s: %s"
+                            .formatted(
+                                entry.isFalseAlarm(kind) ? "FALSE ALARM" : "other finding",
+                                entry.program.name(),
+                                kind))))
         .distinct()
         .toList();
   }

@@ -1,6 +1,7 @@
 package dev.faultline.lab;
 
 import static java.util.Objects.requireNonNullElse;
+
 import com.google.common.collect.Comparators;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.UserError;
@@ -96,7 +97,9 @@ final class BugsCampaign extends LabCommand {
     require(
         baseline == null || Files.isExecutable(baseline.resolve("faultline")),
         "--baseline must be a checkout of Faultline");
-    require(!testsMutants || (baseline == null && !checksPlans), "--mutants excludes --baseline and --check-plans");
+    require(
+        !testsMutants || (baseline == null && !checksPlans),
+        "--mutants excludes --baseline and --check-plans");
     List<BenchmarkProgram> all =
         BenchmarkProgram.all().stream()
             .map(program -> testsMutants ? program.mutated() : program)
@@ -108,7 +111,10 @@ final class BugsCampaign extends LabCommand {
       measureParts(programs);
       return ExitCode.VALID.status();
     }
-    boolean passed = checksPlans ? checkPlans(programs) : measure(programs, testsMutants ? MUTANT_BUDGET : quickBudgetPerBug(all));
+    boolean passed =
+        checksPlans
+            ? checkPlans(programs)
+            : measure(programs, testsMutants ? MUTANT_BUDGET : quickBudgetPerBug(all));
     return (passed ? ExitCode.VALID : ExitCode.INVALID).status();
   }
 

@@ -23,7 +23,8 @@ class BugTableTest {
                   Optional.empty(),
                   Optional.empty(),
                   Pattern.compile("stale-read"),
-                  false)));
+                  false)),
+          List.of());
 
   private final BugTable table = new BugTable();
 

@@ -1,10 +1,10 @@
 package dev.faultline.harness.cli;
 
-import dev.faultline.harness.crash.DiskModel;
 import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.TextFile;
 import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.crash.DiskModel;
 import dev.faultline.harness.doctor.Omissions;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntFinding;
@@ -303,9 +303,7 @@ record HuntReport(
       SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(hunt.options());
       options.keySet().removeAll(finding.options().keySet());
       options.putAll(finding.options());
-      options.putIfAbsent(
-          SimulatorFaultOptions.DISK_MODEL,
-          DiskModel.ALL.label());
+      options.putIfAbsent(SimulatorFaultOptions.DISK_MODEL, DiskModel.ALL.label());
       regressions.add(options, buildId(finding, options), finding.summary());
       printLabelled("added to", regressions.path().toString());
     }

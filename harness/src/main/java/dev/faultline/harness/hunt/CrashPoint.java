@@ -105,17 +105,22 @@ record CrashPoint(
 
   /** Returns whether it can leave a file damaged, so that the recovery must repair it. */
   boolean damagesFile() {
-    return leaves(CrashState.TORN_WRITE) || leaves(CrashState.ZEROS) || leaves(CrashState.LAST_WRITE);
+    return leaves(CrashState.TORN_WRITE)
+        || leaves(CrashState.ZEROS)
+        || leaves(CrashState.LAST_WRITE);
   }
 
   /** Returns whether it undoes changes to names, which can stay unsynced over many sites. */
   boolean losesNames() {
-    return leaves(CrashState.OLD_NAMES) || leaves(CrashState.BTRFS_NAMES) || leaves(CrashState.POSIX_NAMES);
+    return leaves(CrashState.OLD_NAMES)
+        || leaves(CrashState.BTRFS_NAMES)
+        || leaves(CrashState.POSIX_NAMES);
   }
 
   /** Returns whether it can undo a part of a repair. */
   boolean losesData() {
-    return action == Action.POWER_LOSS && (leaves(CrashState.OLD_DATA) || leaves(CrashState.LAST_WRITE));
+    return action == Action.POWER_LOSS
+        && (leaves(CrashState.OLD_DATA) || leaves(CrashState.LAST_WRITE));
   }
 
   CrashPoint withoutPowerLossAfterwards() {

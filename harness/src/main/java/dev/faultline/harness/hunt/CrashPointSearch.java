@@ -1,12 +1,10 @@
 package dev.faultline.harness.hunt;
 
-import java.util.stream.Stream;
-import java.util.EnumSet;
-import dev.faultline.harness.crash.DiskModel;
 import static dev.faultline.nemeses.fault.StandardFault.RESET;
 
 import dev.faultline.checkers.Finding;
 import dev.faultline.harness.Seed;
+import dev.faultline.harness.crash.DiskModel;
 import dev.faultline.harness.hunt.CrashPoints.Entry;
 import dev.faultline.harness.hunt.CrashPoints.Example;
 import dev.faultline.harness.hunt.CrashPoints.Hit;
@@ -25,6 +23,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -33,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Works through a hunt's {@link CrashPoints}, the riskiest first. Not thread-safe.
@@ -108,7 +108,9 @@ final class CrashPointSearch {
     return point ->
         space.allowsCrashPoints()
             && (point.state().isEmpty() || model != DiskModel.V1)
-            && (!point.leaves(CrashState.BTRFS_NAMES) || model == DiskModel.ALL || model == DiskModel.BTRFS)
+            && (!point.leaves(CrashState.BTRFS_NAMES)
+                || model == DiskModel.ALL
+                || model == DiskModel.BTRFS)
             && (!point.cutsPower() || space.diskFaults().contains(SearchSpace.POWER_CUT))
             && (point.action() != Action.ERROR
                 || point.site().call() != SiteCall.SEND
@@ -147,6 +149,14 @@ final class CrashPointSearch {
               List.of(hits.get(hits.indexOf(hit) - 1).failpoint(), hit.failpoint());
           suspects.add(new Suspect(run.kind(), withPoints(options, pair, false)));
         }
+      }
+      // If it needs several, it is at least shown without those that never acted.
+      List<FailpointText> acted = new ArrayList<>(options.value(FaultSettings.FAILPOINT));
+      if (acted.removeIf(
+          each ->
+              each.failpoint().check().isPresent()
+                  && hits.stream().noneMatch(hit -> hit.failpoint().equals(each)))) {
+        suspects.add(new Suspect(run.kind(), options.withValue(FaultSettings.FAILPOINT, acted)));
       }
     }
   }
@@ -222,7 +232,10 @@ final class CrashPointSearch {
   }
 
   private GivenOptions calmRun(Seed seed) {
-    return generator.plan(seed, CrashSurvey.FORCED, true).options().withoutAll(ignoredKeys::contains);
+    return generator
+        .plan(seed, CrashSurvey.FORCED, true)
+        .options()
+        .withoutAll(ignoredKeys::contains);
   }
 
   /**
@@ -241,7 +254,8 @@ final class CrashPointSearch {
         boolean withBareMajority = usesBareMajority(options);
         List<FailpointText> failpoints = new ArrayList<>();
         for (Candidate each : inRecovery) {
-          failpoints.add(damage.point.withoutPowerLossAfterwards().failpoint(1, false, withBareMajority));
+          failpoints.add(
+              damage.point.withoutPowerLossAfterwards().failpoint(1, false, withBareMajority));
           failpoints.add(each.point.failpoint(1, true, withBareMajority));
         }
         return Optional.of(withPoints(options, failpoints, false));
@@ -252,7 +266,8 @@ final class CrashPointSearch {
 
   /**
    * Puts the most urgent points first. Each site gets a kill and its riskiest power loss before any
-   * gets more, because a large program has more points than a short hunt can try. Returns the urgent ones.
+   * gets more, because a large program has more points than a short hunt can try. Returns the
+   * urgent ones.
    */
   private Set<String> sort(List<Candidate> candidates, Set<String> taken, long salt) {
     Comparator<Candidate> byRisk =
@@ -273,7 +288,8 @@ final class CrashPointSearch {
     Set<String> urgent = new HashSet<>();
     for (Candidate each : candidates) {
       if (round(each.entry) == 0
-          && ((each.point.isBasic() && served.add(each.point.actionAtSite())) || each.rank() == 0)) {
+          && ((each.point.isBasic() && served.add(each.point.actionAtSite()))
+              || each.rank() == 0)) {
         urgent.add(each.text);
       }
     }
@@ -327,7 +343,9 @@ final class CrashPointSearch {
             .filter(each ->
                 each.example.seed().equals(first.example.seed())
                     && each.usesCalmRun() == first.usesCalmRun()
-                    && (each.equals(first) || urgent.contains(each.text) || urgent.size() < POINTS_PER_RUN)));
+                    && (each.equals(first)
+                        || urgent.contains(each.text)
+                        || urgent.size() < POINTS_PER_RUN)));
     if (first.usesCalmRun()) {
       addUpTo(
           MAX_POINTS_PER_RUN,
@@ -357,7 +375,10 @@ final class CrashPointSearch {
   private GivenOptions withPoints(
       GivenOptions options, List<FailpointText> points, boolean keepsEarlier) {
     List<FailpointText> all = new ArrayList<>(options.value(FaultSettings.FAILPOINT));
-    all.removeIf(each -> each.failpoint().check().isPresent() && (!keepsEarlier || each.failpoint().state().filter(harmfulStates::contains).isPresent()));
+    all.removeIf(each ->
+        each.failpoint().check().isPresent()
+            && (!keepsEarlier
+                || each.failpoint().state().filter(harmfulStates::contains).isPresent()));
     all.addAll(points.stream().filter(each -> !all.contains(each)).toList());
     return options.withValue(FaultSettings.FAILPOINT, all);
   }

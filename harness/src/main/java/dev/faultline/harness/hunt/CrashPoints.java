@@ -116,12 +116,18 @@ public final class CrashPoints {
       }
     }
     List<CrashPoint> hits = hitsOf(run).stream().map(Hit::point).toList();
+    Set<SitePattern> reached =
+        run.run().sites().stream().map(count -> count.site().name()).collect(Collectors.toSet());
     for (FailpointText failpoint : failpoints) {
       CrashPoint aim = CrashPoint.of(failpoint.failpoint(), failpoint.failpoint().site());
-      // Another point may have ended the run with a finding, or have diverted it from its example.
-      if (!hits.contains(aim) && (hits.isEmpty() || (example.valid && example.calm))) {
+      // Another point may have ended the run, diverted it from its example, or had its turn then.
+      if (hits.isEmpty() || (example.valid && example.calm && !reached.contains(aim.site()))) {
         points.computeIfPresent(
-            aim.toString(), (unused, point) -> example(point).seed().equals(example.seed()) ? point.withCounts(point.tries, point.misses + 1) : point);
+            aim.toString(),
+            (unused, point) ->
+                example(point).seed().equals(example.seed())
+                    ? point.withCounts(point.tries, point.misses + 1)
+                    : point);
       }
     }
     for (CrashPoint hit : hits) {
@@ -170,7 +176,9 @@ public final class CrashPoints {
     for (FaultWindow window : FaultWindows.of(run.run().history()).windows()) {
       for (int i = 0; i < failpoints.size(); i++) {
         FailpointText text = failpoints.get(i);
-        if (window.effect() == FaultWindow.Effect.EFFECTIVE && window.id().equals(FailpointText.stepId(i)) && text.failpoint().check().isPresent()) {
+        if (window.effect() == FaultWindow.Effect.EFFECTIVE
+            && window.id().equals(FailpointText.stepId(i))
+            && text.failpoint().check().isPresent()) {
           SitePattern site = SitePattern.parse(window.attributes().site());
           hits.add(new Hit(CrashPoint.of(text.failpoint(), site), text, window.startEvent()));
         }

@@ -97,7 +97,10 @@ final class CrashSurvey {
     run.heartbeatsPerTimeout = 5;
     run.set(FaultSettings.EVERY, Duration.ofSeconds(1));
     run.set(
-        LoadSettings.DURATION, Comparators.max(space.maintenance().isEmpty() ? DURATION : DURATION_WITH_MAINTENANCE, election.multipliedBy(ELECTION_TIMEOUTS)));
+        LoadSettings.DURATION,
+        Comparators.max(
+            space.maintenance().isEmpty() ? DURATION : DURATION_WITH_MAINTENANCE,
+            election.multipliedBy(ELECTION_TIMEOUTS)));
     boolean withBareMajority = isReplicated && !space.usableSequences().isEmpty();
     run.set(
         FaultSettings.FAILPOINT,

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Adds one or two of a system's maintenance operations to some runs, and all to a {@link CrashSurvey}. The plan makes them coincide
- * with any crashes and snapshots.
+ * Adds one or two of a system's maintenance operations to some runs, and all to a {@link
+ * CrashSurvey}. The plan makes them coincide with any crashes and snapshots.
  */
 record MaintenanceMix(List<FaultSpec> operations) implements Modifier {
 

@@ -1,8 +1,8 @@
 package dev.faultline.harness.hunt;
 
-import dev.faultline.harness.crash.DiskModel;
 import dev.faultline.harness.TextFile;
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.crash.DiskModel;
 import dev.faultline.harness.run.setup.ProgramChecksums;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.Scenario;

@@ -113,7 +113,10 @@ record SystemVariants(
     return setting.values().stream().filter(value -> !value.equals(Variants.DEFAULT));
   }
 
-  /** Returns whether the run option {@code key} may have a value: it is a variant, or there are none. */
+  /**
+   * Returns whether the run option {@code key} may have a value: it is a variant, or there are
+   * none.
+   */
   boolean allows(ScenarioKey<?> key, String value) {
     return settings.stream()
         .filter(setting -> !setting.isArgument() && requireScenarioKey(setting).equals(key))

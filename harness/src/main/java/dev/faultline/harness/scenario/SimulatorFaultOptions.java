@@ -1,9 +1,9 @@
 package dev.faultline.harness.scenario;
 
-import dev.faultline.harness.crash.DiskModel;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.compat.StoredNames;
 import dev.faultline.harness.crash.CrashRules;
+import dev.faultline.harness.crash.DiskModel;
 import dev.faultline.harness.simulation.Branch;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.sites.BrokenSync;
@@ -84,7 +84,8 @@ public record SimulatorFaultOptions(
               "NAME",
               DiskModel.ALL.label(),
               "File system whose power losses are simulated: ext4, xfs, btrfs or all. Runs that earlier releases stored use v1.",
-              (given, unused) -> ScenarioKey.parseChoice(given.text(), DiskModel.values(), DiskModel::label),
+              (given, unused) ->
+                  ScenarioKey.parseChoice(given.text(), DiskModel.values(), DiskModel::label),
               model -> model == DiskModel.ALL ? "" : model.label())
           .unusedWhen(SimulatorFaultOptions::unusedReason);
 

@@ -1,8 +1,8 @@
 package dev.faultline.harness.scenario;
 
-import dev.faultline.harness.crash.DiskModel;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.crash.DiskModel;
 import dev.faultline.harness.image.ArchiveReference;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.results.RunDirectory;
@@ -89,7 +89,8 @@ public final class StoredScenario {
     }
     if (cluster == ClusterKind.SIMULATED) {
       values.putIfAbsent(
-          DISK_MODEL, new GivenOptions.RawValue(List.of(DiskModel.V1.label()), file + ":1", run.path()));
+          DISK_MODEL,
+          new GivenOptions.RawValue(List.of(DiskModel.V1.label()), file + ":1", run.path()));
       UnaryOperator<Path> findArchive =
           archive -> isInWorkingDirectory(archive) ? archive : files.find(archive).orElse(archive);
       rewriteValuesOfKeys(

@@ -154,5 +154,6 @@ class DirectorySyncIT {
     assertThat(ended.status()).as(ended.screen()).isEqualTo(verdict);
     assertThat(ended.screen())
         .containsIgnoringWhitespaces(syncsDirectory ? "is linearizable" : "was acknowledged");
+    assertThat(ended.screen().contains("Lost with the power:")).isNotEqualTo(syncsDirectory);
   }
 }

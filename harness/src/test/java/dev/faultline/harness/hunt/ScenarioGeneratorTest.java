@@ -123,8 +123,6 @@ class ScenarioGeneratorTest {
               List.of(
                   SimulatorFault.THREAD_STALLS,
                   SimulatorFault.CRASH_AFTER_WRITE,
-                  SimulatorFault.WRITE_REORDERING,
-                  SimulatorFault.LOST_RENAMES,
                   SimulatorFault.HALF_OPEN_CONNECTIONS)) {
             assertThat(runs.stream().map(enabled -> enabled.contains(fault))).contains(true, false);
           }

@@ -118,6 +118,12 @@ final class FakeCluster implements Cluster {
   }
 
   @Override
+  public boolean withdraw(String id) {
+    disarm(id);
+    return true;
+  }
+
+  @Override
   public void disarm(String id) {
     armed.remove(id);
   }

@@ -1,8 +1,8 @@
 package dev.faultline.harness.disk;
 
-import dev.faultline.harness.cluster.ClusterEvents;
 import com.google.common.io.Closer;
 import dev.faultline.harness.Seed;
+import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.ledger.RunLedger;
 import java.io.Closeable;

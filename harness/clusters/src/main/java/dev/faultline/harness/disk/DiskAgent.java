@@ -1,12 +1,10 @@
 package dev.faultline.harness.disk;
 
-import java.net.URLDecoder;
-import java.net.URLEncoder;
-import dev.faultline.checkers.faults.FileSystemType;
-import dev.faultline.checkers.faults.DiskLoss;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
 import com.sun.jna.Native;
+import dev.faultline.checkers.faults.DiskLoss;
+import dev.faultline.checkers.faults.FileSystemType;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.DiskFaultSupport;
 import dev.faultline.nemeses.DiskState;
@@ -14,6 +12,8 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.URISyntaxException;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -186,7 +186,10 @@ public final class DiskAgent {
     return new DiskLoss(
         DiskLoss.Kind.valueOf(parts.get(0)),
         URLDecoder.decode(parts.get(2), StandardCharsets.UTF_8),
-        Splitter.on(',').splitToStream(parts.get(1)).map(FileSystemType::valueOf).collect(Collectors.toSet()));
+        Splitter.on(',')
+            .splitToStream(parts.get(1))
+            .map(FileSystemType::valueOf)
+            .collect(Collectors.toSet()));
   }
 
   /** Encodes {@code state} for requests and responses. */

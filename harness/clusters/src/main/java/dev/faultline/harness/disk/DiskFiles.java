@@ -1,7 +1,7 @@
 package dev.faultline.harness.disk;
 
-import dev.faultline.checkers.faults.DiskLoss;
 import com.sun.jna.LastErrorException;
+import dev.faultline.checkers.faults.DiskLoss;
 import dev.faultline.harness.crash.CrashModel;
 import dev.faultline.harness.crash.CrashRules;
 import dev.faultline.harness.crash.DataFile;

@@ -1,12 +1,10 @@
 package dev.faultline.harness.disk;
 
-import java.util.function.Consumer;
-import java.util.List;
-import dev.faultline.checkers.faults.DiskLoss;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import dev.faultline.checkers.faults.DiskLoss;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.nemeses.Corruption;
@@ -18,10 +16,12 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 

@@ -1,15 +1,15 @@
 package dev.faultline.harness.ssh;
 
-import java.util.function.Consumer;
-import java.util.ArrayList;
 import dev.faultline.checkers.faults.DiskLoss;
 import dev.faultline.harness.disk.DiskAgent;
 import dev.faultline.harness.disk.DiskAgent.Request;
 import dev.faultline.nemeses.DiskState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Injects disk faults on a host through a {@link DiskAgent} that runs there. Safe for use by
@@ -29,7 +29,8 @@ final class HostDisk {
    * @param agentCommand starts the agent on the host
    * @throws IOException with a message for the user if the disk cannot be mounted
    */
-  HostDisk(SshHost host, List<String> agentCommand, Consumer<List<DiskLoss>> lossListener) throws IOException {
+  HostDisk(SshHost host, List<String> agentCommand, Consumer<List<DiskLoss>> lossListener)
+      throws IOException {
     this.lossListener = lossListener;
     this.host = host;
     this.agentCommand = agentCommand;

@@ -1,11 +1,11 @@
 package dev.faultline.harness.ssh;
 
-import dev.faultline.harness.cluster.ClusterEvents;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSet;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.Seed;
+import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.disk.DiskAgent;
@@ -119,7 +119,8 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
   }
 
   /** Mounts a faulty disk for {@code node}. Returns null if the run has no disk faults. */
-  @Nullable HostDisk mountDisk(SshHost host, String node, ClusterEvents events) throws IOException, EnvironmentException {
+  @Nullable HostDisk mountDisk(SshHost host, String node, ClusterEvents events)
+      throws IOException, EnvironmentException {
     if (!layout.disksCanFail()) {
       return null;
     }

@@ -71,14 +71,16 @@ public enum SimulatorFault {
       "Like lock-stalls, but before memory accesses and function calls. This exposes missing locks."),
   /** Enabled or disabled; it has no rate. */
   WRITE_REORDERING(
-      1, "Let a power loss keep later unsynced writes to a file, and drop earlier ones."),
+      1,
+      "Let a power loss keep later unsynced writes to a file, and drop earlier ones. Enabled by default."),
   /** Enabled or disabled; it has no rate. */
   HALF_OPEN_CONNECTIONS(
       1,
       "Send nothing from a machine without power, so that its peers keep their connections. TCP keepalive and retransmissions time out."),
   /** Enabled or disabled; it has no rate. */
   LOST_RENAMES(
-      1, "Let a power loss undo a rename after which the file was synced, but not its directory.");
+      1,
+      "Let a power loss undo a rename after which the file was synced, but not its directory. Only POSIX permits that.");
 
   /** The faults that affect individual messages. */
   static final List<SimulatorFault> MESSAGE_FAULTS = List.of(LOSS, DUPLICATION, DELAY);

@@ -1,6 +1,5 @@
 package dev.faultline.harness.simulation;
 
-import dev.faultline.harness.crash.DiskModel;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +8,7 @@ import dev.faultline.harness.FileTree;
 import dev.faultline.harness.crash.CrashModel;
 import dev.faultline.harness.crash.CrashRules;
 import dev.faultline.harness.crash.DataFile;
+import dev.faultline.harness.crash.DiskModel;
 import dev.faultline.raft.log.LogFile;
 import dev.faultline.raft.log.MemoryDirectory;
 import java.io.IOException;
@@ -74,9 +74,7 @@ class CrashContractTest {
           new CrashModel(
               data,
               new CrashRules(
-                  DiskModel.V1,
-                  /* reordersWrites= */ false,
-                  /* losesSyncedRenames= */ false),
+                  DiskModel.V1, /* reordersWrites= */ false, /* losesSyncedRenames= */ false),
               DataFile::new));
     }
     MemoryDirectory directory = new MemoryDirectory("n1");

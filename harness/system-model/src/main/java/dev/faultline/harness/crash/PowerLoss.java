@@ -85,8 +85,8 @@ final class PowerLoss {
   }
 
   /**
-   * Chooses a state that {@link CrashModel#exposure} has listed. If the user has named a file system
-   * that cannot leave it, that loses all it can instead.
+   * Chooses a state that {@link CrashModel#exposure} has listed. If the user has named a file
+   * system that cannot leave it, that loses all it can instead.
    */
   void choose(CrashState state, CrashRules rules) throws IOException {
     choose(state);

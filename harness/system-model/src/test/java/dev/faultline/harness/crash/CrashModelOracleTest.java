@@ -48,7 +48,8 @@ class CrashModelOracleTest {
   @TempDir Path temporary;
 
   private static CrashRules rules(boolean isVersion1, boolean reordersWrites) {
-    return new CrashRules(isVersion1 ? DiskModel.V1 : DiskModel.ALL, reordersWrites, /* losesSyncedRenames= */ false);
+    return new CrashRules(
+        isVersion1 ? DiskModel.V1 : DiskModel.ALL, reordersWrites, /* losesSyncedRenames= */ false);
   }
 
   /** A program that works on one file, and reports each change to the model. */

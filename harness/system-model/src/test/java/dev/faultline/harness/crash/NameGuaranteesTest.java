@@ -42,8 +42,7 @@ class NameGuaranteesTest {
   private void check(long seed) throws IOException {
     List<FileOperation> operations = FileOperation.generate(seed);
     CrashRules rules =
-        new CrashRules(
-            DiskModel.ALL, /* reordersWrites= */ true, /* losesSyncedRenames= */ true);
+        new CrashRules(DiskModel.ALL, /* reordersWrites= */ true, /* losesSyncedRenames= */ true);
     List<FileChannel> handles = new ArrayList<>();
     try (ModelledProgram program = new ModelledProgram(temporary, rules, List.of())) {
       Path root = program.model.directory();

@@ -140,8 +140,7 @@ class LostPowerIT {
 
   @Test
   void aHeaderCanReachTheDiskBeforeItsData() throws Exception {
-    var faults =
-        ImmutableMap.of(SimulatorFault.POWER_LOSS, 1.0, SimulatorFault.WRITE_REORDERING, 1.0);
+    var faults = ImmutableMap.of(SimulatorFault.POWER_LOSS, 1.0);
 
     assertThat(SimulatedProgram.run(MissingBarrier.class, 1, faults, 1, directory))
         .contains("header without data");

@@ -1,0 +1,112 @@
+package dev.faultline.harness.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.faultline.harness.cli.CommandLineFixture.Ran;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Crashes the correct log-structured store of the bug benchmark, and mutants of it. */
+@Tag("nightly")
+@Tag("deterministic")
+class CrashPointsIT {
+  private static final Path SOURCE = Path.of("lab/bugs/c-log");
+
+  /** The emptied log is synced, which on ext4 and XFS also commits the rename of the snapshot. */
+  private static final String NO_DIRECTORY_SYNC = "--break-sync=skip:fsync:.:compact";
+
+  @TempDir private static Path store;
+  @TempDir private Path directory;
+
+  @BeforeAll
+  static void compile() throws IOException, InterruptedException {
+    assumeTrue(Runtime.version().feature() >= 25, "the Linux simulator needs Java 25");
+    for (String name : List.of("store.c", "system.yaml", "bugs.yaml", "install")) {
+      Files.copy(SOURCE.resolve(name), store.resolve(name));
+    }
+    assertThat(new ProcessBuilder("sh", "install").directory(store.toFile()).start().waitFor())
+        .isZero();
+  }
+
+  private Ran execute(String command, String... options) {
+    List<String> words = new ArrayList<>(List.of(command, "--seed=1", "--out=" + directory));
+    words.add("--system=" + store.resolve("system.yaml"));
+    words.addAll(List.of(options));
+    return CommandLineFixture.run(words.toArray(String[]::new));
+  }
+
+  private Ran hunt(String option) {
+    return execute(
+        "hunt",
+        "--runs=10",
+        "--threads=1",
+        "--until-found",
+        "--regressions=" + regressions(),
+        option);
+  }
+
+  private Path regressions() {
+    return directory.resolve("regressions.txt");
+  }
+
+  private Ran run(String... options) {
+    List<String> words = new ArrayList<>(List.of("--cluster=simulated", "--faults=none"));
+    words.addAll(List.of("--workload=ordered-list", "--duration=3s", "--rate=100"));
+    words.addAll(List.of("--arguments=max-log-bytes=64", "--without=loss,delay,stall,power-loss"));
+    words.addAll(List.of(options));
+    return execute("run", words.toArray(String[]::new));
+  }
+
+  @Test
+  void theCorrectStoreSurvivesItsCrashPoints() {
+    Ran ran = hunt("--disk-model=all");
+
+    assertThat(ran.status()).as(ran.out()).isZero();
+    assertThat(ran.out()).containsPattern("crash points: \\d\\d+ of \\d+ tried");
+  }
+
+  @Test
+  void aHuntFindsASyncThatIsMissingInTheRecovery() {
+    Ran ran = hunt("--break-sync=skip:fsync:log:recover");
+
+    assertThat(ran.status()).as(ran.out()).isOne();
+    assertThat(ran.out()).containsIgnoringWhitespaces("This can happen on ext4, XFS and btrfs");
+    assertThat(regressions()).content().contains("--disk-model all");
+  }
+
+  @Test
+  void aFindingNamesItsFileSystemAndDoesNotOccurOnAnother() {
+    String failpoint =
+        "--failpoint=power-loss after fsync:log:compact leaving btrfs-names then check";
+
+    Ran any = run(NO_DIRECTORY_SYNC, failpoint);
+    Ran ext4 = run(NO_DIRECTORY_SYNC, failpoint, "--disk-model=ext4");
+
+    assertThat(any.status()).as(any.out() + any.err()).isOne();
+    assertThat(any.out())
+        .containsIgnoringWhitespaces("the rename to snapshot. This can happen on btrfs.");
+    assertThat(ext4.status()).as(ext4.out()).isZero();
+  }
+
+  @Test
+  void aStoredRunWithoutADiskModelReplaysWithTheFirst() throws IOException {
+    Path scenario = directory.resolve("latest/scenario.yaml");
+    run("--failpoint=power-loss after rename", "--disk-model=v1");
+    String history = Files.readString(directory.resolve("latest/history.ndjson"));
+    assertThat(scenario).content().contains("disk-model: v1\n");
+    Files.writeString(scenario, Files.readString(scenario).replace("disk-model: v1\n", ""));
+
+    CommandLineFixture.run("run", "-f", scenario.toRealPath().toString(), "--out=" + directory);
+
+    assertThat(scenario).content().contains("disk-model: v1\n");
+    assertThat(directory.resolve("latest/history.ndjson")).hasContent(history);
+  }
+}
