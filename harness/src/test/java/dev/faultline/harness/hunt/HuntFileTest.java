@@ -139,7 +139,8 @@ class HuntFileTest {
                 null,
                 null,
                 List.of(new OtherRun(1034, "logs: 1034", new LinkedHashMap<>())),
-                Map.of()));
+                Map.of(),
+                /* needsPosix= */ false));
   }
 
   @Test
