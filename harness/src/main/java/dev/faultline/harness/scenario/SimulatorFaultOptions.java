@@ -94,7 +94,7 @@ public record SimulatorFaultOptions(
               "break-sync",
               "HOW:SITE",
               "",
-              "Skip or postpone the syncs at a call site, as in skip:fsync:*.wal, to test whether that is detected.",
+              "Skip or postpone the syncs at a call site, as in skip:fsync:db, to test whether that is detected.",
               (given, unused) -> given.nonEmptyText().map(BrokenSync::parse),
               sync -> sync.map(each -> ScenarioKey.quoted(each.toString())).orElse(""))
           .unusedWhen(SimulatorFaultOptions::unusedReason);

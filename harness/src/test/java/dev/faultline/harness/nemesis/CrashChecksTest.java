@@ -52,7 +52,9 @@ class CrashChecksTest extends PlansOnACluster {
 
   private List<String> reachableFrom(String node) {
     return cluster.nodes().stream()
-        .filter(peer -> peer.equals(node) || !cluster.links.getOrDefault(new Link(node, peer), LinkState.HEALTHY).cut())
+        .filter(peer ->
+            peer.equals(node)
+                || !cluster.links.getOrDefault(new Link(node, peer), LinkState.HEALTHY).cut())
         .toList();
   }
 

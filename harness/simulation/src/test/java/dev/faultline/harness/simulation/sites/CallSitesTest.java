@@ -40,7 +40,8 @@ class CallSitesTest {
     sites.setCounting(true);
     var unused = sites.arm("p1", FailpointText.parse(failpoint).failpoint(), List.of("n1"));
     CallSites.Trigger trigger =
-        Objects.requireNonNull(sites.onFileCall("n1", SiteCall.FSYNC, Path.of("log"), List.of()).trigger());
+        Objects.requireNonNull(
+            sites.onFileCall("n1", SiteCall.FSYNC, Path.of("log"), List.of()).trigger());
     assertThat(trigger.fire(() -> events.add("woken"))).isTrue();
     scheduler.runFor(Duration.ofMillis(10));
     return trigger;
