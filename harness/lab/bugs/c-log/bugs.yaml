@@ -16,6 +16,8 @@ bugs:
     what: A batch is acknowledged although writing it to the log failed.
   double-replay:
     what: After a crash during compaction, recovery replays records that the snapshot already contains.
+  trusts-page-cache:
+    what: After a failed sync, recovery syncs the log again without writing it again.
   cas-race:
     what: Compare-and-set releases the lock between the comparison and the write.
   snapshot-race:

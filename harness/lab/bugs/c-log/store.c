@@ -268,7 +268,8 @@ static void recover(void) {
   // What was read may exist only in the page cache. After a failed fsync, Linux even marks those pages clean, so
   // they must be written again. Overwriting the log with the same bytes is safe if the power fails.
   log_fd = must(open("log", O_WRONLY | O_CREAT, 0644), "open log");
-  must(write_all(log_fd, file), "write log");
+  if (canary("trusts-page-cache", file.size > 0)) must(lseek(log_fd, file.size, SEEK_SET), "seek log");
+  else must(write_all(log_fd, file), "write log");
   must(ftruncate(log_fd, file.size), "truncate log");
   must(fsync(log_fd), "sync log");
   must(fsync(directory_fd), "sync directory");

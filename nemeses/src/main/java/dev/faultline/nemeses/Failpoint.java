@@ -176,7 +176,7 @@ public record Failpoint(
         + site
         + state
             .filter(unused -> action == Action.POWER_LOSS)
-            .map(each -> ", leaving " + each.label())
+            .map(each -> " (leaving " + each.label() + ")")
             .orElse("");
   }
 }

@@ -6,7 +6,9 @@ import dev.faultline.checkers.faults.FileSystemType;
 import dev.faultline.results.text.ScreenText;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /** Describes what a run's power losses did, and on which file systems that can happen. */
 public final class DiskLossText {
@@ -29,9 +31,19 @@ public final class DiskLossText {
       shown.add(phrases.size() - MAX_LOSSES + " more");
     }
     String lost = "Lost with the power: " + String.join("; ", shown) + ". ";
-    return all.fileSystems().isEmpty()
-        ? lost + "Each can happen on ext4, XFS or btrfs, but not all on the same one."
-        : lost + "This can happen on " + list(all.fileSystems()) + ".";
+    if (all.fileSystems().isEmpty()) {
+      return lost + "Each can happen on ext4, XFS or btrfs, but not all on the same one.";
+    }
+    Set<FileSystemType> others = EnumSet.range(FileSystemType.EXT4, FileSystemType.BTRFS);
+    others.removeAll(all.fileSystems());
+    return lost
+        + "This run can happen on "
+        + list(all.fileSystems())
+        + (others.isEmpty()
+            ? "."
+            : ". "
+                + list(others)
+                + " may show the bug in other ways; hunt with --disk-model to find out.");
   }
 
   private static String list(Collection<FileSystemType> types) {

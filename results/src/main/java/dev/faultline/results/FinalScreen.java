@@ -61,7 +61,7 @@ final class FinalScreen {
     switch (run.verdict()) {
       case "VALID" -> {}
       case "INVALID" -> {
-        DiskLosses losses = DiskLosses.of(finished.history());
+        DiskLosses losses = DiskLosses.beforeViolation(finished.history(), results);
         String text = DiskLossText.describe(losses);
         screen.text("disk", losses.needsPosix() ? text : "");
         addViolations();

@@ -1,5 +1,7 @@
 package dev.faultline.checkers.faults;
 
+import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
@@ -30,10 +32,23 @@ public record DiskLosses(List<DiskLoss> losses) {
             .toList();
   }
 
-  /** Returns the losses that {@code history} records. Earlier releases recorded none. */
-  public static DiskLosses of(History history) {
+  /**
+   * Returns the losses that {@code history} records up to the end of the evidence of the first
+   * violation. Earlier releases recorded none.
+   */
+  public static DiskLosses beforeViolation(History history, List<CheckResult> results) {
+    int end =
+        results.stream()
+            .filter(result -> result.verdict() instanceof Verdict.Invalid)
+            .limit(1)
+            .flatMap(result -> result.violations().stream().limit(1))
+            .flatMap(finding -> finding.events().stream())
+            .filter(event -> event < history.size())
+            .mapToInt(event -> Math.max(event, history.counterpart(event)))
+            .max()
+            .orElse(history.size());
     List<DiskLoss> losses = new ArrayList<>();
-    for (int event = 0; event < history.size(); event++) {
+    for (int event = 0; event < end; event++) {
       if (history.process(event) < 0 && history.f(event).equals(EVENT_FUNCTION)) {
         Members.elements(history.value(event), LOSSES)
             .forEach(loss -> DiskLoss.read(loss).ifPresent(losses::add));

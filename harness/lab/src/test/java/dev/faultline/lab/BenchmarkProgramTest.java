@@ -16,11 +16,16 @@ class BenchmarkProgramTest {
         .isNotEmpty()
         .allSatisfy(program ->
             assertThat(program.bugs())
-                .isNotEmpty()
                 .allSatisfy(bug ->
                     assertThat(program.plan(bug))
                         .content()
                         .contains("cluster: simulated", "seed: ")));
+  }
+
+  @Test
+  void everyProgramHasBugsOrMutants() throws IOException {
+    assertThat(BenchmarkProgram.all())
+        .noneMatch(program -> program.bugs().isEmpty() && program.mutants().isEmpty());
   }
 
   @Test

@@ -27,6 +27,7 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.HostSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.ExitCode;
@@ -145,7 +146,7 @@ final class HuntCommand extends FaultlineCommand {
       names = "--regressions",
       paramLabel = "FILE",
       description =
-          "File of runs that failed in earlier hunts. They run first, and new failures are appended. Not used with --deviation. Default: hunt-regressions.txt.")
+          "File of runs that failed in earlier hunts. They run first, and new failures are appended. Not used with --deviation or --break-sync. Default: hunt-regressions.txt.")
   Path regressions = Path.of("hunt-regressions.txt");
 
   @Option(
@@ -327,7 +328,8 @@ final class HuntCommand extends FaultlineCommand {
       }
       if (huntFile.record().totals().lastRunNumber() == 0
           && selectedShard.number() == 1
-          && given.text(ClusterSettings.DEVIATION).isEmpty()) {
+          && given.text(ClusterSettings.DEVIATION).isEmpty()
+          && given.text(SimulatorFaultOptions.BREAK_SYNC).isEmpty()) {
         if (spec.commandLine().getParseResult().hasMatchedOption("--regressions")
             && !Files.exists(regressions)) {
           screen.printLine("note: " + regressions + " does not exist, so no runs are replayed");

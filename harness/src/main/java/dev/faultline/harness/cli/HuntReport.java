@@ -33,6 +33,7 @@ import dev.faultline.results.RunDirectory;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ResultScreen;
 import dev.faultline.results.text.ScreenStyle;
+import dev.faultline.results.text.ScreenText;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,9 +76,11 @@ record HuntReport(
    */
   HuntSummary show(RegressionFile regressions) throws IOException {
     boolean isInjected =
-        commonOptions == null
-            ? hunt.options().containsKey(ClusterSettings.DEVIATION)
-            : commonOptions.text(ClusterSettings.DEVIATION).isPresent();
+        Stream.of(ClusterSettings.DEVIATION, SimulatorFaultOptions.BREAK_SYNC)
+            .anyMatch(key ->
+                commonOptions == null
+                    ? hunt.options().containsKey(key)
+                    : commonOptions.text(key).isPresent());
     writeOtherRuns();
     writeUntriedCrashPoints();
     List<HuntSummary.Finding> findings = new ArrayList<>();
@@ -209,6 +213,15 @@ record HuntReport(
     if (!isHeadline) {
       printLabelled("listed as", finding.summary());
     }
+    DiskLosses losses =
+        checked
+            .map(run -> DiskLosses.beforeViolation(run.history(), run.results()))
+            .orElse(new DiskLosses(List.of()));
+    List<String> elsewhere = new ArrayList<>(finding.fileSystems());
+    losses.fileSystems().forEach(type -> elsewhere.remove(type.label()));
+    if (!elsewhere.isEmpty() && !finding.needsPosix()) {
+      printLabelled("also on", ScreenText.joinWithAnd(elsewhere) + ", in other runs");
+    }
     if (finding.runs() > 1) {
       String more = NumberText.count(finding.runs() - 1, "more run");
       printLabelled(
@@ -231,7 +244,7 @@ record HuntReport(
             .filter(Files::exists)
             .map(ShellCommand::portablePath)
             .orElse(null),
-        checked.map(run -> HuntSummary.Disk.of(DiskLosses.of(run.history()))).orElse(null));
+        HuntSummary.Disk.of(losses, finding.needsPosix() ? List.of() : finding.fileSystems()));
   }
 
   private void writeUntriedCrashPoints() throws IOException {

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.google.common.collect.Maps;
 import dev.faultline.checkers.faults.DiskLoss;
 import dev.faultline.checkers.faults.DiskLosses;
-import dev.faultline.checkers.faults.FileSystemType;
 import dev.faultline.harness.compat.HuntMembers;
 import dev.faultline.harness.doctor.Omission;
 import dev.faultline.harness.doctor.Omissions;
@@ -77,14 +76,14 @@ record HuntSummary(
       @Nullable String report,
       @Nullable Disk disk) {}
 
-  /** What a run lost, and on which of ext4, XFS and btrfs all of that can happen. */
+  /** What a finding's run lost, and on which file systems any of its runs can happen. */
   record Disk(List<String> losses, List<String> fileSystems, boolean onlyPosix) {
-    static @Nullable Disk of(DiskLosses all) {
+    static @Nullable Disk of(DiskLosses all, List<String> fileSystems) {
       return all.losses().isEmpty()
           ? null
           : new Disk(
               all.losses().stream().map(DiskLoss::describe).distinct().toList(),
-              all.fileSystems().stream().map(FileSystemType::label).toList(),
+              fileSystems,
               all.needsPosix());
     }
   }

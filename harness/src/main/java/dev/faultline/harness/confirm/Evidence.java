@@ -10,6 +10,8 @@ import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.recovery.RecoveryChecker;
 import dev.faultline.checkers.replicas.ReplicaAnomaly;
 import dev.faultline.harness.shrink.Violation;
+import dev.faultline.harness.simulation.sites.SiteCount;
+import dev.faultline.harness.simulation.sites.SiteReach;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.harness.vary.RunOutcome;
 import dev.faultline.harness.vary.Tally;
@@ -29,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Collects the runs of both builds, and decides which of them tested the finding.
@@ -87,7 +90,11 @@ final class Evidence {
             new ObservedRun(
                 verdictAbout(finding, run.verdict(), run.results()),
                 FindingKind.allIn(run.results()),
-                effectiveSteps(run, run.history().size())));
+                Stream.concat(
+                        effectiveSteps(run, run.history().size()).stream(),
+                        run.candidate().plan().steps().stream()
+                            .filter(step -> isNewBuild && hadNothingToLose(step, run.sites())))
+                    .toList()));
   }
 
   /**
@@ -113,6 +120,27 @@ final class Evidence {
   void addInconclusive(String reason, boolean isNewBuild) {
     (isNewBuild ? newRuns : oldRuns)
         .add(new ObservedRun(Verdict.unknown(reason), List.of(), List.of()));
+  }
+
+  /**
+   * Returns whether a failpoint waited in vain for its state of the disk, although its site was
+   * called. That is what a new sync achieves.
+   */
+  private static boolean hadNothingToLose(FaultStep step, List<SiteCount> sites) {
+    Failpoint failpoint = step.fault().failpoint();
+    if (failpoint == null || failpoint.state().isEmpty()) {
+      return false;
+    }
+    List<SiteReach> reaches =
+        sites.stream()
+            .filter(each -> each.site().matches(failpoint.site()))
+            .flatMap(each -> each.reaches().stream())
+            .toList();
+    return !reaches.isEmpty()
+        && failpoint.timing() != Failpoint.Timing.BEFORE
+        && reaches.stream()
+            .noneMatch(each ->
+                each.timing() == failpoint.timing() && each.state() == failpoint.state().get());
   }
 
   private static List<FaultStep> effectiveSteps(RunOutcome run, int latestStartEvent) {

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,9 @@ final class DiskLog {
   private static final String SYNC = "sync";
   private static final String WRITE = "write";
   private static final String RENAME = "rename";
+
+  /** The name that Linux shows for a file that was opened with O_TMPFILE. */
+  private static final Pattern TMPFILE_NAME = Pattern.compile("(^|/)#\\d+");
 
   /** A change to a file, or a sync. */
   static final class Call {
@@ -208,7 +212,7 @@ final class DiskLog {
   }
 
   /** Returns the calls on the file that is finally named {@code file}, under any of its names. */
-  private static List<Call> callsOn(String file, List<Call> callsSincePowerLoss) {
+  private static List<Call> callsOn(String file, boolean hasData, List<Call> callsSincePowerLoss) {
     List<Call> latestFirst = new ArrayList<>();
     String name = file;
     for (Call call : callsSincePowerLoss.reversed()) {
@@ -218,6 +222,18 @@ final class DiskLog {
         latestFirst.add(call);
       }
       name = earlier.orElse(name);
+    }
+    // A file that appears with contents has probably been written through O_TMPFILE, and linked.
+    if (hasData
+        && !latestFirst.isEmpty()
+        && latestFirst.getLast().name.equals("create")
+        && latestFirst.stream().noneMatch(Call::isWrite)) {
+      List<Call> before =
+          callsSincePowerLoss.subList(0, callsSincePowerLoss.indexOf(latestFirst.getLast()));
+      before.reversed().stream()
+          .filter(call -> TMPFILE_NAME.matcher(call.file).find())
+          .findFirst()
+          .ifPresent(last -> latestFirst.addAll(callsOn(last.file, hasData, before).reversed()));
     }
     return latestFirst.reversed();
   }
@@ -244,7 +260,7 @@ final class DiskLog {
 
   private static Loss attributeLossToCalls(
       FileLoss file, List<Call> callsSincePowerLoss, long powerLossNanos) {
-    List<Call> fileCalls = callsOn(file.file(), callsSincePowerLoss);
+    List<Call> fileCalls = callsOn(file.file(), file.sizeBefore() > 0, callsSincePowerLoss);
     int durable = 0;
     for (int i = 0; i < fileCalls.size(); i++) {
       durable = fileCalls.get(i).hasSucceededBy(powerLossNanos) ? i + 1 : durable;

@@ -3,7 +3,6 @@ package dev.faultline.harness.hunt;
 import static dev.faultline.nemeses.CrashCheck.Kind.CHECK;
 import static dev.faultline.nemeses.CrashCheck.Kind.LATE_POWER_LOSS;
 
-import dev.faultline.checkers.faults.FileSystemType;
 import dev.faultline.harness.simulation.sites.SiteReach;
 import dev.faultline.nemeses.CrashCheck;
 import dev.faultline.nemeses.CrashState;
@@ -40,6 +39,13 @@ record CrashPoint(
           new CrashPoint(site, Action.CRASH, Timing.AFTER, Optional.empty(), CHECK),
           new CrashPoint(site, Action.ERROR, Timing.BEFORE, Optional.empty(), CHECK));
     }
+    if (reach.timing() == Timing.DURING) {
+      // After a failed sync the data stays readable, but no later sync writes it.
+      return List.of(
+          new CrashPoint(site, Action.POWER_LOSS, Timing.DURING, Optional.of(state), CHECK),
+          new CrashPoint(
+              site, Action.ERROR, Timing.DURING, Optional.empty(), CrashCheck.Kind.POWER_LOSS));
+    }
     boolean isWrite = call == SiteCall.WRITE;
     // These states are about the latest write, so other calls would only repeat them.
     boolean damagesTail = state == CrashState.ZEROS || state == CrashState.TORN_WRITE;
@@ -55,7 +61,7 @@ record CrashPoint(
         new CrashPoint(
             site,
             Action.POWER_LOSS,
-            reach.timing(),
+            Timing.AFTER,
             left,
             damagesTail && isWrite ? LATE_POWER_LOSS : CHECK));
     // A restarted program may rely on a change that it has found, but has not synced.
@@ -161,17 +167,19 @@ record CrashPoint(
     };
   }
 
-  /** Returns whether one file system can leave the states of both points. */
+  /**
+   * Returns whether a run with both points is possible on the same file systems as one with either.
+   */
   boolean canShareRunWith(CrashPoint other) {
-    return state.isEmpty() || other.state.isEmpty() || fileSystem() == other.fileSystem();
+    return state.isEmpty() || other.state.isEmpty() || group() == other.group();
   }
 
-  /** Returns a file system that can always leave this point's state. */
-  private FileSystemType fileSystem() {
+  /** Returns one of the states that about the same file systems can leave as this point's. */
+  private CrashState group() {
     return switch (state.orElseThrow()) {
-      case OLD_NAMES, ZEROS, TORN_WRITE -> FileSystemType.EXT4;
-      case OLD_DATA, LAST_WRITE, BTRFS_NAMES -> FileSystemType.BTRFS;
-      case POSIX_NAMES -> FileSystemType.POSIX;
+      case OLD_NAMES, ZEROS, TORN_WRITE -> CrashState.OLD_NAMES;
+      case OLD_DATA, LAST_WRITE -> CrashState.OLD_DATA;
+      case BTRFS_NAMES, POSIX_NAMES -> state.orElseThrow();
     };
   }
 

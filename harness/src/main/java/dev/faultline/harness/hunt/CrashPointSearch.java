@@ -1,8 +1,10 @@
 package dev.faultline.harness.hunt;
 
+import static com.google.common.collect.ImmutableSet.toImmutableSet;
 import static dev.faultline.nemeses.fault.StandardFault.RESET;
 
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.faults.FileSystemType;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.crash.DiskModel;
 import dev.faultline.harness.hunt.CrashPoints.Entry;
@@ -31,7 +33,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -87,6 +88,7 @@ final class CrashPointSearch {
   private final Set<String> combined = new HashSet<>();
   private final Set<String> seenKinds = new HashSet<>();
   private final Deque<Suspect> suspects = new ArrayDeque<>();
+  private final Deque<GivenOptions> onOtherFileSystems = new ArrayDeque<>();
 
   /** Creates a search. Its runs lack {@code ignoredKeys}, which the system does not use. */
   CrashPointSearch(
@@ -125,6 +127,12 @@ final class CrashPointSearch {
   void add(long position, HuntedRun run) {
     inProgress.remove(position);
     sites.add(run, isAllowed);
+    GivenOptions given = generator.space().given();
+    sites.reachedBrokenSync |=
+        given
+            .value(SimulatorFaultOptions.BREAK_SYNC)
+            .filter(sync -> sync.isAmong(run.run().sites()))
+            .isPresent();
     if (!run.hasUnacceptedViolation() || !run.isIndependent()) {
       return;
     }
@@ -135,8 +143,18 @@ final class CrashPointSearch {
     if (hits.size() == 1) {
       suspects.removeIf(suspect -> suspect.kind.equals(run.kind()));
     }
-    if (seenKinds.add(run.kind()) && hits.size() > 1) {
-      GivenOptions options = GivenOptions.ofOptions(run.generatedOptions());
+    if (!seenKinds.add(run.kind())) {
+      return;
+    }
+    GivenOptions options = GivenOptions.ofOptions(run.generatedOptions());
+    Set<FileSystemType> shownOn = run.diskLosses().fileSystems();
+    for (DiskModel model : List.of(DiskModel.EXT4, DiskModel.XFS, DiskModel.BTRFS)) {
+      if (given.text(SimulatorFaultOptions.DISK_MODEL).isEmpty()
+          && !shownOn.containsAll(model.fileSystems())) {
+        onOtherFileSystems.add(options.withValue(SimulatorFaultOptions.DISK_MODEL, model));
+      }
+    }
+    if (hits.size() > 1) {
       for (Hit hit : bySuspicion(hits, run)) {
         FailpointText single =
             hit.point()
@@ -176,9 +194,14 @@ final class CrashPointSearch {
         .toList();
   }
 
-  /** Returns the options of a run that tries one point of an earlier run with a finding. */
+  /**
+   * Returns the options of a run that repeats a finding with fewer points, or on another file
+   * system.
+   */
   Optional<GivenOptions> isolate() {
-    return Optional.ofNullable(suspects.poll()).map(Suspect::options);
+    return Optional.ofNullable(suspects.poll())
+        .map(Suspect::options)
+        .or(() -> Optional.ofNullable(onOtherFileSystems.poll()));
   }
 
   /**
@@ -188,7 +211,7 @@ final class CrashPointSearch {
    */
   Optional<GivenOptions> aim(long position, Seed seed, boolean retries) {
     Set<String> taken =
-        inProgress.values().stream().flatMap(List::stream).collect(Collectors.toSet());
+        inProgress.values().stream().flatMap(List::stream).collect(toImmutableSet());
     List<Candidate> candidates = new ArrayList<>();
     CrashPoints all = sites.crashPoints();
     sites

@@ -1,5 +1,7 @@
 package dev.faultline.harness.hunt;
 
+import static com.google.common.collect.ImmutableSet.toImmutableSet;
+
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.faultline.checkers.faults.FaultWindow;
@@ -22,7 +24,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * The crash points that a hunt's runs have passed, and how often each has been tried. For each it
@@ -117,7 +118,7 @@ public final class CrashPoints {
     }
     List<CrashPoint> hits = hitsOf(run).stream().map(Hit::point).toList();
     Set<SitePattern> reached =
-        run.run().sites().stream().map(count -> count.site().name()).collect(Collectors.toSet());
+        run.run().sites().stream().map(count -> count.site().name()).collect(toImmutableSet());
     for (FailpointText failpoint : failpoints) {
       CrashPoint aim = CrashPoint.of(failpoint.failpoint(), failpoint.failpoint().site());
       // Another point may have ended the run, diverted it from its example, or had its turn then.
@@ -131,8 +132,8 @@ public final class CrashPoints {
       }
     }
     for (CrashPoint hit : hits) {
-      points.computeIfPresent(
-          hit.toString(), (unused, point) -> point.withCounts(point.tries + 1, 0));
+      Entry point = points.getOrDefault(hit.toString(), new Entry(0, 0, run.number(), 1, true));
+      points.put(hit.toString(), point.withCounts(point.tries + 1, 0));
     }
     dropUnusedExamples();
   }
@@ -157,7 +158,7 @@ public final class CrashPoints {
   }
 
   private void dropUnusedExamples() {
-    Set<Long> used = points.values().stream().map(Entry::example).collect(Collectors.toSet());
+    Set<Long> used = points.values().stream().map(Entry::example).collect(toImmutableSet());
     examples.keySet().retainAll(used);
   }
 

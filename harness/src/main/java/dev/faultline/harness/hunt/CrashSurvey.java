@@ -8,6 +8,7 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.plan.FaultSequence;
 import java.time.Duration;
 import java.util.Collections;
@@ -33,7 +34,6 @@ final class CrashSurvey {
               "power-loss after unlink leaving old-data",
               "power-loss after write leaving old-data",
               "power-loss after write leaving last-write",
-              "power-loss after fsync leaving btrfs-names",
               "crash after write",
               "crash after rename")
           .map(CrashPoint::parse)
@@ -101,7 +101,7 @@ final class CrashSurvey {
         Comparators.max(
             space.maintenance().isEmpty() ? DURATION : DURATION_WITH_MAINTENANCE,
             election.multipliedBy(ELECTION_TIMEOUTS)));
-    boolean withBareMajority = isReplicated && !space.usableSequences().isEmpty();
+    boolean withBareMajority = isReplicated && space.allows(StandardFault.PARTITION);
     run.set(
         FaultSettings.FAILPOINT,
         COMMON_POINTS.stream()

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.faults.DiskLosses;
+import dev.faultline.checkers.faults.FileSystemType;
 import dev.faultline.harness.compat.HuntMembers;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.results.FindingKind;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.annotation.JsonDeserialize;
 
@@ -40,7 +42,8 @@ import tools.jackson.databind.annotation.JsonDeserialize;
  * @param otherRuns the earliest of the other runs, kept because different bugs can have the same
  *     symptom
  * @param ids the identifiers under which it can be accepted, each with its workload
- * @param needsPosix whether all of its runs lose something that ext4, XFS and btrfs would keep
+ * @param fileSystems those on which one of its runs can happen that lost something with the power;
+ *     only {@code POSIX} if there is no real one
  */
 public record HuntFinding(
     String kind,
@@ -63,10 +66,11 @@ public record HuntFinding(
         Map<String, String> ids,
     @JsonProperty(isRequired = OptBoolean.FALSE)
         @JsonSetter(nulls = Nulls.AS_EMPTY)
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT)
-        boolean needsPosix) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        List<String> fileSystems) {
 
   private static final int MAX_OTHER_RUNS = 50;
+  private static final List<String> ONLY_POSIX = List.of(FileSystemType.POSIX.label());
 
   /** Creates a finding with no stored run. */
   HuntFinding(
@@ -89,13 +93,14 @@ public record HuntFinding(
         null,
         List.of(),
         Map.of(),
-        false);
+        List.of());
   }
 
   public HuntFinding {
     kind = FindingKind.parse(kind).toString(); // Earlier versions stored a sentence here.
     options = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(options));
     otherRuns = List.copyOf(otherRuns);
+    fileSystems = List.copyOf(fileSystems);
     ids = Collections.unmodifiableMap(new TreeMap<>(ids));
   }
 
@@ -115,7 +120,21 @@ public record HuntFinding(
             .firstUnaccepted()
             .map(open -> Map.of(open.shortName(), open.workloadScope()))
             .orElse(Map.of()),
-        DiskLosses.of(run.run().history()).needsPosix());
+        fileSystemsOf(run.diskLosses()));
+  }
+
+  private static List<String> fileSystemsOf(DiskLosses losses) {
+    if (losses.losses().isEmpty()) {
+      return List.of();
+    }
+    return losses.needsPosix()
+        ? ONLY_POSIX
+        : losses.fileSystems().stream().map(FileSystemType::label).toList();
+  }
+
+  /** Returns whether all of its runs lose something that ext4, XFS and btrfs would keep. */
+  public boolean needsPosix() {
+    return fileSystems.equals(ONLY_POSIX);
   }
 
   /** Returns this finding with its run stored in {@code directory}, or nowhere if that is null. */
@@ -132,7 +151,7 @@ public record HuntFinding(
         baselineOutcome,
         otherRuns,
         ids,
-        needsPosix);
+        fileSystems);
   }
 
   /** Merges this finding with another of the same kind. */
@@ -163,6 +182,10 @@ public record HuntFinding(
         baselineOutcome == null ? other.baselineOutcome : baselineOutcome,
         all.subList(0, Math.min(all.size(), MAX_OTHER_RUNS)),
         allIds,
-        shortest.needsPosix);
+        Stream.of(FileSystemType.values())
+            .map(FileSystemType::label)
+            .filter(each -> fileSystems.contains(each) || other.fileSystems.contains(each))
+            .filter(each -> shortest.needsPosix() || !ONLY_POSIX.contains(each))
+            .toList());
   }
 }

@@ -17,6 +17,7 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.SeriesEvidence;
 import java.io.IOException;
@@ -393,6 +394,11 @@ public final class HuntRecord {
         !accepted.isEmpty() && given.text(ClusterSettings.DEVIATION).isPresent();
     if (foundInjectedBug || (evidenceOrNull == null && totals.runs() > 0)) {
       return Optional.empty();
+    }
+    if (given.text(SimulatorFaultOptions.BREAK_SYNC).isPresent()
+        && !callSites().reachedBrokenSync) {
+      return Optional.of(
+          "no run reached the sync that --break-sync names; a run's sites.txt lists the sites");
     }
     return evidence().describeGap(explicitlyRequestedFaultKinds(given));
   }

@@ -4,6 +4,7 @@ import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Property;
 import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryBuilder;
@@ -334,5 +335,10 @@ public record HuntedRun(
     StringBuilder line = new StringBuilder();
     HistoryLines.append(line, 0, event);
     return line.toString();
+  }
+
+  /** Returns what power losses did before its violation. */
+  DiskLosses diskLosses() {
+    return DiskLosses.beforeViolation(run.history(), run.results());
   }
 }

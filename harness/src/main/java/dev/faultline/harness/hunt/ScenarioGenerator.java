@@ -237,9 +237,12 @@ public final class ScenarioGenerator {
     return space;
   }
 
-  /** Returns the generated options for the run with {@code seed}, in display order. */
+  /**
+   * Returns the generated options for the run with {@code seed}, in display order. It is never a
+   * {@link CrashSurvey}, which only a hunt follows up.
+   */
   public GivenOptions generate(Seed seed) {
-    return plan(seed, Map.of(), /* isEarly= */ false).options();
+    return plan(seed, Map.of(CrashSurvey.PART, 0.0), /* isEarly= */ false).options();
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.faultline.harness.hunt;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import com.google.common.collect.ListMultimap;
@@ -57,6 +58,11 @@ public final class SiteCoverage {
   @JsonProperty private final SortedMap<String, Site> sites;
   @JsonProperty private final CrashPoints crashPoints;
 
+  /** Whether a run has reached a site that {@code --break-sync} names. */
+  @JsonProperty(isRequired = OptBoolean.FALSE)
+  @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+  boolean reachedBrokenSync;
+
   /** Creates the coverage of a hunt without runs. */
   public SiteCoverage() {
     this(Map.of(), null);
@@ -97,6 +103,7 @@ public final class SiteCoverage {
   void add(SiteCoverage other) {
     other.sites.forEach((name, site) -> sites.merge(name, site, Site::merge));
     crashPoints.add(other.crashPoints);
+    reachedBrokenSync |= other.reachedBrokenSync;
   }
 
   /**

@@ -70,6 +70,7 @@ public final class CrashChecks {
   private boolean isArmed;
   private boolean holdsWrites;
   private boolean hasGivenUp;
+  private boolean needsAllNodes;
   private long reads;
   private long lastTurnEndNanos = Long.MIN_VALUE;
 
@@ -171,7 +172,7 @@ public final class CrashChecks {
             .sorted(Comparator.comparing(minority::contains))
             .limit((nodes.size() - 1) / 2)
             .toList();
-    if (next.isEmpty()) {
+    if (next.isEmpty() || needsAllNodes) {
       return;
     }
     Step previous = partition;
@@ -221,7 +222,8 @@ public final class CrashChecks {
 
   private void write(Runnable next) {
     if (context.acknowledgedWrites == 0) {
-      await(() -> false, BLIND_WAIT, next, next);
+      long endNanos = loop.nowNanos() + BLIND_WAIT.toNanos();
+      await(() -> loop.nowNanos() >= endNanos, MAX_OUTAGE, next, next);
     } else {
       await(afterWrites(), MAX_OUTAGE, next, this::stop);
     }
@@ -285,6 +287,12 @@ public final class CrashChecks {
     }
     if (condition.getAsBoolean()) {
       next.run();
+    } else if (loop.nowNanos() >= deadlineNanos && turn != null && partition != null) {
+      // Not every replicated system can serve without a minority.
+      loop.post(partition::abort);
+      partition = null;
+      needsAllNodes = true;
+      await(condition, MAX_OUTAGE, next, timeout);
     } else if (loop.nowNanos() >= deadlineNanos) {
       timeout.run();
     } else {

@@ -200,7 +200,7 @@ final class CommandLinePage {
             case "loggedErrors" ->
                 "One object for each [programming error in the logs](../how-to/hunt.md#programming-errors-in-logs) that is only a warning, with its `kind` and the number of `runs`, and the `summary`, log `lines`, number (`run`) and `directory` of the first. Absent if there are none.";
             case "findings" ->
-                "One object for each kind of finding, violations first, with `verdict`, `kind`, its identifiers (`ids`), `summary`, the number of `runs`, and the commands that reproduce the shortest run (`again`). If that run is stored, `directory` and `report` give its paths. If its run lost something with the power, `disk` has the `losses`, the `fileSystems` on which all of them can happen, and `onlyPosix`.";
+                "One object for each kind of finding, violations first, with `verdict`, `kind`, its identifiers (`ids`), `summary`, the number of `runs`, and the commands that reproduce the shortest run (`again`). If that run is stored, `directory` and `report` give its paths. If its run lost something with the power, `disk` has the `losses`, the `fileSystems` on which this or another of its runs can happen, and `onlyPosix`.";
             default -> throw new AssertionError("describe the member " + name);
           });
     }

@@ -78,8 +78,37 @@ class CrashPointsIT {
     Ran ran = hunt("--break-sync=skip:fsync:log:recover");
 
     assertThat(ran.status()).as(ran.out()).isOne();
-    assertThat(ran.out()).containsIgnoringWhitespaces("This can happen on ext4, XFS and btrfs");
+    assertThat(ran.out()).containsIgnoringWhitespaces("This run can happen on ext4, XFS and btrfs");
+    assertThat(regressions()).as("the program is correct").doesNotExist();
+  }
+
+  @Test
+  void aHuntThatNeverReachesTheBrokenSyncIsInconclusive() {
+    Ran ran = execute("hunt", "--runs=1", "--threads=1", "--break-sync=skip:fsync:nothing");
+
+    assertThat(ran.status()).as(ran.out()).isEqualTo(2);
+    assertThat(ran.out()).containsIgnoringWhitespaces("no run reached the sync");
+  }
+
+  @Test
+  void aRegressionKeepsItsDiskModel() throws IOException {
+    Ran ran = hunt("--program=" + store.resolve("bin/rename-before-sync"));
+
+    assertThat(ran.status()).as(ran.out()).isOne();
     assertThat(regressions()).content().contains("--disk-model all");
+  }
+
+  @Test
+  void onExt4AFileThatWasRenamedBeforeItsSyncIsFullOfZeros() {
+    Ran ran =
+        run(
+            "--break-sync=postpone:fsync:snapshot.tmp",
+            "--failpoint=power-loss after rename leaving old-data call 3 then check",
+            "--disk-model=ext4");
+
+    assertThat(ran.status()).as(ran.out()).isOne();
+    assertThat(ran.out())
+        .containsIgnoringWhitespaces("which left zeros. This run can happen on ext4");
   }
 
   @Test
@@ -92,7 +121,7 @@ class CrashPointsIT {
 
     assertThat(any.status()).as(any.out() + any.err()).isOne();
     assertThat(any.out())
-        .containsIgnoringWhitespaces("the rename to snapshot. This can happen on btrfs.");
+        .containsIgnoringWhitespaces("the rename to snapshot. This run can happen on btrfs.");
     assertThat(ext4.status()).as(ext4.out()).isZero();
   }
 

@@ -88,7 +88,7 @@ class NodeDiskIT {
     try (FileChannel file = FileChannel.open(disk.dataDirectory().resolve(name), CREATE, WRITE)) {
       file.write(ByteBuffer.wrap(text.getBytes(UTF_8)), position);
       if (synced) {
-        file.force(false);
+        file.force(true);
       }
     }
   }
@@ -190,7 +190,7 @@ class NodeDiskIT {
     assertThat(read("log")).isEqualTo("first,third,");
   }
 
-  /** Blocks of the disk are written in any order; a file grows only by what is on the disk. */
+  /** Blocks of the disk are written in any order; lost ones are zeros if the size survives. */
   @Tag("nightly")
   @Test
   void aPowerCutCanLeaveAnyPartOfWhatWasNotSynced() throws IOException {
@@ -210,7 +210,7 @@ class NodeDiskIT {
       leftOfPage.add(page.substring(block - 1, block + 1));
       String log = read("log");
       leftOfLog.add(log.length());
-      assertThat(log).matches("first,c*");
+      assertThat(log).matches("first,[c\\x00]*");
     }
     assertThat(leftOfPage).containsExactly("aa", "ab", "ba", "bb");
     assertThat(leftOfLog).containsExactly(6, block, 2 * block, 2 * block + 6);

@@ -192,6 +192,19 @@ class CrashPointSearchTest {
   }
 
   @Test
+  void aClusterWithoutALeaderGetsABareMajorityToo() throws IOException {
+    Path file = directory.resolve("store.yaml");
+    Files.writeString(file, Files.readString(file).replace("nodes: 1", "nodes: 3"));
+
+    GivenOptions survey =
+        ScenarioGenerator.of(given).plan(new Seed(1), CrashSurvey.FORCED, true).options();
+
+    assertThat(survey.value(FaultSettings.FAILPOINT))
+        .isNotEmpty()
+        .allMatch(each -> each.toString().endsWith("bare-majority"));
+  }
+
+  @Test
   void aResumedHuntContinuesTheList() throws IOException {
     generateProgram(1);
     HuntRecord record = new HuntRecord();

@@ -140,7 +140,7 @@ class HuntFileTest {
                 null,
                 List.of(new OtherRun(1034, "logs: 1034", new LinkedHashMap<>())),
                 Map.of(),
-                /* needsPosix= */ false));
+                List.of()));
   }
 
   @Test

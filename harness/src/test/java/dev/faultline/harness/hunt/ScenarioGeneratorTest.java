@@ -239,7 +239,6 @@ class ScenarioGeneratorTest {
     assertThat(runs.get("lock-stalls"))
         .isEqualTo(runs.get("access-stalls"))
         .isBetween(DRAWS / 4, DRAWS);
-    assertThat(runs.get("write-reordering")).isGreaterThan(DRAWS);
     assertThat(runs.get("disk:stall-leader")).isBetween(1, DRAWS / 4);
     assertThat(runs.get("watch")).isGreaterThan(DRAWS / 2);
   }

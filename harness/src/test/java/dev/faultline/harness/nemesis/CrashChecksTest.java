@@ -91,6 +91,18 @@ class CrashChecksTest extends PlansOnACluster {
   }
 
   @Test
+  void aSystemThatCannotServeWithoutTheMinorityGetsItBack() {
+    PlanRunner runner = start("check bare-majority", "check bare-majority");
+    hit("p0", "n2");
+
+    loop.runFor(Duration.ofSeconds(40));
+    serve(runner, /* reads= */ true);
+    hit("p1", "n2");
+
+    assertThat(reachableFrom("n2")).isEqualTo(cluster.nodes());
+  }
+
+  @Test
   void aKillIsFollowedByAPowerLossOnlyAfterTheReads() {
     PlanRunner runner = start("power-loss");
 

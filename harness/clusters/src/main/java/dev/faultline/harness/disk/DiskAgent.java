@@ -1,5 +1,7 @@
 package dev.faultline.harness.disk;
 
+import static com.google.common.collect.ImmutableSet.toImmutableSet;
+
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
 import com.sun.jna.Native;
@@ -189,7 +191,7 @@ public final class DiskAgent {
         Splitter.on(',')
             .splitToStream(parts.get(1))
             .map(FileSystemType::valueOf)
-            .collect(Collectors.toSet()));
+            .collect(toImmutableSet()));
   }
 
   /** Encodes {@code state} for requests and responses. */

@@ -20,7 +20,8 @@ public enum DiskModel {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  Set<FileSystemType> fileSystems() {
+  /** Returns the file systems among which a run chooses. */
+  public Set<FileSystemType> fileSystems() {
     return switch (this) {
       case ALL, V1 -> EnumSet.range(FileSystemType.EXT4, FileSystemType.BTRFS);
       case EXT4 -> EnumSet.of(FileSystemType.EXT4);

@@ -86,11 +86,19 @@ final class PowerLoss {
 
   /**
    * Chooses a state that {@link CrashModel#exposure} has listed. If the user has named a file
-   * system that cannot leave it, that loses all it can instead.
+   * system that cannot leave it, the nearest state that it can leave is chosen.
    */
   void choose(CrashState state, CrashRules rules) throws IOException {
     choose(state);
-    if (!narrowDown(rules) && rules.model.fileSystems().size() == 1) {
+    if (narrowDown(rules) || rules.model.fileSystems().size() > 1) {
+      return;
+    }
+    choose(state == CrashState.OLD_DATA ? CrashState.ZEROS : CrashState.OLD_DATA);
+    boolean isAboutNames =
+        state == CrashState.OLD_NAMES
+            || state == CrashState.BTRFS_NAMES
+            || state == CrashState.POSIX_NAMES;
+    if (isAboutNames || !narrowDown(rules)) {
       chooseAtRandom(rules, /* losesAll= */ true);
     }
   }

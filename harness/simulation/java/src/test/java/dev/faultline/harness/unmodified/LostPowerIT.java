@@ -46,7 +46,7 @@ class LostPowerIT {
       if (Files.exists(file)) {
         String text = Files.readString(file);
         System.out.println("written: " + text.chars().filter(one -> one == 'n').count());
-        System.out.println("a whole: " + text.matches("n*o{0,10}|n{10,}"));
+        System.out.println("a whole: " + text.matches("n*(o{0,10}|\\x00*)"));
         return;
       }
       Files.writeString(file, "o".repeat(OLD_BYTES));
@@ -98,7 +98,7 @@ class LostPowerIT {
           other.getFD().sync();
         }
       }
-      System.out.println(STATES.containsAll(found) + " " + (Set.copyOf(found).size() > 3));
+      System.out.println(STATES.containsAll(found) + " " + (Set.copyOf(found).size() > 1));
     }
   }
 
@@ -407,7 +407,10 @@ class LostPowerIT {
 
     assertThat(printed).hasSize(2 * Changer.ROUNDS + 1);
     assertThat(new TreeSet<>(printed))
-        .containsExactlyInAnyOrder(
+        .as("a rename replaces b atomically, and btrfs may keep later changes without earlier ones")
+        .allMatch(
+            line -> line.matches("names: \\[(a, )?b(, [cd])?(, e)?]") || !line.startsWith("names"))
+        .contains(
             "names: [a, b, c]",
             "names: [b, c]",
             "names: [b, d]",

@@ -79,7 +79,7 @@ class DiskIT {
     assertThat(textAt("sparse", 0)).isEmpty();
     assertThat(pages("dsync")).containsExactly("old", "new");
     assertThat(pages("append")).containsExactly("old");
-    assertThat(pages("zeroed")).containsExactly("old", "old");
+    assertThat(pages("zeroed")).as("later syncs may commit its size").startsWith("old", "old");
     assertThat(pages("left")).containsExactly("left");
     assertThat(pages("right")).containsExactly("right");
     assertThat(pages("first")).containsExactly("old");

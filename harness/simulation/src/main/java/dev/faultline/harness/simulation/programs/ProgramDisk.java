@@ -99,6 +99,8 @@ public abstract class ProgramDisk implements CallSites.Disk {
   public final void attach(String node, SimulationContext context, LongSupplier now) {
     lossListener = losses -> context.events().diskLost(node, losses);
     brokenSync = context.disks().brokenSync();
+    brokenSync.ifPresent(
+        sync -> context.events().featureIgnored("syncs, for --break-sync " + sync));
     if (context.watch() instanceof Tracer observer) {
       tracer = new DiskTracer(observer, node, this::layout, now);
       model.setListener(tracer);

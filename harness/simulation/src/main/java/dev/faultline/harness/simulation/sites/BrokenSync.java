@@ -27,6 +27,11 @@ public record BrokenSync(boolean isPostponed, SitePattern site) {
     return new BrokenSync(parts.getFirst().equals("postpone"), SitePattern.parse(parts.getLast()));
   }
 
+  /** Returns whether it applies to one of the sites that a run has reached. */
+  public boolean isAmong(List<SiteCount> reached) {
+    return reached.stream().anyMatch(each -> each.site().matches(site));
+  }
+
   @Override
   public String toString() {
     return (isPostponed ? "postpone:" : "skip:") + site;
