@@ -5,6 +5,7 @@
 
 static struct timespec due, delay;
 static long start;
+static int is_timed;
 
 static long tenths(clockid_t clock) {
     struct timespec t; clock_gettime(clock, &t);
@@ -26,7 +27,11 @@ static int timer_fd(int flags) {
 }
 static int timerfd_until(void) { return timer_fd(TFD_TIMER_ABSTIME); }
 static int timerfd_for(void) { return timer_fd(0); }
-static int timerfd_cancel(void) { return timer_fd(TFD_TIMER_ABSTIME | TFD_TIMER_CANCEL_ON_SET); }
+// The untimed test also runs on the host, where time synchronization may step the clock at any moment.
+static int timerfd_cancel(void) {
+    int flags = TFD_TIMER_ABSTIME | TFD_TIMER_CANCEL_ON_SET, error = timer_fd(flags);
+    return error == ECANCELED && !is_timed ? timer_fd(flags) : error;
+}
 static int posix_timer(int flags, int signal) {
     timer_t timer; sigset_t set; sigemptyset(&set); sigaddset(&set, signal);
     timer_create(CLOCK_REALTIME, &(struct sigevent) {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = signal}, &timer);
@@ -49,7 +54,8 @@ static void *run(void *argument) {
 }
 
 int main(int count, char **arguments) {
-    int length = count > 1 ? atoi(arguments[1]) : 1;
+    is_timed = count > 1;
+    int length = is_timed ? atoi(arguments[1]) : 1;
     sigset_t all; sigfillset(&all); sigprocmask(SIG_BLOCK, &all, 0);
     start = tenths(CLOCK_MONOTONIC);
     long end = tenths(CLOCK_REALTIME) + length;
@@ -59,7 +65,7 @@ int main(int count, char **arguments) {
     for (struct wait *w = waits; w->name; w++) {
         pthread_join(w->thread, 0);
         printf("%s: %s", w->name, strerror(w->error));
-        if (count > 1) printf(" after %ld", w->ended);
+        if (is_timed) printf(" after %ld", w->ended);
         printf("\n");
     }
     return 0;
