@@ -72,9 +72,6 @@ final class NameChange {
   /** Whether {@link #movesInto} a directory that has been synced. The new name is then durable. */
   boolean hasDurableTarget;
 
-  /** Whether it {@link #movesOutOf} a directory that has been synced. */
-  boolean hasSyncedSource;
-
   /** What a later change may depend on. */
   private final List<Object> provides = new ArrayList<>();
 

@@ -232,7 +232,6 @@ final class UnsyncedEntries {
     for (NameChange change : log) {
       if (isOwn.test(change) || isInside.test(change)) {
         change.hasDurableTarget |= movesInto(change, directory);
-        change.hasSyncedSource |= directory != null && change.movesOutOf(directory);
         journal.commit(XFS, change.sequence + 1);
         if (!isDataOnly || change.kind == Kind.CREATE) {
           journal.commit(EXT4, change.sequence + 1);
@@ -255,11 +254,7 @@ final class UnsyncedEntries {
       }
     }
     markSynced(BTRFS, logged::contains);
-    markSynced(
-        POSIX,
-        isOwn
-            .and(NameChange::addsName)
-            .or(isInside.and(change -> change.hasDurableTarget == change.hasSyncedSource)));
+    markSynced(POSIX, isOwn.and(NameChange::addsName).or(staysInside));
     dropDurable();
   }
 
