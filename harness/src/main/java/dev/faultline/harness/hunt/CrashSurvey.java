@@ -50,6 +50,10 @@ final class CrashSurvey {
   private static final List<String> WORKLOADS =
       List.of("ordered-list", "ordered-list", "write-once");
 
+  /** For systems without those. Locks and leases store too little for a loss to show. */
+  private static final List<String> FALLBACK_WORKLOADS =
+      List.of("append", "append", "watch", "register");
+
   private static final Duration DURATION = Duration.ofSeconds(3);
   private static final Duration DURATION_WITH_MAINTENANCE = Duration.ofSeconds(10);
   private static final int ELECTION_TIMEOUTS = 6;
@@ -72,7 +76,9 @@ final class CrashSurvey {
     run.isCalm = true;
     run.setFaults(List.of());
     run.set(SimulatorFaultOptions.WITHOUT, BACKGROUND_FAULTS);
-    run.chooseWorkload(random, WORKLOADS);
+    run.chooseWorkload(
+        random,
+        WORKLOADS.stream().anyMatch(space.workloads()::containsKey) ? WORKLOADS : FALLBACK_WORKLOADS);
     run.set(CommonOptions.READERS, 50);
     run.set(CommonOptions.OPS_PER_KEY, 100); // The reads after a crash must find the old keys.
     run.concurrentKeys = Math.min(run.concurrentKeys, 2);

@@ -1,5 +1,7 @@
 package dev.faultline.harness.simulation.bundled;
 
+import dev.faultline.harness.system.Variants;
+import java.util.List;
 import dev.faultline.harness.system.etcd.EtcdServer;
 import dev.faultline.raft.server.ServerProtocol;
 import java.util.Optional;
@@ -27,6 +29,14 @@ public final class ShippedSystem extends BundledServer {
   @Override
   public Optional<EtcdServer> withTls(SSLContext context) {
     return Optional.of(new ShippedSystem(context));
+  }
+
+  /** With the default limits, a short run would neither take a snapshot nor start a log segment. */
+  @Override
+  public Variants huntVariants() {
+    List<String> smallFiles =
+        List.of("--snapshot-count=20", "--snapshot-catchup-entries=5", "--max-part-bytes=2000");
+    return new Variants(List.of(), List.of(new Variants.SnapshotRule(100, smallFiles)), List.of());
   }
 
   @Override
