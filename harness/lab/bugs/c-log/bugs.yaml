@@ -18,6 +18,10 @@ bugs:
     what: After a crash during compaction, recovery replays records that the snapshot already contains.
   trusts-page-cache:
     what: After a failed sync, recovery syncs the log again without writing it again.
+  repair-empties-log:
+    what: Recovery removes a torn record by emptying the log, and writing the other records again.
+  recovery-trusts-rename:
+    what: After a crash during compaction, recovery empties the log before it has synced the snapshot's rename.
   cas-race:
     what: Compare-and-set releases the lock between the comparison and the write.
   snapshot-race:

@@ -263,6 +263,8 @@ static void recover(void) {
     if (record.sequence == contiguous_sequence + 1) contiguous_sequence++;
   }
   detect_lost_rename(contiguous_sequence);
+  if (valid_bytes < file.size && canary("repair-empties-log", valid_bytes > 0)) must(truncate("log", 0), "empty log");
+  if (file.size > 0 && last_sequence == snapshot_sequence && canary("recovery-trusts-rename", true)) valid_bytes = 0;
   if (file.size > 0 && !canary("torn-tail-kept", valid_bytes < file.size)) file.size = valid_bytes;
 
   // What was read may exist only in the page cache. After a failed fsync, Linux even marks those pages clean, so

@@ -70,6 +70,10 @@ record CrashPoint(
       points.add(
           new CrashPoint(site, Action.CRASH, Timing.AFTER, left, CrashCheck.Kind.POWER_LOSS));
     }
+    // The recovery may sync something else, which commits the rename only on ext4 and XFS.
+    if (isOwnName(call, state)) {
+      points.add(new CrashPoint(site, Action.CRASH, Timing.AFTER, Optional.of(CrashState.BTRFS_NAMES), LATE_POWER_LOSS));
+    }
     return points;
   }
 
@@ -130,7 +134,7 @@ record CrashPoint(
   }
 
   CrashPoint withoutPowerLossAfterwards() {
-    return new CrashPoint(site, action, timing, state, CHECK);
+    return new CrashPoint(site, action, timing, action == Action.POWER_LOSS ? state : Optional.empty(), CHECK);
   }
 
   String actionAtSite() {

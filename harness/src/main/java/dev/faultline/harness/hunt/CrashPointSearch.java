@@ -42,6 +42,10 @@ import java.util.stream.Stream;
  * --failpoint}. Starting a cluster costs more than several crashes, so the run also gets other
  * points of that example, which take turns. If it has a new finding, its points are tried again one
  * at a time, so that the finding is shown with a single fault.
+ *
+ * <p>Some points exist only after another crash, like those in the repair of a torn write. So a point
+ * that a run has missed next follows the crash that preceded it in its example. After a second miss,
+ * it is added to all the crashes of that example.
  */
 final class CrashPointSearch {
   static final String PART = "crash-points";
@@ -52,7 +56,7 @@ final class CrashPointSearch {
   static final int MAX_POINTS_PER_RUN = 64;
 
   /** A point that this many runs have missed waits until the others have been tried. */
-  private static final int MAX_MISSES = 4;
+  private static final int MAX_MISSES = 3;
 
   private static final int MAX_SUSPECTS = 2;
 
@@ -239,19 +243,31 @@ final class CrashPointSearch {
         first.triesCalmRun()
             ? calmRun(Seed.parse(first.example.seed()))
             : GivenOptions.ofOptions(first.example.options());
+    boolean needsCrash = chosen.stream().noneMatch(each -> each.entry.isOrdinary());
+    boolean repeatsExample =
+        first.entry.misses() > 1
+            || (first.entry.cause().isEmpty()
+                && (needsCrash || (first.example.calm() && first.entry.misses() > 0)));
+    boolean withBareMajority = usesBareMajority(options);
     List<FailpointText> failpoints = new ArrayList<>();
     for (Candidate each : chosen) {
+      boolean wasMissed = each.entry.misses() > 0;
+      boolean followsCause =
+          !repeatsExample
+              && !each.entry.cause().isEmpty()
+              && each.example.seed().equals(first.example.seed())
+              && (needsCrash || wasMissed);
+      if (followsCause) {
+        CrashPoint cause = parse(each.entry.cause());
+        failpoints.add(cause.failpoint(1, sites.isRare(cause.site()), withBareMajority));
+      }
       failpoints.add(
           each.point.failpoint(
               each.entry.misses() > 1 ? 1 : each.entry.call(),
-              !each.entry.isOrdinary() || sites.isRare(each.point.site()),
-              usesBareMajority(options)));
+              wasMissed || !each.entry.isOrdinary() || sites.isRare(each.point.site()),
+              withBareMajority));
     }
-    // The example's own crash points may have led there, as to the repair of a log.
-    boolean keepsEarlier =
-        first.entry.misses() > (first.example.calm() ? 0 : 1)
-            || chosen.stream().noneMatch(each -> each.entry.isOrdinary());
-    return Optional.of(withPoints(options, failpoints, keepsEarlier));
+    return Optional.of(withPoints(options, failpoints, repeatsExample));
   }
 
   private GivenOptions calmRun(Seed seed) {
@@ -366,15 +382,16 @@ final class CrashPointSearch {
             .filter(each ->
                 each.example.seed().equals(first.example.seed())
                     && each.usesCalmRun() == first.usesCalmRun()
+                    && (each.entry.misses() > 1) == (first.entry.misses() > 1)
                     && (each.equals(first)
                         || urgent.contains(each.text)
                         || urgent.size() < POINTS_PER_RUN)));
-    if (first.usesCalmRun()) {
+    if (first.usesCalmRun() && first.entry.misses() <= 1) {
       addUpTo(
           MAX_POINTS_PER_RUN,
           chosen,
           alike.stream()
-              .filter(each -> urgent.contains(each.text) && !chosen.contains(each))
+              .filter(each -> urgent.contains(each.text) && each.entry.misses() <= 1 && !chosen.contains(each))
               .sorted(Comparator.comparingLong(each -> -sites.runsThatReached(each.point.site()))));
     }
     return chosen;

@@ -1,5 +1,8 @@
 package dev.faultline.harness.hunt;
 
+import java.util.LinkedHashSet;
+import java.util.HashSet;
+import java.util.HashMap;
 import static com.google.common.collect.ImmutableSet.toImmutableSet;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
@@ -40,10 +43,11 @@ public final class CrashPoints {
    * @param example the number of a run that passed it
    * @param call at which of the suitable calls the most can be lost
    * @param isOrdinary whether the example passed it outside the recovery from a crash
+   * @param cause the crash point after which the example first passed it; empty if there is none
    */
-  record Entry(int tries, int misses, long example, int call, boolean isOrdinary) {
+  record Entry(int tries, int misses, long example, int call, boolean isOrdinary, String cause) {
     private Entry withCounts(int newTries, int newMisses) {
-      return new Entry(newTries, newMisses, example, call, isOrdinary);
+      return new Entry(newTries, newMisses, example, call, isOrdinary, cause);
     }
   }
 
@@ -107,35 +111,52 @@ public final class CrashPoints {
             new LinkedHashMap<>(run.generatedOptions()),
             run.cost());
     examples.put(run.number(), example);
+    List<Hit> hits = hitsOf(run);
+    Map<String, String> causes = new HashMap<>();
+    hits.forEach(hit -> causes.put(hit.id, hit.point.withoutPowerLossAfterwards().toString()));
+    Set<String> passed = new HashSet<>();
     for (SiteCount count :
         failpoints.size() > MAX_EXAMPLE_FAILPOINTS ? List.<SiteCount>of() : run.run().sites()) {
       for (SiteReach reach : count.reaches()) {
-        Entry seen = new Entry(0, 0, run.number(), reach.streak(), reach.isOrdinary());
-        CrashPoint.at(count.site().name(), reach).stream()
-            .filter(isAllowed)
-            .forEach(point -> points.merge(point.toString(), seen, this::merge));
+        String cause = causes.getOrDefault(reach.precedingFault(), "");
+        Entry seen = new Entry(0, 0, run.number(), reach.streak(), reach.isOrdinary(), cause);
+        for (CrashPoint point : CrashPoint.at(count.site().name(), reach)) {
+          if (isAllowed.test(point)) {
+            passed.add(point.toString());
+            points.merge(point.toString(), seen, this::merge);
+          }
+        }
       }
     }
-    List<CrashPoint> hits = hitsOf(run).stream().map(Hit::point).toList();
-    Set<SitePattern> reached =
-        run.run().sites().stream().map(count -> count.site().name()).collect(toImmutableSet());
-    for (FailpointText failpoint : failpoints) {
-      CrashPoint aim = CrashPoint.of(failpoint.failpoint(), failpoint.failpoint().site());
-      // Another point may have ended the run, diverted it from its example, or had its turn then.
-      if (hits.isEmpty() || (example.valid && example.calm && !reached.contains(aim.site()))) {
-        points.computeIfPresent(
-            aim.toString(),
-            (unused, point) ->
-                example(point).seed().equals(example.seed())
-                    ? point.withCounts(point.tries, point.misses + 1)
-                    : point);
-      }
-    }
-    for (CrashPoint hit : hits) {
-      Entry point = points.getOrDefault(hit.toString(), new Entry(0, 0, run.number(), 1, true));
-      points.put(hit.toString(), point.withCounts(point.tries + 1, 0));
-    }
+    countTries(run, example, hits, passed);
     dropUnusedExamples();
+  }
+
+  private void countTries(HuntedRun run, Example example, List<Hit> hits, Set<String> passed) {
+    Set<String> missed = new LinkedHashSet<>();
+    for (FailpointText each : failpointsOf(run)) {
+      missed.add(CrashPoint.of(each.failpoint(), each.failpoint().site()).toString());
+    }
+    boolean triedNewPoint = false;
+    for (Hit hit : hits) {
+      String text = hit.point.toString();
+      Entry point = points.getOrDefault(text, new Entry(0, 0, run.number(), 1, true, ""));
+      points.put(text, point.withCounts(point.tries + 1, 0));
+      triedNewPoint |= point.tries == 0;
+      missed.remove(text);
+    }
+    for (String text : missed) {
+      Entry point = points.get(text);
+      if (point == null || !example(point).seed().equals(example.seed())) {
+        continue;
+      }
+      // A new point may have ended the run, diverted it from its example, or had its turn then.
+      boolean mayBeDisplaced =
+          !example.valid || !example.calm || passed.contains(text) || missed.contains(point.cause);
+      if (!triedNewPoint || !mayBeDisplaced) {
+        points.put(text, point.withCounts(point.tries, point.misses + 1));
+      }
+    }
   }
 
   /** Adds the list of another shard of the same hunt. */
@@ -165,10 +186,11 @@ public final class CrashPoints {
   /**
    * A crash point at which a failpoint has acted.
    *
+   * @param id the id of its step in the plan
    * @param failpoint as the run's options have it
    * @param event when it acted, as an index into the history
    */
-  record Hit(CrashPoint point, FailpointText failpoint, int event) {}
+  record Hit(String id, CrashPoint point, FailpointText failpoint, int event) {}
 
   /** Returns the crash points that {@code run} has tried, in order. */
   static List<Hit> hitsOf(HuntedRun run) {
@@ -181,7 +203,7 @@ public final class CrashPoints {
             && window.id().equals(FailpointText.stepId(i))
             && text.failpoint().check().isPresent()) {
           SitePattern site = SitePattern.parse(window.attributes().site());
-          hits.add(new Hit(CrashPoint.of(text.failpoint(), site), text, window.startEvent()));
+          hits.add(new Hit(window.id(), CrashPoint.of(text.failpoint(), site), text, window.startEvent()));
         }
       }
     }

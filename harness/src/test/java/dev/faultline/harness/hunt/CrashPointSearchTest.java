@@ -1,5 +1,7 @@
 package dev.faultline.harness.hunt;
 
+import org.junit.jupiter.params.provider.EnumSource;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Sets;
@@ -56,6 +58,10 @@ class CrashPointSearchTest {
   /** Only the first run reaches this site, so no failpoint acts there. */
   private String lostSite = "";
 
+  /** The sites that exist only just after a certain crash, with the start of its text. */
+  private final Map<String, String> repairSites = new TreeMap<>();
+
+  private final List<Map<?, String>> executed = new ArrayList<>();
   private final List<String> acted = new ArrayList<>();
   private long runs;
 
@@ -90,12 +96,25 @@ class CrashPointSearchTest {
     runs++;
     HistoryBuilder history = new HistoryBuilder();
     List<FailpointText> failpoints = options.value(FaultSettings.FAILPOINT);
+    executed.add(options.texts());
+    Map<String, String> causesBySite = new TreeMap<>();
+    String previous = "";
     int turns = 10;
     for (int i = 0; i < failpoints.size(); i++) {
       Failpoint failpoint = failpoints.get(i).failpoint();
       String site = failpoint.site().toString();
-      boolean acts = program.containsKey(site) && !site.equals(lostSite) && turns-- > 0;
+      boolean isReached =
+          !repairSites.containsKey(site)
+              || (previous.startsWith(repairSites.get(site))
+                  && failpoint.check().orElseThrow().inRecovery());
+      boolean acts = program.containsKey(site) && isReached && !site.equals(lostSite) && turns-- > 0;
       if (acts) {
+        previous = failpoints.get(i).toString();
+        for (Map.Entry<String, String> repair : repairSites.entrySet()) {
+          if (previous.startsWith(repair.getValue())) {
+            causesBySite.putIfAbsent(repair.getKey(), FailpointText.stepId(i));
+          }
+        }
         acted.add(
             failpoints.get(i).toString().replaceAll(" (call|for) \\w+| optional| in-recovery", ""));
       }
@@ -111,9 +130,11 @@ class CrashPointSearchTest {
     List<SiteCount> sites = new ArrayList<>();
     program.forEach((site, states) -> {
       List<SiteReach> reaches = new ArrayList<>();
-      reaches.add(new SiteReach(Failpoint.Timing.AFTER, null, 1, true));
-      states.forEach(state -> reaches.add(new SiteReach(Failpoint.Timing.AFTER, state, 1, true)));
-      if (runs == 1 || !site.equals(lostSite)) {
+      String cause = causesBySite.get(site);
+      boolean isOrdinary = !repairSites.containsKey(site);
+      reaches.add(new SiteReach(Failpoint.Timing.AFTER, null, 1, isOrdinary, cause));
+      states.forEach(state -> reaches.add(new SiteReach(Failpoint.Timing.AFTER, state, 1, isOrdinary, cause)));
+      if ((isOrdinary || cause != null) && (runs == 1 || !site.equals(lostSite))) {
         sites.add(
             new SiteCount(
                 new CallSite(SitePattern.parse(site), List.of()),
@@ -177,6 +198,50 @@ class CrashPointSearchTest {
             .isEqualTo(states.contains(CrashState.OLD_DATA));
       }
     });
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5})
+  void pointsThatExistOnlyAfterAnotherCrashAreTriedWithoutRepeatingARun(long seed) {
+    generateProgram(seed);
+    List<String> ordinary = List.copyOf(program.keySet());
+    Random random = new Random(seed);
+    for (int i = 0; i < 3; i++) {
+      String site = "resize:log:main/repair@%06x".formatted(i);
+      repairSites.put(site, "crash after " + ordinary.get(random.nextInt(ordinary.size())));
+      program.put(site, List.of(CrashState.OLD_DATA));
+    }
+
+    SiteCoverage coverage = hunt(new SiteCoverage(), Shard.UNSHARDED, MAX_RUNS);
+
+    assertThat(coverage.untriedCrashPoints()).isEmpty();
+    assertThat(repairSites.keySet())
+        .allMatch(site -> acted.contains("crash after " + site + " then check"));
+    assertThat(executed).doesNotHaveDuplicates();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void everyPointIsAValidFailpointEvenWithoutItsLaterPowerLoss(CrashState state) {
+    SiteReach reach = new SiteReach(Failpoint.Timing.AFTER, state, 1, true, null);
+    assertThat(CALLS.stream().flatMap(call -> CrashPoint.at(SitePattern.parse(call), reach).stream()))
+        .flatMap(point -> List.of(point, point.withoutPowerLossAfterwards()))
+        .isNotEmpty()
+        .allMatch(point -> CrashPoint.parse(point.toString()).equals(point));
+  }
+
+  @Test
+  void aSurveyOfTheBundledServerWritesDataAndTakesSnapshots() {
+    assumeTrue(Runtime.version().feature() >= 25, "the Java simulator needs Java 25");
+    ScenarioGenerator generator =
+        ScenarioGenerator.of(GivenOptions.NONE.with(ClusterSettings.SYSTEM, "raft-server"));
+    for (int seed = 0; seed < 20; seed++) {
+      GivenOptions survey = generator.plan(new Seed(seed), CrashSurvey.FORCED, true).options();
+
+      assertThat(survey.texts().values())
+          .containsAnyOf("append", "watch", "register")
+          .anyMatch(text -> text.contains("--snapshot-count"));
+    }
   }
 
   @Test

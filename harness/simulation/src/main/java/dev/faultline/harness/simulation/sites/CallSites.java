@@ -81,7 +81,7 @@ public final class CallSites {
     /** Records the state of the disk after the call has succeeded. */
     public void end() {
       if (isCounting) {
-        site.recorder.afterCall(node, exposure(node), isOutsideRecovery(node));
+        site.recorder.afterCall(node, exposure(node), isOutsideRecovery(node), lastFailpoints.get(node));
       }
     }
   }
@@ -102,6 +102,7 @@ public final class CallSites {
 
   /** A failpoint, from {@link #arm} to {@link #disarm}. */
   private static final class ArmedFailpoint {
+    final String id;
     final Failpoint failpoint;
     final CompletableFuture<FailpointHit> hit = new CompletableFuture<>();
 
@@ -113,7 +114,8 @@ public final class CallSites {
     boolean isDisarmed;
     Runnable wakeBlockedThread = () -> {};
 
-    ArmedFailpoint(Failpoint failpoint) {
+    ArmedFailpoint(String id, Failpoint failpoint) {
+ this.id = id;
       this.failpoint = failpoint;
     }
   }
@@ -140,6 +142,9 @@ public final class CallSites {
 
   /** The nodes that have restarted, and have not yet sent anything. */
   private final Set<String> startingNodes = new HashSet<>();
+
+  /** The id of the last failpoint that acted on each node while that was not starting. */
+  private final Map<String, String> lastFailpoints = new HashMap<>();
 
   private boolean isCounting;
   private boolean hasRestartedNode;
@@ -204,7 +209,7 @@ public final class CallSites {
    * @return a stage that completes on the event loop once the failpoint has acted
    */
   public CompletionStage<FailpointHit> arm(String id, Failpoint failpoint, List<String> targets) {
-    ArmedFailpoint added = new ArmedFailpoint(failpoint);
+    ArmedFailpoint added = new ArmedFailpoint(id, failpoint);
     targets.forEach(node -> added.calls.put(node, 0));
     armed.put(id, added);
     return added.hit;
@@ -299,7 +304,7 @@ public final class CallSites {
         fileKindsByPath.computeIfAbsent(file.toString(), unused -> CallSite.fileKind(file));
     Visit visit = onCall(node, new SiteKey(call.label(), kind, stack), call, 1);
     if (call == SiteCall.FSYNC) {
-      visit.site.recorder.duringSync(exposure(node), isOutsideRecovery(node));
+      visit.site.recorder.duringSync(exposure(node), isOutsideRecovery(node), lastFailpoints.get(node));
     }
     return visit;
   }
@@ -421,6 +426,9 @@ public final class CallSites {
       }
       armed = due;
       armed.hasFired = true;
+      if (!startingNodes.contains(node)) {
+        lastFailpoints.put(node, armed.id);
+      }
       if (armed.failpoint.action() == Failpoint.Action.STALL || cutsPowerDuringSync()) {
         armed.wakeBlockedThread = wake;
       }
@@ -443,12 +451,24 @@ public final class CallSites {
         if (!each.hasFired
             && !each.isDisarmed
             && (state.isEmpty()
-                || (exposure(node).containsKey(state.get())
+                || (canLeave(state.get(), each.failpoint.action())
                     && each.calls.merge(node, 1, Integer::sum) >= each.failpoint.call()))) {
           return each;
         }
       }
       return null;
+    }
+
+    /**
+     * The state of a kill is that of a later power loss. By then, only btrfs may be able to lose a
+     * name that all file systems can lose now.
+     */
+    private boolean canLeave(CrashState state, Failpoint.Action action) {
+      Set<CrashState> possible = exposure(node).keySet();
+      return possible.contains(state)
+          || (action == Failpoint.Action.CRASH
+              && state == CrashState.BTRFS_NAMES
+              && possible.contains(CrashState.OLD_NAMES));
     }
 
     private void applyUnlessDisarmed() {

@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation.sites;
 
+import org.jspecify.annotations.Nullable;
 import dev.faultline.nemeses.CrashState;
 import dev.faultline.nemeses.Failpoint.Timing;
 import java.util.EnumMap;
@@ -21,8 +22,8 @@ final class ReachRecorder {
   }
 
   /** Records a call that has succeeded; see {@link CallSites.Disk#exposure}. */
-  void afterCall(String node, Map<CrashState, Long> exposure, boolean isOrdinary) {
-    add(new SiteReach(Timing.AFTER, null, 1, isOrdinary));
+  void afterCall(String node, Map<CrashState, Long> exposure, boolean isOrdinary, @Nullable String precedingFault) {
+    add(new SiteReach(Timing.AFTER, null, 1, isOrdinary, precedingFault));
     Map<CrashState, Streak> streaks =
         streaksByNode.computeIfAbsent(node, unused -> new EnumMap<>(CrashState.class));
     for (Map.Entry<CrashState, Long> exposed : exposure.entrySet()) {
@@ -32,14 +33,14 @@ final class ReachRecorder {
       streaks.put(exposed.getKey(), new Streak(oldest, calls));
       add(
           new SiteReach(
-              Timing.AFTER, exposed.getKey(), Math.min(calls, SiteReach.MAX_STREAK), isOrdinary));
+              Timing.AFTER, exposed.getKey(), Math.min(calls, SiteReach.MAX_STREAK), isOrdinary, precedingFault));
     }
   }
 
   /** Records the start of a sync, during which other threads continue. */
-  void duringSync(Map<CrashState, Long> exposure, boolean isOrdinary) {
+  void duringSync(Map<CrashState, Long> exposure, boolean isOrdinary, @Nullable String precedingFault) {
     if (exposure.containsKey(CrashState.OLD_DATA)) {
-      add(new SiteReach(Timing.DURING, CrashState.OLD_DATA, 1, isOrdinary));
+      add(new SiteReach(Timing.DURING, CrashState.OLD_DATA, 1, isOrdinary, precedingFault));
     }
   }
 

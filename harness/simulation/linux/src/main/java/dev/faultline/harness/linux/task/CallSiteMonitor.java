@@ -74,9 +74,20 @@ final class CallSiteMonitor {
 
   private void endVisit(LinuxThread thread, long result) {
     Visit visit = visits.isEmpty() || result == WAIT ? null : visits.remove(thread);
-    if (visit != null && (result >= 0 || result == PASS_THROUGH)) {
+    if (visit != null && (result >= 0 || (result == PASS_THROUGH && !oftenFails(thread)))) {
       visit.end();
     }
+  }
+
+  /**
+   * Programs create directories that exist, and remove files that do not. Such a call is no crash
+   * point, and the result of a call that is passed to the kernel is unknown here.
+   */
+  private static boolean oftenFails(LinuxThread thread) {
+    return switch (thread.syscall()) {
+      case MKDIR, MKDIRAT, UNLINK, UNLINKAT, RMDIR -> true;
+      default -> false;
+    };
   }
 
   // Failpoints.
@@ -157,7 +168,7 @@ final class CallSiteMonitor {
   /** Counts a call that bypasses the scheduler, which none does while a failpoint could act. */
   static void countUnscheduled(LinuxThread thread) {
     try {
-      report(thread, Visit::end, unused -> {});
+      report(thread, oftenFails(thread) ? unused -> {} : Visit::end, unused -> {});
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
