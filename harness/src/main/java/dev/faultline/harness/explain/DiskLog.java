@@ -359,6 +359,7 @@ final class DiskLog {
                     .formatted(
                         NumberText.seconds(call.nanos),
                         call.hasFailed ? "failed" : "had not returned"))
-            .orElse(change.isPresent() ? " No sync of the file had begun since." : "");
+            .or(() -> change.map(call -> call.isRename() ? " A rename requires a sync of its directory." : " No sync of the file had begun since."))
+            .orElse("");
   }
 }

@@ -1,5 +1,7 @@
 package dev.faultline.harness.explain;
 
+import dev.faultline.results.DiskLossText;
+import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
@@ -112,6 +114,10 @@ public final class Explainer {
       finding = shrink(stored, shrinkInto);
     }
     RunReport report = withShrinkWarnings(finding.report());
+    DiskLosses losses = DiskLosses.beforeViolation(report.history(), report.results());
+    if (!losses.losses().isEmpty()) {
+      notes.add(DiskLossText.describe(losses));
+    }
     FindingMatcher matcher = finding.matcher();
     Violation violation = matcher.original();
     ExplanationFiles files = new ExplanationFiles(report.directory());

@@ -117,11 +117,14 @@ class CrashPointsIT {
         "--failpoint=power-loss after fsync:log:compact leaving btrfs-names then check";
 
     Ran any = run(NO_DIRECTORY_SYNC, failpoint);
+    Ran explained =
+        CommandLineFixture.run("explain", "latest", "--no-shrink", "--time-limit=1s", "--out=" + directory);
     Ran ext4 = run(NO_DIRECTORY_SYNC, failpoint, "--disk-model=ext4");
 
     assertThat(any.status()).as(any.out() + any.err()).isOne();
     assertThat(any.out())
         .containsIgnoringWhitespaces("the rename to snapshot. This run can happen on btrfs.");
+    assertThat(explained.out()).containsIgnoringWhitespaces("This run can happen on btrfs.");
     assertThat(ext4.status()).as(ext4.out()).isZero();
   }
 
