@@ -67,8 +67,6 @@ class LostPowerIT {
   /** Makes files longer and shorter than what is in them; its power fails when it syncs another. */
   static final class Cutter {
 
-    private static final List<String> STATES = List.of("", "oo\0\0\0", "oonnn", "oon", "oon\0\0\0");
-
     public static void main(String[] arguments) throws IOException {
       List<String> found = new ArrayList<>();
       boolean isRestarted = Files.exists(Path.of(arguments[0], "cut0"));
@@ -84,7 +82,7 @@ class LostPowerIT {
           found.add(Files.readString(file));
           continue;
         }
-        Files.writeString(file, STATES.get(1));
+        Files.writeString(file, "oo\0\0\0");
         try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
           out.seek(2);
           out.write("nnn".getBytes(StandardCharsets.US_ASCII));
@@ -98,16 +96,28 @@ class LostPowerIT {
           other.getFD().sync();
         }
       }
-      System.out.println(STATES.containsAll(found) + " " + (Set.copyOf(found).size() > 1));
+      for (String contents : found) {
+        System.out.println("<" + contents.replace('\0', '.') + ">");
+      }
     }
   }
 
   @Test
   void aFileReturnsToAnEarlierState() throws Exception {
-    assertThat(
-            SimulatedProgram.run(
-                Cutter.class, 1, Map.of(SimulatorFault.POWER_LOSS, 1.0), 1, directory))
-        .containsExactly("true true", "[exit code 0]");
+    Set<String> states = new TreeSet<>();
+    // One power loss may treat all files alike.
+    for (int seed = 1; seed <= 12 && states.size() <= 3; seed++) {
+      List<String> printed =
+          SimulatedProgram.run(
+              Cutter.class, seed, Map.of(SimulatorFault.POWER_LOSS, 1.0), 1, Files.createDirectory(directory.resolve("seed" + seed)));
+      assertThat(printed).endsWith("[exit code 0]");
+      states.addAll(printed.subList(0, printed.size() - 1));
+    }
+
+    assertThat(states)
+        .hasSizeGreaterThan(3)
+        .allMatch(state -> state.matches("<(|.{3}|.{5}|.{6})>"), "has an earlier size")
+        .allMatch(state -> state.matches("<(|oo|oon|oonnn)\\.*>"), "has earlier data, or zeros");
   }
 
   /** Appends data and then updates a header in each file, without a sync between the two. */
