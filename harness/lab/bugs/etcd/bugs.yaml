@@ -4,6 +4,7 @@ language: Go
 origin: released
 buggy: --system=etcd --program=bookworm/usr/bin/etcd
 fixed: --system=etcd --program=sid/usr/bin/etcd
+mutated: --system=etcd --program=sid/usr/bin/etcd --disk-model=xfs --workload=register
 bugs:
   "10219":
     what: A node cannot start after a crash while it saves a received snapshot.
@@ -34,3 +35,19 @@ bugs:
   20221-events:
     what: A watch of a future revision gets old events.
     kind: 'unasked-change: future start revision'
+syncs:
+  log: {site: 'fsync:N.wal:WAL.Save'}
+  snapshot-record: {site: 'fsync:N.wal:WAL.SaveSnapshot'}
+  state-after-snapshot: {site: 'fsync:N.wal:WAL.Sync'}
+  snapshot: {site: 'fsync:N.snap'}
+  received-database: {site: 'fsync:*:SaveDBFrom'}
+  pages: {site: 'fsync:db*:Tx.write'}
+  meta-page: {site: 'fsync:db*:Tx.writeMeta'}
+  grown-database:
+    site: fsync:db*:DB.grow
+    skip: &size The sync of the pages covers the new size too.
+    postpone: *size
+  repaired-log:
+    site: fsync:N.wal:wal.Repair
+    skip: &repeated A lost repair is repeated, and the next sync of the log covers it.
+    postpone: *repeated

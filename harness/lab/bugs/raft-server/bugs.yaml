@@ -18,3 +18,19 @@ bugs:
     what: Never reconnects to a peer.
   forget-revisions:
     what: Reuses revisions after restarting from a snapshot.
+syncs:
+  log: {site: 'fsync:wal-N.log:LogStorage.append/SegmentWriter.append'}
+  boot-record: {site: 'fsync:wal-N.log:LogStorage.init/SegmentWriter.append'}
+  repaired-log:
+    site: fsync:wal-N.log:replayLast
+    skip: &boot The sync of the boot record covers it before the server listens.
+    postpone: *boot
+  finished-segment:
+    site: fsync:wal-N.log:SegmentWriter.finish
+    postpone: It completes before the next segment gets its name.
+  new-segment: {site: 'fsync:wal-next.tmp'}
+  new-segment-name: {site: 'fsync:.:SegmentDirectory.create'}
+  snapshot: {site: 'fsync:snap-next.tmp'}
+  snapshot-name:
+    site: fsync:.:SnapshotDirectory.finish
+    postpone: It completes before anything depends on the snapshot.

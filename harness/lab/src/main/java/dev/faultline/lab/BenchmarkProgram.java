@@ -71,6 +71,7 @@ record BenchmarkProgram(
                     "reserved",
                     "buggy",
                     "fixed",
+                    "mutated",
                     "random",
                     "reached",
                     "triggered",
@@ -81,10 +82,11 @@ record BenchmarkProgram(
         .entries()
         .forEach((name, entry) -> bugs.add(readBug(name, entry.value(), file)));
     List<String> fixed = split(file.required("fixed", "every program needs this key").value());
+    List<String> mutated = file.text("mutated").map(text -> split(text.value())).orElse(fixed);
     List<Mutant> mutants = new ArrayList<>();
     file.childMapping("syncs", List.of())
         .entries()
-        .forEach((name, entry) -> mutants.addAll(readMutants(name, entry.value(), fixed)));
+        .forEach((name, entry) -> mutants.addAll(readMutants(name, entry.value(), mutated)));
     return new BenchmarkProgram(
         directory,
         isTrue(file, "reserved"),
