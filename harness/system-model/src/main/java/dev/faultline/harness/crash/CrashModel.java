@@ -468,6 +468,7 @@ public final class CrashModel implements Closeable {
         case Entries(long mark) -> entries.commit(succeeds ? mark : 0);
         case Names names -> {
           if (succeeds) {
+            noteDirectorySync(names);
             entries.sync(names.inode, names.directory, names.isDataOnly, names.mark);
           }
         }
@@ -500,6 +501,19 @@ public final class CrashModel implements Closeable {
     }
     while (cleanFiles.size() > MAX_CLEAN_FILES) {
       forget(cleanFiles.keySet().iterator().next());
+    }
+  }
+
+  private void noteDirectorySync(Names sync) {
+    Directory directory = sync.directory;
+    if (directory == null) {
+      return;
+    }
+    for (NameChange change : entries.log()) {
+      UnsyncedFile file = files.get(change.targets.getFirst().inode());
+      if (file != null && change.isIn(directory)) {
+        file.noteDirectorySync(sync.mark);
+      }
     }
   }
 

@@ -190,7 +190,7 @@ final class FileOutcome {
   private int limit(long mark, boolean overwritesInPlace) {
     int index = sizeCount;
     while (index < log.size()
-        && (log.get(index).sequence() < Math.max(mark, file.syncedResizeMark())
+        && (log.get(index).sequence() < Math.max(mark, file.loggedMark())
             || (overwritesInPlace && !log.get(index).changesSize()))) {
       index++;
     }

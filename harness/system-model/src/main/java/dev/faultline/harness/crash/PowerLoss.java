@@ -250,8 +250,7 @@ final class PowerLoss {
           type == BTRFS
               ? Math.max(outcome.newestSize(), outcome.newestData())
               : outcome.newestSize();
-      // On btrfs, the sync of a range may write the whole file.
-      mark = Math.max(mark, type == BTRFS && newest < outcome.file.syncedResizeMark() ? 0 : newest);
+      mark = Math.max(mark, type == BTRFS && newest < outcome.file.loggedMark() ? 0 : newest);
     }
     for (NameChange change : names) {
       if (keptNames.keeps(change) && !(type == BTRFS && journal.mayBeLogged(change.sequence))) {

@@ -248,7 +248,7 @@ final class UnsyncedEntries {
     for (NameChange change : log) {
       if (directory != null && staysInside.test(change)) {
         logged.addAll(
-            change.movesOutOf(directory)
+            change.movesOutOf(directory) && !change.syncedOn.contains(BTRFS)
                 ? finalNames(change.targets.getFirst().inode(), mark)
                 : Set.of(change));
       }

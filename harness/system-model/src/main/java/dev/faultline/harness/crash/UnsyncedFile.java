@@ -53,6 +53,9 @@ final class UnsyncedFile {
   /** The resizes before this mark are durable, although older writes are not. */
   private long syncedResizeMark;
 
+  /** The mark of the latest sync of a directory in which the file had a new name. */
+  private long directorySyncMark;
+
   /** The number of the latest rename with which this file replaced another, or -1. */
   private long replacementSequence = -1;
 
@@ -371,6 +374,18 @@ final class UnsyncedFile {
 
   long syncedResizeMark() {
     return syncedResizeMark;
+  }
+
+  void noteDirectorySync(long mark) {
+    directorySyncMark = Math.max(directorySyncMark, mark);
+  }
+
+  /**
+   * Returns the mark up to which btrfs may have logged this file without committing anything else. It
+   * does so at the sync of a range, and at that of a directory in which the file is new.
+   */
+  long loggedMark() {
+    return Math.max(syncedResizeMark, directorySyncMark);
   }
 
   long replacementSequence() {

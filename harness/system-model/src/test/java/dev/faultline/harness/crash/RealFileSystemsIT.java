@@ -42,7 +42,7 @@ class RealFileSystemsIT {
   /** Programs after which btrfs or XFS left states that surprised an earlier model. */
   private static final long[] REGRESSIONS = {
     1134, 1274, 1309, 1380, 1395, 1435, 1447, 1462, 1569, 1587, 1978, 1995, 3651, 3739, 3862, 4015,
-    4099, 6668
+    4099, 6668, 910245, 910815
   };
 
   private static final int MAX_ATTEMPTS = 5_000;
