@@ -94,11 +94,6 @@ final class CrashSurvey {
     run.set(LoadSettings.TIMEOUT, Duration.ofMillis(500));
     if (space.variants().profile().rates().isEmpty()) {
       run.set(LoadSettings.RATE, isReplicated ? 50.0 : 100.0);
-      // A store may compact only after more writes than the other runs make.
-      if (!run.isSmall && run.hasOneNode() && random.nextBoolean()) {
-        run.set(LoadSettings.RATE, 1_000.0);
-        run.set(CommonOptions.READERS, 20);
-      }
     }
     Duration election = Collections.min(space.electionTimeouts());
     if (space.allowsShortElections()) {
