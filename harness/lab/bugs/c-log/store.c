@@ -263,16 +263,20 @@ static void recover(void) {
     if (record.sequence == contiguous_sequence + 1) contiguous_sequence++;
   }
   detect_lost_rename(contiguous_sequence);
-  if (valid_bytes < file.size && canary("repair-empties-log", valid_bytes > 0)) must(truncate("log", 0), "empty log");
+  bool is_intact = valid_bytes == file.size;
+  if (!is_intact && canary("repair-empties-log", valid_bytes > 0)) must(truncate("log", 0), "empty log");
   if (file.size > 0 && last_sequence == snapshot_sequence && canary("recovery-trusts-rename", true)) valid_bytes = 0;
-  if (file.size > 0 && !canary("torn-tail-kept", valid_bytes < file.size)) file.size = valid_bytes;
+  if (file.size > 0 && !canary("torn-tail-kept", !is_intact)) file.size = valid_bytes;
 
   // What was read may exist only in the page cache. After a failed fsync, Linux even marks those pages clean, so
   // they must be written again. Overwriting the log with the same bytes is safe if the power fails.
   log_fd = must(open("log", O_WRONLY | O_CREAT, 0644), "open log");
-  if (canary("trusts-page-cache", file.size > 0)) must(lseek(log_fd, file.size, SEEK_SET), "seek log");
-  else must(write_all(log_fd, file), "write log");
-  must(ftruncate(log_fd, file.size), "truncate log");
+  if (is_intact && canary("trusts-page-cache", file.size > 0)) {
+    must(lseek(log_fd, file.size, SEEK_SET), "seek log");
+  } else {
+    must(write_all(log_fd, file), "write log");
+    must(ftruncate(log_fd, file.size), "truncate log");
+  }
   must(fsync(log_fd), "sync log");
   must(fsync(directory_fd), "sync directory");
   durable_sequence = last_sequence;

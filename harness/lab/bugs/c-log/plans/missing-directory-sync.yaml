@@ -7,9 +7,5 @@ rate: 100
 duration: 3s
 recovery: 5s
 without: power-loss,stall,delay,loss
-plan: |
-  {"version": 1, "steps": [
-    {"id": "power1", "at": "200ms", "for": "100ms",
-     "fault": "failpoint:power-loss", "nodes": ["n1"], "timing": "after", "site": "fsync:log:compact"},
-    {"id": "power2", "at": "1s", "for": "100ms",
-     "fault": "failpoint:power-loss", "nodes": ["n1"], "timing": "after", "site": "fsync:log:compact"}]}
+faults: none
+failpoint: power-loss after fsync:log:compact leaving btrfs-names for 100ms

@@ -198,7 +198,7 @@ class NodeDiskIT {
     chance = new SplittableRandom(1);
     Set<String> leftOfPage = new TreeSet<>();
     Set<Integer> leftOfLog = new TreeSet<>();
-    for (int cut = 0; cut < 100; cut++) {
+    for (int cut = 0; cut < 1000 && leftOfPage.size() + leftOfLog.size() < 8; cut++) {
       become(DiskState.HEALTHY, true);
       write("page", "a".repeat(2 * block), 0, true);
       write("page", "b".repeat(2 * block), 0, false);
