@@ -8,4 +8,4 @@ duration: 3s
 recovery: 5s
 without: power-loss,stall,delay,loss
 faults: none
-failpoint: power-loss after fsync:log:compact leaving btrfs-names for 100ms
+failpoint: power-loss after fsync:log:compact leaving btrfs-names for 100ms optional

@@ -14,7 +14,7 @@ public enum CrashState {
   ZEROS,
   /** Like {@link #OLD_DATA}, but the latest write survives. */
   LAST_WRITE,
-  /** Everything survives, except the end of the latest write. */
+  /** The end of the latest write is lost, and so are the unsynced writes to other files. */
   TORN_WRITE,
   /** Everything is lost that btrfs can lose. There, a sync commits no change to other files. */
   BTRFS_NAMES,

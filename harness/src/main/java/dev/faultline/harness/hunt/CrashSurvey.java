@@ -79,6 +79,9 @@ final class CrashSurvey {
     run.chooseWorkload(
         random,
         WORKLOADS.stream().anyMatch(space.workloads()::containsKey) ? WORKLOADS : FALLBACK_WORKLOADS);
+    if (run.isSmall) { // Only with few keys do the reads after a crash see the interrupted write.
+      run.chooseWorkload(random, List.of("ordered-list"));
+    }
     run.set(CommonOptions.READERS, 50);
     run.set(CommonOptions.OPS_PER_KEY, 100); // The reads after a crash must find the old keys.
     run.concurrentKeys = Math.min(run.concurrentKeys, 2);

@@ -78,7 +78,7 @@ class CrashPointsIT {
     Ran ran = hunt("--break-sync=skip:fsync:log:recover");
 
     assertThat(ran.status()).as(ran.out()).isOne();
-    assertThat(ran.out()).containsIgnoringWhitespaces("This run can happen on ext4, XFS and btrfs");
+    assertThat(ran.out()).containsIgnoringWhitespaces("unsynced writes to log");
     assertThat(regressions()).as("the program is correct").doesNotExist();
   }
 

@@ -114,8 +114,8 @@ final class PowerLoss {
       case ZEROS -> outcomes.values().forEach(FileOutcome::keepAllSizes);
       case LAST_WRITE -> lastWritten().ifPresent(FileOutcome::keepLastWrite);
       case TORN_WRITE -> {
-        outcomes.values().forEach(FileOutcome::keepAll);
         Optional<FileOutcome> last = lastWritten();
+        last.ifPresent(FileOutcome::keepAll);
         if (last.isPresent() && last.get().file.canTearWrite(/* losesPower= */ true)) {
           boolean crossesBlock = last.get().file.canTearWrite(/* losesPower= */ false);
           last.get().tearLastWrite(random, crossesBlock ? BLOCK_BYTES : DataFile.SECTOR_BYTES);
