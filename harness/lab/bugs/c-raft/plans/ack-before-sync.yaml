@@ -1,6 +1,6 @@
 # The only follower with an acknowledged entry loses power during its sync, and the leader dies.
 cluster: simulated
-seed: 1
+seed: 2
 nodes: 3
 workload: write-once
 duration: 5s

@@ -1,6 +1,6 @@
 # A power loss after a compaction brings back the old log.
 cluster: simulated
-seed: 1
+seed: 3
 nodes: 1
 workload: ordered-list
 keys: 1
