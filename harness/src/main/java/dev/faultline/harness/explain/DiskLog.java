@@ -359,7 +359,11 @@ final class DiskLog {
                     .formatted(
                         NumberText.seconds(call.nanos),
                         call.hasFailed ? "failed" : "had not returned"))
-            .or(() -> change.map(call -> call.isRename() ? " A rename requires a sync of its directory." : " No sync of the file had begun since."))
+            .or(() ->
+                change.map(call ->
+                    call.isRename()
+                        ? " A rename requires a sync of its directory."
+                        : " No sync of the file had begun since."))
             .orElse("");
   }
 }

@@ -1,6 +1,5 @@
 package dev.faultline.harness.explain;
 
-import dev.faultline.results.DiskLossText;
 import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
@@ -26,6 +25,7 @@ import dev.faultline.harness.story.NodeEventCollector;
 import dev.faultline.harness.story.Story;
 import dev.faultline.harness.system.StoryStep;
 import dev.faultline.harness.vary.ExperimentRunner;
+import dev.faultline.results.DiskLossText;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.OperationText;
 import dev.faultline.results.RunDirectory;

@@ -72,7 +72,13 @@ record CrashPoint(
     }
     // The recovery may sync something else, which commits the rename only on ext4 and XFS.
     if (isOwnName(call, state)) {
-      points.add(new CrashPoint(site, Action.CRASH, Timing.AFTER, Optional.of(CrashState.BTRFS_NAMES), LATE_POWER_LOSS));
+      points.add(
+          new CrashPoint(
+              site,
+              Action.CRASH,
+              Timing.AFTER,
+              Optional.of(CrashState.BTRFS_NAMES),
+              LATE_POWER_LOSS));
     }
     return points;
   }
@@ -134,7 +140,8 @@ record CrashPoint(
   }
 
   CrashPoint withoutPowerLossAfterwards() {
-    return new CrashPoint(site, action, timing, action == Action.POWER_LOSS ? state : Optional.empty(), CHECK);
+    return new CrashPoint(
+        site, action, timing, action == Action.POWER_LOSS ? state : Optional.empty(), CHECK);
   }
 
   String actionAtSite() {

@@ -43,9 +43,9 @@ import java.util.stream.Stream;
  * points of that example, which take turns. If it has a new finding, its points are tried again one
  * at a time, so that the finding is shown with a single fault.
  *
- * <p>Some points exist only after another crash, like those in the repair of a torn write. So a point
- * that a run has missed next follows the crash that preceded it in its example. After a second miss,
- * it is added to all the crashes of that example.
+ * <p>Some points exist only after another crash, like those in the repair of a torn write. So a
+ * point that a run has missed next follows the crash that preceded it in its example. After a
+ * second miss, it is added to all the crashes of that example.
  */
 final class CrashPointSearch {
   static final String PART = "crash-points";
@@ -391,7 +391,8 @@ final class CrashPointSearch {
           MAX_POINTS_PER_RUN,
           chosen,
           alike.stream()
-              .filter(each -> urgent.contains(each.text) && each.entry.misses() <= 1 && !chosen.contains(each))
+              .filter(each ->
+                  urgent.contains(each.text) && each.entry.misses() <= 1 && !chosen.contains(each))
               .sorted(Comparator.comparingLong(each -> -sites.runsThatReached(each.point.site()))));
     }
     return chosen;

@@ -1,8 +1,5 @@
 package dev.faultline.harness.hunt;
 
-import java.util.LinkedHashSet;
-import java.util.HashSet;
-import java.util.HashMap;
 import static com.google.common.collect.ImmutableSet.toImmutableSet;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
@@ -19,7 +16,10 @@ import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.plan.FailpointText;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -203,7 +203,9 @@ public final class CrashPoints {
             && window.id().equals(FailpointText.stepId(i))
             && text.failpoint().check().isPresent()) {
           SitePattern site = SitePattern.parse(window.attributes().site());
-          hits.add(new Hit(window.id(), CrashPoint.of(text.failpoint(), site), text, window.startEvent()));
+          hits.add(
+              new Hit(
+                  window.id(), CrashPoint.of(text.failpoint(), site), text, window.startEvent()));
         }
       }
     }

@@ -78,7 +78,9 @@ final class CrashSurvey {
     run.set(SimulatorFaultOptions.WITHOUT, BACKGROUND_FAULTS);
     run.chooseWorkload(
         random,
-        WORKLOADS.stream().anyMatch(space.workloads()::containsKey) ? WORKLOADS : FALLBACK_WORKLOADS);
+        WORKLOADS.stream().anyMatch(space.workloads()::containsKey)
+            ? WORKLOADS
+            : FALLBACK_WORKLOADS);
     if (run.isSmall) { // Only with few keys do the reads after a crash see the interrupted write.
       run.chooseWorkload(random, List.of("ordered-list"));
     }

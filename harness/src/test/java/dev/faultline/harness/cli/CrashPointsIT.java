@@ -118,7 +118,8 @@ class CrashPointsIT {
 
     Ran any = run(NO_DIRECTORY_SYNC, failpoint);
     Ran explained =
-        CommandLineFixture.run("explain", "latest", "--no-shrink", "--time-limit=1s", "--out=" + directory);
+        CommandLineFixture.run(
+            "explain", "latest", "--no-shrink", "--time-limit=1s", "--out=" + directory);
     Ran ext4 = run(NO_DIRECTORY_SYNC, failpoint, "--disk-model=ext4");
 
     assertThat(any.status()).as(any.out() + any.err()).isOne();

@@ -1,8 +1,7 @@
 package dev.faultline.harness.hunt;
 
-import org.junit.jupiter.params.provider.EnumSource;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.collect.Sets;
 import dev.faultline.checkers.Verdict;
@@ -42,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Hunts in a fake program, which keeps its own record of the failpoints that have acted. */
@@ -107,7 +107,8 @@ class CrashPointSearchTest {
           !repairSites.containsKey(site)
               || (previous.startsWith(repairSites.get(site))
                   && failpoint.check().orElseThrow().inRecovery());
-      boolean acts = program.containsKey(site) && isReached && !site.equals(lostSite) && turns-- > 0;
+      boolean acts =
+          program.containsKey(site) && isReached && !site.equals(lostSite) && turns-- > 0;
       if (acts) {
         previous = failpoints.get(i).toString();
         for (Map.Entry<String, String> repair : repairSites.entrySet()) {
@@ -133,7 +134,8 @@ class CrashPointSearchTest {
       String cause = causesBySite.get(site);
       boolean isOrdinary = !repairSites.containsKey(site);
       reaches.add(new SiteReach(Failpoint.Timing.AFTER, null, 1, isOrdinary, cause));
-      states.forEach(state -> reaches.add(new SiteReach(Failpoint.Timing.AFTER, state, 1, isOrdinary, cause)));
+      states.forEach(
+          state -> reaches.add(new SiteReach(Failpoint.Timing.AFTER, state, 1, isOrdinary, cause)));
       if ((isOrdinary || cause != null) && (runs == 1 || !site.equals(lostSite))) {
         sites.add(
             new SiteCount(
@@ -224,7 +226,8 @@ class CrashPointSearchTest {
   @EnumSource
   void everyPointIsAValidFailpointEvenWithoutItsLaterPowerLoss(CrashState state) {
     SiteReach reach = new SiteReach(Failpoint.Timing.AFTER, state, 1, true, null);
-    assertThat(CALLS.stream().flatMap(call -> CrashPoint.at(SitePattern.parse(call), reach).stream()))
+    assertThat(
+            CALLS.stream().flatMap(call -> CrashPoint.at(SitePattern.parse(call), reach).stream()))
         .flatMap(point -> List.of(point, point.withoutPowerLossAfterwards()))
         .isNotEmpty()
         .allMatch(point -> CrashPoint.parse(point.toString()).equals(point));

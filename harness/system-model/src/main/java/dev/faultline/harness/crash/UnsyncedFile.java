@@ -381,8 +381,8 @@ final class UnsyncedFile {
   }
 
   /**
-   * Returns the mark up to which btrfs may have logged this file without committing anything else. It
-   * does so at the sync of a range, and at that of a directory in which the file is new.
+   * Returns the mark up to which btrfs may have logged this file without committing anything else.
+   * It does so at the sync of a range, and at that of a directory in which the file is new.
    */
   long loggedMark() {
     return Math.max(syncedResizeMark, directorySyncMark);

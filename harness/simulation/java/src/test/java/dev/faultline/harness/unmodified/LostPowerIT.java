@@ -109,7 +109,11 @@ class LostPowerIT {
     for (int seed = 1; seed <= 12 && states.size() <= 3; seed++) {
       List<String> printed =
           SimulatedProgram.run(
-              Cutter.class, seed, Map.of(SimulatorFault.POWER_LOSS, 1.0), 1, Files.createDirectory(directory.resolve("seed" + seed)));
+              Cutter.class,
+              seed,
+              Map.of(SimulatorFault.POWER_LOSS, 1.0),
+              1,
+              Files.createDirectory(directory.resolve("seed" + seed)));
       assertThat(printed).endsWith("[exit code 0]");
       states.addAll(printed.subList(0, printed.size() - 1));
     }

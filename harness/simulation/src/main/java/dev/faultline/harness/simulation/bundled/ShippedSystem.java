@@ -1,9 +1,9 @@
 package dev.faultline.harness.simulation.bundled;
 
 import dev.faultline.harness.system.Variants;
-import java.util.List;
 import dev.faultline.harness.system.etcd.EtcdServer;
 import dev.faultline.raft.server.ServerProtocol;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;

@@ -81,7 +81,8 @@ public final class CallSites {
     /** Records the state of the disk after the call has succeeded. */
     public void end() {
       if (isCounting) {
-        site.recorder.afterCall(node, exposure(node), isOutsideRecovery(node), lastFailpoints.get(node));
+        site.recorder.afterCall(
+            node, exposure(node), isOutsideRecovery(node), lastFailpoints.get(node));
       }
     }
   }
@@ -115,7 +116,7 @@ public final class CallSites {
     Runnable wakeBlockedThread = () -> {};
 
     ArmedFailpoint(String id, Failpoint failpoint) {
- this.id = id;
+      this.id = id;
       this.failpoint = failpoint;
     }
   }
@@ -304,7 +305,8 @@ public final class CallSites {
         fileKindsByPath.computeIfAbsent(file.toString(), unused -> CallSite.fileKind(file));
     Visit visit = onCall(node, new SiteKey(call.label(), kind, stack), call, 1);
     if (call == SiteCall.FSYNC) {
-      visit.site.recorder.duringSync(exposure(node), isOutsideRecovery(node), lastFailpoints.get(node));
+      visit.site.recorder.duringSync(
+          exposure(node), isOutsideRecovery(node), lastFailpoints.get(node));
     }
     return visit;
   }

@@ -1,12 +1,12 @@
 package dev.faultline.harness.simulation.sites;
 
-import org.jspecify.annotations.Nullable;
 import dev.faultline.nemeses.CrashState;
 import dev.faultline.nemeses.Failpoint.Timing;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Collects the {@link SiteReach situations} in which one site is called. */
 final class ReachRecorder {
@@ -22,7 +22,11 @@ final class ReachRecorder {
   }
 
   /** Records a call that has succeeded; see {@link CallSites.Disk#exposure}. */
-  void afterCall(String node, Map<CrashState, Long> exposure, boolean isOrdinary, @Nullable String precedingFault) {
+  void afterCall(
+      String node,
+      Map<CrashState, Long> exposure,
+      boolean isOrdinary,
+      @Nullable String precedingFault) {
     add(new SiteReach(Timing.AFTER, null, 1, isOrdinary, precedingFault));
     Map<CrashState, Streak> streaks =
         streaksByNode.computeIfAbsent(node, unused -> new EnumMap<>(CrashState.class));
@@ -33,12 +37,17 @@ final class ReachRecorder {
       streaks.put(exposed.getKey(), new Streak(oldest, calls));
       add(
           new SiteReach(
-              Timing.AFTER, exposed.getKey(), Math.min(calls, SiteReach.MAX_STREAK), isOrdinary, precedingFault));
+              Timing.AFTER,
+              exposed.getKey(),
+              Math.min(calls, SiteReach.MAX_STREAK),
+              isOrdinary,
+              precedingFault));
     }
   }
 
   /** Records the start of a sync, during which other threads continue. */
-  void duringSync(Map<CrashState, Long> exposure, boolean isOrdinary, @Nullable String precedingFault) {
+  void duringSync(
+      Map<CrashState, Long> exposure, boolean isOrdinary, @Nullable String precedingFault) {
     if (exposure.containsKey(CrashState.OLD_DATA)) {
       add(new SiteReach(Timing.DURING, CrashState.OLD_DATA, 1, isOrdinary, precedingFault));
     }

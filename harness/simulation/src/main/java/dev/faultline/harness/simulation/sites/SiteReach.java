@@ -11,10 +11,15 @@ import org.jspecify.annotations.Nullable;
  * @param streak the most calls in a row, up to {@link #MAX_STREAK}, at which the same change could
  *     be lost. A change that stays unsynced has probably been acknowledged.
  * @param isOrdinary whether it occurred outside the recovery from a crash
- * @param precedingFault the id of the last failpoint that had acted on the running node when it first
- *     occurred; null if none had
+ * @param precedingFault the id of the last failpoint that had acted on the running node when it
+ *     first occurred; null if none had
  */
-public record SiteReach(Timing timing, @Nullable CrashState state, int streak, boolean isOrdinary, @Nullable String precedingFault) {
+public record SiteReach(
+    Timing timing,
+    @Nullable CrashState state,
+    int streak,
+    boolean isOrdinary,
+    @Nullable String precedingFault) {
 
   /** By the third call, the request that made the first has been answered. */
   static final int MAX_STREAK = 3;
@@ -25,6 +30,10 @@ public record SiteReach(Timing timing, @Nullable CrashState state, int streak, b
 
   SiteReach merge(SiteReach other) {
     return new SiteReach(
-        timing, state, Math.max(streak, other.streak), isOrdinary || other.isOrdinary, precedingFault);
+        timing,
+        state,
+        Math.max(streak, other.streak),
+        isOrdinary || other.isOrdinary,
+        precedingFault);
   }
 }
