@@ -302,7 +302,11 @@ final class JavaSiteMonitor implements FileHooks.Disk {
 
   private @Nullable Pending takePending() {
     Pending taken = pending;
-    if (taken == null || !taken.thread.equals(Thread.currentThread())) {
+    // A thread that writes the node's log must not block, because the output locks are shared with
+    // other nodes and with the code that kills this one.
+    if (taken == null
+        || !taken.thread.equals(Thread.currentThread())
+        || Thread.holdsLock(process.output())) {
       return null;
     }
     pending = null;

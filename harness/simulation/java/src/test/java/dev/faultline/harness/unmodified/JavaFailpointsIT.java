@@ -68,6 +68,28 @@ class JavaFailpointsIT {
             "[exit code 0]");
   }
 
+  /** Prints more than the log's buffer holds, between creating a file and writing to it. */
+  @SimulatedProgram.Failpoints("crash after create:state")
+  static final class Printer {
+    public static void main(String[] arguments) throws IOException {
+      Path state = Path.of(arguments[0], "state");
+      if (Files.exists(state)) {
+        System.out.println("restarted with " + Files.size(state) + " bytes");
+        return;
+      }
+      try (var out = new FileOutputStream(state.toFile())) {
+        System.out.println("x".repeat(100_000));
+        out.write(1);
+      }
+    }
+  }
+
+  @Test
+  void aPendingCrashDoesNotActWhileTheProgramPrints() throws Exception {
+    assertThat(SimulatedProgram.run(Printer.class, 1, directory))
+        .endsWith("restarted with 0 bytes", "[exit code 0]");
+  }
+
   /** Writes through one descriptor, and first syncs through another. */
   @SimulatedProgram.Failpoints("error during fsync:log")
   static final class Flusher {
