@@ -91,6 +91,13 @@ class CrashPointsIT {
   }
 
   @Test
+  void aHuntPassesIfTheBrokenSyncIsRedundant() {
+    Ran ran = execute("hunt", "--runs=2", "--threads=1", "--break-sync=skip:fsync:.:recover");
+
+    assertThat(ran.status()).as(ran.out()).isZero();
+  }
+
+  @Test
   void aRegressionKeepsItsDiskModel() throws IOException {
     Ran ran = hunt("--program=" + store.resolve("bin/rename-before-sync"));
 

@@ -253,14 +253,13 @@ final class JavaSiteMonitor implements FileHooks.Disk {
     List<StackFrame> stack = stacks.current();
     Path name = disk.model().directory().relativize(file);
     disk.onFileCall();
-    Visit visit =
-        call == SiteCall.FSYNC && disk.breaksSync(name, stack)
-            ? null
-            : sites.onFileCall(process.name(), call, name, stack);
-    Statics.stepsLeft = steps;
-    if (visit == null) {
+    if (call == SiteCall.FSYNC && disk.breaksSync(name, stack)) {
+      sites.onBrokenSync(process.name(), name, stack);
+      Statics.stepsLeft = steps;
       return false;
     }
+    Visit visit = sites.onFileCall(process.name(), call, name, stack);
+    Statics.stepsLeft = steps;
     Trigger trigger = visit.trigger();
     boolean isBefore = trigger != null && trigger.failpoint().timing() == Timing.BEFORE;
     if (trigger != null

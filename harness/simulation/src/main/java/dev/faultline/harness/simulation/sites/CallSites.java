@@ -333,6 +333,18 @@ public final class CallSites {
 
   /** Counts a call {@code weight} times, to make up for sampling. */
   private Visit onCall(String node, SiteKey key, SiteCall call, long weight) {
+    NamedSite site = count(node, key, call, weight);
+    return new Visit(
+        node, site, armed.isEmpty() ? null : countAndFindTrigger(node, site, key.stack));
+  }
+
+  /** Counts a sync that a {@link BrokenSync} replaces. It has no crash points. */
+  public void onBrokenSync(String node, Path file, List<StackFrame> stack) {
+    SiteKey key = new SiteKey(SiteCall.FSYNC.label(), CallSite.fileKind(file), stack);
+    var unused = count(node, key, SiteCall.FSYNC, 1);
+  }
+
+  private NamedSite count(String node, SiteKey key, SiteCall call, long weight) {
     NamedSite site = byStack.get(key);
     if (site == null) {
       NamedSite found = new NamedSite(CallSite.of(call, key.target, key.stack));
@@ -343,8 +355,7 @@ public final class CallSites {
       }
     }
     site.count.calls().merge(node, weight, Long::sum);
-    return new Visit(
-        node, site, armed.isEmpty() ? null : countAndFindTrigger(node, site, key.stack));
+    return site;
   }
 
   /**

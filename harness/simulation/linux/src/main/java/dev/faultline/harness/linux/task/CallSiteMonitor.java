@@ -203,6 +203,7 @@ final class CallSiteMonitor {
     if (kind == SiteCall.FSYNC
         && thread.syscall() != SystemCall.MSYNC
         && disk.breaksSync(name, stack)) {
+      sites.onBrokenSync(node, name, stack);
       disk.breakSync(
           FdInfo.procLink(thread, thread.argument(0)), thread.syscall() == SystemCall.FDATASYNC);
       return false;
