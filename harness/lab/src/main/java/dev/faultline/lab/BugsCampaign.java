@@ -57,6 +57,12 @@ final class BugsCampaign extends LabCommand {
   @Nullable Path baseline;
 
   @Option(
+      names = "--column",
+      paramLabel = "NAME",
+      description = "measure only current, baseline or random; --resume then joins the columns")
+  @Nullable String column;
+
+  @Option(
       names = "--check-plans",
       description = "do not hunt; check that each plan shows its bug, and passes without it")
   boolean checksPlans;
@@ -182,7 +188,11 @@ final class BugsCampaign extends LabCommand {
       throws IOException, InterruptedException {
     BugTable table = new BugTable();
     for (BenchmarkProgram program : programs) {
-      List<Search> searches = searches(program);
+      List<Search> searches =
+          searches(program).stream()
+              .filter(search -> column == null || search.name.equals(column))
+              .toList();
+      require(!searches.isEmpty(), "--column must be current, or with --baseline, baseline or random");
       List<List<BenchmarkBug>> builds = new ArrayList<>(program.bugsByBuild());
       builds.addFirst(List.of()); // The control comes first, since it fills the caches.
       for (List<BenchmarkBug> bugs : builds) {
