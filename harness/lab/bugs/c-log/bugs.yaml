@@ -22,6 +22,8 @@ bugs:
     what: Recovery removes a torn record by emptying the log, and writing the other records again.
   recovery-trusts-rename:
     what: After a crash during compaction, recovery empties the log before it has synced the snapshot's rename.
+  unsynced-format-file:
+    what: The first start writes a file that every later start needs, and never syncs it.
   cas-race:
     what: Compare-and-set releases the lock between the comparison and the write.
   snapshot-race:

@@ -247,7 +247,23 @@ static void detect_lost_rename(long contiguous_sequence) {
   free(file.data);
 }
 
+// Checks the file that names the data format, which the first start writes without a sync.
+static void check_format(void) {
+  struct buffer file = read_file("format");
+  if (!file.data) {
+    int fd = must(open("format.tmp", O_WRONLY | O_CREAT | O_TRUNC, 0644), "create format");
+    must(write_all(fd, (struct buffer){"1\n", 2}), "write format");
+    close(fd);
+    must(rename("format.tmp", "format"), "rename format");
+  } else if (strcmp(file.data, "1\n") != 0) {
+    canary("unsynced-format-file", true);
+    errx(1, "fatal: unknown data format");
+  }
+  free(file.data);
+}
+
 static void recover(void) {
+  if (canary("unsynced-format-file", false)) check_format();
   long snapshot_sequence = load_snapshot(), contiguous_sequence = snapshot_sequence;
   last_sequence = snapshot_sequence;
   struct buffer file = read_file("log");

@@ -4,7 +4,7 @@ language: Go
 origin: released
 buggy: --system=etcd --program=bookworm/usr/bin/etcd
 fixed: --system=etcd --program=sid/usr/bin/etcd
-mutated: --system=etcd --program=sid/usr/bin/etcd --disk-model=xfs --workload=register
+mutated: --system=etcd --program=sid/usr/bin/etcd --disk-model=xfs --workload=register --nodes=1
 bugs:
   "10219":
     what: A node cannot start after a crash while it saves a received snapshot.
@@ -38,9 +38,11 @@ bugs:
 syncs:
   log: {site: 'fsync:N.wal:WAL.Save'}
   snapshot-record: {site: 'fsync:N.wal:WAL.SaveSnapshot'}
-  state-after-snapshot: {site: 'fsync:N.wal:WAL.Sync'}
+  state-after-snapshot:
+    site: fsync:N.wal:WAL.Sync
+    mutated: &cluster --system=etcd --program=sid/usr/bin/etcd --disk-model=xfs --workload=register --nodes=3
   snapshot: {site: 'fsync:N.snap'}
-  received-database: {site: 'fsync:*:SaveDBFrom'}
+  received-database: {site: 'fsync:*:SaveDBFrom', mutated: *cluster}
   pages: {site: 'fsync:db*:Tx.write'}
   meta-page: {site: 'fsync:db*:Tx.writeMeta'}
   grown-database:

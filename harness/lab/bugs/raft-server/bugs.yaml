@@ -3,6 +3,7 @@ language: Java
 origin: planted
 buggy: --system=raft-server --deviation={bug}
 fixed: --system=raft-server
+mutated: --system=raft-server --nodes=1
 bugs:
   acknowledge-before-commit:
     what: Answers once the leader has appended a write.
@@ -20,7 +21,10 @@ bugs:
     what: Reuses revisions after restarting from a snapshot.
 syncs:
   log: {site: 'fsync:wal-N.log:LogStorage.append/SegmentWriter.append'}
-  boot-record: {site: 'fsync:wal-N.log:LogStorage.init/SegmentWriter.append'}
+  boot-record:
+    site: fsync:wal-N.log:LogStorage.init/SegmentWriter.append
+    skip: &vote A single node syncs its own vote before it serves. In a cluster, this mutant may be harmful.
+    postpone: *vote
   repaired-log:
     site: fsync:wal-N.log:replayLast
     skip: &boot The sync of the boot record covers it before the server listens.
@@ -29,8 +33,11 @@ syncs:
     site: fsync:wal-N.log:SegmentWriter.finish
     postpone: It completes before the next segment gets its name.
   new-segment: {site: 'fsync:wal-next.tmp'}
-  new-segment-name: {site: 'fsync:.:SegmentDirectory.create'}
+  new-segment-name:
+    site: fsync:.:SegmentDirectory.create
+    postpone: It completes before the next write is synced, and no deletion in that directory can persist without it.
   snapshot: {site: 'fsync:snap-next.tmp'}
   snapshot-name:
     site: fsync:.:SnapshotDirectory.finish
+    skip: The directory is synced again for the next segment, before any file is deleted.
     postpone: It completes before anything depends on the snapshot.

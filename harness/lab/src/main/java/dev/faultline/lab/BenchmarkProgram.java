@@ -97,12 +97,14 @@ record BenchmarkProgram(
   }
 
   private static List<Mutant> readMutants(String name, YamlNode node, List<String> fixed) {
-    YamlNode.Mapping sync = node.mapping(name, List.of("site", "kind", "skip", "postpone"));
+    YamlNode.Mapping sync =
+        node.mapping(name, List.of("site", "mutated", "kind", "skip", "postpone"));
     String site = sync.required("site", "every sync needs this key").value();
     Pattern kind = Pattern.compile(sync.text("kind").map(YamlNode.Text::value).orElse(""));
     List<Mutant> mutants = new ArrayList<>();
     for (String how : List.of("skip", "postpone")) {
-      List<String> options = new ArrayList<>(fixed);
+      List<String> options =
+          new ArrayList<>(sync.text("mutated").map(text -> split(text.value())).orElse(fixed));
       options.add("--break-sync=" + how + ":" + site);
       BenchmarkBug bug =
           new BenchmarkBug(

@@ -192,7 +192,8 @@ final class BugsCampaign extends LabCommand {
           searches(program).stream()
               .filter(search -> column == null || search.name.equals(column))
               .toList();
-      require(!searches.isEmpty(), "--column must be current, or with --baseline, baseline or random");
+      require(
+          !searches.isEmpty(), "--column must be current, or with --baseline, baseline or random");
       List<List<BenchmarkBug>> builds = new ArrayList<>(program.bugsByBuild());
       builds.addFirst(List.of()); // The control comes first, since it fills the caches.
       for (List<BenchmarkBug> bugs : builds) {
@@ -273,7 +274,9 @@ final class BugsCampaign extends LabCommand {
       }
     }
     FileTree.delete(directory);
-    List<String> options = new ArrayList<>(List.of("--seed=" + seed, "--time-limit=999h"));
+    List<String> options = new ArrayList<>(List.of("--seed=" + seed));
+    // The limit selects the JVM's compilers. Mutants get those of a default hunt, which is short.
+    options.add(testsMutants ? "--runs=99" : "--time-limit=999h");
     options.addAll(bugs.isEmpty() ? program.fixedOptions() : bugs.getFirst().options());
     options.addAll(search.options);
     try (HuntScorer scorer = new HuntScorer(directory, bugs)) {
