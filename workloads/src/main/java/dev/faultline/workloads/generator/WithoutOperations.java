@@ -12,7 +12,8 @@ import java.util.function.Predicate;
 public record WithoutOperations(Generator inner, Predicate<Operation> isOmitted)
     implements GeneratorDecorator {
 
-  private static final Outcome SKIPPED =
+  /** The outcome that the inner generator sees for an omitted operation. */
+  public static final Outcome SKIPPED =
       new Outcome.Fail(new OperationError("skipped", "this run omits such operations", true));
 
   /**

@@ -10,6 +10,8 @@ import dev.faultline.workloads.generator.Context;
 import dev.faultline.workloads.generator.Generator;
 import dev.faultline.workloads.generator.Generators;
 import dev.faultline.workloads.generator.OnDemandGenerator;
+import dev.faultline.workloads.generator.OperationEvent;
+import dev.faultline.workloads.generator.WithoutOperations;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -35,6 +37,7 @@ public final class WriteOnceWorkload implements Workload {
           unused -> new WriteOnceWorkload());
 
   private static final int RECENT_KEYS = 8;
+  private static final int KEYS_AT_RISK = 4;
   private static final int OLD_KEY_READ_ONE_IN = 4;
 
   private WriteOnceWorkload() {}
@@ -61,7 +64,7 @@ public final class WriteOnceWorkload implements Workload {
 
   @Override
   public Generator mainPhase(List<String> nodes, int concurrency) {
-    return new Operations(0);
+    return new Operations(0, 0, /* replacesWrite= */ false);
   }
 
   /**
@@ -83,13 +86,34 @@ public final class WriteOnceWorkload implements Workload {
             .toArray(Generator[]::new));
   }
 
-  private record Operations(long keyCount) implements OnDemandGenerator {
+  /**
+   * The run skips writes while it checks a crash. Each of those is replaced by a read of one of the
+   * latest keys in turn, because the crash may have lost them.
+   */
+  private record Operations(long keyCount, long skippedWrites, boolean replacesWrite)
+      implements OnDemandGenerator {
+    @Override
+    public Generator afterCompletion(OperationEvent.Completed completed) {
+      return keyCount > 1
+              && completed.operation() instanceof Operation.Write
+              && completed.outcome().equals(WithoutOperations.SKIPPED)
+          ? new Operations(keyCount - 1, skippedWrites + 1, /* replacesWrite= */ true)
+          : this;
+    }
+
     @Override
     public NextOperation draw(Context context, int thread) {
+      if (replacesWrite) {
+        long key = keyCount - 1 - skippedWrites % Math.min(keyCount, KEYS_AT_RISK);
+        return new NextOperation(
+            new Operation.Read("k" + key),
+            new Operations(keyCount, skippedWrites, /* replacesWrite= */ false));
+      }
       RandomGenerator random = context.random();
       if (keyCount == 0 || random.nextBoolean()) {
         return new NextOperation(
-            new Operation.Write("k" + keyCount, keyCount + 1), new Operations(keyCount + 1));
+            new Operation.Write("k" + keyCount, keyCount + 1),
+            new Operations(keyCount + 1, skippedWrites, /* replacesWrite= */ false));
       }
       long oldest =
           random.nextInt(OLD_KEY_READ_ONE_IN) == 0 ? 0 : Math.max(0, keyCount - RECENT_KEYS);
