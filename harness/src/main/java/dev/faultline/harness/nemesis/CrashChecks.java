@@ -38,8 +38,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CrashChecks {
   private static final int READS = 6;
+
+  /** Peers refill the node after its turn, so the final reads would not show what these miss. */
+  private static final int READS_WITH_BARE_MAJORITY = 12;
+
   private static final int WRITES = 4;
   private static final long POLL_NANOS = Duration.ofMillis(10).toNanos();
+
+  private static final Duration RETRANSMISSION_WAIT = Duration.ofMillis(500);
 
   /** How long a turn lasts if no client reports its operations, as with test commands. */
   private static final Duration BLIND_WAIT = Duration.ofSeconds(2);
@@ -156,11 +162,21 @@ public final class CrashChecks {
         .filter(each -> !each.check().inRecovery() || sparesRecovery)
         .forEach(FailpointInjector::withdraw);
     // Until clients have written again, the peers that are cut off must not refill the last node.
-    if (failpoint.check().withBareMajority() && (!holdsWrites || minority.contains(node))) {
+    boolean keepsMinority = holdsWrites || awaitsRetransmission(failpoint);
+    if (failpoint.check().withBareMajority() && (!keepsMinority || minority.contains(node))) {
       replaceMinority(failpoint.definition.id(), node);
     }
     // After an error, the node must get the chance to acknowledge what it could not write.
     holdsWrites = reads > 0 && failpoint.definition.fault().action().killsTargets();
+  }
+
+  /**
+   * Returns whether the restarted node keeps its peers until its power fails. They repeat the
+   * interrupted write, which it may then acknowledge without a sync.
+   */
+  private static boolean awaitsRetransmission(FailpointInjector failpoint) {
+    return failpoint.check().withBareMajority()
+        && failpoint.check().kind() == CrashCheck.Kind.POWER_LOSS;
   }
 
   /** Cuts off as many nodes as possible, other than {@code spared}: first those that were not. */
@@ -182,8 +198,18 @@ public final class CrashChecks {
     partition =
         launch(id + "-minority", UNLIMITED, new Fault(StandardFault.PARTITION, shape, next));
     if (previous != null) {
-      loop.post(previous::abort);
+      heal(previous, "ended to cut off another minority");
     }
+  }
+
+  private void heal(Step step, String reason) {
+    loop.post(() -> {
+      if (step.isActive() && step.injector() instanceof StateInjector injector) {
+        injector.stopEarly(reason);
+      } else {
+        step.abort();
+      }
+    });
   }
 
   private Step launch(String id, Duration duration, Fault fault) {
@@ -203,11 +229,16 @@ public final class CrashChecks {
   }
 
   private void read(FailpointInjector failpoint, String node) {
-    long enough = reads > 0 ? reads + READS : 0;
+    int count = failpoint.check().withBareMajority() ? READS_WITH_BARE_MAJORITY : READS;
+    long enough = reads > 0 ? reads + count : 0;
     long startNanos = loop.nowNanos();
+    long earliestEndNanos =
+        startNanos + (awaitsRetransmission(failpoint) ? RETRANSMISSION_WAIT.toNanos() : 0);
     // Some workloads read only after they have written, so the wait must end without reads too.
     await(
-        () -> reads >= enough || loop.nowNanos() - startNanos > 2 * BLIND_WAIT.toNanos(),
+        () ->
+            (reads >= enough && loop.nowNanos() >= earliestEndNanos)
+                || loop.nowNanos() - startNanos > 2 * BLIND_WAIT.toNanos(),
         MAX_OUTAGE,
         () -> {
           holdsWrites = false;
@@ -289,7 +320,7 @@ public final class CrashChecks {
       next.run();
     } else if (loop.nowNanos() >= deadlineNanos && turn != null && partition != null) {
       // Not every replicated system can serve without a minority.
-      loop.post(partition::abort);
+      heal(partition, "ended because the other nodes did not serve");
       partition = null;
       needsAllNodes = true;
       await(condition, MAX_OUTAGE, next, timeout);

@@ -156,7 +156,8 @@ final class StateInjector extends Injector {
     stopEarly(CUT_SHORT);
   }
 
-  private void stopEarly(String reason) {
+  /** Ends the active fault. The history records the reason. */
+  void stopEarly(String reason) {
     stopReason = reason;
     step.stop();
   }

@@ -91,6 +91,21 @@ class CrashChecksTest extends PlansOnACluster {
   }
 
   @Test
+  void aKilledNodeKeepsItsPeersUntilThePowerLossThatFollows() {
+    PlanRunner runner = start("power-loss bare-majority");
+
+    hit("p0", "n2");
+    serve(runner, /* reads= */ false);
+    IntStream.range(0, 20).forEach(i -> runner.crashChecks().readServed());
+    loop.runFor(Duration.ofMillis(50));
+    assertThat(reachableFrom("n2")).containsExactly("n1", "n2", "n3");
+
+    hit("p0-power-loss", "n2");
+    serve(runner, /* reads= */ false);
+    assertThat(reachableFrom("n2")).containsExactly("n2", "n4", "n5");
+  }
+
+  @Test
   void aSystemThatCannotServeWithoutTheMinorityGetsItBack() {
     PlanRunner runner = start("check bare-majority", "check bare-majority");
     hit("p0", "n2");
