@@ -163,6 +163,7 @@ public final class CallSites {
     if (isCounting) {
       hasRestartedNode = true;
       startingNodes.add(node);
+      byName.values().forEach(site -> site.recorder.onStart(node));
     }
   }
 

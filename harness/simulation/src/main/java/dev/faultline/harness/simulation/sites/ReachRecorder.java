@@ -21,6 +21,14 @@ final class ReachRecorder {
     this.reaches = reaches;
   }
 
+  /**
+   * Ends the streaks of a node that restarts. Otherwise, a crash point in the recovery would wait
+   * for several restarts.
+   */
+  void onStart(String node) {
+    streaksByNode.remove(node);
+  }
+
   /** Records a call that has succeeded; see {@link CallSites.Disk#exposure}. */
   void afterCall(
       String node,
