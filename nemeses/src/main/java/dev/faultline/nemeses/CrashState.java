@@ -21,6 +21,11 @@ public enum CrashState {
   /** Like {@link #BTRFS_NAMES}, and a rename is lost even if the file has been synced since. */
   POSIX_NAMES;
 
+  /** Returns whether it undoes changes to names. */
+  public boolean losesNames() {
+    return this == OLD_NAMES || this == BTRFS_NAMES || this == POSIX_NAMES;
+  }
+
   /** Returns its name, as users write it. */
   public String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

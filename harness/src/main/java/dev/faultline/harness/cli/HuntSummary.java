@@ -76,7 +76,12 @@ record HuntSummary(
       @Nullable String report,
       @Nullable Disk disk) {}
 
-  /** What a finding's run lost, and on which file systems any of its runs can happen. */
+  /**
+   * The power losses of a finding.
+   *
+   * @param losses the unsynced changes that its stored run lost
+   * @param fileSystems those that can produce at least one of its runs
+   */
   record Disk(List<String> losses, List<String> fileSystems, boolean onlyPosix) {
     static @Nullable Disk of(DiskLosses all, List<String> fileSystems) {
       return all.losses().isEmpty()

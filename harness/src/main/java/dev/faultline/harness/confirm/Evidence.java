@@ -123,8 +123,8 @@ final class Evidence {
   }
 
   /**
-   * Returns whether a failpoint waited in vain for its state of the disk, although its site was
-   * called. That is what a new sync achieves.
+   * Returns whether a failpoint's site was called, but never with the unsynced changes that the
+   * failpoint would undo. This is expected after a fix that adds a sync.
    */
   private static boolean hadNothingToLose(FaultStep step, List<SiteCount> sites) {
     Failpoint failpoint = step.fault().failpoint();

@@ -128,15 +128,17 @@ record CrashPoint(
 
   /** Returns whether it undoes changes to names, which can stay unsynced over many sites. */
   boolean losesNames() {
-    return leaves(CrashState.OLD_NAMES)
-        || leaves(CrashState.BTRFS_NAMES)
-        || leaves(CrashState.POSIX_NAMES);
+    return state.filter(CrashState::losesNames).isPresent();
   }
 
   /** Returns whether it can undo a part of a repair. */
   boolean losesData() {
     return action == Action.POWER_LOSS
         && (leaves(CrashState.OLD_DATA) || leaves(CrashState.LAST_WRITE));
+  }
+
+  boolean isKillThenPowerLoss() {
+    return action == Action.CRASH && then == CrashCheck.Kind.POWER_LOSS;
   }
 
   CrashPoint withoutPowerLossAfterwards() {
@@ -168,7 +170,7 @@ record CrashPoint(
       return call == SiteCall.WRITE || call == SiteCall.FSYNC ? 3 : 4;
     }
     if (action == Action.CRASH) {
-      return then != CHECK || call == SiteCall.SEND ? 3 : changesName ? 1 : 2;
+      return then == LATE_POWER_LOSS || call == SiteCall.SEND ? 3 : changesName ? 1 : 2;
     }
     return switch (state.orElse(CrashState.OLD_DATA)) {
       case OLD_DATA -> changesName || isAcknowledged ? 0 : lasts || call == SiteCall.SEND ? 1 : 2;

@@ -23,11 +23,13 @@ import dev.faultline.nemeses.plan.FailpointText;
 import dev.faultline.results.campaign.Shard;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,6 +48,9 @@ import java.util.stream.Stream;
  * <p>Some points exist only after another crash, like those in the repair of a torn write. So a
  * point that a run has missed next follows the crash that preceded it in its example. After a
  * second miss, it is added to all the crashes of that example.
+ *
+ * <p>After the urgent points, every other run tries the {@link RepairCrashes} of a torn write. The
+ * other pairs follow the list.
  */
 final class CrashPointSearch {
   static final String PART = "crash-points";
@@ -58,6 +63,9 @@ final class CrashPointSearch {
   /** A point that this many runs have missed waits until the others have been tried. */
   private static final int MAX_MISSES = 3;
 
+  /** In a cluster, peers may repeat a second write after the kill, whose sync covers the first. */
+  private static final int KILL_THEN_POWER_LOSS_TURNS = 3;
+
   private static final int MAX_SUSPECTS = 2;
 
   private record Candidate(String text, CrashPoint point, Entry entry, Example example) {
@@ -68,6 +76,11 @@ final class CrashPointSearch {
     /** Most points do not need their example's faults, which cost time and obscure the cause. */
     boolean triesCalmRun() {
       return !example.calm() && entry.tries() == 0 && entry.misses() == 0;
+    }
+
+    /** Returns whether it has been missed both on its own and after its cause. */
+    boolean needsWholeExample() {
+      return entry.misses() > 1;
     }
 
     boolean usesCalmRun() {
@@ -89,10 +102,11 @@ final class CrashPointSearch {
 
   private final Map<String, CrashPoint> parsed = new HashMap<>();
   private final Set<CrashState> harmfulStates = EnumSet.noneOf(CrashState.class);
-  private final Set<String> combined = new HashSet<>();
+  private final RepairCrashes repairCrashes = new RepairCrashes();
   private final Set<String> seenKinds = new HashSet<>();
   private final Deque<Suspect> suspects = new ArrayDeque<>();
   private final Deque<GivenOptions> onOtherFileSystems = new ArrayDeque<>();
+  private boolean lastRunHadPairs;
 
   /** Creates a search. Its runs lack {@code ignoredKeys}, which the system does not use. */
   CrashPointSearch(
@@ -227,25 +241,40 @@ final class CrashPointSearch {
           }
         });
     Set<String> urgent = sort(candidates, taken, seed.fork(PART).random().nextLong());
-    if (candidates.isEmpty() || round(candidates.getFirst().entry) > 0) {
-      Optional<GivenOptions> pairs = crashDuringRepair(candidates, seed);
-      if (pairs.isPresent()) {
-        inProgress.put(position, List.of());
-      }
-      if (pairs.isPresent() || candidates.isEmpty() || !retries) {
-        return pairs;
-      }
+    if (candidates.isEmpty()) {
+      return Optional.empty();
     }
-    Candidate first = candidates.getFirst();
+    boolean isExhausted = round(candidates.getFirst().entry) > 0;
+    boolean hasUrgentPoint =
+        candidates.stream()
+            .anyMatch(each -> urgent.contains(each.text) && each.entry.misses() == 0);
+    Optional<GivenOptions> pairs =
+        isExhausted || (!hasUrgentPoint && !lastRunHadPairs)
+            ? crashDuringRepair(seed, /* onlyTornWrites= */ !isExhausted)
+            : Optional.empty();
+    lastRunHadPairs = pairs.isPresent();
+    if (lastRunHadPairs) {
+      inProgress.put(position, List.of());
+      return pairs;
+    }
+    if (isExhausted && !retries) {
+      return Optional.empty();
+    }
     List<Candidate> chosen = chooseCompanions(candidates, urgent);
     inProgress.put(position, chosen.stream().map(Candidate::text).toList());
+    return Optional.of(runFor(chosen));
+  }
+
+  /** Returns a run with the {@code chosen} points, based on the example of the first. */
+  private GivenOptions runFor(List<Candidate> chosen) {
+    Candidate first = chosen.getFirst();
     GivenOptions options =
         first.triesCalmRun()
             ? calmRun(Seed.parse(first.example.seed()))
             : GivenOptions.ofOptions(first.example.options());
     boolean needsCrash = chosen.stream().noneMatch(each -> each.entry.isOrdinary());
     boolean repeatsExample =
-        first.entry.misses() > 1
+        first.needsWholeExample()
             || (first.entry.cause().isEmpty()
                 && (needsCrash || (first.example.calm() && first.entry.misses() > 0)));
     boolean withBareMajority = usesBareMajority(options);
@@ -261,13 +290,17 @@ final class CrashPointSearch {
         CrashPoint cause = parse(each.entry.cause());
         failpoints.add(cause.failpoint(1, sites.isRare(cause.site()), withBareMajority));
       }
-      failpoints.add(
+      FailpointText failpoint =
           each.point.failpoint(
-              each.entry.misses() > 1 ? 1 : each.entry.call(),
+              each.needsWholeExample() ? 1 : each.entry.call(),
               wasMissed || !each.entry.isOrdinary() || sites.isRare(each.point.site()),
-              withBareMajority));
+              withBareMajority);
+      boolean isRepeated =
+          withBareMajority && each.entry.isOrdinary() && each.point.isKillThenPowerLoss();
+      failpoints.addAll(
+          Collections.nCopies(isRepeated ? KILL_THEN_POWER_LOSS_TURNS : 1, failpoint));
     }
-    return Optional.of(withPoints(options, failpoints, repeatsExample));
+    return withPoints(options, failpoints, repeatsExample);
   }
 
   private GivenOptions calmRun(Seed seed) {
@@ -277,30 +310,22 @@ final class CrashPointSearch {
         .withoutAll(ignoredKeys::contains);
   }
 
-  /**
-   * What a crash in the recovery does depends on the damage that is being repaired. So once the
-   * list is exhausted, each point that damages a file is combined with the points of the recovery.
-   */
-  private Optional<GivenOptions> crashDuringRepair(List<Candidate> candidates, Seed seed) {
-    List<Candidate> inRecovery =
-        candidates.stream()
-            .filter(each -> !each.entry.isOrdinary() && each.point.losesData())
-            .limit(POINTS_PER_RUN)
-            .toList();
-    for (Candidate damage : inRecovery.isEmpty() ? List.<Candidate>of() : candidates) {
-      if (damage.entry.isOrdinary() && damage.point.damagesFile() && combined.add(damage.text)) {
-        GivenOptions options = calmRun(seed);
-        boolean withBareMajority = usesBareMajority(options);
-        List<FailpointText> failpoints = new ArrayList<>();
-        for (Candidate each : inRecovery) {
-          failpoints.add(
-              damage.point.withoutPowerLossAfterwards().failpoint(1, false, withBareMajority));
-          failpoints.add(each.point.failpoint(1, true, withBareMajority));
-        }
-        return Optional.of(withPoints(options, failpoints, false));
-      }
+  private Optional<GivenOptions> crashDuringRepair(Seed seed, boolean onlyTornWrites) {
+    Map<CrashPoint, Entry> points = new LinkedHashMap<>();
+    sites.listedCrashPoints().forEach((text, entry) -> points.put(parse(text), entry));
+    points.keySet().removeIf(isAllowed.negate());
+    List<RepairCrashes.Pair> pairs = repairCrashes.next(points, onlyTornWrites, POINTS_PER_RUN);
+    if (pairs.isEmpty()) {
+      return Optional.empty();
     }
-    return Optional.empty();
+    GivenOptions options = calmRun(seed);
+    boolean withBareMajority = usesBareMajority(options);
+    List<FailpointText> failpoints = new ArrayList<>();
+    for (RepairCrashes.Pair pair : pairs) {
+      failpoints.add(pair.damage().failpoint(1, /* inRecovery= */ false, withBareMajority));
+      failpoints.add(pair.inRecovery().failpoint(1, /* inRecovery= */ true, withBareMajority));
+    }
+    return Optional.of(withPoints(options, failpoints, /* keepsEarlier= */ false));
   }
 
   /**
@@ -382,17 +407,17 @@ final class CrashPointSearch {
             .filter(each ->
                 each.example.seed().equals(first.example.seed())
                     && each.usesCalmRun() == first.usesCalmRun()
-                    && (each.entry.misses() > 1) == (first.entry.misses() > 1)
+                    && each.needsWholeExample() == first.needsWholeExample()
                     && (each.equals(first)
                         || urgent.contains(each.text)
                         || urgent.size() < POINTS_PER_RUN)));
-    if (first.usesCalmRun() && first.entry.misses() <= 1) {
+    if (first.usesCalmRun() && !first.needsWholeExample()) {
       addUpTo(
           MAX_POINTS_PER_RUN,
           chosen,
           alike.stream()
               .filter(each ->
-                  urgent.contains(each.text) && each.entry.misses() <= 1 && !chosen.contains(each))
+                  urgent.contains(each.text) && !each.needsWholeExample() && !chosen.contains(each))
               .sorted(Comparator.comparingLong(each -> -sites.runsThatReached(each.point.site()))));
     }
     return chosen;

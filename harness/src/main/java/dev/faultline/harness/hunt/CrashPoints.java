@@ -111,7 +111,7 @@ public final class CrashPoints {
             new LinkedHashMap<>(run.generatedOptions()),
             run.cost());
     examples.put(run.number(), example);
-    List<Hit> hits = hitsOf(run);
+    List<Hit> hits = hitsOf(run, failpoints);
     Map<String, String> causes = new HashMap<>();
     hits.forEach(hit -> causes.put(hit.id, hit.point.withoutPowerLossAfterwards().toString()));
     Set<String> passed = new HashSet<>();
@@ -128,19 +128,24 @@ public final class CrashPoints {
         }
       }
     }
-    countTries(run, example, hits, passed);
+    countTries(run.number(), failpoints, example, hits, passed);
     dropUnusedExamples();
   }
 
-  private void countTries(HuntedRun run, Example example, List<Hit> hits, Set<String> passed) {
+  private void countTries(
+      long number,
+      List<FailpointText> failpoints,
+      Example example,
+      List<Hit> hits,
+      Set<String> passed) {
     Set<String> missed = new LinkedHashSet<>();
-    for (FailpointText each : failpointsOf(run)) {
+    for (FailpointText each : failpoints) {
       missed.add(CrashPoint.of(each.failpoint(), each.failpoint().site()).toString());
     }
     boolean triedNewPoint = false;
     for (Hit hit : hits) {
       String text = hit.point.toString();
-      Entry point = points.getOrDefault(text, new Entry(0, 0, run.number(), 1, true, ""));
+      Entry point = points.getOrDefault(text, new Entry(0, 0, number, 1, true, ""));
       points.put(text, point.withCounts(point.tries + 1, 0));
       triedNewPoint |= point.tries == 0;
       missed.remove(text);
@@ -194,7 +199,10 @@ public final class CrashPoints {
 
   /** Returns the crash points that {@code run} has tried, in order. */
   static List<Hit> hitsOf(HuntedRun run) {
-    List<FailpointText> failpoints = failpointsOf(run);
+    return hitsOf(run, failpointsOf(run));
+  }
+
+  private static List<Hit> hitsOf(HuntedRun run, List<FailpointText> failpoints) {
     List<Hit> hits = new ArrayList<>();
     for (FaultWindow window : FaultWindows.of(run.run().history()).windows()) {
       for (int i = 0; i < failpoints.size(); i++) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("nightly")
 @Tag("deterministic")
 class CrashPointsIT {
-  private static final Path SOURCE = Path.of("lab/bugs/c-log");
+  private static final Path PROGRAMS = Path.of("lab/bugs");
 
   /** The emptied log is synced, which on ext4 and XFS also commits the rename of the snapshot. */
   private static final String NO_DIRECTORY_SYNC = "--break-sync=skip:fsync:.:compact";
@@ -29,10 +29,15 @@ class CrashPointsIT {
   @BeforeAll
   static void compile() throws IOException, InterruptedException {
     assumeTrue(Runtime.version().feature() >= 25, "the Linux simulator needs Java 25");
+    install("c-log", store);
+  }
+
+  private static void install(String program, Path target)
+      throws IOException, InterruptedException {
     for (String name : List.of("store.c", "system.yaml", "bugs.yaml", "install")) {
-      Files.copy(SOURCE.resolve(name), store.resolve(name));
+      Files.copy(PROGRAMS.resolve(program).resolve(name), target.resolve(name));
     }
-    assertThat(new ProcessBuilder("sh", "install").directory(store.toFile()).start().waitFor())
+    assertThat(new ProcessBuilder("sh", "install").directory(target.toFile()).start().waitFor())
         .isZero();
   }
 
@@ -46,7 +51,7 @@ class CrashPointsIT {
   private Ran hunt(String option) {
     return execute(
         "hunt",
-        "--runs=10",
+        "--runs=12",
         "--threads=1",
         "--until-found",
         "--regressions=" + regressions(),
@@ -80,6 +85,34 @@ class CrashPointsIT {
     assertThat(ran.status()).as(ran.out()).isOne();
     assertThat(ran.out()).containsIgnoringWhitespaces("unsynced writes to log");
     assertThat(regressions()).as("the program is correct").doesNotExist();
+  }
+
+  @Test
+  void aHuntFindsAFileThatTheFirstStartNeverSyncs() {
+    Ran ran = hunt("--program=" + store.resolve("bin/unsynced-format-file"));
+
+    assertThat(ran.status()).as(ran.out()).isOne();
+    assertThat(ran.out()).containsIgnoringWhitespaces("unknown data format");
+  }
+
+  @Test
+  void peersDoNotHideAWriteThatARestartedNodeAcknowledgedWithoutASync(@TempDir Path quorum)
+      throws IOException, InterruptedException {
+    install("c-quorum", quorum);
+
+    Ran ran =
+        CommandLineFixture.run(
+            "hunt",
+            "--system=" + quorum.resolve("system.yaml"),
+            "--break-sync=skip:fsync:log:recover",
+            "--seed=1",
+            "--runs=20",
+            "--threads=1",
+            "--until-found",
+            "--out=" + directory);
+
+    assertThat(ran.status()).as(ran.out()).isOne();
+    assertThat(ran.out()).containsIgnoringWhitespaces("unsynced writes to log");
   }
 
   @Test

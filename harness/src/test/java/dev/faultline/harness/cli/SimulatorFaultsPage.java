@@ -71,7 +71,7 @@ final class SimulatorFaultsPage {
     return switch (fault) {
       case LOSS, DELAY, POWER_LOSS, DRIFT, STALL, IDLE_CLIENTS -> "in-process, Java, Linux";
       case CRASH_AFTER_WRITE -> "in-process, Java";
-      case WRITE_REORDERING, HALF_OPEN_CONNECTIONS, LOST_RENAMES -> "Java, Linux";
+      case WRITE_REORDERING, HALF_OPEN_CONNECTIONS, LOST_RENAMES, UNSYNCED_STARTUP -> "Java, Linux";
       case DUPLICATION,
           CLOCK_JUMP,
           DISK_ERRORS,

@@ -36,6 +36,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -220,6 +221,30 @@ class CrashPointSearchTest {
     assertThat(repairSites.keySet())
         .allMatch(site -> acted.contains("crash after " + site + " then check"));
     assertThat(executed).doesNotHaveDuplicates();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void repairsAreInterruptedBeforeTheListIsExhausted(long seed) {
+    generateProgram(seed);
+    String write = "write:pages:main/commit@abcdef";
+    String repair = "write:pages:main/repair@abcdef";
+    program.put(write, List.of(CrashState.TORN_WRITE));
+    program.put("write:log:main/append@abcdef", List.of(CrashState.TORN_WRITE));
+    program.put(repair, List.of(CrashState.OLD_DATA));
+    repairSites.put(repair, "power-loss after " + write);
+
+    hunt(new SiteCoverage(), Shard.UNSHARDED, MAX_RUNS);
+
+    // On its own, a torn write is followed by a late power loss. Only pairs end in "then check".
+    List<String> others = acted.stream().filter(point -> !point.contains(":pages:")).toList();
+    int firstPair =
+        IntStream.range(0, others.size())
+            .filter(i -> others.get(i).endsWith("torn-write then check"))
+            .findFirst()
+            .orElseThrow();
+    assertThat(others.subList(firstPair, others.size()))
+        .anyMatch(point -> point.startsWith("error"));
   }
 
   @ParameterizedTest

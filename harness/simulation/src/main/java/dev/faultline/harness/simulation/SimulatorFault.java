@@ -80,7 +80,11 @@ public enum SimulatorFault {
   /** Enabled or disabled; it has no rate. */
   LOST_RENAMES(
       1,
-      "Let a power loss undo a rename after which the file was synced, but not its directory. Only POSIX permits that.");
+      "Let a power loss undo a rename after which the file was synced, but not its directory. Only POSIX permits that."),
+  /** Enabled or disabled; it has no rate. */
+  UNSYNCED_STARTUP(
+      1,
+      "Let a power loss undo what a node wrote without a sync during its first start. Otherwise, those changes are durable when the workload begins.");
 
   /** The faults that affect individual messages. */
   static final List<SimulatorFault> MESSAGE_FAULTS = List.of(LOSS, DUPLICATION, DELAY);
@@ -98,7 +102,8 @@ public enum SimulatorFault {
           ACCESS_STALLS,
           WRITE_REORDERING,
           HALF_OPEN_CONNECTIONS,
-          LOST_RENAMES);
+          LOST_RENAMES,
+          UNSYNCED_STARTUP);
 
   private final double maxRate;
 

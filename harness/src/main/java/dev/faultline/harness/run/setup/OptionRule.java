@@ -99,7 +99,8 @@ record OptionRule(Reason refusal, Reason warning) {
       List.of(
           SimulatorFault.WRITE_REORDERING,
           SimulatorFault.HALF_OPEN_CONNECTIONS,
-          SimulatorFault.LOST_RENAMES);
+          SimulatorFault.LOST_RENAMES,
+          SimulatorFault.UNSYNCED_STARTUP);
 
   private static final Map<ScenarioKey<?>, OptionRule> BUILT_IN =
       Maps.toMap(Scenario.keys(), OptionRule::create);
@@ -283,7 +284,8 @@ record OptionRule(Reason refusal, Reason warning) {
                 run.simulator().filter(LinuxSimulator.class::isInstance).isPresent();
             case CRASH_AFTER_WRITE -> hasJavaNodes || isInProcess;
             case CONCURRENT_RECONFIGURATION, LEADER_CHURN -> isInProcess;
-            case WRITE_REORDERING, HALF_OPEN_CONNECTIONS, LOST_RENAMES -> !isInProcess;
+            case WRITE_REORDERING, HALF_OPEN_CONNECTIONS, LOST_RENAMES, UNSYNCED_STARTUP ->
+                !isInProcess;
             default -> true;
           };
       if (!isSupported) {

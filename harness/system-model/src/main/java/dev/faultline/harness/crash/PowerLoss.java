@@ -94,11 +94,7 @@ final class PowerLoss {
       return;
     }
     choose(state == CrashState.OLD_DATA ? CrashState.ZEROS : CrashState.OLD_DATA);
-    boolean isAboutNames =
-        state == CrashState.OLD_NAMES
-            || state == CrashState.BTRFS_NAMES
-            || state == CrashState.POSIX_NAMES;
-    if (isAboutNames || !narrowDown(rules)) {
+    if (state.losesNames() || !narrowDown(rules)) {
       chooseAtRandom(rules, /* losesAll= */ true);
     }
   }

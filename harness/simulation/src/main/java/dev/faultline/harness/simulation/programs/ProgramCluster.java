@@ -534,6 +534,7 @@ public final class ProgramCluster extends VirtualCluster {
             .without(
                 EnumSet.of(
                     SimulatorFault.POWER_LOSS,
+                    SimulatorFault.UNSYNCED_STARTUP,
                     SimulatorFault.THREAD_STALLS,
                     SimulatorFault.LOCK_STALLS,
                     SimulatorFault.ACCESS_STALLS,

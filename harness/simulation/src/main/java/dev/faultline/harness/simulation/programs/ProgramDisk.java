@@ -145,10 +145,15 @@ public abstract class ProgramDisk implements CallSites.Disk {
     return faultRates;
   }
 
-  /** Sets the sync latency and the rates of random faults, and makes all earlier writes durable. */
+  /**
+   * Sets the sync latency and the rates of random faults. All earlier writes become durable, unless
+   * {@link SimulatorFault#UNSYNCED_STARTUP} is enabled.
+   */
   public final void setFaultRates(SimulatorFaultRates rates) throws IOException {
     faultRates = rates;
-    model.syncAll();
+    if (rates.rate(SimulatorFault.UNSYNCED_STARTUP) == 0) {
+      model.syncAll();
+    }
   }
 
   // Planned faults.
