@@ -19,8 +19,8 @@ import java.util.Set;
 final class RepairCrashes {
   record Pair(CrashPoint damage, CrashPoint inRecovery) {}
 
-  private static final Set<SiteCall> REPAIRS =
-      Set.of(SiteCall.WRITE, SiteCall.RESIZE, SiteCall.RENAME);
+  private static final List<SiteCall> REPAIRS =
+      List.of(SiteCall.WRITE, SiteCall.RESIZE, SiteCall.RENAME);
 
   private final Set<Pair> planned = new HashSet<>();
 
