@@ -1,5 +1,7 @@
 package dev.faultline.junit.generated;
 
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Queue;
 import dev.faultline.checkers.rules.Condition;
 import dev.faultline.harness.system.SimulatedConnection;
 import dev.faultline.harness.system.SimulatedMachine;
@@ -46,6 +48,11 @@ public final class GeneratedSystem implements SimulatedSystem {
     final Truth truth = new Truth();
     volatile Runnable onRunStart = () -> {};
 
+/** Bugs of a store that is otherwise correct. Each run then has its own truth. */
+volatile List<Bug> bugs = List.of();
+
+final Queue<BugsInRun> runsWithBugs = new ConcurrentLinkedQueue<>();
+
     Build(Behavior behavior) {
       this.behavior = behavior;
       BUILDS.put(argument, this);
@@ -57,6 +64,7 @@ public final class GeneratedSystem implements SimulatedSystem {
     final Build build;
     final Store store;
     final AnswerLog answers;
+private final BugsInRun bugs;
     private final boolean isOneOfFive;
     private final Set<String> startedNodes = new LinkedHashSet<>();
     private final Set<String> nodesUpSinceSoldOut = new LinkedHashSet<>();
@@ -69,8 +77,11 @@ public final class GeneratedSystem implements SimulatedSystem {
 
     SharedState(Build build, RandomGenerator random) {
       this.build = build;
-      this.store = new Store(build.behavior, random, build.truth);
-      this.answers = new AnswerLog(build.truth);
+      this.bugs = new BugsInRun(build.bugs, random);
+Truth truth = build.truth;
+if (!build.bugs.isEmpty()) { build.runsWithBugs.add(bugs); truth = bugs.truth; }
+this.store = new Store(build.behavior, random, truth);
+this.answers = new AnswerLog(truth);
       this.isOneOfFive = random.nextInt(5) == 0;
       build.onRunStart.run();
     }
@@ -113,6 +124,7 @@ public final class GeneratedSystem implements SimulatedSystem {
         shared.term++;
       }
       shared.store.hangs.judge(now);
+shared.store.activeBug = shared.bugs.tick(now, machine.wallNanos());
       if (shared.store.isSoldOut) {
         shared.nodesUpSinceSoldOut.add(machine.node());
       }
@@ -195,6 +207,7 @@ public final class GeneratedSystem implements SimulatedSystem {
             () -> new SharedState(build, new SplittableRandom(machine.random().nextLong())));
     if (!shared.startedNodes.add(machine.node())) {
       shared.store.hasHadFault = true;
+shared.bugs.restarted();
       shared.restartNanos = machine.trueTimeNanos();
       shared.store.hangs.restarted(shared.restartNanos);
       if (shared.store.isSoldOut && !shared.nodesUpSinceSoldOut.contains(machine.node())) {
