@@ -36,6 +36,11 @@ jobs:
           ref: ${{ vars.FAULTLINE_REF }}
           token: ${{ secrets.FAULTLINE_TOKEN || github.token }}
           path: .faultline
+      - uses: actions/cache/restore@v4 # Its series-state tells the shards what to retest, and where to continue.
+        with:
+          path: faultline-results
+          key: faultline-results-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: faultline-results-
       - uses: ./.faultline/.github/actions/faultline
         with:
           command: campaign chaos/nightly.yaml --shard ${{ matrix.shard }}/4 --label ${{ github.sha }}

@@ -25,12 +25,17 @@ faultline-shard:
   stage: shards
   parallel: 4
   timeout: 5h
+  cache: # Its series-state tells the shards what to retest, and where to continue.
+    key: faultline-results
+    paths: [faultline-results/]
+    policy: pull
   script:
     - chaos/build.sh
+    - mkdir -p faultline-results
     # Exit codes 1 and 2 are verdicts, which the merge reports.
     - >
       /tmp/faultline/faultline campaign chaos/nightly.yaml --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL"
-      --label "$CI_COMMIT_SHORT_SHA" --out "shards/$CI_NODE_INDEX" || [ $? -le 2 ]
+      --label "$CI_COMMIT_SHORT_SHA" --against faultline-results --out "shards/$CI_NODE_INDEX" || [ $? -le 2 ]
   artifacts:
     when: always
     paths: ["shards/*/2*"] # Without `latest`, a symbolic link.

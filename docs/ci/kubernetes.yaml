@@ -57,8 +57,10 @@ spec:
               cd /tmp/project
               git checkout "$COMMIT"
               chaos/build.sh
+              mkdir -p /results/faultline-results # Its series-state tells the shards what to retest.
               /tmp/faultline/faultline campaign chaos/nightly.yaml --shard-index "$JOB_COMPLETION_INDEX/4" \
-                --label "$COMMIT" --out "/results/shards/$JOB_COMPLETION_INDEX" || [ $? -le 2 ]
+                --label "$COMMIT" --against /results/faultline-results \
+                --out "/results/shards/$JOB_COMPLETION_INDEX" || [ $? -le 2 ]
           resources:
             requests: {cpu: "2", memory: 4Gi} # Nodes that share a processor time out more often.
           volumeMounts:

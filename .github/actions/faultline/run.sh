@@ -2,7 +2,6 @@
 # The main step of action.yml. Usage: run.sh LAUNCHER, with COMMAND, OUT and FAIL_ON_VERDICT in the environment.
 set -euo pipefail
 
-started=$(mktemp "${RUNNER_TEMP:-/tmp}/faultline-started.XXXXXX")
 code=0
 # shellcheck disable=SC2086 # COMMAND is split into words, and wildcards in it are expanded.
 "$1" $COMMAND --out "$OUT" || code=$?
@@ -33,10 +32,7 @@ find "$upload" -depth -name $'*[":<>|*?\r\n]*' -print0 | while IFS= read -r -d '
 done
 echo "upload=$upload" >>"$GITHUB_OUTPUT"
 
-# A hunt has no summary of its own. Show those of the runs that it stored, but not of runs from a cache.
-if [ "$name" = hunt ]; then
-  find "$results" -maxdepth 2 -name summary.md -newer "$started" -exec cat {} + >>"$GITHUB_STEP_SUMMARY"
-elif [ -f "$results/summary.md" ]; then
+if [ -f "$results/summary.md" ]; then
   cat "$results/summary.md" >>"$GITHUB_STEP_SUMMARY"
 fi
 

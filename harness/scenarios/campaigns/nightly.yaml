@@ -1,5 +1,5 @@
 # Nightly campaign: the register and list workloads under each kind of fault on real processes, mixed faults in
-# containers if Docker is available, and simulated runs of every workload.
+# containers if Docker is available, simulated runs of every workload, and hunts.
 name: nightly
 time: 4h
 seeds: 2
@@ -44,3 +44,5 @@ matrix:
     system: paxos
     workload: [register, append]
     faults: [partition, [kill, pause], [partition, kill, pause, slow, lossy]]
+  - hunt: 2m
+    seeds: 10

@@ -30,7 +30,7 @@ import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.checkers.transactions.TransactionChecker;
 import dev.faultline.checkers.transactions.TransactionOptions;
 import dev.faultline.checkers.transactions.Workload;
-import dev.faultline.results.campaign.CampaignFinding;
+import dev.faultline.results.series.Identity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +70,7 @@ class PinnedKindsTest {
     CheckResult result =
         checker(parts.getFirst()).check(history(parts.subList(1, parts.size())), BUDGET);
     FindingKind kind = FindingKind.of(asEarlierReleasesStoredIt(result));
-    var identity = new CampaignFinding.Identity("system", "workload", kind);
+    var identity = new Identity("system", "workload", kind);
     String[] expected = pinned.split(" ", 3);
     assertThat(result.verdict().word()).isEqualTo(expected[0]);
     if (kind.checker().equals("logs")) { // The released identifiers of exits are aliases.

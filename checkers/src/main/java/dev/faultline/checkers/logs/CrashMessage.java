@@ -56,10 +56,10 @@ public final class CrashMessage {
               + "|(?<![\\w-])((?:FATAL|PANIC)\\b.*)");
 
   /** A log message at the level at which Java servers report why they are about to exit. */
-  private static final Pattern JAVA_ERROR = Pattern.compile("(?<![\\w-])(?:ERROR|SEVERE)\\b");
+  static final Pattern JAVA_ERROR = Pattern.compile("(?<![\\w-])(?:ERROR|SEVERE)\\b");
 
   /** The first line of a Java exception or of its cause. */
-  private static final Pattern JAVA_EXCEPTION =
+  static final Pattern JAVA_EXCEPTION =
       Pattern.compile("(?:Caused by: )?((?:\\w+\\.)+[\\w$]*(?:Exception|Error)(?:: .*)?)");
 
   /** A line of a Go stack trace that names a function outside the runtime. */
@@ -188,6 +188,19 @@ public final class CrashMessage {
 
   /** Uses the first that exists of a crash message, a signal, the last line and the exit code. */
   static Crash identify(List<String> lines, long exitCode) {
+    // The Java simulator appends this line, after which earlier releases named some exits.
+    if (!lines.isEmpty() && lines.getLast().equals("[exit code " + exitCode + "]")) {
+      Crash former = identifyByAllLines(lines, exitCode);
+      return ExitCause.of(former.symptom) == ExitCause.LAST_LINE
+          ? new Crash(
+              identifyByAllLines(lines.subList(0, lines.size() - 1), exitCode).symptom,
+              Optional.of(former.symptom))
+          : former;
+    }
+    return identifyByAllLines(lines, exitCode);
+  }
+
+  private static Crash identifyByAllLines(List<String> lines, long exitCode) {
     Optional<Match> panic = panicOrFatal(lines);
     Optional<String> legacySymptom = panic.map(Match::message).map(ExitCause.MESSAGE::symptom);
     Optional<ExitSignal> signal = ExitSignal.of(exitCode);
@@ -196,6 +209,11 @@ public final class CrashMessage {
     String symptom =
         lastReport(lines, panic.map(Match::line).orElse(0), isSudden)
             .map(ExitCause.MESSAGE::symptom)
+            .or(() ->
+                panic
+                    .filter(match -> match.line == lines.size())
+                    .flatMap(match -> refine(match.message, lines))
+                    .map(ExitCause.MESSAGE::symptom))
             .or(() -> legacySymptom)
             .or(() ->
                 lastNonRoutineLine(lines)
@@ -207,6 +225,27 @@ public final class CrashMessage {
                     .map(line -> ExitCause.LAST_LINE.symptom(normalizedMessageOf(line))))
             .orElse(ExitCause.EXIT_CODE.symptom(Long.toString(exitCode)));
     return new Crash(symptom, legacySymptom.filter(former -> !former.equals(symptom)));
+  }
+
+  /**
+   * Returns a better name than the last logged {@code exception}, if that has no message or is only
+   * an effect of the shutdown.
+   */
+  private static Optional<String> refine(String exception, List<String> lines) {
+    return LoggedExceptions.isAftermath(exception) || !exception.contains(": ")
+        ? LoggedExceptions.causesIn(lines).reversed().stream()
+            .findFirst()
+            .map(CrashMessage::normalize)
+        : Optional.empty();
+  }
+
+  /**
+   * Returns the first Java exception near the end of {@code log} that was logged as an error, and
+   * is not due to the network or a shutdown.
+   */
+  public static Optional<String> firstErrorIn(Path log) {
+    List<String> lines = readLastLines(log);
+    return LoggedExceptions.causesIn(lines).stream().findFirst().map(CrashMessage::normalize);
   }
 
   /**

@@ -9,13 +9,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A node that has crashed without exiting. A JVM keeps running after its main thread has thrown if
  * other threads have started, and a wrapper script can outlive its server.
  *
- * @param message the panic or uncaught exception; see {@link CrashMessage}
+ * @param message the panic or uncaught exception, or else the first logged one; see {@link
+ *     CrashMessage}
  */
 record HiddenCrash(String node, String message) {
 
@@ -25,6 +27,14 @@ record HiddenCrash(String node, String message) {
    * @param unrecovered the value of the phase that ended the wait
    */
   static Optional<HiddenCrash> find(@Nullable Path logDirectory, Json.Obj unrecovered) {
+    return find(logDirectory, unrecovered, CrashMessage::recentPanicIn)
+        .or(() -> find(logDirectory, unrecovered, CrashMessage::firstErrorIn));
+  }
+
+  private static Optional<HiddenCrash> find(
+      @Nullable Path logDirectory,
+      Json.Obj unrecovered,
+      Function<Path, Optional<String>> messageIn) {
     // Earlier releases named the nodes only in a sentence.
     List<String> nodes =
         unrecovered.members().containsKey(Phase.NODES)
@@ -37,7 +47,7 @@ record HiddenCrash(String node, String message) {
           continue;
         }
         for (Path log : LogFiles.list(directory, "*.log").reversed()) {
-          Optional<String> message = CrashMessage.recentPanicIn(log);
+          Optional<String> message = messageIn.apply(log);
           if (message.isPresent()) {
             return Optional.of(new HiddenCrash(node, message.get()));
           }

@@ -135,6 +135,39 @@ class CrashMessageTest {
         .contains("logged panicked at a.rs:#:#:");
   }
 
+  @Test
+  void aCrashIsNotNamedAfterItsShutdown() {
+    List<String> log = new ArrayList<>(List.of("ERROR roll", "java.io.IOException: no segment"));
+    for (int i = 0; i < 100; i++) {
+      log.addAll(List.of("ERROR append", "a.ServerNotReadyException: state is CLOSING"));
+    }
+
+    assertThat(message(log)).contains("java.io.IOException: no segment");
+    assertThat(CrashMessage.identify(log, 1).legacySymptom())
+        .contains("logged a.ServerNotReadyException: state is CLOSING");
+  }
+
+  @Test
+  void anExceptionWithoutAMessageIsNamedWithItsMethod() {
+    assertThat(
+            message(
+                List.of(
+                    "ERROR load",
+                    "java.io.EOFException",
+                    "\tat java.base/java.io.DataInputStream.readInt(D.java:1)",
+                    "\tat a.b.Header.read(Header.java:9)")))
+        .contains("java.io.EOFException in Header.read");
+  }
+
+  @Test
+  void theSimulatorsLastLineDoesNotNameACrash() {
+    CrashMessage.Crash crash =
+        CrashMessage.identify(List.of("corrupt segment", "[exit code 1]"), 1);
+
+    assertThat(crash.symptom()).isEqualTo("logged corrupt segment");
+    assertThat(crash.legacySymptom()).contains("last logged exit code #]");
+  }
+
   private static Optional<String> message(List<String> lines) {
     return Optional.of(CrashMessage.identify(lines, 1).symptom())
         .filter(symptom -> ExitCause.of(symptom) == ExitCause.MESSAGE)

@@ -8,12 +8,14 @@ import dev.faultline.harness.campaign.CampaignFile.MatrixEntry;
 import dev.faultline.harness.campaign.CampaignFile.MatrixEntry.Choice;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.plan.HumanDuration;
+import dev.faultline.results.campaign.CampaignCell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,6 +66,7 @@ public record CampaignFile(
    * @param optional whether its container runs are skipped if the engine or an image is missing
    * @param sameAnswersAs the system with which its runs compare answers, instead of running a
    *     workload
+   * @param hunt the time limit, if each of its runs is a hunt
    */
   record MatrixEntry(
       String location,
@@ -72,7 +75,8 @@ public record CampaignFile(
       List<List<Choice>> axes,
       List<Optional<Seed>> seeds,
       boolean optional,
-      Optional<String> sameAnswersAs) {
+      Optional<String> sameAnswersAs,
+      Optional<Duration> hunt) {
 
     /**
      * One value of a key.
@@ -102,6 +106,7 @@ public record CampaignFile(
 
   /**
    * Returns a copy of this campaign that runs each combination with {@code seeds} generated seeds.
+   * Hunts are long, so their number can only fall.
    */
   public CampaignFile withSeeds(int seeds) {
     List<Optional<Seed>> fresh = Collections.nCopies(seeds, Optional.empty());
@@ -113,9 +118,12 @@ public record CampaignFile(
                     part.name,
                     part.commonOptions,
                     part.axes,
-                    fresh,
+                    part.hunt.isPresent()
+                        ? fresh.subList(0, Math.min(seeds, part.seeds.size()))
+                        : fresh,
                     part.optional,
-                    part.sameAnswersAs))
+                    part.sameAnswersAs,
+                    part.hunt))
             .toList();
     return new CampaignFile(name, time, seed, reseeded);
   }
@@ -239,10 +247,14 @@ public record CampaignFile(
         List<Optional<Seed>> defaultSeeds,
         boolean hasPlugins) {
       YamlNode.Mapping source = node.mapping("a matrix entry", List.of());
-      GivenOptions fixed = commonOptions;
+      Optional<Duration> hunt = parse(source.text(CampaignCell.HUNT), HumanDuration::parse);
+      // A hunt chooses the lengths of its runs, unless its own entry sets them.
+      GivenOptions fixed =
+          hunt.isPresent() ? commonOptions.without(LoadSettings.DURATION) : commonOptions;
       List<List<Choice>> axes = new ArrayList<>();
       for (Map.Entry<String, YamlNode.Entry> entry : source.entries().entrySet()) {
-        if (List.of(NAME, SEEDS, OPTIONAL, AnswerCells.KEY).contains(entry.getKey())) {
+        if (List.of(NAME, SEEDS, OPTIONAL, AnswerCells.KEY, CampaignCell.HUNT)
+            .contains(entry.getKey())) {
           continue;
         }
         if (CAMPAIGN_KEYS.contains(entry.getKey())) {
@@ -258,8 +270,14 @@ public record CampaignFile(
         }
       }
       List<Optional<Seed>> seeds =
-          source.value(SEEDS).isPresent() ? parseSeeds(source.value(SEEDS).get()) : defaultSeeds;
-      String name = source.text(NAME).map(text -> toLabel(text.value())).orElse("");
+          source.value(SEEDS).isPresent()
+              ? parseSeeds(source.value(SEEDS).get())
+              : hunt.isPresent() ? List.of(Optional.empty()) : defaultSeeds;
+      String name =
+          source
+              .text(NAME)
+              .map(text -> toLabel(text.value()))
+              .orElse(hunt.isPresent() ? CampaignCell.HUNT : "");
       boolean optional =
           parse(
                   source.text(OPTIONAL),
@@ -279,7 +297,8 @@ public record CampaignFile(
               .map(system ->
                   SystemFile.isFilePath(system)
                       ? file.resolveSibling(system).toAbsolutePath().toString()
-                      : system));
+                      : system),
+          hunt);
     }
 
     private List<Choice> parseAxis(ScenarioKey<?> key, String location, List<YamlNode> values) {

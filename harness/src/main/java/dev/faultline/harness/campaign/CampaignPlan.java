@@ -25,13 +25,16 @@ import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.scenario.UpgradeSettings;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.file.BuiltInSystems;
+import dev.faultline.harness.system.model.ProgramCounterpart;
 import dev.faultline.nemeses.fault.FaultSpec;
+import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.campaign.Campaign;
 import dev.faultline.results.campaign.CampaignCell;
 import dev.faultline.results.campaign.CampaignText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -233,7 +236,21 @@ public final class CampaignPlan {
               + configuration
               + "' is too long; give the matrix entry a 'name' and fewer values");
     }
-    Map<ScenarioKey<?>, String> overrides = overrides(given);
+    Map<ScenarioKey<?>, String> overrides = new LinkedHashMap<>(overrides(given));
+    if (entry.hunt().isPresent()) {
+      if (!overrides
+          .getOrDefault(ClusterSettings.CLUSTER, ClusterKind.SIMULATED.label())
+          .equals(ClusterKind.SIMULATED.label())) {
+        recordSkipped(
+            configuration,
+            "hunts are always simulated",
+            new UserError("--cluster", "hunts are always simulated"));
+        return;
+      }
+      overrides.put(ClusterSettings.CLUSTER, ClusterKind.SIMULATED.label());
+    }
+    counterpartFor(given.overlaidWith(GivenOptions.ofOptions(overrides)))
+        .ifPresent(system -> overrides.put(ClusterSettings.SYSTEM, system));
     GivenOptions all = given.overlaidWith(GivenOptions.ofOptions(overrides));
     // A comparison of answers has no faults, so the default ones need not be possible.
     if (entry.sameAnswersAs().isPresent() && all.text(FaultSettings.FAULTS).isEmpty()) {
@@ -281,7 +298,12 @@ public final class CampaignPlan {
         optionalImages.put(configuration, setup.request().images());
       }
     } catch (UserError e) {
-      if (e instanceof UnusedBuildError && scenario.upgrade().target().isEmpty()) {
+      boolean isOptionalHunt =
+          entry.optional()
+              && entry.hunt().isPresent()
+              && !RunSetup.hasSimulator(scenario, unused -> true);
+      if (isOptionalHunt
+          || (e instanceof UnusedBuildError && scenario.upgrade().target().isEmpty())) {
         recordSkipped(configuration, e.problem(), e);
         return;
       }
@@ -291,6 +313,7 @@ public final class CampaignPlan {
           : new UserError("the runs of " + configuration, String.valueOf(e.getMessage()));
     }
 
+    entry.hunt().ifPresent(time -> options.put(CampaignCell.HUNT, HumanDuration.format(time)));
     entry.sameAnswersAs().ifPresent(reference -> options.put(AnswerCells.KEY, reference));
     if (scenario.provisionalOptions().isPresent()) {
       awaitingImageInspection.put(configuration, scenario);
@@ -306,6 +329,23 @@ public final class CampaignPlan {
         cellsWithFixedSeeds.add(cells.getLast().name());
       }
     }
+  }
+
+  /**
+   * Returns the system that can simulate {@code --program}, if the in-process simulator was chosen.
+   */
+  private static Optional<String> counterpartFor(GivenOptions options) {
+    if (options.text(ClusterSettings.PROGRAM).isEmpty()
+        || options.value(ClusterSettings.CLUSTER) != ClusterKind.SIMULATED) {
+      return Optional.empty();
+    }
+    return RunSetup.querySystem(
+            Scenario.resolve(options),
+            system ->
+                system.ability(ProgramCounterpart.class).map(ProgramCounterpart::counterpartName))
+        .filter(name ->
+            RunSetup.hasSimulator(
+                Scenario.resolve(options.with(ClusterSettings.SYSTEM, name)), unused -> true));
   }
 
   private void recordSkipped(String configuration, String reason, UserError errorIfAllSkipped) {
@@ -422,6 +462,8 @@ public final class CampaignPlan {
       Scenario scenario,
       Map<String, String> options) {
     ClusterSettings cluster = scenario.cluster();
+    Optional<Duration> hunt =
+        Optional.ofNullable(options.get(CampaignCell.HUNT)).map(HumanDuration::parse);
     return new CampaignCell(
         configuration,
         repetition,
@@ -433,9 +475,12 @@ public final class CampaignPlan {
         cluster.options().deviation().orElse(null),
         cluster.kind().label(),
         cluster.nodes(),
-        options.containsKey(AnswerCells.KEY) ? AnswerCells.WORKLOAD : scenario.workload(),
+        options.containsKey(AnswerCells.KEY)
+            ? AnswerCells.WORKLOAD
+            : hunt.isPresent() ? CampaignCell.HUNT : scenario.workload(),
         scenario.faults().kinds().stream().map(FaultSpec::toString).toList(),
-        CampaignTime.estimate(cluster.kind(), scenario.load().duration()).toNanos(),
+        hunt.orElseGet(() -> CampaignTime.estimate(cluster.kind(), scenario.load().duration()))
+            .toNanos(),
         null,
         List.of());
   }

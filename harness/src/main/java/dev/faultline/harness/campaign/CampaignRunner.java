@@ -11,6 +11,7 @@ import dev.faultline.harness.run.events.RunListener;
 import dev.faultline.harness.run.lifecycle.Interruptions;
 import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.run.setup.RunSetup;
+import dev.faultline.harness.run.setup.SystemNames;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -22,6 +23,7 @@ import dev.faultline.results.ExitCode;
 import dev.faultline.results.campaign.Campaign;
 import dev.faultline.results.campaign.CampaignCell;
 import dev.faultline.results.campaign.CampaignDirectory;
+import dev.faultline.results.campaign.CampaignSeries;
 import dev.faultline.results.campaign.RunOutcome;
 import dev.faultline.results.text.FullDisk;
 import dev.faultline.results.text.ShellCommand;
@@ -29,6 +31,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -45,8 +48,7 @@ import java.util.stream.Collectors;
 
 /**
  * Executes the runs of a campaign, sequentially or in parallel, and saves the campaign after each
- * run. {@link #execute} is called once and blocks. Meanwhile {@link #interrupt} may be called from
- * any thread.
+ * run. {@link #execute} blocks. Meanwhile {@link #interrupt} may be called from any thread.
  */
 public final class CampaignRunner {
 
@@ -57,10 +59,17 @@ public final class CampaignRunner {
   private final Workers workers;
   private final RunSeries series = new RunSeries();
   private final Interruptions interruptions = new Interruptions();
+  private final Hunts hunts;
   private Campaign campaign;
+  private long reservedNanos;
 
   /** The time that further workers have saved, which does not count against the time limit. */
   private long savedNanos;
+
+  /** Executes the cells that are hunts. */
+  public interface Hunts {
+    RunOutcome execute(CampaignCell cell) throws IOException, EnvironmentException;
+  }
 
   public interface Listener {
 
@@ -99,7 +108,9 @@ public final class CampaignRunner {
       CampaignDirectory directory,
       Listener listener,
       int parallelism,
-      Workers workers) {
+      Workers workers,
+      Hunts hunts) {
+    this.hunts = hunts;
     this.workers = workers;
     this.cellsWithFixedSeeds = cellsWithFixedSeeds;
     this.campaign = campaign;
@@ -111,20 +122,19 @@ public final class CampaignRunner {
   /**
    * Executes all remaining runs that fit into the time limit.
    *
-   * @return the updated campaign, which has no end time if it was interrupted
+   * @param reserved the part of the limit that only the first run of each configuration may use
+   * @return the updated campaign, without an end time
    * @throws IOException if the campaign cannot be saved
    * @throws UserError if another version wrote the campaign and this one cannot parse one of its
    *     runs
    */
-  public Campaign execute() throws IOException, EnvironmentException {
-    campaign = campaign.endedAt(null);
+  public Campaign execute(Duration reserved) throws IOException, EnvironmentException {
+    reservedNanos = reserved.toNanos();
+    campaign = campaign.endedAt(null).withFindings(List.of());
     campaign.write(directory.json());
     int threads = Math.max(parallelism, workers.maxParallelism());
     series.executeAll(threads, threads, new CellQueue(campaign.shardCells()));
-    if (!series.isInterrupted()) {
-      campaign = campaign.endedAt(Instant.now());
-      campaign.write(directory.json());
-    }
+
     return campaign;
   }
 
@@ -141,7 +151,7 @@ public final class CampaignRunner {
     private final Set<String> startedCellNames = new HashSet<>();
     private final Deque<CampaignCell> running = new ArrayDeque<>();
     private final long startNanos = System.nanoTime();
-    private long totalRunNanos;
+    private long totalRunNanos = savedNanos;
     private int lastTriedIndex = -1;
 
     CellQueue(List<CampaignCell> cells) {
@@ -179,6 +189,9 @@ public final class CampaignRunner {
 
     /** Real runs are sensitive to load, so only the user can make them overlap with others. */
     private int maxOverlap(CampaignCell next) {
+      if (next.hunts() || running.stream().anyMatch(CampaignCell::hunts)) {
+        return 1; // A hunt uses all cores itself.
+      }
       if (!isSimulated(next) || !running.stream().allMatch(CellQueue::isSimulated)) {
         return parallelism;
       }
@@ -225,7 +238,8 @@ public final class CampaignRunner {
         // A replaced run must not cost another configuration its only run.
         spent +=
             cell.repetition() > 1 || outcome.equals(other.outcome()) ? outcome.durationNanos() : 0;
-        boolean isSameCluster = other.cluster().equals(cell.cluster());
+        boolean isSameCluster =
+            other.cluster().equals(cell.cluster()) && other.hunts() == cell.hunts();
         spentOnSameCluster += isSameCluster ? outcome.durationNanos() : 0;
         expectedOnSameCluster += isSameCluster ? other.expectedNanos() : 0;
       }
@@ -233,7 +247,8 @@ public final class CampaignRunner {
     double slowness =
         expectedOnSameCluster == 0 ? 1 : (double) spentOnSameCluster / expectedOnSameCluster;
     return spent == 0
-        || spent - savedNanos + cell.expectedNanos() * slowness <= (double) budget * parallelism;
+        || spent - savedNanos + cell.expectedNanos() * slowness
+            <= (double) (budget - (cell.repetition() > 1 ? reservedNanos : 0)) * parallelism;
   }
 
   /**
@@ -245,7 +260,10 @@ public final class CampaignRunner {
     Optional<RunOutcome> outcome = runOnce(cell, runListener);
     Optional<Seed> next =
         outcome
-            .filter(run -> run.directory() != null && !cellsWithFixedSeeds.contains(cell.name()))
+            .filter(run ->
+                run.directory() != null
+                    && !cell.hunts()
+                    && !cellsWithFixedSeeds.contains(cell.name()))
             .flatMap(run ->
                 RunSeries.replacementSeed(
                     Seed.parse(cell.seed()),
@@ -271,6 +289,9 @@ public final class CampaignRunner {
       if (series.isInterrupted()) {
         return Optional.empty();
       }
+      if (cell.hunts()) {
+        return Optional.of(hunts.execute(cell)).filter(unused -> !series.isInterrupted());
+      }
       if (AnswerCells.comparesAnswers(cell)) {
         return Optional.of(AnswerCells.execute(cell, campaign.accepted(), directory, interruptions))
             .filter(unused -> !series.isInterrupted());
@@ -281,6 +302,7 @@ public final class CampaignRunner {
           : Optional.of(
               RunOutcome.of(
                   report.toFinishedRun(),
+                  SystemNames.of(scenario),
                   directory.path(),
                   reproduceCommands.isEmpty() ? null : reproduceCommands.getFirst()));
     } catch (EnvironmentException e) {
@@ -312,10 +334,27 @@ public final class CampaignRunner {
     return Scenario.resolve(options(cell));
   }
 
-  static GivenOptions options(CampaignCell cell) {
+  /** Returns the options of the configurations whose runs can be repeated, by their keys. */
+  public static Map<String, GivenOptions> configurations(Campaign campaign) {
+    Map<String, GivenOptions> byKey = new LinkedHashMap<>();
+    for (CampaignCell cell : CampaignTime.firstRound(campaign.cells())) {
+      // An existing cluster gets no runs beyond those that the user has planned.
+      if (!AnswerCells.comparesAnswers(cell)
+          && !cell.cluster().equals(ClusterKind.EXISTING.label())) {
+        byKey.put(configurationKey(cell), options(cell).with(Scenario.NAME, cell.configuration()));
+      }
+    }
+    return byKey;
+  }
+
+  public static String configurationKey(CampaignCell cell) {
+    return CampaignSeries.configurationKey(cell, SystemNames.of(scenario(cell)));
+  }
+
+  public static GivenOptions options(CampaignCell cell) {
     Map<ScenarioKey<?>, String> options = new LinkedHashMap<>();
     for (Map.Entry<String, String> option : cell.options().entrySet()) {
-      if (!option.getKey().equals(AnswerCells.KEY)) {
+      if (!option.getKey().equals(AnswerCells.KEY) && !option.getKey().equals(CampaignCell.HUNT)) {
         options.put(Scenario.keyNamed(option.getKey()), option.getValue());
       }
     }

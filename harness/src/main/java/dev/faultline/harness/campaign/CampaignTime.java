@@ -1,5 +1,6 @@
 package dev.faultline.harness.campaign;
 
+import com.google.common.collect.Comparators;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
@@ -19,6 +20,9 @@ public final class CampaignTime {
    * The minimum duration of a shortened run. Shorter runs leave no time for faults and recovery.
    */
   private static final Duration MIN_DURATION = Duration.ofSeconds(10);
+
+  /** A shorter hunt of a large program may end before its first run. */
+  private static final Duration MIN_HUNT = Duration.ofSeconds(30);
 
   /** With less time, the faults overlap or end before their effects are seen. */
   private static final Duration MIN_DURATION_PER_FAULT = Duration.ofSeconds(3);
@@ -77,6 +81,17 @@ public final class CampaignTime {
     List<CampaignCell> shorter = new ArrayList<>();
     for (CampaignCell cell : cells) {
       Map<String, String> options = new LinkedHashMap<>(cell.options());
+      if (cell.hunts()) {
+        Duration whole = Duration.ofNanos(cell.expectedNanos());
+        Duration limit =
+            Comparators.min(
+                whole,
+                Comparators.max(
+                    MIN_HUNT, Duration.ofSeconds(Math.round(whole.toSeconds() * factor))));
+        options.put(CampaignCell.HUNT, HumanDuration.format(limit));
+        shorter.add(cell.with(options, limit.toNanos()));
+        continue;
+      }
       Scenario scenario = CampaignRunner.scenario(cell);
       Duration planned = scenario.load().duration();
       Duration scaled = Duration.ofSeconds(Math.round(planned.toSeconds() * factor));

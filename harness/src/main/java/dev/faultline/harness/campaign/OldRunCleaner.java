@@ -4,7 +4,6 @@ import dev.faultline.harness.FileTree;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.campaign.CampaignComparison;
 import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
-import dev.faultline.results.campaign.CampaignFinding;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,12 +43,7 @@ public record OldRunCleaner(CampaignComparison comparison, List<StoredCampaign> 
    * @throws IOException if a run cannot be deleted
    */
   public Result delete(int retainedCampaigns, long maxBytes) throws IOException {
-    List<Path> needed =
-        comparison.findings().stream()
-            .map(CampaignFinding::directory)
-            .flatMap(Optional::stream)
-            .map(OldRunCleaner::absolute)
-            .toList();
+    List<Path> needed = comparison.exampleRuns().stream().map(OldRunCleaner::absolute).toList();
     long bytes = FileTree.sizeBytes(comparison.current().directory().path());
     for (StoredCampaign old : earlier) {
       bytes += FileTree.sizeBytes(old.directory().path());
@@ -61,7 +55,8 @@ public record OldRunCleaner(CampaignComparison comparison, List<StoredCampaign> 
       if (lock.isPresent()) { // Otherwise the campaign is still running.
         try (Closeable unused = lock.get()) {
           for (Path run : runs(earlier.get(i))) {
-            if ((tooOld || bytes > maxBytes) && !needed.contains(run)) {
+            if ((tooOld || bytes > maxBytes)
+                && needed.stream().noneMatch(each -> each.startsWith(run))) {
               bytes -= FileTree.sizeBytes(run);
               FileTree.delete(run);
               deleted++;
@@ -85,7 +80,11 @@ public record OldRunCleaner(CampaignComparison comparison, List<StoredCampaign> 
     Map<Path, FileTime> startTimes = new LinkedHashMap<>();
     try (Stream<Path> entries = Files.list(runsDirectory)) {
       for (Path run : entries.toList()) {
-        Path scenarioFile = new RunDirectory(run).scenarioYaml(); // Written when a run begins.
+        // Written when a run or a hunt begins.
+        Path scenarioFile =
+            Files.exists(run.resolve("hunt.json"))
+                ? run.resolve("hunt.json")
+                : new RunDirectory(run).scenarioYaml();
         if (Files.isDirectory(run, LinkOption.NOFOLLOW_LINKS) && Files.exists(scenarioFile)) {
           startTimes.put(run, Files.getLastModifiedTime(scenarioFile));
         }

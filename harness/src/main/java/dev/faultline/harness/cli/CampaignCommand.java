@@ -24,7 +24,6 @@ import dev.faultline.results.campaign.CampaignCell;
 import dev.faultline.results.campaign.CampaignComparison;
 import dev.faultline.results.campaign.CampaignDirectory;
 import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
-import dev.faultline.results.campaign.CampaignReports;
 import dev.faultline.results.campaign.Shard;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ShellCommand;
@@ -46,7 +45,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "campaign",
     description = {
-      "Run a test matrix and report new, known and fixed findings.",
+      "Run a test matrix and report new, worse and fixed findings.",
       "A campaign runs every combination of the systems, workloads, faults and seeds in a campaign file. It compares the findings with those of earlier campaigns, which suits nightly CI jobs."
     },
     footer = {
@@ -59,7 +58,7 @@ import picocli.CommandLine.Parameters;
     },
     exitCodeList = {
       "0:Every run passed, or had only accepted findings.",
-      "1:A run found a violation that is not accepted.",
+      "1:A finding is not accepted, or has become worse.",
       "2:A run stayed inconclusive, a configuration never ran, or a shard is missing.",
       "4:A run could not be started.",
       "130:Interrupted.",
@@ -168,7 +167,8 @@ final class CampaignCommand extends FaultlineCommand {
                     .withBudget(planned.budgetNanos())
                     .withAccepted(planned.accepted()))
             .orElse(planned);
-    List<StoredCampaign> earlier = output.earlierCampaigns(campaign, screen);
+    CampaignNight night =
+        new CampaignNight(new StoredCampaign(directory, campaign), output, screen);
     try (var unused =
         directory
             .tryLock()
@@ -176,19 +176,27 @@ final class CampaignCommand extends FaultlineCommand {
                 new EnvironmentException(
                     "the campaign in " + directory.path() + " is still running",
                     "Wait for it to finish, or omit --resume to start another one."))) {
-      CampaignProgress display = new CampaignProgress(screen, directory, earlier);
+      CampaignProgress display = new CampaignProgress(screen, directory, night);
       display.campaignStarted(campaign);
       Workers workers =
           new Workers(Optional.ofNullable(threads), PatchedJvm.Compilers.FIRST, screen::note);
       CampaignRunner runner =
           new CampaignRunner(
-              campaign, plan.cellsWithFixedSeeds(), directory, display, parallelism(), workers);
-      try (GracefulExit unused2 = new GracefulExit(runner::interrupt);
+              campaign,
+              plan.cellsWithFixedSeeds(),
+              directory,
+              display,
+              parallelism(),
+              workers,
+              cell -> night.hunt(cell, accepted.file(), Optional.ofNullable(threads)));
+      try (GracefulExit unused2 =
+              new GracefulExit(() -> {
+                runner.interrupt();
+                night.interrupt();
+              });
           workers) {
-        Campaign ended = runner.execute();
-        CampaignComparison comparison =
-            new CampaignComparison(new StoredCampaign(directory, ended), earlier);
-        CampaignReports.write(comparison);
+        CampaignComparison comparison = night.end(night.execute(campaign, runner, workers));
+        Campaign ended = comparison.current().campaign();
         print(output.render(screen, comparison, accepted.file()));
         boolean interrupted = ended.ended() == null;
         if (interrupted) {
@@ -263,7 +271,8 @@ final class CampaignCommand extends FaultlineCommand {
         cells,
         Map.of(),
         plan.skipped(),
-        plan.inputs());
+        plan.inputs(),
+        List.of());
   }
 
   private CampaignDirectory createDirectory(Campaign campaign) throws EnvironmentException {

@@ -1,11 +1,11 @@
 package dev.faultline.harness.cli;
 
+import dev.faultline.harness.campaign.AcceptedFindings;
 import dev.faultline.results.campaign.Campaign;
 import dev.faultline.results.campaign.CampaignComparison;
 import dev.faultline.results.campaign.CampaignDirectory;
 import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.CampaignMerge;
-import dev.faultline.results.campaign.CampaignReports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -53,10 +53,9 @@ final class CampaignMergeCommand extends FaultlineCommand {
     }
     ShardOptions.reportMissing(merge.missingShards(), screen);
     CampaignComparison comparison =
-        new CampaignComparison(merged, output.earlierCampaigns(merged.campaign(), screen));
-    CampaignReports.write(comparison);
-    print(output.render(screen, comparison));
+        new CampaignNight(merged, output, screen).end(merged.campaign());
+    print(output.render(screen, comparison, Path.of(AcceptedFindings.FILE_NAME)));
     output.deleteOldRuns(screen, comparison);
-    return merged.campaign().exitCode().status();
+    return comparison.current().campaign().exitCode().status();
   }
 }

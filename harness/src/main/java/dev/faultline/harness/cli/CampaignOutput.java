@@ -111,12 +111,6 @@ final class CampaignOutput {
       throws IOException {
     return json
         ? Files.readString(comparison.current().directory().json())
-        : CampaignReports.screen(comparison, output.style(), acceptedFile);
-  }
-
-  String render(RunOutput output, CampaignComparison comparison) throws IOException {
-    return json
-        ? Files.readString(comparison.current().directory().json())
-        : CampaignReports.screen(comparison, output.style());
+        : CampaignReports.of(comparison).screen(output.style(), acceptedFile);
   }
 }

@@ -5,15 +5,12 @@ import dev.faultline.harness.cli.RunOutput.ProgressMode;
 import dev.faultline.harness.run.events.RunListener;
 import dev.faultline.results.campaign.Campaign;
 import dev.faultline.results.campaign.CampaignCell;
-import dev.faultline.results.campaign.CampaignComparison;
 import dev.faultline.results.campaign.CampaignDirectory;
-import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.CampaignReports;
 import dev.faultline.results.campaign.RunOutcome;
 import dev.faultline.results.text.NumberText;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 
 /**
@@ -31,18 +28,17 @@ final class CampaignProgress implements CampaignRunner.Listener {
 
   private final RunOutput screen;
   private final CampaignDirectory directory;
-  private final List<StoredCampaign> earlierCampaigns;
+  private final CampaignNight night;
 
   /** Whether runs overlap. If so, each line names its run and there is no live view. */
   private boolean isParallel;
 
   private long lastReportNanos = System.nanoTime() - REPORT_INTERVAL_NANOS;
 
-  CampaignProgress(
-      RunOutput screen, CampaignDirectory directory, List<StoredCampaign> earlierCampaigns) {
+  CampaignProgress(RunOutput screen, CampaignDirectory directory, CampaignNight night) {
     this.screen = screen;
     this.directory = directory;
-    this.earlierCampaigns = earlierCampaigns;
+    this.night = night;
   }
 
   void campaignStarted(Campaign campaign) {
@@ -93,8 +89,7 @@ final class CampaignProgress implements CampaignRunner.Listener {
     long now = System.nanoTime();
     if (now - lastReportNanos >= REPORT_INTERVAL_NANOS) {
       lastReportNanos = now;
-      CampaignReports.write(
-          new CampaignComparison(new StoredCampaign(directory, soFar), earlierCampaigns));
+      CampaignReports.write(night.compare(soFar));
     }
   }
 }

@@ -41,6 +41,14 @@ public final class EmbeddedHunt {
     }
     PrintWriter writer = new PrintWriter(output);
     command.printTo(writer, writer);
+    command.printsRuns = true;
+  }
+
+  /** Executes the hunt as a part of a campaign. */
+  HuntSummary executeIn(HuntCommand.InCampaign campaign) throws IOException, EnvironmentException {
+    command.campaign = Optional.of(campaign);
+    command.call();
+    return Objects.requireNonNull(command.summary);
   }
 
   /** Blocks until the hunt has ended. Call it only once. */

@@ -1,5 +1,6 @@
 package dev.faultline.harness.cli;
 
+import com.google.common.collect.Sets;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.TextFile;
@@ -18,6 +19,7 @@ import dev.faultline.harness.hunt.MethodCoverageFile;
 import dev.faultline.harness.hunt.RegressionFile;
 import dev.faultline.harness.hunt.RegressionReplay;
 import dev.faultline.harness.hunt.RunIndex;
+import dev.faultline.harness.hunt.SearchProgress;
 import dev.faultline.harness.run.OutputDirectoryException;
 import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.setup.RunSetup;
@@ -28,11 +30,13 @@ import dev.faultline.harness.scenario.HostSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.harness.series.FollowUps;
+import dev.faultline.harness.series.HuntNight;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.nemeses.plan.HumanDuration;
-import dev.faultline.results.ExitCode;
 import dev.faultline.results.LockFile;
 import dev.faultline.results.campaign.Shard;
+import dev.faultline.results.series.Observations;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,13 +58,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(
     name = "hunt",
     description = {
       "Search for bugs with many randomized, simulated runs.",
-      "A hunt fuzzes the system in deterministic simulation. Each run gets its own seed, workload, faults and cluster size; an option that you set applies to all runs. For each kind of finding, the hunt stores the shortest run and prints the command that reproduces it."
+      "A hunt fuzzes the system in deterministic simulation. Each run gets its own seed, workload, faults and cluster size; an option that you set applies to all runs. The hunt reports which findings are new, worse or fixed since the last such hunt in --out, and stores a run of each."
     },
     footer = {
       "Examples:",
@@ -75,13 +78,13 @@ import picocli.CommandLine.Parameters;
       "4:The environment is not ready; see 'faultline doctor'.",
       "254:Invalid option or input."
     },
-    subcommands = HuntCommand.HuntMergeCommand.class)
+    subcommands = HuntMergeCommand.class)
 final class HuntCommand extends FaultlineCommand {
 
   private static final Duration DEFAULT_TIME_LIMIT = Duration.ofMinutes(1);
   private static final Duration UNTIL_FOUND_TIME_LIMIT = Duration.ofMinutes(10);
 
-  private static final String JSON_HELP = "Print the summary and the findings as one JSON object.";
+  static final String JSON_HELP = "Print the summary and the findings as one JSON object.";
 
   static final Path DEFAULT_RUNS_DIRECTORY = Path.of("results", "runs");
 
@@ -177,6 +180,15 @@ final class HuntCommand extends FaultlineCommand {
   /** Completing this ends the hunt early, as Ctrl-C does. */
   final CompletableFuture<Boolean> interruption = new CompletableFuture<>();
 
+  /** Whether to print the run of each finding, and not only the summary. */
+  boolean printsRuns;
+
+  /** Present if a campaign executes this hunt, and takes care of its findings. */
+  Optional<InCampaign> campaign = Optional.empty();
+
+  /** The configuration of a hunt in a campaign, and where its last hunt stopped. */
+  record InCampaign(String configuration, Optional<SearchProgress> search) {}
+
   /** The result; null until the hunt has ended. */
   @Nullable HuntSummary summary;
 
@@ -264,14 +276,14 @@ final class HuntCommand extends FaultlineCommand {
       }
     }
 
-    HuntScreen screen = new HuntScreen(new RunOutput(err(), progress), huntFile, out);
     Workers workers =
         new Workers(
             Optional.ofNullable(threads),
             PatchedJvmCommand.compilers(
                 runs, timeLimit, Objects.requireNonNullElseGet(threads, WorkerCount::byDefault)),
             new RunOutput(err())::note);
-    Set<String> acceptedIds = readAcceptedFindingIds();
+    AcceptedFindings accepted = readAcceptedFindings();
+    Set<String> acceptedIds = accepted.reasonsByFindingId().keySet();
     Hunt hunt =
         new Hunt(
             given,
@@ -279,8 +291,7 @@ final class HuntCommand extends FaultlineCommand {
             acceptedIds,
             huntFile.seed(),
             new Hunt.Limits(timeLimit, runs, untilFound),
-            workers,
-            screen::runEnded);
+            workers);
     if (!resume) {
       hunt.checkOptions().forEach(new RunOutput(err())::note);
     }
@@ -292,7 +303,7 @@ final class HuntCommand extends FaultlineCommand {
       save(restarted, out);
       return execute(restarted, timeLimit);
     }
-    huntFile.record().accept(acceptedIds).forEach(new RunOutput(err())::note);
+
     huntFile.record().recordIncompleteness(Incompleteness.UNFINISHED); // In case it is killed.
     huntFile.record().recordRequestedFaults(given);
     boolean isNew = huntFile.record().totals().runs() == 0;
@@ -300,6 +311,22 @@ final class HuntCommand extends FaultlineCommand {
       huntFile.record().recordFingerprint(fingerprint);
       huntFile.record().recordBuild(hunt.buildChecksum());
     }
+    HuntNight night = beginNight(huntFile, given, accepted);
+    HuntScreen screen = new HuntScreen(new RunOutput(err(), progress), huntFile, night, out);
+    Optional<FollowUps> followUps =
+        campaign.isPresent()
+            ? Optional.empty()
+            : Optional.of(night.followUps(given, workers, Optional.of(timeLimit)));
+    HuntListener listener =
+        new HuntListener(
+            screen,
+            night,
+            given,
+            unmodified ? workers::parallelism : workers::maxParallelism,
+            followUps,
+            timeLimit,
+            hunt.stopped());
+    hunt.reportTo(listener);
     if (unmodified && hunt.lacksFaults()) {
       screen.printLine(
           "note: the system file disables faults, so none are injected; use --faults to enable some");
@@ -309,6 +336,8 @@ final class HuntCommand extends FaultlineCommand {
     if (isNew) {
       new MethodCoverageFile(out).reset();
       new RunIndex(out).reset();
+      night.save();
+      HuntPages.delete(out);
     }
     if (unmodified) {
       hunt.enableStorage(storageOptions(huntFile));
@@ -328,6 +357,7 @@ final class HuntCommand extends FaultlineCommand {
       }
       if (huntFile.record().totals().lastRunNumber() == 0
           && selectedShard.number() == 1
+          && campaign.isEmpty()
           && given.text(ClusterSettings.DEVIATION).isEmpty()
           && given.text(SimulatorFaultOptions.BREAK_SYNC).isEmpty()) {
         if (spec.commandLine().getParseResult().hasMatchedOption("--regressions")
@@ -344,6 +374,7 @@ final class HuntCommand extends FaultlineCommand {
           huntFile.record().totals().lastRunNumber(),
           huntFile.corpus());
       hunt.replaceInconclusiveRuns(huntFile);
+      listener.end();
       boolean isEmptyShard = runs < selectedShard.number();
       if (!interruption.isDone()) {
         boolean hasNewRun = huntFile.record().totals().lastRunNumber() > 0;
@@ -360,18 +391,55 @@ final class HuntCommand extends FaultlineCommand {
           interruption.isDone() ? resumeArguments() : acceptedFileArguments();
       boolean skipsReruns = interruption.isDone() || (unmodified && hunt.isOutOfTime());
       summary =
-          new HuntReport(this, huntFile, given, out, resumeArguments, skipsReruns, json)
-              .show(new RegressionFile(regressions));
+          new HuntReport(this, huntFile, given, out, resumeArguments, skipsReruns, format())
+              .show(
+                  campaign.isPresent()
+                      ? Optional.empty()
+                      : Optional.of(new RegressionFile(regressions)),
+                  night,
+                  interruption.isDone() ? Optional.empty() : followUps,
+                  accepted.file());
       return summary.exitCode().status();
     }
   }
 
-  private Set<String> readAcceptedFindingIds() throws IOException {
+  private HuntNight beginNight(HuntFile hunt, GivenOptions given, AcceptedFindings accepted)
+      throws IOException {
+    HuntRecord record = hunt.record();
+    boolean isNew = record.totals().runs() == 0;
+    Observations observed = isNew ? new Observations() : Observations.read(out);
+    Set<String> ids = accepted.reasonsByFindingId().keySet();
+    record
+        .accept(Sets.union(ids, observed.symptomsAcceptedBy(ids)))
+        .forEach(new RunOutput(err())::note);
+    record.recordSeries(
+        campaign
+            .map(InCampaign::configuration)
+            .orElseGet(() -> HuntNight.seriesOf(given, hunt.excluded())),
+        accepted.reasonsByFindingId());
+    HuntNight night = new HuntNight(hunt, out, observed, new RunOutput(err())::note);
+    if (isNew) {
+      campaign
+          .map(InCampaign::search)
+          .orElseGet(night::earlierSearch)
+          .ifPresent(search -> search.continueIn(hunt));
+    }
+    return night;
+  }
+
+  private HuntReport.Format format() {
+    if (json) {
+      return HuntReport.Format.JSON;
+    }
+    return printsRuns || untilFound ? HuntReport.Format.WITH_RUNS : HuntReport.Format.BRIEF;
+  }
+
+  private AcceptedFindings readAcceptedFindings() throws IOException {
     if (acceptedFile != null && !Files.exists(acceptedFile)) {
       throw new UserError("--accepted", TextFile.notFoundMessage(acceptedFile));
     }
     Path file = acceptedFile == null ? Path.of(AcceptedFindings.FILE_NAME) : acceptedFile;
-    return AcceptedFindings.read(file).reasonsByFindingId().keySet();
+    return AcceptedFindings.read(file);
   }
 
   private Hunt.StorageOptions storageOptions(HuntFile huntFile) {
@@ -413,7 +481,7 @@ final class HuntCommand extends FaultlineCommand {
    * Saves the hunt before any run starts, so that an unwritable directory does not lose hours of
    * results.
    */
-  private static void save(HuntFile hunt, Path out) throws EnvironmentException {
+  static void save(HuntFile hunt, Path out) throws EnvironmentException {
     try {
       hunt.write(out);
     } catch (IOException e) {
@@ -482,105 +550,5 @@ final class HuntCommand extends FaultlineCommand {
         : runs < Long.MAX_VALUE
             ? Hunt.Limits.UNLIMITED
             : untilFound ? UNTIL_FOUND_TIME_LIMIT : DEFAULT_TIME_LIMIT;
-  }
-
-  @Command(
-      name = "merge",
-      mixinStandardHelpOptions = true,
-      description = {
-        "Merge the shards of a hunt that was split with --shard.",
-        "Only the shards' directories are needed. The shortest run of each kind of finding is copied, or else reproduced if the system is on this machine. The exit code is that of the whole hunt, or 2 if it found nothing and a shard is missing, is unfinished or tested another build."
-      },
-      footer = {"Examples:", "  faultline hunt merge shard-1 shard-2 --out results/merged"})
-  static final class HuntMergeCommand extends FaultlineCommand {
-
-    @Parameters(
-        arity = "1..*",
-        paramLabel = "DIR",
-        description = "The --out directory of each shard.")
-    List<Path> directories = List.of();
-
-    @Option(
-        names = "--out",
-        paramLabel = "DIR",
-        description = "Directory for hunt.json and the runs with findings. Default: results/runs.")
-    Path out = DEFAULT_RUNS_DIRECTORY;
-
-    @Option(
-        names = "--regressions",
-        paramLabel = "FILE",
-        description = "File to which failing runs are appended. Default: hunt-regressions.txt.")
-    Path regressions = Path.of("hunt-regressions.txt");
-
-    @Option(names = "--json", description = JSON_HELP)
-    boolean json;
-
-    @Override
-    public Integer call() throws IOException, EnvironmentException {
-      Map<Path, HuntFile> shards = new LinkedHashMap<>();
-      for (Path directory : directories) {
-        shards.put(directory, HuntFile.read(directory));
-        if (Files.exists(out) && Files.isSameFile(directory, out)) {
-          throw usageError(
-              "--out "
-                  + out
-                  + " contains one of the shards, which would be overwritten; use another directory");
-        }
-      }
-      HuntFile merged = HuntFile.merge(shards);
-      merged.loadBaseline(out);
-      try {
-        merged.copyRuns(shards, Files.createDirectories(out));
-        new RunIndex(out).merge(directories);
-      } catch (IOException e) {
-        throw new OutputDirectoryException("hunt", out, e);
-      }
-      boolean needsReruns =
-          merged.record().findings().stream()
-              .anyMatch(finding -> finding.storedDirectory() == null);
-      GivenOptions given = optionsIfRunnable(merged, needsReruns);
-      if (given != null && needsReruns && PatchedJvmCommand.isNeededFor(Scenario.resolve(given))) {
-        return PatchedJvmCommand.run(
-            spec,
-            List.of(
-                Scenario.resolve(given.withValue(ClusterSettings.CLUSTER, ClusterKind.SIMULATED))));
-      }
-      save(merged, out);
-      MethodCoverageFile coverage = new MethodCoverageFile(out);
-      coverage.reset();
-      for (Path directory : directories) {
-        coverage.add(new MethodCoverageFile(directory));
-      }
-      List<Shard> missing = Shard.missing(shards.values().stream().map(HuntFile::shard).toList());
-      ExitCode code =
-          new HuntReport(this, merged, given, out, List.of(), false, json)
-              .show(new RegressionFile(regressions))
-              .exitCode();
-      if (code == ExitCode.VALID) {
-        ShardOptions.reportMixedBuilds(
-            shards.values().stream().flatMap(part -> part.record().recordedFingerprint().stream()),
-            new RunOutput(err()));
-      }
-      ShardOptions.reportMissing(missing, new RunOutput(err()));
-      return code.status();
-    }
-
-    /** Returns the options of the hunt, or null if this machine lacks its system. */
-    private @Nullable GivenOptions optionsIfRunnable(HuntFile hunt, boolean needsReruns)
-        throws IOException {
-      try {
-        GivenOptions given = ScenarioOptions.load(hunt.options(), hunt.scenario().orElse(null));
-        var unused = RunSetup.querySimulator(Scenario.resolve(given), Simulator::runsPrograms);
-        return given;
-      } catch (UserError e) {
-        if (needsReruns) {
-          new RunOutput(err())
-              .note(
-                  "some findings have no report, because their runs cannot be repeated here: "
-                      + e.getMessage());
-        }
-        return null;
-      }
-    }
   }
 }

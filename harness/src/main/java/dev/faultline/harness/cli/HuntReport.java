@@ -17,11 +17,15 @@ import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.events.RunListener;
 import dev.faultline.harness.run.setup.ProgramChecksums;
 import dev.faultline.harness.run.setup.RunSetup;
+import dev.faultline.harness.run.setup.SystemNames;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.harness.scenario.SystemChoice;
+import dev.faultline.harness.series.FollowUps;
+import dev.faultline.harness.series.HuntNight;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.system.model.DetectionRates;
 import dev.faultline.harness.system.model.MeasuredDetection;
@@ -30,6 +34,7 @@ import dev.faultline.results.FindingKind;
 import dev.faultline.results.FinishedRun;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.RunDirectory;
+import dev.faultline.results.series.SeriesReport;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ResultScreen;
 import dev.faultline.results.text.ScreenStyle;
@@ -55,7 +60,6 @@ import org.jspecify.annotations.Nullable;
  * @param runsDirectory the directory in which the hunt and its runs are stored
  * @param resumeArguments the options to add to the command that continues the hunt
  * @param skipsReruns whether there is no time to repeat a run that was not stored
- * @param json whether to print only the summary, as JSON
  */
 record HuntReport(
     FaultlineCommand command,
@@ -64,7 +68,14 @@ record HuntReport(
     Path runsDirectory,
     List<String> resumeArguments,
     boolean skipsReruns,
-    boolean json) {
+    Format format) {
+
+  enum Format {
+    BRIEF,
+    /** Also the run of each kind of violation, and the statistics. */
+    WITH_RUNS,
+    JSON
+  }
 
   private static final String UNTRIED_HEADER =
       "# Crash points that the hunt has not tried yet. 'faultline hunt --resume' continues with them.\n";
@@ -73,8 +84,15 @@ record HuntReport(
    * Prints the report. A run that was not stored is repeated, which stores it.
    *
    * @param regressions where to add the runs with violations, unless the bug was injected
+   * @param followUps stores the runs that findings still lack
    */
-  HuntSummary show(RegressionFile regressions) throws IOException {
+  HuntSummary show(
+      Optional<RegressionFile> regressions,
+      HuntNight night,
+      Optional<FollowUps> followUps,
+      Path acceptedFile)
+      throws IOException {
+    StringBuilder details = new StringBuilder();
     boolean isInjected =
         Stream.of(ClusterSettings.DEVIATION, SimulatorFaultOptions.BREAK_SYNC)
             .anyMatch(key ->
@@ -93,9 +111,11 @@ record HuntReport(
                 Comparator.comparing(HuntFinding::isViolation)
                     .thenComparing(each -> !each.needsPosix()))
             .toList()) {
-      findings.addFirst(show(finding));
-      if (finding.isViolation() && finding.number() > 0 && !isInjected) {
-        addRegression(finding, regressions);
+      findings.addFirst(show(finding, details));
+      Optional.ofNullable(findings.getFirst().directory())
+          .ifPresent(run -> night.locate(finding.options(), Path.of(run)));
+      if (finding.isViolation() && finding.number() > 0 && !isInjected && regressions.isPresent()) {
+        addRegression(finding, regressions.get(), details);
       }
     }
     Scenario common = commonOptions == null ? null : Scenario.resolve(commonOptions);
@@ -119,11 +139,8 @@ record HuntReport(
                     commonOptions.withValue(ClusterSettings.CLUSTER, ClusterKind.SIMULATED)),
                 hunt.record().exercised().faults().keySet(),
                 ScenarioGenerator.addedFaultKinds(commonOptions));
-    HuntSummary summary = new HuntSummary(hunt, points, findings, gap, omissions);
-    if (json) {
-      command.print(JsonFiles.toJson(summary.toJsonDocument()));
-      return summary;
-    }
+    HuntSummary summary =
+        new HuntSummary(hunt, points, findings, gap, omissions, night.end(followUps));
     List<String> lines = new ArrayList<>(summary.statistics());
     if (hunt.record().totals().invalidRuns() == 0) {
       lines.addAll(new MethodCoverageFile(runsDirectory).summary());
@@ -146,9 +163,17 @@ record HuntReport(
                     rates.expectedBugsFound(hunt.record().totals().runs()), rates.byBug().size()));
       }
     }
-    print(summary.describeLoggedErrors(style()) + "\n");
-    lines.forEach(line -> print(RunOutput.wrapListLine(line) + "\n"));
-    print("\n" + summary.verdict(style(), resumeCommand()));
+    details.append(summary.describeLoggedErrors(style())).append('\n');
+    lines.forEach(line -> details.append(RunOutput.wrapListLine(line)).append('\n'));
+    SeriesReport report = summary.report(runsDirectory, resumeCommand());
+    HuntPages.write(report, details.toString(), new RunOutput(command.err()));
+    if (format == Format.JSON) {
+      command.print(JsonFiles.toJson(summary.toJsonDocument()));
+    } else {
+      // Without findings, what matters is what has been tested.
+      boolean isDetailed = format == Format.WITH_RUNS || summary.assessment().findings().isEmpty();
+      command.print((isDetailed ? details + "\n" : "") + report.screen(style(), acceptedFile));
+    }
     return summary;
   }
 
@@ -165,13 +190,6 @@ record HuntReport(
     return new RunOutput(command.err()).style();
   }
 
-  /** Prints text for people, which {@code --json} suppresses. */
-  private void print(String text) {
-    if (!json) {
-      command.print(text);
-    }
-  }
-
   /**
    * Returns the commands that reproduce a run. Number 0 denotes a regression run from an earlier
    * hunt, whose options are complete without those of this hunt.
@@ -183,8 +201,11 @@ record HuntReport(
         : ScenarioOptions.reproduceCommands(hunt.options(), hunt.scenario().orElse(null), options);
   }
 
-  /** Prints a finding, repeating its run to store it if needed, and returns its summary entry. */
-  private HuntSummary.Finding show(HuntFinding finding) throws IOException {
+  /**
+   * Describes a finding in {@code details}, repeating its run to store it if needed, and returns
+   * its summary entry.
+   */
+  private HuntSummary.Finding show(HuntFinding finding, StringBuilder details) throws IOException {
     List<String> reproduceCommands = reproduceCommands(hunt, finding.number(), finding.options());
     Optional<RunDirectory> stored =
         Optional.ofNullable(finding.storedDirectory())
@@ -199,11 +220,11 @@ record HuntReport(
     Optional<String> directory = stored.map(run -> ShellCommand.portablePath(run.path()));
     if (checked.isPresent()) {
       stored.get().makeLatest();
-      print("\n" + checked.get().screen(style()));
+      details.append("\n" + checked.get().screen(style()));
     } else {
-      print("\n" + verdict + "  " + finding.summary() + "\n");
-      reproduceCommands.forEach(line -> printLabelled("reproduce", line));
-      directory.ifPresent(path -> printLabelled("directory", path));
+      details.append("\n" + verdict + "  " + finding.summary() + "\n");
+      reproduceCommands.forEach(line -> addLabelled(details, "reproduce", line));
+      directory.ifPresent(path -> addLabelled(details, "directory", path));
     }
     // The run's own headline may be about an accepted or already reported violation.
     boolean isHeadline =
@@ -211,7 +232,7 @@ record HuntReport(
             .flatMap(run -> FindingKind.allIn(run.results()).stream().limit(1))
             .allMatch(first -> first.toString().equals(finding.kind()));
     if (!isHeadline) {
-      printLabelled("listed as", finding.summary());
+      addLabelled(details, "listed as", finding.summary());
     }
     DiskLosses losses =
         checked
@@ -220,16 +241,15 @@ record HuntReport(
     List<String> elsewhere = new ArrayList<>(finding.fileSystems());
     losses.fileSystems().forEach(type -> elsewhere.remove(type.label()));
     if (!elsewhere.isEmpty() && !finding.needsPosix()) {
-      printLabelled("also on", ScreenText.joinWithAnd(elsewhere) + ", in other runs");
+      addLabelled(details, "also on", ScreenText.joinWithAnd(elsewhere) + ", in other runs");
     }
     if (finding.runs() > 1) {
       String more = NumberText.count(finding.runs() - 1, "more run");
-      printLabelled(
-          "similar", finding.otherRuns().isEmpty() ? more : more + "; see " + otherRunsFile());
+      addLabelled(
+          details,
+          "similar",
+          finding.otherRuns().isEmpty() ? more : more + "; see " + otherRunsFile());
     }
-    finding
-        .ids()
-        .forEach((id, workload) -> printLabelled("id", id + " (" + workload + " workload)"));
 
     return new HuntSummary.Finding(
         verdict,
@@ -260,8 +280,8 @@ record HuntReport(
     }
   }
 
-  private void printLabelled(String label, String text) {
-    print(ResultScreen.label(label) + text + "\n");
+  private static void addLabelled(StringBuilder details, String label, String text) {
+    details.append(ResultScreen.label(label) + text + "\n");
   }
 
   private Path otherRunsFile() {
@@ -310,16 +330,28 @@ record HuntReport(
   }
 
   /** Adds the run to the regression file, unless reproducing it requires another file. */
-  private void addRegression(HuntFinding finding, RegressionFile regressions) throws IOException {
+  private void addRegression(HuntFinding finding, RegressionFile regressions, StringBuilder details)
+      throws IOException {
     if (hunt.scenario().isEmpty()
         && !ScenarioOptions.reproduceCommands(hunt.options(), null, finding.options()).isEmpty()) {
       SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(hunt.options());
       options.keySet().removeAll(finding.options().keySet());
       options.putAll(finding.options());
       options.putIfAbsent(SimulatorFaultOptions.DISK_MODEL, DiskModel.ALL.label());
-      regressions.add(options, buildId(finding, options), finding.summary());
-      printLabelled("added to", regressions.path().toString());
+      regressions.add(options, buildId(finding, options), systemNote() + finding.summary());
+      addLabelled(details, "added to", regressions.path().toString());
     }
+  }
+
+  /**
+   * Names the system of a user's file, so that its entries still apply after the file has moved.
+   */
+  private String systemNote() {
+    return Optional.ofNullable(commonOptions)
+        .map(Scenario::resolve)
+        .filter(scenario -> scenario.system() instanceof SystemChoice.UserFile)
+        .map(scenario -> RegressionFile.systemNote(SystemNames.of(scenario)))
+        .orElse("");
   }
 
   /** Returns the identifier of the programs that had the finding; empty if it is unknown. */

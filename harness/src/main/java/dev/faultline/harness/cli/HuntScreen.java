@@ -6,6 +6,7 @@ import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntRecord;
 import dev.faultline.harness.hunt.HuntedRun;
 import dev.faultline.harness.hunt.RunIndex;
+import dev.faultline.harness.series.HuntNight;
 import dev.faultline.results.text.NumberText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ final class HuntScreen {
   private final LiveLines liveLines;
   private final HuntFile hunt;
   private final Path directory;
+  private final HuntNight night;
   private final RunIndex index;
   private final long elapsedBeforeResumeNanos;
   private final long startNanos = System.nanoTime();
@@ -35,7 +37,8 @@ final class HuntScreen {
       new SilenceTimer(Duration.ofNanos(LINE_INTERVAL_NANOS), this::showSlowRun);
   private volatile boolean hasFinishedRun;
 
-  HuntScreen(RunOutput output, HuntFile hunt, Path directory) {
+  HuntScreen(RunOutput output, HuntFile hunt, HuntNight night, Path directory) {
+    this.night = night;
     this.output = output;
     this.liveLines = output.liveLines();
     this.hunt = hunt;
@@ -113,6 +116,7 @@ final class HuntScreen {
   private void save() throws IOException {
     lastSaveNanos = System.nanoTime();
     index.flush();
+    night.save();
     hunt.write(directory);
   }
 

@@ -3,6 +3,7 @@ package dev.faultline.harness.cli;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.google.common.collect.Maps;
+import dev.faultline.checkers.Property;
 import dev.faultline.checkers.faults.DiskLoss;
 import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.harness.compat.HuntMembers;
@@ -17,6 +18,9 @@ import dev.faultline.harness.hunt.SiteCoverage;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.PropertyText;
 import dev.faultline.results.SeriesEvidence;
+import dev.faultline.results.series.Assessment;
+import dev.faultline.results.series.SeriesFinding;
+import dev.faultline.results.series.SeriesReport;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ResultScreen;
 import dev.faultline.results.text.ScreenStyle;
@@ -46,10 +50,8 @@ record HuntSummary(
     List<String> coveragePoints,
     List<Finding> findings,
     Optional<String> evidenceGap,
-    Omissions omissions) {
-
-  /** More would push the verdict off a small terminal. All are shown in full above it. */
-  private static final int MAX_FURTHER_FINDINGS = 3;
+    Omissions omissions,
+    Assessment assessment) {
 
   /** The file that lists the crash points that have not been tried. */
   static final String UNTRIED_FILE = "crash-points.txt";
@@ -107,6 +109,7 @@ record HuntSummary(
    * The members of the JSON output.
    *
    * @param accepted the number of runs with each accepted finding
+   * @param causes the findings of the series, which group the kinds in {@code findings}
    */
   record Document(
       int version,
@@ -127,7 +130,8 @@ record HuntSummary(
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Omission> notChecked,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Omission> notInjected,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<LoggedError> loggedErrors,
-      List<Finding> findings) {}
+      List<Finding> findings,
+      List<SeriesFinding.Summary> causes) {}
 
   private HuntRecord.Totals totals() {
     return hunt.record().totals();
@@ -142,7 +146,9 @@ record HuntSummary(
             && hunt.record().incompleteness().isEmpty();
     return SeriesEvidence.verdict(
         List.of(
-            totals().invalidRuns() > 0 ? ExitCode.INVALID : ExitCode.VALID,
+            totals().invalidRuns() > 0 || !assessment.openFindings().isEmpty()
+                ? ExitCode.INVALID
+                : ExitCode.VALID,
             totals().unknownRuns() > 0 ? ExitCode.UNKNOWN : ExitCode.VALID),
         evidenceGap.isPresent() && !isEmptyShard);
   }
@@ -168,7 +174,88 @@ record HuntSummary(
         omissions.notChecked(),
         omissions.notInjected(),
         loggedErrors(),
-        findings);
+        findings,
+        assessment.summaries());
+  }
+
+  /** Returns a clause on how the runs ended, or on why the hunt does not pass. */
+  String outcome() {
+    String runs = NumberText.count(totals().runs(), "run");
+    if (exitCode() == ExitCode.VALID) {
+      return "no %sviolation found in %s"
+          .formatted(hunt.record().acceptedRuns().isEmpty() ? "" : "new ", runs);
+    }
+    return exitCode() == ExitCode.INVALID
+        ? runs + " in " + HuntScreen.formatDuration(totals().elapsedMillis())
+        : findings.stream()
+            .map(Finding::summary)
+            .findFirst()
+            .or(() -> evidenceGap)
+            .orElse("a run was inconclusive");
+  }
+
+  /**
+   * Returns the report of the hunt in {@code directory}, which the command {@code resume}
+   * continues.
+   */
+  SeriesReport report(Path directory, String resume) {
+    List<Map.Entry<String, String>> notes = new ArrayList<>();
+    findings.stream()
+        .filter(each -> each.verdict().equals(ExitCode.UNKNOWN.label()))
+        .forEach(each ->
+            notes.add(
+                Map.entry(
+                    "unknown",
+                    NumberText.count(each.runs(), "run")
+                        + ": "
+                        + each.summary()
+                        + (each.directory() == null ? "" : "; see " + each.directory()))));
+    hunt.record().broadAcceptances().forEach(warning -> notes.add(Map.entry("warning", warning)));
+    if (!hunt.record().loggedErrors().isEmpty()) {
+      notes.add(
+          Map.entry(
+              "warning",
+              "the nodes logged "
+                  + NumberText.count(hunt.record().loggedErrors().size(), "programming error")
+                  + "; see the report"));
+    }
+    List<Property> properties = hunt.record().evidence().properties();
+    List<String> unexercised = new ArrayList<>();
+    CrashPoints points = crashPoints();
+    if (points != null) {
+      notes.add(
+          Map.entry(
+              "tried",
+              NumberText.count(points.tried())
+                  + " of "
+                  + NumberText.count(points.seen(), "crash point")));
+      if (!points.notTried().isEmpty()) {
+        unexercised.add(
+            NumberText.count(points.notTried().size(), "crash point")
+                + ", listed in "
+                + UNTRIED_FILE);
+      }
+    }
+    notes.add(
+        Map.entry("not shown", findings.isEmpty() ? PropertyText.describeRare(properties) : ""));
+    notes.add(Map.entry("continue", resume));
+    notes.removeIf(note -> note.getValue().isEmpty());
+    omissions
+        .notChecked()
+        .forEach(each -> unexercised.add("Not checked: " + each.subject() + "; " + each.remedy()));
+    omissions
+        .notInjected()
+        .forEach(each -> unexercised.add("Not injected: " + each.subject() + "; " + each.remedy()));
+    coverage().notReached().forEach(point -> unexercised.add("Not reached: " + point));
+    return new SeriesReport(
+        "hunt",
+        exitCode().label(),
+        outcome(),
+        assessment,
+        notes,
+        properties,
+        unexercised,
+        directory.resolve(HuntPages.HTML));
   }
 
   private List<LoggedError> loggedErrors() {
@@ -200,15 +287,6 @@ record HuntSummary(
           .append(screen.endWith("directory", directory == null ? "missing" : directory));
     }
     return text.toString();
-  }
-
-  private void addLoggedErrorCount(ResultScreen screen) {
-    int count = hunt.record().loggedErrors().size();
-    if (count > 0) {
-      screen.text(
-          "warning",
-          "the nodes logged " + NumberText.count(count, "programming error") + ", shown above");
-    }
   }
 
   private @Nullable CallSites callSites() {
@@ -336,48 +414,5 @@ record HuntSummary(
             .map(entry ->
                 ScreenText.nonBreaking(entry.getKey() + " " + NumberText.count(entry.getValue())))
             .collect(Collectors.joining(", "));
-  }
-
-  /**
-   * Returns the last lines of the output: the verdict with the most important finding, and its
-   * report.
-   *
-   * @param resume the command that continues the hunt
-   */
-  String verdict(ScreenStyle style, String resume) {
-    if (findings.isEmpty()) {
-      String headline =
-          exitCode() == ExitCode.VALID
-              ? "no %sviolation found in %s"
-                  .formatted(
-                      hunt.record().acceptedRuns().isEmpty() ? "" : "new ",
-                      NumberText.count(totals().runs(), "run"))
-              : evidenceGap.orElse("a run was inconclusive");
-      ResultScreen screen = new ResultScreen(style, exitCode().label(), headline);
-      addLoggedErrorCount(screen);
-      screen.text("not shown", PropertyText.describeRare(hunt.record().evidence().properties()));
-      return screen.endWith("continue", resume);
-    }
-    Finding first = findings.getFirst();
-    ResultScreen screen = new ResultScreen(style, first.verdict(), first.summary());
-    Disk disk = first.disk();
-    if (disk != null && disk.onlyPosix()) {
-      screen.text("disk", "Only POSIX permits this; ext4, XFS and btrfs would have kept the data.");
-    }
-    int availableWidth = style.width() - ResultScreen.label("").length() - 1;
-    for (Finding other : findings.stream().skip(1).limit(MAX_FURTHER_FINDINGS).toList()) {
-      String line = other.verdict() + " " + other.summary().replace('\n', ' ');
-      String shown = ScreenText.truncate(line, availableWidth);
-      screen.verbatim("also", shown.equals(line) ? line : shown + "…");
-    }
-    int more = findings.size() - 1 - MAX_FURTHER_FINDINGS;
-    screen.text("also", more > 0 ? NumberText.count(more, "more finding") + ", shown above" : "");
-    addLoggedErrorCount(screen);
-    String report = first.report();
-    if (report == null) {
-      return screen.endWith("continue", resume);
-    }
-    screen.verbatim("continue", resume);
-    return screen.endWith("report", report);
   }
 }

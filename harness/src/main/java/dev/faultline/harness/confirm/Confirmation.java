@@ -68,6 +68,18 @@ public final class Confirmation {
     this.evidence = new Evidence(finding, nearbyRuns.plan());
   }
 
+  /**
+   * Returns whether a variation of a failure, which the faults {@code trigger} preceded, counts
+   * towards its fix.
+   */
+  public static boolean isPass(RunOutcome variation, FindingKind finding, List<String> trigger) {
+    Evidence evidence = new Evidence(finding, variation.candidate().plan());
+    evidence.addTrigger(trigger);
+    evidence.add(variation, /* isNewBuild= */ true);
+    FailureRates rates = evidence.rates(/* hasOldBuild= */ false);
+    return rates.newBuild().passed() > 0 && rates.obstacle().isEmpty();
+  }
+
   /** Adds the original failure, whose faults must take effect. It does not count as a run. */
   public void addOriginal(RunOutcome original) {
     evidence.addTrigger(original);

@@ -73,6 +73,11 @@ final class Evidence {
         .ifPresent(steps -> triggers.add(steps.stream().map(FaultStep::id).toList()));
   }
 
+  /** Notes a trigger by the ids of its faults. Those that are not steps of the plan are ignored. */
+  void addTrigger(List<String> faultIds) {
+    triggers.add(plan.steps().stream().map(FaultStep::id).filter(faultIds::contains).toList());
+  }
+
   void add(RunOutcome run, boolean isNewBuild) {
     if (!isNewBuild) {
       addTrigger(run);

@@ -1,10 +1,17 @@
 package dev.faultline.harness.confirm;
 
+import static dev.faultline.results.series.FixEvidence.IMPROVEMENT_FACTOR;
+import static dev.faultline.results.series.FixEvidence.MIN_OLD_FAILURES;
+import static dev.faultline.results.series.FixEvidence.MIN_OLD_RUNS;
+import static dev.faultline.results.series.FixEvidence.RULE_OF_THREE;
+
 import dev.faultline.harness.vary.Tally;
 import dev.faultline.nemeses.SitePattern;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.FindingKind;
 import dev.faultline.results.explain.FailureRate;
+import dev.faultline.results.series.FixEvidence;
+import dev.faultline.results.series.Rate;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -34,12 +41,6 @@ public record FailureRates(
     Optional<String> inconclusiveReason,
     Optional<String> obstacle) {
 
-  static final int MIN_OLD_RUNS = 20;
-  static final int MIN_OLD_FAILURES = 5;
-  private static final int MIN_PASSES = 60;
-  private static final int RULE_OF_THREE = 3;
-  private static final int IMPROVEMENT_FACTOR = 10;
-
   /** Stricter than usual, because the test is repeated after each run, and for each kind. */
   private static final double REGRESSION_SIGNIFICANCE = 0.01;
 
@@ -52,11 +53,8 @@ public record FailureRates(
 
   /** Returns the number of runs that the new build must pass, given the old runs so far. */
   int requiredPasses() {
-    return oldBuild
-        .filter(old -> old.failed() >= MIN_OLD_FAILURES)
-        .map(old -> Math.ceilDiv(RULE_OF_THREE * IMPROVEMENT_FACTOR * old.runs(), old.failed()))
-        .filter(passes -> passes > MIN_PASSES)
-        .orElse(MIN_PASSES);
+    return FixEvidence.requiredPasses(
+        oldBuild.map(old -> new Rate(old.failed(), old.runs())).orElse(Rate.NONE));
   }
 
   /**

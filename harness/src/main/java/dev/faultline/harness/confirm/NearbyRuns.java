@@ -58,7 +58,7 @@ public record NearbyRuns(Scenario scenario, FaultPlan plan) {
   }
 
   /** Returns the variation {@code number} for the build that has the options {@code build}. */
-  Candidate candidate(GivenOptions build, int number) {
+  public Candidate candidate(GivenOptions build, int number) {
     return new Candidate(build.overlaidWith(options(number)), shiftedPlan(number));
   }
 

@@ -93,6 +93,23 @@ public final class Corpus {
     this.entries = entries == null ? new ArrayDeque<>() : new ArrayDeque<>(entries);
   }
 
+  /**
+   * Returns the latest entries, as those of run 0. Branches are left out, or they would grow longer
+   * each night.
+   */
+  List<CorpusEntry> entriesForNextHunt() {
+    return entries.reversed().stream()
+        .filter(each -> each.number > 0 && !each.options.containsKey(SimulatorFaultOptions.BRANCH))
+        .limit(MAX_LAG_RUNS)
+        .map(each -> new CorpusEntry(0, each.options, each.atMillis))
+        .toList();
+  }
+
+  void startWith(List<CorpusEntry> inherited) {
+    entries.clear();
+    entries.addAll(inherited);
+  }
+
   private static long blockIndexOf(long runNumber) {
     return (runNumber - 1) / BLOCK_SIZE;
   }

@@ -20,6 +20,7 @@ import dev.faultline.nemeses.CrashState;
 import dev.faultline.nemeses.Failpoint.Action;
 import dev.faultline.nemeses.SiteCall;
 import dev.faultline.nemeses.plan.FailpointText;
+import dev.faultline.results.FindingKind;
 import dev.faultline.results.campaign.Shard;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -151,17 +152,20 @@ final class CrashPointSearch {
             .value(SimulatorFaultOptions.BREAK_SYNC)
             .filter(sync -> sync.isAmong(run.run().sites()))
             .isPresent();
-    if (!run.hasUnacceptedViolation() || !run.isIndependent()) {
+    // Accepted violations count too, so that accepting one does not change the runs.
+    List<FindingKind> kinds = FindingKind.allIn(run.run().results());
+    if (kinds.isEmpty() || !run.isIndependent()) {
       return;
     }
+    String kind = kinds.getFirst().toString();
     List<Hit> hits = CrashPoints.hitsOf(run);
     if (!hits.isEmpty() && hits.getLast().point().losesNames()) {
       harmfulStates.add(hits.getLast().point().state().orElseThrow());
     }
     if (hits.size() == 1) {
-      suspects.removeIf(suspect -> suspect.kind.equals(run.kind()));
+      suspects.removeIf(suspect -> suspect.kind.equals(kind));
     }
-    if (!seenKinds.add(run.kind())) {
+    if (!seenKinds.add(kind)) {
       return;
     }
     GivenOptions options = GivenOptions.ofOptions(run.generatedOptions());
@@ -179,11 +183,11 @@ final class CrashPointSearch {
                 .failpoint(hit.failpoint().failpoint().call(), false, usesBareMajority(options));
         if (!hit.failpoint().failpoint().check().orElseThrow().inRecovery()
             || hit.equals(hits.getFirst())) {
-          suspects.add(new Suspect(run.kind(), withPoints(options, List.of(single), false)));
+          suspects.add(new Suspect(kind, withPoints(options, List.of(single), false)));
         } else { // It needs a crash to recover from.
           List<FailpointText> pair =
               List.of(hits.get(hits.indexOf(hit) - 1).failpoint(), hit.failpoint());
-          suspects.add(new Suspect(run.kind(), withPoints(options, pair, false)));
+          suspects.add(new Suspect(kind, withPoints(options, pair, false)));
         }
       }
       // If it needs several, it is at least shown without those that never acted.
@@ -192,7 +196,7 @@ final class CrashPointSearch {
           each ->
               each.failpoint().check().isPresent()
                   && hits.stream().noneMatch(hit -> hit.failpoint().equals(each)))) {
-        suspects.add(new Suspect(run.kind(), options.withValue(FaultSettings.FAILPOINT, acted)));
+        suspects.add(new Suspect(kind, options.withValue(FaultSettings.FAILPOINT, acted)));
       }
     }
   }
@@ -361,8 +365,14 @@ final class CrashPointSearch {
         Comparator.<Candidate>comparingInt(each -> round(each.entry))
             .thenComparing(each -> !isOwn(each.text))
             .thenComparing(each -> isKnownToHarm(each.point))
+            .thenComparingInt(each -> earlierHunts(each.text))
             .thenComparing(each -> !urgent.contains(each.text)));
     return urgent;
+  }
+
+  /** Returns how many earlier hunts have tried a point; -1 if it is new, as in changed code. */
+  private int earlierHunts(String point) {
+    return sites.crashPoints().earlierHunts.getOrDefault(point, -1);
   }
 
   /** Such a point probably ends its run with the same finding, before the others have a turn. */

@@ -3,7 +3,9 @@ package dev.faultline.harness.hunt;
 import static com.google.common.collect.ImmutableSet.toImmutableSet;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.harness.scenario.FaultSettings;
@@ -75,10 +77,17 @@ public final class CrashPoints {
   /** A run with more failpoints would make ever longer ones if it became an example. */
   private static final int MAX_EXAMPLE_FAILPOINTS = 2 * CrashPointSearch.MAX_POINTS_PER_RUN;
 
+  private static final int MAX_REMEMBERED_POINTS = 10_000;
+
   /** By the {@linkplain CrashPoint#toString text} of the point. */
   @JsonProperty private final SortedMap<String, Entry> points;
 
   @JsonProperty private final SortedMap<Long, Example> examples;
+
+  /** In how many earlier hunts of the series each point that they passed was tried. */
+  @JsonProperty(isRequired = OptBoolean.FALSE)
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  Map<String, Integer> earlierHunts = Map.of();
 
   /** Creates the list of a hunt without runs. */
   public CrashPoints() {
@@ -167,6 +176,7 @@ public final class CrashPoints {
   /** Adds the list of another shard of the same hunt. */
   void add(CrashPoints other) {
     examples.putAll(other.examples);
+    earlierHunts = other.earlierHunts;
     other.points.forEach((text, point) -> points.merge(text, point, this::merge));
     dropUnusedExamples();
   }
@@ -222,6 +232,19 @@ public final class CrashPoints {
 
   private static List<FailpointText> failpointsOf(HuntedRun run) {
     return GivenOptions.ofOptions(run.generatedOptions()).value(FaultSettings.FAILPOINT);
+  }
+
+  /**
+   * Returns {@link #earlierHunts} for the next hunt. If they are too many, those not passed now are
+   * dropped.
+   */
+  Map<String, Integer> huntsByPoint() {
+    Map<String, Integer> all = new TreeMap<>(earlierHunts);
+    points.forEach((text, point) -> all.merge(text, Math.min(1, point.tries), Integer::sum));
+    if (all.size() > MAX_REMEMBERED_POINTS) {
+      all.keySet().retainAll(points.keySet());
+    }
+    return all;
   }
 
   /** Returns the points by their text. */

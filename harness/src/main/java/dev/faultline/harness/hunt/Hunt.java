@@ -81,7 +81,7 @@ public final class Hunt {
      * Called for each finished run. An exception, such as a failure to store the run, ends the
      * hunt.
      */
-    void runEnded(HuntedRun run) throws IOException;
+    void runEnded(HuntedRun run) throws IOException, EnvironmentException;
   }
 
   private final GivenOptions commonOptions;
@@ -89,7 +89,7 @@ public final class Hunt {
   private final Set<String> acceptedFindingIds;
   private final Seed seed;
   private final Limits limits;
-  private final Listener listener;
+  private Listener listener = unused -> {};
   private final Workers workers;
   private final RunSeries series = new RunSeries();
 
@@ -115,7 +115,8 @@ public final class Hunt {
    * @throws UserError if {@code commonOptions} is invalid
    */
   public Hunt(GivenOptions commonOptions, Seed seed, Limits limits, Listener listener) {
-    this(commonOptions, List.of(), Set.of(), seed, limits, Workers.single(), listener);
+    this(commonOptions, List.of(), Set.of(), seed, limits, Workers.single());
+    this.listener = listener;
   }
 
   /**
@@ -132,15 +133,18 @@ public final class Hunt {
       Set<String> acceptedFindingIds,
       Seed seed,
       Limits limits,
-      Workers workers,
-      Listener listener) {
+      Workers workers) {
     this.workers = workers;
     this.commonOptions = commonOptions;
     this.generator = ScenarioGenerator.of(commonOptions, excluded);
     this.acceptedFindingIds = acceptedFindingIds;
     this.seed = seed;
     this.limits = limits;
-    this.listener = listener;
+  }
+
+  /** Sets the listener, before the first run. */
+  public void reportTo(Listener newListener) {
+    listener = newListener;
   }
 
   /**
@@ -398,6 +402,11 @@ public final class Hunt {
     stopSignal.completeOnTimeout(null, limits.time().toNanos(), TimeUnit.NANOSECONDS);
   }
 
+  /** Returns a future that completes when the hunt reaches its time limit or is stopped. */
+  public CompletableFuture<?> stopped() {
+    return stopSignal.copy();
+  }
+
   /** Returns whether the hunt has reached its time limit or was stopped. */
   public boolean isOutOfTime() {
     return stopSignal.isDone();
@@ -456,7 +465,7 @@ public final class Hunt {
   }
 
   private Triage triage(SimulatedRun run, RunRequest request) {
-    return Triage.of(request.scenario(), run.results(), acceptedFindingIds);
+    return Triage.of(request.scenario(), run, acceptedFindingIds);
   }
 
   private static Optional<HuntedRun> toRun(

@@ -152,6 +152,16 @@ public final class HuntRecord {
   /** By kind. The threads that execute runs read it. */
   private final Map<String, LoggedError> loggedErrorsByKind = new ConcurrentHashMap<>();
 
+  /** Null in hunts of older releases. A merge needs it, because it may lack the system. */
+  @JsonProperty(isRequired = OptBoolean.FALSE)
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  private @Nullable String series;
+
+  /** The content of the file of accepted findings; after a merge, what all shards had. */
+  @JsonProperty(isRequired = OptBoolean.FALSE)
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  private Map<String, String> acceptanceReasons = new TreeMap<>();
+
   private SiteCoverage callSites = new SiteCoverage();
 
   /** Creates an empty record. */
@@ -325,6 +335,11 @@ public final class HuntRecord {
     totals = totals.merge(other.totals);
     fingerprint = fingerprint == null ? other.fingerprint : fingerprint;
     build = build == null ? other.build : build;
+    if (series == null) {
+      acceptanceReasons.putAll(other.acceptanceReasons);
+    }
+    acceptanceReasons.keySet().retainAll(other.acceptanceReasons.keySet());
+    series = series == null ? other.series : series;
     incomplete = incomplete == null ? other.incomplete : incomplete;
     if (other.build != null && !other.build.equals(build)) {
       incomplete = Incompleteness.MIXED_BUILDS;
@@ -453,6 +468,28 @@ public final class HuntRecord {
   /** Records the checksum of the build, which all shards must share. */
   public void recordBuild(String checksum) {
     build = checksum;
+  }
+
+  /** Returns the checksum of the build; empty in hunts that older releases stored. */
+  public Optional<String> recordedBuild() {
+    return Optional.ofNullable(build);
+  }
+
+  /**
+   * Records the name of the series that the hunt belongs to, and the reason for each accepted
+   * identifier.
+   */
+  public void recordSeries(String name, Map<String, String> reasons) {
+    series = name;
+    acceptanceReasons = new TreeMap<>(reasons);
+  }
+
+  public Map<String, String> acceptanceReasons() {
+    return Collections.unmodifiableMap(acceptanceReasons);
+  }
+
+  public Optional<String> recordedSeries() {
+    return Optional.ofNullable(series);
   }
 
   boolean hasSameBuildAs(HuntRecord other) {

@@ -18,7 +18,7 @@ import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.sites.SiteCount;
 import dev.faultline.results.FindingKind;
 import dev.faultline.results.SeriesEvidence;
-import dev.faultline.results.campaign.CampaignFinding.Identity;
+import dev.faultline.results.series.Identity;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -272,6 +272,21 @@ public record HuntedRun(
    */
   boolean isIndependent() {
     return number > 0 && !generatedOptions.containsKey(SimulatorFaultOptions.BRANCH);
+  }
+
+  /** Returns all its violations, accepted or not. */
+  public List<Identity> symptoms() {
+    return triage.all();
+  }
+
+  /** Returns the recipe that generated it; empty if it was derived from another run. */
+  public Optional<String> recipe() {
+    return parts.stream()
+        .findFirst()
+        .filter(part ->
+            isIndependent()
+                && !part.equals(CrashPointSearch.PART)
+                && !part.equals(CrashPointSearch.SINGLE_PART));
   }
 
   /** Returns the run's finding, in one sentence. */

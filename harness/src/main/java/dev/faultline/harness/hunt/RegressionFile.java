@@ -54,8 +54,14 @@ public record RegressionFile(Path path) {
    *
    * @param build the {@linkplain ProgramChecksums#id identifier} of the programs with which it
    *     failed; empty if none was recorded
+   * @param line the whole line, whose comment may have a {@link #systemNote}
    */
-  record Entry(SequencedMap<ScenarioKey<?>, String> options, String build) {}
+  record Entry(SequencedMap<ScenarioKey<?>, String> options, String build, String line) {}
+
+  /** Returns the part of a comment that names the system of a file. */
+  public static String systemNote(String system) {
+    return "[system " + system + "] ";
+  }
 
   /**
    * Returns the options of each listed run; empty if the file does not exist.
@@ -77,7 +83,8 @@ public record RegressionFile(Path path) {
       if (!line.isEmpty() && !line.startsWith("#")) {
         Matcher build = BUILD_ID_COMMENT.matcher(line);
         runs.add(
-            new Entry(options(line, path + ":" + (i + 1)), build.find() ? build.group(1) : ""));
+            new Entry(
+                options(line, path + ":" + (i + 1)), build.find() ? build.group(1) : "", line));
       }
     }
     return runs;

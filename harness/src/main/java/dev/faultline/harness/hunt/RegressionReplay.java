@@ -7,11 +7,13 @@ import dev.faultline.harness.image.ArchiveReference;
 import dev.faultline.harness.run.setup.ProgramChecksums;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.run.setup.RunSetup;
+import dev.faultline.harness.run.setup.SystemNames;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.PinnedImages;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.StoredScenario;
 import dev.faultline.harness.scenario.UpgradeSettings;
 import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.results.text.NumberText;
@@ -42,6 +44,7 @@ public final class RegressionReplay {
   private final ClusterSettings hunted;
 
   private final PinnedImages huntedImages;
+  private final String systemNote;
   private final Optional<String> upgradeTarget;
   private final boolean isUnmodifiedServer;
 
@@ -58,6 +61,7 @@ public final class RegressionReplay {
    */
   public RegressionReplay(Hunt hunt, Scenario hunted, boolean isUnmodifiedServer) {
     this.hunt = hunt;
+    this.systemNote = RegressionFile.systemNote(SystemNames.of(hunted));
     this.hunted = hunted.cluster();
     this.huntedImages = hunted.systemCache().images();
     this.upgradeTarget = hunted.upgrade().target();
@@ -68,6 +72,10 @@ public final class RegressionReplay {
   public Optional<String> replay(RegressionFile file) throws IOException, EnvironmentException {
     int applicable = 0;
     for (RegressionFile.Entry entry : file.entries()) {
+      if (entry.line().contains(systemNote)
+          && StoredScenario.lacksSystemFile(GivenOptions.ofOptions(entry.options()))) {
+        entry.options().put(ClusterSettings.SYSTEM, hunted.system()); // The file has moved.
+      }
       Optional<SequencedMap<ScenarioKey<?>, String>> options = forHuntedSystem(entry.options());
       if (options.isPresent()) {
         applicable++;

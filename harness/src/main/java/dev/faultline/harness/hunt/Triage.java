@@ -1,13 +1,15 @@
 package dev.faultline.harness.hunt;
 
-import dev.faultline.checkers.CheckResult;
+import dev.faultline.harness.run.SimulatedRun;
+import dev.faultline.harness.run.setup.SystemNames;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.results.FindingKind;
-import dev.faultline.results.campaign.CampaignFinding.Identity;
+import dev.faultline.results.series.Identity;
+import dev.faultline.results.series.RunContext;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -18,28 +20,26 @@ import java.util.Set;
  * @param unaccepted the violations that are not accepted, the most important first
  * @param accepted the identifiers of the accepted violations
  * @param warnings one for each violation that only a broad identifier accepts
+ * @param all all its violations, the most important first
  */
-record Triage(List<Identity> unaccepted, List<String> accepted, List<String> warnings) {
+record Triage(
+    List<Identity> unaccepted, List<String> accepted, List<String> warnings, List<Identity> all) {
 
-  static final Triage NONE = new Triage(List.of(), List.of(), List.of());
+  static final Triage NONE = new Triage(List.of(), List.of(), List.of(), List.of());
 
-  static Triage of(Scenario scenario, List<CheckResult> results, Set<String> acceptedIds) {
-    String system =
-        (scenario.system() instanceof SystemChoice.UserFile file
-                ? file.baseName()
-                : scenario.cluster().system())
-            + scenario.cluster().options().deviation().map(" with "::concat).orElse("");
-    List<Identity> unaccepted = new ArrayList<>();
-    List<String> accepted = new ArrayList<>();
-    List<String> warnings = new ArrayList<>();
-    for (FindingKind kind : FindingKind.allIn(results)) {
-      Identity violation = new Identity(system, scenario.workload(), kind);
-      violation.broadAcceptanceWarning(acceptedIds).ifPresent(warnings::add);
-      violation
-          .acceptedAs(acceptedIds)
-          .ifPresentOrElse(accepted::add, () -> unaccepted.add(violation));
+  static Triage of(Scenario scenario, SimulatedRun run, Set<String> acceptedIds) {
+    List<Identity> all = SystemNames.symptoms(scenario, run.results());
+    if (all.isEmpty()) {
+      return NONE;
     }
-    return new Triage(unaccepted, accepted.stream().distinct().toList(), warnings);
+    Map<Identity, String> accepted =
+        RunContext.of(SystemNames.of(scenario), run.history(), run.results())
+            .accepted(all, acceptedIds);
+    return new Triage(
+        all.stream().filter(each -> !accepted.containsKey(each)).toList(),
+        accepted.values().stream().distinct().toList(),
+        all.stream().flatMap(each -> each.broadAcceptanceWarning(acceptedIds).stream()).toList(),
+        all);
   }
 
   /** Returns the violation under which the run is reported, if there is any. */
@@ -60,7 +60,7 @@ record Triage(List<Identity> unaccepted, List<String> accepted, List<String> war
     ordered.sort(
         Comparator.comparing(each ->
             !each.kind().hasSymptom() || reported.stream().anyMatch(each.kind()::resembles)));
-    return new Triage(ordered, accepted, warnings);
+    return new Triage(ordered, accepted, warnings, all);
   }
 
   /** Returns whether the run has violations, and all of them are accepted. */

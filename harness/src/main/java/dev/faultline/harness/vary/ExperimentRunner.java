@@ -10,6 +10,7 @@ import dev.faultline.harness.run.events.RunListener;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.run.worker.WorkerLostException;
 import dev.faultline.harness.story.NodeEventCollector;
+import dev.faultline.harness.system.NodeWatch;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -59,6 +60,25 @@ public final class ExperimentRunner {
         }
       }
       return true;
+    }
+  }
+
+  /**
+   * Executes one run, whose directory is kept if it is INVALID. Returns empty if it was abandoned
+   * or could not start.
+   */
+  public Optional<RunOutcome> runOnce(Candidate candidate)
+      throws IOException, EnvironmentException {
+    try (PendingRun run =
+        new PendingRun(
+            candidate,
+            NodeWatch.NONE,
+            0,
+            runsDirectory,
+            outcome -> outcome.verdict() instanceof Verdict.Invalid,
+            workers,
+            cancellation)) {
+      return run.take();
     }
   }
 

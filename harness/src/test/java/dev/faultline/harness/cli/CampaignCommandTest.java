@@ -166,7 +166,8 @@ class CampaignCommandTest {
             cells,
             whole.accepted(),
             whole.skipped(),
-            whole.inputs())
+            whole.inputs(),
+            List.of())
         .write(first.directory().json());
 
     StoredCampaign resumed = campaign("out", "--resume");
@@ -252,7 +253,7 @@ class CampaignCommandTest {
         accepted, lines.stream().map(line -> line.replace(": #", ": a known bug #")).toList());
     Ran second = start("second");
     assertThat(second.status()).as(second.err()).isZero();
-    assertThat(second.out()).contains("accepted: a known bug\n");
+    assertThat(second.out()).contains("accepted finding");
 
     Files.writeString(accepted, "G-1: no finding");
     assertThat(refused(Files.readString(file)))
@@ -287,7 +288,7 @@ class CampaignCommandTest {
     Path anotherThing = Files.createDirectory(runs.resolve("notes"));
     Ran third = start("nights", "--keep", "1");
 
-    assertThat(third.status()).as(third.err()).isZero();
+    assertThat(third.status()).as("the finding is retested").isOne();
     assertThat(third.err()).contains("deleted 3 runs of earlier campaigns");
     assertThat(killed).doesNotExist();
     assertThat(anotherThing).exists();
@@ -325,6 +326,31 @@ class CampaignCommandTest {
     assertThat(start("nights", "--keep-size", "1k").err())
         .contains("deleted 5 runs", "still use", "more than --keep-size 1k");
     assertThat(start("nights", "--keep-size", "5").err()).contains("--keep-size: '5' is 5 bytes");
+  }
+
+  @Tag("nightly")
+  @Test
+  void aHuntAddsItsFindingsToTheCampaignAlsoFromAShard() throws IOException {
+    Files.writeString(
+        file,
+        """
+        {cluster: simulated, seed: 1, nodes: 3, workload: register, rate: 200, faults: none, duration: 2s,
+         matrix: [{name: correct}, {hunt: 10s, duration: 2s, deviation: follower-local-read}]}
+        """);
+    start("a", "--shard=1/2");
+    start("b", "--shard=2/2");
+
+    Ran merged =
+        run("campaign", "merge", directory + "/a", directory + "/b", "--out=" + directory + "/all");
+
+    assertThat(merged.status()).as(merged.err()).isOne();
+    assertThat(merged.out()).contains("Lost or stale data", "/runs/hunt-1/");
+    assertThat(directory.resolve("all/latest/campaign.html"))
+        .content()
+        .contains("runs/hunt-1/hunt.html", "Coverage over time");
+    assertThat(directory.resolve("all/series-state/campaign-small.json"))
+        .content()
+        .contains("atMillis");
   }
 
   private String refused(String text, String... options) throws IOException {

@@ -177,6 +177,8 @@ final class CommandLinePage {
             case "verdict" -> "`VALID`, `INVALID` or `UNKNOWN`, matching the exit code.";
             case "seed" -> "The seed of the hunt.";
             case "runs" -> "The number of runs, including those before `--resume`.";
+            case "causes" ->
+                "The [findings of the series](../how-to/nightly-findings.md), which group the kinds in `findings`. Each has an `id`, a `status`, a `harm`, what it `needs`, and the `acceptingId` for `accepted.yaml`.";
             case "invalidRuns" -> "The number of runs with a violation that is not accepted.";
             case "unknownRuns" ->
                 "The number of inconclusive runs, other than the `weak` ones under `evidence`.";

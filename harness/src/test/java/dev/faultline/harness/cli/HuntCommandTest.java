@@ -44,7 +44,8 @@ class HuntCommandTest {
   void runsThatAreNotKeptCanBeMadeAgainToo() throws Exception {
     String[] options = {"--deviation", "acknowledge-before-flush", "--seed", "1"};
     Path others = directory.resolve("other-runs.txt");
-    assertThat(hunt(options, "--runs", "6").out()).contains(" more runs; see " + others);
+    hunt(options, "--runs", "6");
+    assertThat(directory.resolve("hunt.html")).content().contains(" more runs; see " + others);
     List<String> lines = Files.readAllLines(others);
     assertThat(lines.get(1)).startsWith("# run ");
 

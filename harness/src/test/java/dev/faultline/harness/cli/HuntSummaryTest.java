@@ -3,9 +3,10 @@ package dev.faultline.harness.cli;
 import static dev.faultline.harness.cli.CommandLineFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.io.MoreFiles;
 import dev.faultline.harness.cli.CommandLineFixture.Ran;
 import dev.faultline.results.FindingKind;
-import dev.faultline.results.campaign.CampaignFinding.Identity;
+import dev.faultline.results.series.Identity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,8 +100,46 @@ class HuntSummaryTest {
     assertThat(ran.status()).isZero();
     assertThat(json(ran).get("runs").asInt()).isEqualTo(2);
     assertThat(json(ran).get("accepted").get(id).asInt()).isPositive();
-    assertThat(hunt("--resume --runs=2").out())
-        .containsIgnoringWhitespaces("accepted findings (runs): ", id, "no new violation found");
+    assertThat(hunt("--resume --runs=2 --accepted=" + accepted).out())
+        .containsIgnoringWhitespaces("accepted finding", "no new violation found");
+  }
+
+  @Tag("nightly")
+  @Test
+  void acceptingWhatAHuntPrintedMakesItPass() throws IOException {
+    String options = "--deviation=acknowledge-before-flush --seed=1 --runs=8";
+    Ran first = hunt(options);
+    assertThat(first.status()).isOne();
+    assertThat(first.out().lines()).hasSizeLessThan(25);
+    assertThat(directory.resolve("junit.xml")).content().contains("<failure");
+    Path accepted =
+        Files.write(
+            directory.resolve("known.yaml"),
+            first
+                .out()
+                .lines()
+                .filter(line -> line.startsWith("F-"))
+                .map(line -> line.replaceFirst(":", ": known"))
+                .toList());
+
+    assertThat(hunt("--resume --runs=8 --accepted=" + accepted).status()).isZero();
+    assertThat(hunt(options + " --accepted=" + accepted).status()).isZero();
+    assertThat(directory.resolve("junit.xml")).content().doesNotContain("<failure");
+  }
+
+  @Test
+  void aDamagedStateIsIgnoredAndAUsersFileIsKept() throws IOException {
+    Path mine = Files.writeString(directory.resolve("summary.md"), "mine");
+    hunt(SHORT + " --runs=1 --faults=none");
+    for (Path file : MoreFiles.listFiles(directory.resolve("series-state"))) {
+      Files.writeString(file, "{");
+    }
+
+    Ran next = hunt(SHORT + " --runs=1 --faults=none");
+
+    assertThat(next.status()).isZero();
+    assertThat(next.err()).contains("ignoring the state");
+    assertThat(mine).hasContent("mine");
   }
 
   @Test

@@ -9,7 +9,10 @@ import dev.faultline.harness.cli.CommandLineFixture.Ran;
 import dev.faultline.results.campaign.CampaignComparison;
 import dev.faultline.results.campaign.CampaignDirectory;
 import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
-import dev.faultline.results.campaign.CampaignFinding;
+import dev.faultline.results.campaign.CampaignSeries;
+import dev.faultline.results.series.Failure;
+import dev.faultline.results.series.Identity;
+import dev.faultline.results.series.SeriesFinding;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,7 +37,7 @@ class StoredFilesTest {
     StoredCampaign accepting =
         new StoredCampaign(stored.directory(), stored.campaign().withAccepted(accepted()));
 
-    assertAllAccepted(new CampaignComparison(accepting, List.of()));
+    assertAllAccepted(accepting, List.of());
   }
 
   /** Fails if a checker or an invariant is renamed without an alias for its identifier. */
@@ -50,7 +53,7 @@ class StoredFilesTest {
     assertThat(ran.status()).as(ran.out() + ran.err()).isZero();
     StoredCampaign again = CampaignDirectory.open(campaigns.resolve("latest"));
     assertThat(again.directory()).isNotEqualTo(stored.directory());
-    assertAllAccepted(new CampaignComparison(again, List.of(stored)));
+    assertAllAccepted(again, List.of(stored));
   }
 
   @ParameterizedTest
@@ -80,10 +83,19 @@ class StoredFilesTest {
     return AcceptedFindings.of(CAMPAIGN).reasonsByFindingId();
   }
 
-  private static void assertAllAccepted(CampaignComparison comparison) throws IOException {
-    assertThat(comparison.findings())
-        .hasSameSizeAs(accepted().keySet())
-        .extracting(CampaignFinding::status)
-        .containsOnly(CampaignFinding.Status.ACCEPTED);
+  private static void assertAllAccepted(StoredCampaign stored, List<StoredCampaign> earlier)
+      throws IOException {
+    List<SeriesFinding> findings =
+        new CampaignComparison(stored, earlier, CampaignSeries.ledger(earlier, stored.campaign()))
+            .assessment()
+            .findings();
+    assertThat(findings)
+        .extracting(SeriesFinding::status)
+        .containsOnly(SeriesFinding.Status.ACCEPTED);
+    assertThat(findings)
+        .flatExtracting(SeriesFinding::failures)
+        .flatExtracting(Failure::symptoms)
+        .flatExtracting(Identity::names)
+        .containsAll(accepted().keySet());
   }
 }

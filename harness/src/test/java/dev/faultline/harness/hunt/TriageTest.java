@@ -3,7 +3,7 @@ package dev.faultline.harness.hunt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.results.FindingKind;
-import dev.faultline.results.campaign.CampaignFinding.Identity;
+import dev.faultline.results.series.Identity;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -24,7 +24,7 @@ class TriageTest {
         Stream.of(violations)
             .map(kind -> new Identity("etcd", "watch", FindingKind.parse(kind)))
             .toList();
-    return new Triage(identities, List.of(), List.of())
+    return new Triage(identities, List.of(), List.of(), identities)
         .preferringNew(reported)
         .firstUnaccepted()
         .orElseThrow()

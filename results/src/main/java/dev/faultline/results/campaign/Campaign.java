@@ -10,8 +10,9 @@ import dev.faultline.checkers.Property;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.SeriesEvidence;
-import dev.faultline.results.campaign.CampaignFinding.Identity;
 import dev.faultline.results.compat.StoredNames;
+import dev.faultline.results.series.Identity;
+import dev.faultline.results.series.SeriesFinding;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -38,10 +39,11 @@ import org.jspecify.annotations.Nullable;
  *     killed
  * @param budgetNanos the total time limit; null if there is none
  * @param cells the planned runs of all shards
- * @param accepted the reason for each accepted finding, by its {@linkplain Identity#shortName short
- *     name}; omitted from the file if empty
+ * @param accepted the reason for each accepted finding, by its identifier; omitted from the file if
+ *     empty
  * @param skipped describes the configurations of the file that have no cells, and why
  * @param inputs null for a campaign that an earlier release stored
+ * @param findings set when the campaign ends
  */
 public record Campaign(
     int version,
@@ -63,7 +65,11 @@ public record Campaign(
         @JsonInclude(Include.NON_EMPTY)
         List<String> skipped,
     @JsonProperty(isRequired = OptBoolean.FALSE) @JsonInclude(Include.NON_NULL)
-        @Nullable Inputs inputs) {
+        @Nullable Inputs inputs,
+    @JsonProperty(isRequired = OptBoolean.FALSE)
+        @JsonSetter(nulls = Nulls.AS_EMPTY)
+        @JsonInclude(Include.NON_EMPTY)
+        List<SeriesFinding.Summary> findings) {
 
   /**
    * Checksums of what a campaign tests.
@@ -146,22 +152,33 @@ public record Campaign(
         newCells,
         newAccepted,
         skipped,
-        inputs);
+        inputs,
+        findings);
+  }
+
+  public Campaign withFindings(List<SeriesFinding.Summary> newFindings) {
+    return new Campaign(
+        version,
+        name,
+        seed,
+        faultlineVersion,
+        label,
+        started,
+        ended,
+        budgetNanos,
+        shard,
+        cells,
+        accepted,
+        skipped,
+        inputs,
+        newFindings);
   }
 
   /**
-   * Reports whether {@code finding} is listed as accepted, so that it does not fail the campaign.
+   * Returns whether a finding fails the campaign. That is possible even if each run is accepted.
    */
-  boolean accepts(Identity finding) {
-    return acceptanceReason(finding) != null;
-  }
-
-  /**
-   * Returns the reason why {@code finding} is accepted, under its current or a legacy name, or null
-   * if it is not accepted.
-   */
-  @Nullable String acceptanceReason(Identity finding) {
-    return finding.acceptedAs(accepted.keySet()).map(accepted::get).orElse(null);
+  boolean hasOpenFinding() {
+    return findings.stream().anyMatch(each -> each.status().isOpen());
   }
 
   /**
@@ -170,11 +187,11 @@ public record Campaign(
    */
   public boolean accepts(CampaignCell cell) {
     RunOutcome outcome = cell.outcome();
-    List<Identity> findings = Identity.allIn(cell);
+    List<Identity> symptoms = cell.symptoms();
     return outcome != null
         && outcome.exitCode() == ExitCode.INVALID.status()
-        && !findings.isEmpty()
-        && findings.stream().allMatch(this::accepts);
+        && !symptoms.isEmpty()
+        && cell.context().accepted(symptoms, accepted.keySet()).keySet().containsAll(symptoms);
   }
 
   /** Returns the configurations of this shard that have had no run. */
@@ -211,6 +228,7 @@ public record Campaign(
       RunOutcome outcome = cell.outcome();
       // A configuration with an injected bug is meant to show that bug.
       if (cell.deviation() == null
+          && !cell.hunts()
           && outcome != null
           && outcome.evidence() != null
           && (outcome.passed() || accepts(cell))) {
@@ -231,6 +249,7 @@ public record Campaign(
    */
   public ExitCode exitCode() {
     List<ExitCode> codes = new ArrayList<>();
+    codes.add(hasOpenFinding() ? ExitCode.INVALID : ExitCode.VALID);
     for (CampaignCell cell : cells) {
       RunOutcome outcome = cell.outcome();
       if (outcome != null) {

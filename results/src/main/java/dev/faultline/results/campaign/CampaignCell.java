@@ -6,9 +6,10 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
-import dev.faultline.results.campaign.CampaignFinding.Identity;
 import dev.faultline.results.compat.StoredNames;
-import java.lang.module.ModuleDescriptor.Version;
+import dev.faultline.results.series.Conditions;
+import dev.faultline.results.series.Identity;
+import dev.faultline.results.series.RunContext;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -46,6 +47,9 @@ public record CampaignCell(
         @JsonInclude(Include.NON_EMPTY)
         List<RunOutcome> replacedAttempts) {
 
+  /** The workload of a cell that is a whole hunt, and the option that holds its time limit. */
+  public static final String HUNT = "hunt";
+
   public CampaignCell {
     options = Collections.unmodifiableMap(new LinkedHashMap<>(options));
     faults = List.copyOf(faults);
@@ -61,7 +65,39 @@ public record CampaignCell(
     return deviation == null ? system : system + " with " + deviation;
   }
 
+  /** Returns whether this cell is a hunt instead of a single run. */
+  public boolean hunts() {
+    return options.containsKey(HUNT);
+  }
+
+  /** Returns the violations of its run, the most important first. */
+  List<Identity> symptoms() {
+    return outcome == null
+        ? List.of()
+        : outcome.kinds().stream()
+            .map(kind -> new Identity(describeSystem(), workload, kind))
+            .toList();
+  }
+
+  /** Returns the circumstances of its run. Earlier releases recorded only its configuration. */
+  RunContext context() {
+    if (outcome != null && outcome.context() != null) {
+      return outcome.context();
+    }
+    return new RunContext(
+        Identity.withoutVersion(describeSystem()),
+        faults.stream()
+            .map(fault ->
+                Conditions.ofFault(fault.replaceFirst(":.*", ""), fault.replaceFirst(".*:", "")))
+            .reduce(Conditions.NONE, Conditions::plus),
+        List.of(),
+        List.of());
+  }
+
   public String describeFaults() {
+    if (hunts()) {
+      return "faults that the hunt chooses";
+    }
     return faults.isEmpty() ? "no faults" : String.join(", ", faults);
   }
 
@@ -120,9 +156,9 @@ public record CampaignCell(
   }
 
   /**
-   * Reports whether {@code other}, from any campaign, tests the same configuration, so that its
-   * passing is evidence about this cell's findings. The configuration's name is not enough, because
-   * it stays the same when {@code --system}, {@code --faults} or {@code --cluster} change.
+   * Reports whether {@code other}, from any campaign, tests the same configuration, so that their
+   * results are comparable. The configuration's name is not enough, because it stays the same when
+   * {@code --system}, {@code --faults} or {@code --cluster} change.
    */
   boolean hasSameConfiguration(CampaignCell other) {
     return configuration.equals(other.configuration)
@@ -133,21 +169,5 @@ public record CampaignCell(
         && nodes == other.nodes
         && workload.equals(other.workload)
         && faults.equals(other.faults);
-  }
-
-  /**
-   * Reports whether this run tested an older version of the system than {@code other}. Returns
-   * false if either version is unknown or not numeric.
-   */
-  boolean hasOlderVersionThan(CampaignCell other) {
-    String version = outcome == null ? null : outcome.systemVersion();
-    String otherVersion = other.outcome == null ? null : other.outcome.systemVersion();
-    try {
-      return version != null
-          && otherVersion != null
-          && Version.parse(version).compareTo(Version.parse(otherVersion)) < 0;
-    } catch (IllegalArgumentException unused) {
-      return false;
-    }
   }
 }

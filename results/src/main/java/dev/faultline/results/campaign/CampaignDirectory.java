@@ -78,6 +78,11 @@ public record CampaignDirectory(Path path) {
             .max(Comparator.comparing(RunOutcome::started))
             .map(RunOutcome::directory)
             .map(directory::resolve)
+            // A hunt has its runs below its own directory.
+            .map(run ->
+                Files.exists(run.resolve(RunDirectory.LATEST))
+                    ? RunDirectory.resolvePointer(run.resolve(RunDirectory.LATEST))
+                    : run)
         : Optional.empty();
   }
 

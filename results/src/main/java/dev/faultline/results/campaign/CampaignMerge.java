@@ -3,6 +3,8 @@ package dev.faultline.results.campaign;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.StoredResultsException;
 import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
+import dev.faultline.results.series.Failure;
+import dev.faultline.results.series.Observations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -67,14 +69,25 @@ public record CampaignMerge(List<StoredCampaign> parts) {
             IntStream.range(0, first.cells().size()).mapToObj(this::mergedCell).toList(),
             accepted(),
             first.skipped(),
-            hasMixedBuilds() ? Campaign.Inputs.MIXED : first.inputs());
+            hasMixedBuilds() ? Campaign.Inputs.MIXED : first.inputs(),
+            List.of());
     CampaignDirectory directory = CampaignDirectory.create(base, campaign);
+    Observations all = new Observations();
     for (StoredCampaign part : parts) {
       for (RunOutcome outcome :
           part.campaign().cells().stream().flatMap(cell -> cell.attempts().stream()).toList()) {
         copyRunDirectory(part.directory().path(), outcome.directory(), directory.path());
       }
+      Observations observed = CampaignSeries.observations(part);
+      for (Failure failure : observed.failures()) {
+        if (failure.directoryIn(directory.path()).isEmpty()) {
+          copyRunDirectory(
+              part.directory().path(), failure.example().directory(), directory.path());
+        }
+      }
+      all.add(observed);
     }
+    all.write(directory.path());
     campaign.write(directory.json());
     return new StoredCampaign(directory, campaign);
   }

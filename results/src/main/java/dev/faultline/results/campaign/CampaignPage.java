@@ -1,8 +1,6 @@
 package dev.faultline.results.campaign;
 
-import dev.faultline.results.PropertyText;
 import dev.faultline.results.RunDirectory;
-import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.ConfigurationTrend.Tally;
 import dev.faultline.results.page.HtmlPage;
 import dev.faultline.results.text.MarkupWriter;
@@ -20,8 +18,8 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * Renders {@code campaign.html}: new, known and fixed findings, the trend of each configuration,
- * and every run with its seed. The page is a single file without scripts.
+ * Adds the sections of {@code campaign.html} that follow the findings: the trend of each
+ * configuration, and every run with its seed.
  */
 final class CampaignPage {
 
@@ -65,29 +63,16 @@ final class CampaignPage {
 
   private final CampaignComparison comparison;
   private final Campaign campaign;
-  private final List<CampaignFinding> findings;
+
   private final HtmlPage page;
 
-  CampaignPage(CampaignComparison comparison) {
+  CampaignPage(CampaignComparison comparison, HtmlPage page) {
     this.comparison = comparison;
     this.campaign = comparison.current().campaign();
-    this.findings = comparison.findings();
-    this.page = new HtmlPage(CampaignText.verdict(campaign) + " " + campaign.name());
+    this.page = page;
   }
 
-  String render() {
-    addHeader();
-    if (!findings.isEmpty()) {
-      openSection("Findings");
-      String cause = CommonCause.sentence(campaign);
-      if (!cause.isEmpty()) {
-        page.leaf("p", cause);
-      }
-      findings.forEach(this::addFinding);
-      addAcceptanceSection();
-      page.close();
-    }
-    addInconclusiveSection();
+  void addSections() {
     addSystemsSection();
     addConfigurationsSection();
     if (comparison.campaigns().size() > 1) {
@@ -95,89 +80,7 @@ final class CampaignPage {
       new TrendChart(comparison.totals(), page).draw();
       page.close();
     }
-    if (!campaign.properties().isEmpty()) {
-      openSection("Properties");
-      page.table(PropertyText.COLUMNS, PropertyText.rows(campaign.properties()));
-      page.close();
-    }
     addRunsSection();
-    return page.document();
-  }
-
-  private void addHeader() {
-    page.open("header");
-    String subtitle =
-        campaign.name() + " · " + CampaignText.formatUtcToMinute(campaign.started()) + " UTC";
-    page.leaf("p", subtitle, "class", "about");
-    page.verdict(CampaignText.verdict(campaign));
-    String sentence = CampaignText.headline(campaign, findings);
-    page.leaf("h1", sentence.substring(0, 1).toUpperCase(Locale.ROOT) + sentence.substring(1));
-    page.open("p", "class", "facts");
-    String runs = CampaignText.describeRuns(campaign);
-    if (!sentence.startsWith(runs)) {
-      addHeaderItem(runs, "");
-    }
-    addHeaderItem(CampaignText.describeUnstartedRuns(campaign), "unsure");
-    addHeaderItem(CampaignText.describeUnreachedAssertions(campaign), "unsure");
-    CampaignText.notes(campaign).forEach(note -> addHeaderItem(note, "unsure"));
-    String tested = CampaignText.testedVersions(campaign);
-    addHeaderItem(tested.isEmpty() ? "" : "tested: " + tested, "");
-    int earlier = comparison.campaigns().size() - 1;
-    addHeaderItem(
-        earlier == 0
-            ? "no earlier campaign to compare with"
-            : "compared with " + NumberText.count(earlier, "earlier campaign"),
-        "");
-    addHeaderItem(campaign.seed() == null ? "" : "seed " + campaign.seed(), "");
-    page.close().close();
-  }
-
-  private void addHeaderItem(String text, String cssClass) {
-    if (!text.isEmpty()) {
-      page.leaf("span", text, "class", cssClass);
-    }
-  }
-
-  private void addFinding(CampaignFinding finding) {
-    String status = finding.status().name().toLowerCase(Locale.ROOT);
-    page.open("article", "class", status, "id", finding.identity().shortName());
-    page.leaf("p", finding.status().label(), "class", "status").open("div");
-    page.open("h3").leaf("code", finding.identity().shortName());
-    page.text(" " + CampaignText.claim(finding)).close();
-    page.leaf("p", CampaignText.describeOccurrences(finding));
-    page.leaf("p", CampaignText.describeHistory(finding));
-    reportUrl(comparison, finding.exampleCampaign(), finding.example())
-        .ifPresent(link -> page.open("p").link("Open the run's report", link).close());
-    String reproduceCommand = CampaignText.exampleOutcome(finding).reproduceCommand();
-    if (reproduceCommand != null
-        && finding.status().isOpen()
-        && finding.otherMainFinding().isEmpty()) {
-      page.leaf("pre", reproduceCommand, "class", "command");
-    }
-    page.close().close();
-  }
-
-  private void addAcceptanceSection() {
-    List<String> lines = CampaignText.acceptanceLines(comparison);
-    if (!lines.isEmpty()) {
-      page.open("details").leaf("summary", "Accept findings");
-      page.leaf(
-          "p",
-          "An accepted finding does not fail the campaign. To accept one, copy its line to"
-              + " accepted.yaml and write the reason after the colon.");
-      page.leaf("pre", String.join("\n", lines), "class", "command").close();
-    }
-  }
-
-  private void addInconclusiveSection() {
-    List<List<String>> rows = new ArrayList<>();
-    CampaignText.inconclusiveReasons(campaign)
-        .forEach((reason, runs) -> rows.add(List.of(NumberText.count(runs), reason)));
-    if (!rows.isEmpty()) {
-      openSection("Inconclusive runs");
-      page.table(List.of("runs", "reason"), rows);
-      page.close();
-    }
   }
 
   /** Renders a table that compares the systems, if there are several. */
@@ -280,7 +183,7 @@ final class CampaignPage {
     RunOutcome outcome = cell.outcome();
     String summary = outcome == null ? mark.meaning : outcome.headline();
     String title = cell.name() + ", seed " + cell.seed() + ": " + summary;
-    Optional<String> link = reportUrl(comparison, comparison.current(), cell);
+    Optional<String> link = reportUrl(cell);
     page.open(link.isPresent() ? "a" : "i", "class", mark.cssClass(), "title", title);
     link.ifPresent(address -> page.attributes("href", address, "aria-label", title));
     page.text(mark.symbol).close();
@@ -289,6 +192,7 @@ final class CampaignPage {
   private void addRunsSection() {
     List<CampaignCell> cells = campaign.shardCells();
     page.open("section").open("details").leaf("summary", "All runs and their seeds");
+    page.note(campaign.seed() == null ? "" : "The campaign has the seed " + campaign.seed() + ".");
     page.table(
         List.of("run", "seed", "verdict", "summary"),
         cells.stream()
@@ -313,17 +217,15 @@ final class CampaignPage {
   }
 
   /** Returns the URL of a run's report relative to the current campaign, if the report exists. */
-  static Optional<String> reportUrl(
-      CampaignComparison comparison, StoredCampaign stored, CampaignCell cell) {
+  private Optional<String> reportUrl(CampaignCell cell) {
     RunOutcome outcome = cell.outcome();
     if (outcome == null || outcome.directory() == null) {
       return Optional.empty();
     }
     Path currentDirectory = comparison.current().directory().path().toAbsolutePath().normalize();
-    Path campaignDirectory = stored.directory().path().toAbsolutePath().normalize();
-    Path report =
-        new RunDirectory(campaignDirectory.resolve(outcome.directory()).normalize()).reportHtml();
-    return report.startsWith(campaignDirectory) && Files.isRegularFile(report)
+    Path run = currentDirectory.resolve(outcome.directory()).normalize();
+    Path report = cell.hunts() ? run.resolve("hunt.html") : new RunDirectory(run).reportHtml();
+    return report.startsWith(currentDirectory) && Files.isRegularFile(report)
         ? Optional.of(
             StreamSupport.stream(currentDirectory.relativize(report).spliterator(), false)
                 .map(name -> MarkupWriter.urlEncode(name.toString()))

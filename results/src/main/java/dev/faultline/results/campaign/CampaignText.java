@@ -2,17 +2,15 @@ package dev.faultline.results.campaign;
 
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
-import dev.faultline.results.campaign.CampaignFinding.Identity;
-import dev.faultline.results.campaign.CampaignFinding.Status;
 import dev.faultline.results.campaign.ConfigurationTrend.Tally;
 import dev.faultline.results.compat.MessageMask;
+import dev.faultline.results.series.SeriesReport;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ScreenText;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,11 +19,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/**
- * The descriptions of a campaign and its findings that terminal, Markdown and HTML reports share.
- */
+/** The descriptions of a campaign that terminal, Markdown and HTML reports share. */
 public final class CampaignText {
 
   /**
@@ -44,7 +39,7 @@ public final class CampaignText {
 
   /** Returns the overall verdict: INVALID, UNFINISHED, VALID or UNKNOWN. */
   public static String verdict(Campaign campaign) {
-    return Tally.of(campaign.cells()).failed() > accepted(campaign)
+    return campaign.hasOpenFinding() || Tally.of(campaign.cells()).failed() > accepted(campaign)
         ? "INVALID"
         : campaign.ended() == null
             ? UNFINISHED
@@ -56,34 +51,18 @@ public final class CampaignText {
     return (int) campaign.cells().stream().filter(campaign::accepts).count();
   }
 
-  /** Returns the campaign's headline: {@code 1 new finding, 2 known}. */
-  static String headline(Campaign campaign, List<CampaignFinding> findings) {
-    List<String> parts = new ArrayList<>();
-    List<Status> all = findings.stream().map(CampaignFinding::status).toList();
-    for (Status status : List.of(Status.NEW, Status.KNOWN, Status.ACCEPTED, Status.FIXED)) {
-      int count = Collections.frequency(all, status);
-      if (count > 0) {
-        parts.add(
-            parts.isEmpty()
-                ? NumberText.count(count, status.label() + " finding")
-                : count + " " + status.label());
-      }
-    }
-    if (all.stream().noneMatch(status -> status.isOpen() || status == Status.ACCEPTED)) {
-      parts.addFirst(describeRuns(campaign));
-    }
-    if (verdict(campaign).equals("UNKNOWN") && campaign.untestedConfigurations().isEmpty()) {
-      campaign.describeGap().ifPresent(gap -> parts.add("but " + gap));
-    }
-    return String.join(", ", parts);
+  /** Returns how the runs ended, and what else keeps the campaign from passing. */
+  static String outcome(Campaign campaign) {
+    boolean hasOtherGap =
+        verdict(campaign).equals("UNKNOWN") && campaign.untestedConfigurations().isEmpty();
+    return describeRuns(campaign)
+        + campaign.describeGap().filter(unused -> hasOtherGap).map(", but "::concat).orElse("");
   }
 
   /** Returns a one-line summary of the findings and the runs' outcomes, for a list of campaigns. */
-  public static String summaryLine(CampaignComparison comparison) {
-    Campaign campaign = comparison.current().campaign();
-    String headline = headline(campaign, comparison.findings());
-    String runs = describeRuns(campaign);
-    return headline.startsWith(runs) ? headline : headline + "; " + runs;
+  public static String summaryLine(Campaign campaign) {
+    return (campaign.findings().isEmpty() ? "" : SeriesReport.count(campaign.findings()) + "; ")
+        + outcome(campaign);
   }
 
   /** Returns how the runs ended: {@code 27 of 30 runs passed, 3 were inconclusive}. */
@@ -138,14 +117,6 @@ public final class CampaignText {
         : NumberText.count(replaced.size(), "inconclusive run")
             + " got another seed; the first: "
             + replaced.getFirst().headline();
-  }
-
-  /** Returns sentences about the skipped configurations and the replaced runs, for reports. */
-  static List<String> notes(Campaign campaign) {
-    return Stream.concat(
-            campaign.skipped().stream().map(group -> "Skipped " + group),
-            Stream.of(describeReplacedRuns(campaign)).filter(text -> !text.isEmpty()))
-        .toList();
   }
 
   /**
@@ -211,57 +182,17 @@ public final class CampaignText {
     return reasons;
   }
 
-  /** Returns the headline of the example run, or the kind if that run's headline is another. */
-  static String claim(CampaignFinding finding) {
-    return finding
-        .otherMainFinding()
-        .map(main -> finding.identity().title() + ", in the same run as " + main.shortName())
-        .orElseGet(() -> exampleOutcome(finding).headline());
-  }
-
   /**
    * Describes a run with only accepted findings: the reasons for accepting them, and the run's
    * headline.
    */
   static String accepted(Campaign campaign, CampaignCell cell) {
-    return Identity.allIn(cell).stream()
-        .map(finding -> Objects.requireNonNullElse(campaign.acceptanceReason(finding), ""))
+    return cell.context().accepted(cell.symptoms(), campaign.accepted().keySet()).values().stream()
+        .map(id -> campaign.accepted().getOrDefault(id, ""))
         .distinct()
         .collect(
             Collectors.joining(
                 "; ", "accepted (", "): " + Objects.requireNonNull(cell.outcome()).headline()));
-  }
-
-  /**
-   * Returns one line of {@code accepted.yaml} for each new or known finding, without its reason:
-   * {@code F-3f2a91c0: # register: Stale read}.
-   */
-  public static List<String> acceptanceLines(CampaignComparison comparison) {
-    return comparison.findings().stream()
-        .filter(finding -> finding.status().isOpen())
-        .map(CampaignFinding::identity)
-        .map(finding ->
-            "%s: # %s: %s".formatted(finding.shortName(), finding.workloadScope(), finding.title()))
-        .map(line -> ScreenText.truncate(line.replaceAll("\\s+", " "), ScreenText.WIDTH))
-        .toList();
-  }
-
-  static RunOutcome exampleOutcome(CampaignFinding finding) {
-    return Objects.requireNonNull(finding.example().outcome());
-  }
-
-  /**
-   * Describes where a finding occurs: {@code raft, register workload: 2 of 6 runs in configuration
-   * kill}.
-   */
-  static String describeOccurrences(CampaignFinding finding) {
-    return "%s, %s workload: %s of %s in %s"
-        .formatted(
-            Identity.withoutVersion(finding.identity().system()),
-            finding.identity().workloadScope(),
-            finding.failingRuns(),
-            NumberText.count(finding.totalRuns(), "run"),
-            configurations(finding.configurations()));
   }
 
   /** Names the first few of {@code all} configurations, and counts the others. */
@@ -274,33 +205,6 @@ public final class CampaignText {
                 + " and "
                 + more
                 + " others");
-  }
-
-  /**
-   * Describes when a finding was first or last seen, and the last campaign that passed before it
-   * appeared.
-   */
-  static String describeHistory(CampaignFinding finding) {
-    String first =
-        switch (finding.status()) {
-          case NEW -> "first seen in this campaign";
-          case KNOWN -> "first seen " + describeCampaign(finding.firstSeen());
-          case UNSEEN ->
-              "last seen %s; too few runs since then to call it fixed"
-                      .formatted(describeCampaign(finding.exampleCampaign()))
-                  + (finding.acceptanceReason() == null
-                      ? ""
-                      : "; accepted: " + finding.acceptanceReason());
-          case ACCEPTED -> "accepted: " + finding.acceptanceReason();
-          case FIXED ->
-              "last seen "
-                  + describeCampaign(finding.exampleCampaign())
-                  + (finding.acceptanceReason() == null
-                      ? ""
-                      : "; you can remove it from accepted.yaml");
-        };
-    StoredCampaign lastPassed = finding.lastPassed();
-    return lastPassed == null ? first : first + "; last passed " + describeCampaign(lastPassed);
   }
 
   /** Identifies a campaign for readers, by its start time and what was tested. */

@@ -20,6 +20,8 @@ import dev.faultline.results.compare.AnswerComparison;
 import dev.faultline.results.compare.ComparisonReport;
 import dev.faultline.results.compare.SystemComparison;
 import dev.faultline.results.compat.StoredNames;
+import dev.faultline.results.series.Identity;
+import dev.faultline.results.series.RunContext;
 import dev.faultline.results.text.ScreenStyle;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -48,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  *     whether this run reached it
  * @param evidence null if the run was not checked, or an earlier release stored it
  * @param upgradedTo the version to which nodes were upgraded; null if none was
+ * @param context null if the run was not checked, or an earlier release stored it
  */
 public record RunOutcome(
     String verdict,
@@ -71,16 +74,12 @@ public record RunOutcome(
     @JsonProperty(isRequired = OptBoolean.FALSE) @JsonInclude(Include.NON_NULL)
         @Nullable SeriesEvidence evidence,
     @JsonProperty(isRequired = OptBoolean.FALSE) @JsonInclude(Include.NON_NULL)
-        @Nullable String upgradedTo) {
+        @Nullable String upgradedTo,
+    @JsonProperty(isRequired = OptBoolean.FALSE) @JsonInclude(Include.NON_NULL)
+        @Nullable RunContext context) {
 
   /** The verdict of a run that could not be started. */
   public static final String NOT_STARTED = "NOT STARTED";
-
-  /**
-   * The checker of a finding that is a difference in answers. Its violation ends with its
-   * identifier.
-   */
-  static final String ANSWERS = "answers";
 
   public RunOutcome {
     // Several legacy kinds may map to the same current one.
@@ -90,7 +89,7 @@ public record RunOutcome(
 
   /** Returns the outcome of a run that was checked. */
   public static RunOutcome of(
-      FinishedRun run, Path campaignDirectory, @Nullable String reproduceCommand) {
+      FinishedRun run, String system, Path campaignDirectory, @Nullable String reproduceCommand) {
     RunSummary summary = run.summary();
     VersionTimeline versions = VersionTimeline.of(FaultWindows.of(run.history()));
     Map<String, Boolean> assertions = new TreeMap<>();
@@ -112,7 +111,8 @@ public record RunOutcome(
         SeriesEvidence.of(run.history(), run.results()),
         versions.periods().stream().anyMatch(VersionTimeline.Period::upgraded)
             ? versions.label(true)
-            : null);
+            : null,
+        RunContext.of(system, run.history(), run.results()));
   }
 
   /**
@@ -142,7 +142,7 @@ public record RunOutcome(
             ? report.headline()
             : "Differs from " + answers.reference() + " in " + found.getFirst().summary(),
         found.stream()
-            .map(each -> new FindingKind(ANSWERS, each.summary() + " " + each.id()))
+            .map(each -> new FindingKind(Identity.ANSWERS, each.summary() + " " + each.id()))
             .toList(),
         null,
         started,
@@ -153,6 +153,7 @@ public record RunOutcome(
         null,
         code == ExitCode.VALID ? null : report.screen(ScreenStyle.STORED, directory),
         Map.of(),
+        null,
         null,
         null);
   }
@@ -189,6 +190,7 @@ public record RunOutcome(
         null,
         terminalOutput,
         Map.of(),
+        null,
         null,
         null);
   }

@@ -14,8 +14,7 @@
  * All reports are generated from it and from the files of earlier campaigns in the same base
  * directory.
  *
- * <p>Findings are identified by their {@link dev.faultline.results.FindingKind}, system and
- * workload, never by seed or version, so a bug keeps its identifier across campaigns.
+ * <p>Findings are tracked as for hunts, by {@link dev.faultline.results.series}.
  *
  * <p>Tested by {@code CampaignFileFormatTest} and {@code CampaignComparisonTest}.
  */

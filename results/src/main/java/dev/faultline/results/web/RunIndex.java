@@ -4,9 +4,7 @@ import dev.faultline.results.RunDirectory;
 import dev.faultline.results.RunSummary;
 import dev.faultline.results.StoredResultsException;
 import dev.faultline.results.campaign.Campaign;
-import dev.faultline.results.campaign.CampaignComparison;
 import dev.faultline.results.campaign.CampaignDirectory;
-import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.CampaignText;
 import dev.faultline.results.compare.ComparisonReport;
 import dev.faultline.results.compare.SystemComparison;
@@ -115,11 +113,11 @@ final class RunIndex {
     summaryCache.putAll(currentSummaries);
     runs.sort(Comparator.<Entry, Instant>comparing(run -> run.summary().started()).reversed());
     campaigns.sort(Comparator.comparing(Path::getFileName).reversed());
-    Map<Path, List<StoredCampaign>> campaignsByParent = new HashMap<>();
+
     List<Overview> overviews = new ArrayList<>();
     for (Path directory :
         campaigns.subList(0, Math.min(MAX_OVERVIEWS_PER_KIND, campaigns.size()))) {
-      overviews.add(campaignOverview(directory, campaignsByParent));
+      overviews.add(campaignOverview(directory));
     }
     comparisons.sort(Comparator.comparing(Path::getFileName).reversed());
     return new Content(
@@ -140,13 +138,7 @@ final class RunIndex {
     }
   }
 
-  /**
-   * Returns the overview of a campaign.
-   *
-   * @param campaignsByParent a per-request cache of the campaigns read so far, by parent directory
-   */
-  private Overview campaignOverview(
-      Path directory, Map<Path, List<StoredCampaign>> campaignsByParent) {
+  private Overview campaignOverview(Path directory) {
     Path json = new CampaignDirectory(directory).json();
     try {
       FileTime lastModified = Files.getLastModifiedTime(json);
@@ -159,32 +151,12 @@ final class RunIndex {
           new Overview(
               relativePath(directory),
               CampaignText.verdict(campaign),
-              headline(
-                  new StoredCampaign(new CampaignDirectory(directory), campaign),
-                  campaignsByParent));
+              CampaignText.summaryLine(campaign));
       overviewCache.put(json, new CachedOverview(lastModified, overview));
       return overview;
     } catch (IOException | StoredResultsException e) {
       return new Overview(
           relativePath(directory), "UNKNOWN", "it cannot be read: " + e.getMessage());
-    }
-  }
-
-  /** Summarizes a campaign in one line, compared with the earlier ones in the same directory. */
-  private static String headline(
-      StoredCampaign stored, Map<Path, List<StoredCampaign>> campaignsByParent) throws IOException {
-    Path base = stored.directory().path().resolve("..").normalize();
-    try {
-      List<StoredCampaign> all = campaignsByParent.get(base);
-      if (all == null) {
-        all = CampaignDirectory.readAll(base);
-        campaignsByParent.put(base, all);
-      }
-      return CampaignText.summaryLine(
-          new CampaignComparison(
-              stored, CampaignDirectory.earlierCampaigns(stored.campaign(), all)));
-    } catch (StoredResultsException unused) { // Another release wrote one of the other campaigns.
-      return CampaignText.describeRuns(stored.campaign());
     }
   }
 

@@ -39,14 +39,14 @@ class CampaignReportsTest {
     Path run = Files.createDirectories(directory.resolve("runs/one"));
     Files.writeString(run.resolve("report.html"), "");
     CampaignReports.write(
-        new CampaignComparison(
+        Campaigns.compare(
             new StoredCampaign(kept, campaign), List.of(night(0, passed(), passed()))));
   }
 
   @Test
   void thePageLinksToTheRunAndEscapesSystemOutput() throws IOException {
     assertThat(Files.readString(kept.html()))
-        .contains("1 new finding", "last passed 2026-11-20 02:00 (commit-0)")
+        .contains("1 new finding", "last good commit-0, first bad commit-1")
         .contains("href=\"runs/one/report.html\"")
         .contains("&lt;b&gt;process 3&lt;/b&gt;")
         .contains(BUSY)
@@ -60,17 +60,11 @@ class CampaignReportsTest {
         night(0, asserting(Map.of("a", true, "b", false)), asserting(Map.of("a", false)));
     String untested = "never reached in 2 runs: b";
     assertThat(CampaignText.describeUnreachedAssertions(night.campaign())).isEqualTo(untested);
-    assertThat(CampaignReports.screen(new CampaignComparison(night, List.of()), ScreenStyle.STORED))
+    assertThat(
+            CampaignReports.of(Campaigns.compare(night, List.of()))
+                .screen(ScreenStyle.STORED, Path.of("accepted.yaml")))
         .contains("  assertions " + untested);
     assertThat(CampaignText.describeUnreachedAssertions(night(0, passed()).campaign())).isEmpty();
-  }
-
-  @Test
-  void aPageWithoutTheRunsHasNoDeadLinks() throws IOException {
-    StoredCampaign elsewhere = night(1, broken(STALE));
-    assertThat(new CampaignPage(new CampaignComparison(elsewhere, List.of())).render())
-        .contains("1 new finding")
-        .doesNotContain("report.html\"");
   }
 
   @Test
@@ -83,16 +77,15 @@ class CampaignReportsTest {
         .contains("<error type=\"UNKNOWN\" message=\"inconclusive: " + BUSY)
         .contains("<skipped message=\"the time limit was reached\"");
     assertThat(Files.readString(kept.summaryMarkdown()))
-        .startsWith("## INVALID nightly: 1 new finding\n")
-        .contains("k1: \\<b\\>process 3\\</b\\> read 5 late", BUSY, "Tested: commit-1")
-        .contains("(runs/one/report.html)", "```text\n./faultline run --seed 0x07\n");
+        .startsWith("## INVALID nightly, build commit-1\n")
+        .contains("1 new finding", BUSY, "explain " + directory.resolve("runs/one"));
   }
 
   @Test
   void acceptedFindingsAreShownAsSuchAndNotAsFailures() throws IOException {
     StoredCampaign night = accepting(night(1, passed(), broken(STALE, LOST)), STALE, LOST, CRASH);
     CampaignComparison comparison =
-        new CampaignComparison(
+        Campaigns.compare(
             new StoredCampaign(kept, night.campaign()),
             List.of(night(0, broken(STALE), broken(CRASH))));
     CampaignReports.write(comparison);
@@ -103,52 +96,53 @@ class CampaignReportsTest {
     assertThat(Files.readString(kept.html()))
         .contains("class=\"accepted\"", "2 accepted findings", "accepted: until 4.2 is out")
         .doesNotContain("class=\"broken\" title", "Accept findings");
-    assertThat(CampaignText.acceptanceLines(comparison)).isEmpty();
+
     Wording.check(
         "campaign: accepted findings",
-        CampaignReports.screen(comparison, ScreenStyle.STORED)
+        CampaignReports.of(comparison)
+            .screen(ScreenStyle.STORED, Path.of("accepted.yaml"))
             .replace(directory.toString(), "campaigns/night-1"));
-  }
-
-  @Test
-  void eachFindingHasALineThatAcceptsIt() {
-    assertThat(
-            CampaignText.acceptanceLines(
-                new CampaignComparison(night(0, broken(STALE, LOST), broken(STALE)), List.of())))
-        .hasSize(2)
-        .allSatisfy(line -> assertThat(line).matches("F-[0-9a-f]{8}: # register: .*#.*"));
   }
 
   @Test
   void theFindingsThatAreCountedAreThoseToAccept() throws IOException {
     Campaign campaign = night(0, broken(STALE, LOST, CRASH), broken(STALE)).campaign();
     CampaignComparison comparison =
-        new CampaignComparison(new StoredCampaign(kept, campaign), List.of());
+        Campaigns.compare(new StoredCampaign(kept, campaign), List.of());
     CampaignReports.write(comparison);
-    String screen = CampaignReports.screen(comparison, new ScreenStyle(80, false));
+    String screen =
+        CampaignReports.of(comparison).screen(new ScreenStyle(80, false), Path.of("accepted.yaml"));
 
     assertThat(Terminals.visible(screen))
         .contains("INVALID  3 new findings")
         .endsWith("campaign.html");
-    assertThat(CampaignText.acceptanceLines(comparison))
+    assertThat(screen.lines().filter(line -> line.startsWith("F-")))
         .hasSize(3)
         .allSatisfy(line -> {
           String id = line.substring(0, line.indexOf(':'));
-          assertThat(screen).contains("  new        " + id + " ", line);
-          assertThat(kept.summaryMarkdown()).content().contains("### " + id + " (new)");
+
+          assertThat(kept.summaryMarkdown()).content().contains(id);
           assertThat(kept.html()).content().contains("<code>" + id + "</code>");
         });
+  }
+
+  @Test
+  void aPageWithoutTheRunsHasNoDeadLinks() throws IOException {
+    Files.delete(directory.resolve("runs/one/report.html"));
+    CampaignReports.write(
+        Campaigns.compare(new StoredCampaign(kept, night(1, broken(STALE)).campaign()), List.of()));
+    assertThat(kept.html()).content().contains("1 new finding").doesNotContain("report.html\"");
   }
 
   @Test
   void theScreenBeginsWithWhatIsNew() throws IOException {
     Wording.check(
         "campaign: the last screen",
-        CampaignReports.screen(
-            new CampaignComparison(
-                night(1, passed(), broken(STALE), undecided(BUSY), null),
-                List.of(night(0, passed(), passed()))),
-            ScreenStyle.STORED));
+        CampaignReports.of(
+                Campaigns.compare(
+                    night(1, passed(), broken(STALE), undecided(BUSY), null),
+                    List.of(night(0, passed(), passed()))))
+            .screen(ScreenStyle.STORED, Path.of("accepted.yaml")));
     Wording.check(
         "campaign: the Markdown",
         Files.readString(kept.summaryMarkdown())

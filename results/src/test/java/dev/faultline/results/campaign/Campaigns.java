@@ -3,7 +3,9 @@ package dev.faultline.results.campaign;
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.results.FindingKind;
 import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
-import dev.faultline.results.campaign.CampaignFinding.Identity;
+import dev.faultline.results.series.Identity;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,7 +48,8 @@ public final class Campaigns {
             cells,
             Map.of(),
             List.of(),
-            null));
+            null,
+            List.of()));
   }
 
   /** Returns {@code kept}, of whose findings these are accepted. */
@@ -56,6 +59,15 @@ public final class Campaigns {
       reasons.put(new Identity("raft", "register", kind).shortName(), "until 4.2 is out");
     }
     return new StoredCampaign(kept.directory(), kept.campaign().withAccepted(reasons));
+  }
+
+  static CampaignComparison compare(StoredCampaign current, List<StoredCampaign> earlier) {
+    try {
+      return new CampaignComparison(
+          current, earlier, CampaignSeries.ledger(earlier, current.campaign()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   static CampaignCell cell(
@@ -105,6 +117,7 @@ public final class Campaigns {
         code == 0 ? null : verdict + "  " + what + "\n",
         Map.of(),
         null,
+        null,
         null);
   }
 
@@ -125,6 +138,7 @@ public final class Campaigns {
         passed.reproduceCommand(),
         passed.terminalOutput(),
         reached,
+        null,
         null,
         null);
   }

@@ -3,7 +3,7 @@ package dev.faultline.results.campaign;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.results.FindingKind;
-import dev.faultline.results.campaign.CampaignFinding.Identity;
+import dev.faultline.results.series.Identity;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -63,13 +63,15 @@ class IdentityTest {
         Campaigns.broken(new FindingKind("linearizable", "lost-write", "stale-read"));
     RunOutcome lost = Campaigns.broken(new FindingKind("linearizable", "lost-write"));
 
-    var one =
-        new CampaignComparison(Campaigns.accepting(Campaigns.night(0, renamed), stale), List.of());
-    assertThat(one.findings()).singleElement().matches(finding -> !finding.status().isOpen());
+    var one = Campaigns.compare(Campaigns.accepting(Campaigns.night(0, renamed), stale), List.of());
+    assertThat(one.assessment().findings())
+        .singleElement()
+        .matches(finding -> !finding.status().isOpen());
     assertThat(one.broadAcceptances()).hasSize(1);
     var both =
-        new CampaignComparison(
-            Campaigns.accepting(Campaigns.night(0, renamed, lost), stale), List.of());
-    assertThat(both.findings()).singleElement().matches(finding -> finding.status().isOpen());
+        Campaigns.compare(Campaigns.accepting(Campaigns.night(0, renamed, lost), stale), List.of());
+    assertThat(both.assessment().findings())
+        .singleElement()
+        .matches(finding -> finding.status().isOpen());
   }
 }

@@ -18,7 +18,7 @@ class RunOutcomeTest {
     Path run = campaign.resolve("runs").resolve("one");
     for (Path from : List.of(campaign, campaign.toAbsolutePath(), Path.of(".").resolve(campaign))) {
       for (Path to : List.of(run, run.toAbsolutePath())) {
-        assertThat(RunOutcome.of(finished(files, to), from, null).directory())
+        assertThat(RunOutcome.of(finished(files, to), "raft", from, null).directory())
             .isEqualTo("runs/one");
       }
     }

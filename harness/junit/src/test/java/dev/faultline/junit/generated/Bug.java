@@ -1,9 +1,10 @@
 package dev.faultline.junit.generated;
 
+import dev.faultline.junit.generated.Behavior.What;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.random.RandomGenerator;
-import dev.faultline.junit.generated.Behavior.What;
+
 /**
  * One of several bugs of a build.
  *
@@ -11,7 +12,11 @@ import dev.faultline.junit.generated.Behavior.What;
  * @param chance the share of such runs in which it acts
  */
 record Bug(What harm, Set<Event> trigger, double chance) {
-  enum Event { RESTART, PAUSE, CLOCK_CHANGE }
+  enum Event {
+    RESTART,
+    PAUSE,
+    CLOCK_CHANGE
+  }
 
   static Bug choose(Event[] events, RandomGenerator random) {
     Set<Event> trigger = EnumSet.of(Behavior.pick(events, random));

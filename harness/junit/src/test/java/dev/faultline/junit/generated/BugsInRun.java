@@ -1,11 +1,12 @@
 package dev.faultline.junit.generated;
 
+import dev.faultline.junit.generated.Behavior.What;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.random.RandomGenerator;
 import java.util.Optional;
 import java.util.Set;
-import dev.faultline.junit.generated.Behavior.What;
+import java.util.random.RandomGenerator;
+
 /** Activates the first {@link Bug} whose trigger occurs in a run of one node. */
 final class BugsInRun {
   final Truth truth = new Truth();
@@ -35,7 +36,9 @@ final class BugsInRun {
     }
     lastTickNanos = nowNanos;
     lastWallNanos = wallNanos;
-    active = active.or(() -> armed.stream().filter(bug -> events.containsAll(bug.trigger())).findFirst());
+    active =
+        active.or(
+            () -> armed.stream().filter(bug -> events.containsAll(bug.trigger())).findFirst());
     return active.map(Bug::harm).orElse(What.NOTHING);
   }
 

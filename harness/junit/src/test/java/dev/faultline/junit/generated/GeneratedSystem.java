@@ -1,7 +1,5 @@
 package dev.faultline.junit.generated;
 
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.Queue;
 import dev.faultline.checkers.rules.Condition;
 import dev.faultline.harness.system.SimulatedConnection;
 import dev.faultline.harness.system.SimulatedMachine;
@@ -23,11 +21,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 
@@ -48,10 +48,10 @@ public final class GeneratedSystem implements SimulatedSystem {
     final Truth truth = new Truth();
     volatile Runnable onRunStart = () -> {};
 
-/** Bugs of a store that is otherwise correct. Each run then has its own truth. */
-volatile List<Bug> bugs = List.of();
+    /** Bugs of a store that is otherwise correct. Each run then has its own truth. */
+    volatile List<Bug> bugs = List.of();
 
-final Queue<BugsInRun> runsWithBugs = new ConcurrentLinkedQueue<>();
+    final Queue<BugsInRun> runsWithBugs = new ConcurrentLinkedQueue<>();
 
     Build(Behavior behavior) {
       this.behavior = behavior;
@@ -64,7 +64,7 @@ final Queue<BugsInRun> runsWithBugs = new ConcurrentLinkedQueue<>();
     final Build build;
     final Store store;
     final AnswerLog answers;
-private final BugsInRun bugs;
+    private final BugsInRun bugs;
     private final boolean isOneOfFive;
     private final Set<String> startedNodes = new LinkedHashSet<>();
     private final Set<String> nodesUpSinceSoldOut = new LinkedHashSet<>();
@@ -78,10 +78,13 @@ private final BugsInRun bugs;
     SharedState(Build build, RandomGenerator random) {
       this.build = build;
       this.bugs = new BugsInRun(build.bugs, random);
-Truth truth = build.truth;
-if (!build.bugs.isEmpty()) { build.runsWithBugs.add(bugs); truth = bugs.truth; }
-this.store = new Store(build.behavior, random, truth);
-this.answers = new AnswerLog(truth);
+      Truth truth = build.truth;
+      if (!build.bugs.isEmpty()) {
+        build.runsWithBugs.add(bugs);
+        truth = bugs.truth;
+      }
+      this.store = new Store(build.behavior, random, truth);
+      this.answers = new AnswerLog(truth);
       this.isOneOfFive = random.nextInt(5) == 0;
       build.onRunStart.run();
     }
@@ -124,7 +127,7 @@ this.answers = new AnswerLog(truth);
         shared.term++;
       }
       shared.store.hangs.judge(now);
-shared.store.activeBug = shared.bugs.tick(now, machine.wallNanos());
+      shared.store.activeBug = shared.bugs.tick(now, machine.wallNanos());
       if (shared.store.isSoldOut) {
         shared.nodesUpSinceSoldOut.add(machine.node());
       }
@@ -207,7 +210,7 @@ shared.store.activeBug = shared.bugs.tick(now, machine.wallNanos());
             () -> new SharedState(build, new SplittableRandom(machine.random().nextLong())));
     if (!shared.startedNodes.add(machine.node())) {
       shared.store.hasHadFault = true;
-shared.bugs.restarted();
+      shared.bugs.restarted();
       shared.restartNanos = machine.trueTimeNanos();
       shared.store.hangs.restarted(shared.restartNanos);
       if (shared.store.isSoldOut && !shared.nodesUpSinceSoldOut.contains(machine.node())) {

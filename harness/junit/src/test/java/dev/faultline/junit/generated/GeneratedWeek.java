@@ -1,22 +1,24 @@
 package dev.faultline.junit.generated;
 
-import java.util.Arrays;
-import java.io.IOException;
-import java.nio.file.Path;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.faultline.harness.cli.EmbeddedCommandLine;
+import dev.faultline.junit.generated.GeneratedSystem.Build;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
-import java.util.stream.Stream;
 import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
-import java.nio.file.Files;
 import java.util.regex.Pattern;
-import java.util.Set;
-import java.io.StringWriter;
-import java.util.SplittableRandom;
-import java.util.ArrayList;
-import static org.assertj.core.api.Assertions.assertThat;
-import dev.faultline.junit.generated.GeneratedSystem.Build;
+import java.util.stream.Stream;
+
 /**
  * Seven nights of a campaign or a hunt, chosen by one seed. The store has two known bugs. A third,
  * which differs in its harm or its trigger, arrives on night 4. On night 6 it is fixed, or at times
@@ -27,9 +29,9 @@ final class GeneratedWeek {
     NEW_BUG_FLAGGED,
     NEW_BUG_MISSED,
     /** The night met only accepted bugs, and reported no violation. */
-QUIET_NIGHT,
-/** Such a night was also UNKNOWN, because those bugs left too little evidence. */
-INCONCLUSIVE_NIGHT,
+    QUIET_NIGHT,
+    /** Such a night was also UNKNOWN, because those bugs left too little evidence. */
+    INCONCLUSIVE_NIGHT,
     FALSE_ALARM,
     RIGHTLY_FIXED,
     WRONGLY_FIXED
@@ -39,18 +41,29 @@ INCONCLUSIVE_NIGHT,
   private static final int FIX_NIGHT = 6;
   private static final Pattern TO_ACCEPT = Pattern.compile("(?m)^(?: +id +)?(F-\\p{XDigit}{8})");
   private static final Pattern FIXED = Pattern.compile("(?m)^ +fixed +(F-\\p{XDigit}{8})");
-  private static final List<String> SCENARIO = List.of("--system=generated", "--nodes=1", "--rate=12",
-      "--duration=6s", "--every=3s", "--fault-duration=500ms", "--without=clock-jump,targeted-faults", "--threads=1", "--progress=none");
-  private static final String CAMPAIGN = """
+  private static final List<String> SCENARIO =
+      List.of(
+          "--system=generated",
+          "--nodes=1",
+          "--rate=12",
+          "--duration=6s",
+          "--every=3s",
+          "--fault-duration=500ms",
+          "--without=clock-jump,targeted-faults",
+          "--threads=1",
+          "--progress=none");
+  private static final String CAMPAIGN =
+      """
       cluster: simulated
       seeds: 2
       matrix:
-        - {name: register, workload: register, values: unique, faults: %1$s}
-        - {name: list, workload: append, txn-length: 1, faults: %1$s}
+        - {name: register, workload: register, values: unique, faults: FAULTS}
+        - {name: list, workload: append, txn-length: 1, faults: FAULTS}
       """;
   private static final String[] MATRICES = {
     "[kill, pause, 'clock:jump', [kill, pause, 'clock:jump']]",
-    "[[kill, pause], [kill, 'clock:jump'], [pause, 'clock:jump'], kill]"};
+    "[[kill, pause], [kill, 'clock:jump'], [pause, 'clock:jump'], kill]"
+  };
 
   private final long seed;
   private final Path directory;
@@ -71,35 +84,53 @@ INCONCLUSIVE_NIGHT,
     this.isHunt = random.nextBoolean();
     this.isReallyFixed = random.nextInt(4) > 0;
     // Hunts do not change the clocks.
-Bug.Event[] events = Arrays.copyOf(Bug.Event.values(), isHunt ? 2 : 3);
-this.known = List.of(Bug.choose(events, random), Bug.choose(events, random));
-    this.added = Stream.generate(() -> Bug.choose(events, random)).filter(bug -> known.stream().noneMatch(bug::isHiddenBy)).findFirst().orElseThrow();
+    Bug.Event[] events = Arrays.copyOf(Bug.Event.values(), isHunt ? 2 : 3);
+    this.known = List.of(Bug.choose(events, random), Bug.choose(events, random));
+    this.added =
+        Stream.generate(() -> Bug.choose(events, random))
+            .filter(bug -> known.stream().noneMatch(bug::isHiddenBy))
+            .findFirst()
+            .orElseThrow();
   }
 
   List<Outcome> execute() throws IOException {
     Files.createDirectories(directory);
-    Files.writeString(directory.resolve("nightly.yaml"), CAMPAIGN.formatted(Behavior.pick(MATRICES, random)));
+    Files.writeString(
+        directory.resolve("nightly.yaml"), CAMPAIGN.replace("FAULTS", Behavior.pick(MATRICES, random)));
     Build build = buildOf(1);
     for (int night = 1; night <= 7; night++) {
       // Most nights test a new commit, which changes none of the bugs.
       if (night == FIRST_BAD_NIGHT || night == FIX_NIGHT || random.nextInt(4) > 0) {
         build = buildOf(night);
       }
-      Files.write(directory.resolve("accepted.yaml"), acceptedIds.stream().map(id -> id + ": known").toList());
+      Files.write(
+          directory.resolve("accepted.yaml"),
+          acceptedIds.stream().map(id -> id + ": known").toList());
       StringWriter output = new StringWriter();
       int exitCode = EmbeddedCommandLine.execute(command(build), output, output);
-      List<Bug> met = build.runsWithBugs.stream().flatMap(run -> run.met().stream()).distinct().toList();
+      List<Bug> met =
+          build.runsWithBugs.stream().flatMap(run -> run.met().stream()).distinct().toList();
       build.runsWithBugs.clear();
       assertThat(exitCode).as("%s\n%s", this, output).isBetween(0, 2);
       int before = outcomes.size();
       judge(build, met, exitCode, output.toString());
-      log.append("night %d met %s: %s\n%s".formatted(night, met, outcomes.subList(before, outcomes.size()), output));
+      log.append(
+          "night %d met %s: %s\n%s"
+              .formatted(night, met, outcomes.subList(before, outcomes.size()), output));
     }
     return outcomes;
   }
 
   private Build buildOf(int night) {
-    Build build = new Build(new Behavior(Behavior.What.NOTHING, Behavior.Where.EVERYTHING, Behavior.When.AFTER_AN_UPGRADE, 1, Set.of(), Behavior.Connections.ORDINARY));
+    Build build =
+        new Build(
+            new Behavior(
+                Behavior.What.NOTHING,
+                Behavior.Where.EVERYTHING,
+                Behavior.When.AFTER_AN_UPGRADE,
+                1,
+                Set.of(),
+                Behavior.Connections.ORDINARY));
     List<Bug> bugs = new ArrayList<>(known);
     if (night >= FIRST_BAD_NIGHT && night < FIX_NIGHT) {
       bugs.add(added);
@@ -111,18 +142,33 @@ this.known = List.of(Bug.choose(events, random), Bug.choose(events, random));
   }
 
   private List<String> command(Build build) {
-    List<String> words = new ArrayList<>(isHunt
-        ? List.of("hunt", "--runs=30", "--workload=append", "--txn-length=1", "--exclude=disk",
-            "--accepted=" + directory.resolve("accepted.yaml"), "--regressions=" + directory.resolve(random.nextInt() + ".txt"))
-        : List.of("campaign", directory.resolve("nightly.yaml").toString()));
+    List<String> words =
+        new ArrayList<>(
+            isHunt
+                ? List.of(
+                    "hunt",
+                    "--runs=30",
+                    "--workload=append",
+                    "--txn-length=1",
+                    "--exclude=disk",
+                    "--accepted=" + directory.resolve("accepted.yaml"),
+                    "--regressions=" + directory.resolve(random.nextInt() + ".txt"))
+                : List.of("campaign", directory.resolve("nightly.yaml").toString()));
     words.addAll(SCENARIO);
-    words.addAll(List.of("--arguments=" + build.argument, "--seed=" + random.nextInt(1 << 30), "--out=" + directory.resolve("results")));
+    words.addAll(
+        List.of(
+            "--arguments=" + build.argument,
+            "--seed=" + random.nextInt(1 << 30),
+            "--out=" + directory.resolve("results")));
     return words;
   }
 
   private void judge(Build build, List<Bug> met, int exitCode, String output) {
     for (String id : ids(FIXED, output)) {
-      outcomes.add(acceptedIds.contains(id) || !build.bugs.equals(known) ? Outcome.WRONGLY_FIXED : Outcome.RIGHTLY_FIXED);
+      outcomes.add(
+          acceptedIds.contains(id) || !build.bugs.equals(known)
+              ? Outcome.WRONGLY_FIXED
+              : Outcome.RIGHTLY_FIXED);
     }
     if (met.contains(added) && !metBefore.contains(added)) {
       outcomes.add(exitCode == 1 ? Outcome.NEW_BUG_FLAGGED : Outcome.NEW_BUG_MISSED);
@@ -130,7 +176,9 @@ this.known = List.of(Bug.choose(events, random), Bug.choose(events, random));
     if (build.bugs.equals(known)) {
       if (!metBefore.isEmpty() && metBefore.containsAll(met)) {
         outcomes.add(exitCode == 1 ? Outcome.FALSE_ALARM : Outcome.QUIET_NIGHT);
-if (exitCode == 2) { outcomes.add(Outcome.INCONCLUSIVE_NIGHT); }
+        if (exitCode == 2) {
+          outcomes.add(Outcome.INCONCLUSIVE_NIGHT);
+        }
       }
       acceptedIds.addAll(ids(TO_ACCEPT, output));
       metBefore.addAll(met);
@@ -150,6 +198,7 @@ if (exitCode == 2) { outcomes.add(Outcome.INCONCLUSIVE_NIGHT); }
 
   @Override
   public String toString() {
-    return "week %d: %s, known %s, added %s".formatted(seed, isHunt ? "hunt" : "campaign", known, added);
+    return "week %d: %s, known %s, added %s"
+        .formatted(seed, isHunt ? "hunt" : "campaign", known, added);
   }
 }

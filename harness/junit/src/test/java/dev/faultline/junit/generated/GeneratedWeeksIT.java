@@ -1,24 +1,27 @@
 package dev.faultline.junit.generated;
 
-import org.junit.jupiter.api.Tag;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.EnumMultiset;
+import com.google.common.collect.Multiset;
+import dev.faultline.harness.FileTree;
+import dev.faultline.junit.generated.GeneratedWeek.Outcome;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import com.google.common.collect.Multiset;
-import java.util.List;
-import dev.faultline.harness.FileTree;
 import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import com.google.common.collect.EnumMultiset;
-import dev.faultline.junit.generated.GeneratedWeek.Outcome;
+import org.junit.jupiter.api.io.TempDir;
+
 /**
  * Compares what a week of nightly tests reports with the bugs that the store really had. The system
  * properties {@code weeks.seed} and {@code weeks.count} set the first seed and the number of weeks.
  */
 @Tag("nightly")
 class GeneratedWeeksIT {
-  private static final List<Outcome> WRONG = List.of(Outcome.NEW_BUG_MISSED, Outcome.FALSE_ALARM, Outcome.WRONGLY_FIXED);
+  private static final List<Outcome> WRONG =
+      List.of(Outcome.NEW_BUG_MISSED, Outcome.FALSE_ALARM, Outcome.WRONGLY_FIXED);
 
   @Test
   void nightsReportWhatChanged(@TempDir Path directory) throws IOException {
@@ -37,8 +40,12 @@ class GeneratedWeeksIT {
     }
     System.out.println("all weeks: " + all);
 
-    assertThat(all).contains(Outcome.NEW_BUG_FLAGGED, Outcome.RIGHTLY_FIXED).doesNotContain(Outcome.WRONGLY_FIXED);
-    assertThat(all.count(Outcome.NEW_BUG_MISSED)).isLessThanOrEqualTo(all.count(Outcome.NEW_BUG_FLAGGED) / 19);
-    assertThat(all.count(Outcome.FALSE_ALARM)).isLessThanOrEqualTo(all.count(Outcome.QUIET_NIGHT) / 99);
+    assertThat(all)
+        .contains(Outcome.NEW_BUG_FLAGGED, Outcome.RIGHTLY_FIXED)
+        .doesNotContain(Outcome.WRONGLY_FIXED);
+    assertThat(all.count(Outcome.NEW_BUG_MISSED))
+        .isLessThanOrEqualTo(all.count(Outcome.NEW_BUG_FLAGGED) / 19);
+    assertThat(all.count(Outcome.FALSE_ALARM))
+        .isLessThanOrEqualTo(all.count(Outcome.QUIET_NIGHT) / 99);
   }
 }

@@ -76,6 +76,7 @@ final class FileSchemas {
     ObjectNode part = addScenarioKeys(definitions.putObject("part"), "choices");
     part.remove("seed");
     part.putObject("same-answers-as").put("type", "string");
+    part.putObject("hunt").put("type", "string");
     part.putObject("optional").put("type", "boolean");
     part.putObject("seeds").put("$ref", "#/definitions/seeds");
     return rejectUnknownKeys(schema);

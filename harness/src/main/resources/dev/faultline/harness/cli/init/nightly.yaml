@@ -6,4 +6,6 @@ time: 1h                 # No run starts that would end after this limit.
 seeds: 4
 duration: 1m
 matrix:
-  faults: [kill, pause, [kill, pause]]
+  - faults: [kill, pause, [kill, pause]]
+  - hunt: 20m            # Random workloads, faults and crash points, in the simulator.
+    optional: true       # Skipped, with the reason, if the system cannot be simulated.

@@ -1,0 +1,179 @@
+package dev.faultline.harness.cli;
+
+import dev.faultline.checkers.OutcomeCounts;
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.campaign.CampaignRunner;
+import dev.faultline.harness.hunt.HuntFile;
+import dev.faultline.harness.hunt.SearchProgress;
+import dev.faultline.harness.run.Workers;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.series.Configurations;
+import dev.faultline.harness.series.FollowUps;
+import dev.faultline.harness.series.SeriesState;
+import dev.faultline.results.campaign.Campaign;
+import dev.faultline.results.campaign.CampaignCell;
+import dev.faultline.results.campaign.CampaignComparison;
+import dev.faultline.results.campaign.CampaignDirectory;
+import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
+import dev.faultline.results.campaign.CampaignReports;
+import dev.faultline.results.campaign.CampaignSeries;
+import dev.faultline.results.campaign.RunOutcome;
+import dev.faultline.results.series.Ledger;
+import dev.faultline.results.series.Observations;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** A campaign as one night of its series. */
+final class CampaignNight {
+  private final CampaignDirectory directory;
+  private final List<StoredCampaign> earlier;
+  private final SeriesState state;
+  private final Path out;
+  private final CompletableFuture<Boolean> interruption = new CompletableFuture<>();
+
+  CampaignNight(StoredCampaign stored, CampaignOutput output, RunOutput screen) throws IOException {
+    Campaign campaign = stored.campaign();
+    this.directory = stored.directory();
+    this.out = output.out;
+    this.earlier = output.earlierCampaigns(campaign, screen);
+    this.state =
+        new SeriesState(
+            Objects.requireNonNullElse(output.against, out),
+            "campaign-" + campaign.name(),
+            campaign.started().toString(),
+            screen::note);
+  }
+
+  /** Stops a hunt or a follow-up that is in progress. May be called from any thread. */
+  void interrupt() {
+    interruption.complete(true);
+  }
+
+  CampaignComparison compare(Campaign campaign) throws IOException {
+    return new CampaignComparison(
+        new StoredCampaign(directory, campaign), earlier, ledger(campaign));
+  }
+
+  private Ledger ledger(Campaign campaign) throws IOException {
+    return state.ledger().isPresent()
+        ? state.ledger().get()
+        : CampaignSeries.ledger(earlier, campaign);
+  }
+
+  /** Executes the runs and their follow-ups. The result has no end time if it was interrupted. */
+  Campaign execute(Campaign planned, CampaignRunner runner, Workers workers)
+      throws IOException, EnvironmentException {
+    Optional<Duration> limit = Optional.ofNullable(planned.budgetNanos()).map(Duration::ofNanos);
+    FollowUps followUps =
+        new FollowUps(
+            new Configurations(CampaignRunner.configurations(planned)),
+            directory.path(),
+            directory.runs(),
+            workers,
+            limit);
+    CompletableFuture<Boolean> stop = interruption.copy();
+    limit.ifPresent(time -> stop.completeOnTimeout(true, time.toNanos(), TimeUnit.NANOSECONDS));
+    followUp(
+        runner.execute(
+            limit.map(time -> time.minus(FollowUps.latestStart(time))).orElse(Duration.ZERO)),
+        followUps,
+        stop);
+    // The remaining runs get the time that the follow-ups have not needed.
+    Campaign campaign = runner.execute(followUps.elapsed());
+    Observations observed = followUp(campaign, followUps, stop);
+    if (interruption.isDone()) {
+      return campaign;
+    }
+    followUps.storeExamples(compare(campaign).assessment(), observed);
+    observed.write(directory.path());
+    return campaign.endedAt(Instant.now());
+  }
+
+  private Observations followUp(Campaign campaign, FollowUps followUps, CompletableFuture<?> stop)
+      throws IOException, EnvironmentException {
+    Observations observed = CampaignSeries.observations(new StoredCampaign(directory, campaign));
+    followUps.execute(
+        ledger(campaign), CampaignSeries.night(campaign), observed, campaign.shard(), stop);
+    observed.write(directory.path());
+    return observed;
+  }
+
+  /** Executes a cell that is a hunt. */
+  RunOutcome hunt(CampaignCell cell, Path acceptedFile, Optional<Integer> threads)
+      throws IOException, EnvironmentException {
+    Instant started = Instant.now();
+    Path huntDirectory = directory.runs().resolve(cell.name());
+    List<String> arguments =
+        new ArrayList<>(
+            List.of(
+                "--time-limit=" + cell.options().get(CampaignCell.HUNT),
+                "--out=" + huntDirectory,
+                "--progress=none"));
+    threads.ifPresent(count -> arguments.add("--threads=" + count));
+    if (Files.exists(acceptedFile)) {
+      arguments.add("--accepted=" + acceptedFile);
+    }
+    CampaignRunner.options(cell)
+        .without(Scenario.NAME)
+        .texts()
+        .forEach((key, text) -> arguments.addAll(key.arguments(text)));
+    EmbeddedHunt hunt = new EmbeddedHunt(arguments);
+    var unused = interruption.thenRun(hunt::interrupt);
+    String key = CampaignRunner.configurationKey(cell);
+    HuntSummary summary = hunt.executeIn(new HuntCommand.InCampaign(key, state.search(key)));
+    return new RunOutcome(
+        summary.exitCode().label(),
+        summary.exitCode().status(),
+        summary.findings().stream()
+            .map(HuntSummary.Finding::summary)
+            .findFirst()
+            .orElseGet(summary::outcome),
+        List.of(),
+        null,
+        started,
+        Duration.between(started, Instant.now()).toNanos(),
+        OutcomeCounts.NONE,
+        null,
+        directory.path().relativize(huntDirectory).toString(),
+        null,
+        null,
+        Map.of(),
+        summary.hunt().record().evidence(),
+        null,
+        null);
+  }
+
+  /**
+   * Stores the findings and the reports. A complete campaign becomes the start of the next night.
+   */
+  CampaignComparison end(Campaign campaign) throws IOException {
+    CampaignComparison comparison = compare(campaign);
+    comparison.current().campaign().write(directory.json());
+    CampaignReports.write(comparison);
+    if (campaign.ended() != null && campaign.shard().unsharded() && !campaign.hasMixedBuilds()) {
+      Map<String, SearchProgress> searches = new TreeMap<>();
+      for (CampaignCell cell : campaign.cells()) {
+        Path run = directory.runs().resolve(cell.name());
+        if (cell.hunts() && Files.exists(run.resolve(HuntPages.HTML))) {
+          HuntFile hunt = HuntFile.read(run);
+          hunt.record()
+              .recordedSeries()
+              .ifPresent(key -> searches.put(key, SearchProgress.of(hunt)));
+        }
+      }
+      state.save(out, comparison.assessment().ledger(), searches);
+    }
+    return comparison;
+  }
+}

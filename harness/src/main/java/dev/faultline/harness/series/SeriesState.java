@@ -1,0 +1,105 @@
+package dev.faultline.harness.series;
+
+import com.google.common.io.MoreFiles;
+import dev.faultline.harness.hunt.SearchProgress;
+import dev.faultline.results.JsonFiles;
+import dev.faultline.results.StoredResultsException;
+import dev.faultline.results.series.Ledger;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/**
+ * What a series hands from one night to the next, in the directory {@code series-state}.
+ *
+ * <p>The state before the last night is kept too. A night that is repeated or resumed starts from
+ * that one again, and so has the same runs and the same new findings.
+ */
+public final class SeriesState {
+  private static final String DIRECTORY = "series-state";
+  private static final int VERSION = 1;
+
+  /** Each set of options of a hunt is a series, so the least recent ones are deleted. */
+  private static final int MAX_HUNT_FILES = 40;
+
+  private static final Pattern HUNT_FILE =
+      Pattern.compile("hunt-\\p{XDigit}{8}(\\.previous)?\\.json");
+
+  /**
+   * The state after one night.
+   *
+   * @param searches by the configuration of each hunt
+   */
+  private record Stored(
+      int version, String night, Ledger ledger, Map<String, SearchProgress> searches) {}
+
+  private final String name;
+  private final String night;
+  private final Optional<Stored> start;
+
+  /**
+   * Reads the state of the series {@code name} from the results in {@code out}.
+   *
+   * @param night is the same if a night is repeated
+   * @param notes is told if the state is damaged, and therefore ignored
+   */
+  public SeriesState(Path out, String name, String night, Consumer<String> notes) {
+    this.name = name;
+    this.night = night;
+    this.start =
+        read(file(out, ""), notes)
+            .flatMap(last ->
+                last.night.equals(night) ? read(file(out, ".previous"), notes) : Optional.of(last));
+  }
+
+  private static Optional<Stored> read(Path file, Consumer<String> notes) {
+    try {
+      return Files.exists(file)
+          ? Optional.of(JsonFiles.read(file, Stored.class, VERSION))
+          : Optional.empty();
+    } catch (IOException | StoredResultsException unused) {
+      notes.accept("ignoring the state of earlier nights, because " + file + " cannot be read");
+      return Optional.empty();
+    }
+  }
+
+  private Path file(Path out, String suffix) {
+    return out.resolve(DIRECTORY)
+        .resolve(URLEncoder.encode(name, StandardCharsets.UTF_8) + suffix + ".json");
+  }
+
+  public Optional<Ledger> ledger() {
+    return start.map(Stored::ledger);
+  }
+
+  public Optional<SearchProgress> search(String configuration) {
+    return start.map(each -> each.searches.get(configuration));
+  }
+
+  /** Stores the state after this night in {@code out}. */
+  public void save(Path out, Ledger ledger, Map<String, SearchProgress> searches)
+      throws IOException {
+    Path directory = Files.createDirectories(out.resolve(DIRECTORY));
+    if (start.isPresent()) {
+      JsonFiles.write(file(out, ".previous"), start.get());
+    } else {
+      Files.deleteIfExists(file(out, ".previous"));
+    }
+    JsonFiles.write(file(out, ""), new Stored(VERSION, night, ledger, searches));
+    for (Path old :
+        MoreFiles.listFiles(directory).stream()
+            .filter(file -> HUNT_FILE.matcher(String.valueOf(file.getFileName())).matches())
+            .sorted(Comparator.comparingLong(file -> -file.toFile().lastModified()))
+            .skip(MAX_HUNT_FILES)
+            .toList()) {
+      Files.deleteIfExists(old);
+    }
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * What hunts and campaigns share from night to night: their stored state, and the replays and
+ * retests of their findings. {@link dev.faultline.results.series} makes the decisions.
+ */
+@NullMarked
+package dev.faultline.harness.series;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,88 @@
+package dev.faultline.results.series;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * How often a finding occurred in its first nights. Later nights are not added, because a slow
+ * increase would then never be significant.
+ *
+ * @param rates by {@linkplain Failure#stratum stratum}
+ * @param raises how often users have accepted a higher rate
+ */
+record Baseline(Map<String, Rate> rates, int nights, int raises) {
+  static final Baseline NONE = new Baseline(Map.of(), 0, 0);
+  private static final int MAX_NIGHTS = 7;
+
+  /** One night in a thousand exceeds this many standard deviations by chance. */
+  private static final double MIN_DEVIATIONS = 3.1;
+
+  /** Higher, because each stratum is tested. */
+  private static final double MIN_DEVIATIONS_IN_STRATUM = 3.8;
+
+  /** In a long hunt, even a change that does not matter is significant. */
+  private static final double MIN_FACTOR = 1.5;
+
+  /** Adds a night. After the first ones, only new strata are added, and unused ones dropped. */
+  Baseline plus(Map<String, Rate> tonight) {
+    Map<String, Rate> all = new TreeMap<>(rates);
+    tonight.forEach((stratum, rate) ->
+        all.merge(stratum, rate, (old, added) -> nights < MAX_NIGHTS ? old.plus(added) : old));
+    if (all.size() > MAX_NIGHTS * tonight.size() + Ledger.MAX_NIGHTS) {
+      all.keySet().retainAll(tonight.keySet());
+    }
+    return new Baseline(all, nights + 1, raises);
+  }
+
+  Baseline raisedTo(Map<String, Rate> tonight) {
+    return new Baseline(tonight, 1, raises + 1);
+  }
+
+  /** Returns the identifier that accepts the next higher rate of a finding. */
+  String raiseId(Signature finding) {
+    return Identity.identifier(finding.id(), "more often " + raises);
+  }
+
+  /** Describes a significant increase; empty if there is none. */
+  Optional<String> increase(Map<String, Rate> tonight) {
+    List<String> strata = tonight.keySet().stream().filter(rates::containsKey).toList();
+    return increase(tonight, strata, MIN_DEVIATIONS)
+        .or(() ->
+            strata.stream()
+                .flatMap(
+                    each -> increase(tonight, List.of(each), MIN_DEVIATIONS_IN_STRATUM).stream())
+                .findFirst()
+                .map(text -> text + ", in one configuration"));
+  }
+
+  /** The Cochran-Mantel-Haenszel test, which a changed mixture of the strata does not mislead. */
+  private Optional<String> increase(
+      Map<String, Rate> tonight, List<String> strata, double minDeviations) {
+    double excess = -0.5; // The continuity correction.
+    double variance = 0;
+    double expected = 0;
+    Rate allNow = Rate.NONE;
+    Rate allBefore = Rate.NONE;
+    for (String stratum : strata) {
+      Rate now = tonight.getOrDefault(stratum, Rate.NONE);
+      Rate before = rates.getOrDefault(stratum, Rate.NONE);
+      Rate both = now.plus(before);
+      excess += now.failures() - now.runs() * both.fraction();
+      variance +=
+          both.fraction()
+              * (1 - both.fraction())
+              * now.runs()
+              * before.runs()
+              / Math.max(1, both.runs() - 1);
+      expected += now.runs() * before.fraction();
+      allNow = allNow.plus(now);
+      allBefore = allBefore.plus(before);
+    }
+    return excess > minDeviations * Math.sqrt(variance)
+            && allNow.failures() >= MIN_FACTOR * expected
+        ? Optional.of("rose from " + allBefore.describe() + " to " + allNow.describe())
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,129 @@
+package dev.faultline.results.series;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Chooses the replays that show what findings need, and the retests that show whether they are
+ * fixed. It ignores what is accepted, so that accepting a finding does not change the runs.
+ */
+public final class FollowUpPlan {
+  private static final int MAX_REPLAYS_PER_KIND = 6;
+
+  /** The retests in one night of a finding whose fix cannot be confirmed anyway. */
+  private static final int MAX_SPOT_CHECKS = 10;
+
+  /** The limit for measuring the failure rate of a finding that variations rarely show. */
+  private static final int MAX_OLD_RUNS = 200;
+
+  /**
+   * A replay of a failure without some kinds of fault. Those with a low {@code rank} come first.
+   */
+  public record Replay(Failure failure, Conditions leftOut, long rank) {}
+
+  /** A retest of one of a finding's failures. */
+  public record Retest(Signature finding, Failure sample, Reproducer run) {}
+
+  private final Assessment assessment;
+  private final Predicate<Reproducer> canRun;
+
+  public FollowUpPlan(
+      Ledger earlier, Night night, Observations observations, Predicate<Reproducer> canRun) {
+    this.assessment = new Assessment(earlier, night, observations, Map.of());
+    this.canRun = canRun;
+  }
+
+  public Optional<Replay> nextReplay() {
+    List<Replay> replays = new ArrayList<>();
+    for (SeriesFinding finding : assessment.openFindings()) {
+      Optional<Ledger.Entry> known = assessment.earlier.entry(finding.signature());
+      List<Failure> failures =
+          finding.failures().stream().filter(each -> canRun.test(each.reproducer())).toList();
+      if (known.isEmpty() && !failures.isEmpty()) {
+        addReplaysOfNew(failures, replays);
+      } else if (known.stream()
+          .anyMatch(each -> !each.fix().badBuilds().contains(assessment.night.build()))) {
+        addReplaysOfKnown(finding.signature(), failures, replays);
+      }
+    }
+    return replays.stream()
+        .filter(each -> each.rank < MAX_REPLAYS_PER_KIND)
+        .min(Comparator.comparingLong(Replay::rank));
+  }
+
+  /** Each fault that all failures had may be incidental. That is unlikely for a run's only one. */
+  private static void addReplaysOfNew(List<Failure> failures, List<Replay> replays) {
+    for (String kind : Grouping.commonConditions(failures).independentKinds()) {
+      Conditions leftOut = new Conditions(List.of(kind));
+      long tries = Grouping.replaysWithout(kind, failures);
+      boolean suffices =
+          failures.stream()
+              .anyMatch(each -> each.signature().needs().independentKinds().size() == 1);
+      for (Failure each : failures) {
+        boolean isOnlyFault = each.signature().needs().kinds().equals(leftOut);
+        if (!each.tried().includes(leftOut)) {
+          replays.add(
+              new Replay(
+                  each,
+                  leftOut,
+                  tries + (isOnlyFault ? MAX_REPLAYS_PER_KIND - 1 : suffices ? 2 : 0)));
+        }
+      }
+    }
+  }
+
+  /** A run that had further faults may have failed because of a new bug, which needs those. */
+  private static void addReplaysOfKnown(
+      Signature finding, List<Failure> failures, List<Replay> replays) {
+    Conditions needs = finding.needs().kinds();
+    long tries = failures.stream().filter(each -> each.tried().includes(needs)).count();
+    for (Failure each : failures.reversed()) {
+      if (each.runs() > 0
+          && !each.tried().includes(needs)
+          && !needs.includes(each.signature().needs().kinds())) {
+        replays.add(new Replay(each, needs, tries + 1));
+      }
+    }
+  }
+
+  /** Findings take turns. A first night has no retests, because most hunts are never repeated. */
+  public Optional<Retest> nextRetest() {
+    if (assessment.earlier.nights().isEmpty()) {
+      return Optional.empty();
+    }
+    return assessment.ledger().entries().stream()
+        .flatMap(each -> retestOf(each).stream())
+        .min(
+            Comparator.comparingInt(
+                each -> assessment.observations.retestsOf(each.finding).runs()));
+  }
+
+  private Optional<Retest> retestOf(Ledger.Entry entry) {
+    List<Failure> samples =
+        entry.samples().stream().filter(each -> canRun.test(each.reproducer())).toList();
+    Retests done = assessment.observations.retestsOf(entry.signature());
+    FixEvidence fix = entry.fix();
+    if (samples.isEmpty() || fix.showsFix()) {
+      return Optional.empty();
+    }
+    if (!entry.lastBad().equals(assessment.night) && done.runs() < samples.size()) {
+      Failure sample = samples.get(done.runs());
+      return Optional.of(new Retest(entry.signature(), sample, sample.reproducer()));
+    }
+    boolean isUseful =
+        fix.badBuilds().contains(assessment.night.build())
+            ? !fix.knowsOldRate() && fix.onBadBuilds().runs() < MAX_OLD_RUNS
+            : !done.doubted()
+                && done.runs() < MAX_SPOT_CHECKS * (fix.knowsOldRate() ? done.passes() + 1 : 1);
+    // Consecutive variations differ in their seeds and shifts, so each sample gets a pair of them.
+    Failure sample = samples.get(fix.variations() / 2 % samples.size());
+    return isUseful
+        ? Optional.of(
+            new Retest(entry.signature(), sample, sample.reproducer().varied(fix.variations() + 1)))
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,139 @@
+package dev.faultline.results.series;
+
+import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.eventual.EventualAnomaly;
+import dev.faultline.checkers.kafka.LogAnomaly;
+import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
+import dev.faultline.checkers.replicas.ReplicaAnomaly;
+import dev.faultline.checkers.revisions.RevisionAnomaly;
+import dev.faultline.checkers.transactions.models.Anomaly;
+import dev.faultline.results.FindingKind;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * What a violation means for users. One lost write is a stale read in one workload, a low counter
+ * in another and a dependency cycle in a third; all of them are the same harm.
+ *
+ * @param key feeds identifiers, and must not change
+ * @param namesCause whether it quotes an error or an invariant, which unrelated bugs rarely share
+ */
+public record Harm(String key, String title, boolean namesCause) {
+  private static final Harm LOST = new Harm("lost", "Lost or stale data", false);
+  private static final Harm DUPLICATED =
+      new Harm("duplicated", "Write applied more than once", false);
+  private static final Harm CORRUPT = new Harm("corrupt", "Data that nobody wrote", false);
+  private static final Harm REFUSED = new Harm("refused", "Refused write took effect", false);
+
+  private static final List<Map.Entry<Harm, List<String>>> CLASSES =
+      List.of(
+          Map.entry(
+              LOST,
+              words(
+                  ObjectAnomaly.STALE_READ,
+                  ObjectAnomaly.LOST_WRITE,
+                  ObjectAnomaly.REVIVED_VALUE,
+                  ObjectAnomaly.NONMONOTONIC_READ,
+                  ObjectAnomaly.FALSE_REFUSAL,
+                  ObjectAnomaly.MISSING_ELEMENT,
+                  ObjectAnomaly.NOT_EMPTY,
+                  ObjectAnomaly.LOST_MESSAGE,
+                  ObjectAnomaly.COUNT_TOO_LOW,
+                  ObjectAnomaly.DUPLICATE_ID,
+                  Anomaly.INCOMPATIBLE_ORDER,
+                  LogAnomaly.INCONSISTENT_OFFSETS)),
+          Map.entry(
+              DUPLICATED,
+              words(
+                  ObjectAnomaly.COUNT_TOO_HIGH,
+                  EventualAnomaly.DUPLICATE_ELEMENT,
+                  Anomaly.DUPLICATE_ELEMENTS,
+                  LogAnomaly.DUPLICATE)),
+          Map.entry(CORRUPT, words(ObjectAnomaly.GARBAGE_READ)),
+          Map.entry(REFUSED, words(ObjectAnomaly.ABORTED_READ, Anomaly.G1A)));
+
+  /** These have causes of their own, but they also follow from each of the classes. */
+  private static final List<String> CONSEQUENCES =
+      Stream.of(
+              words(Anomaly.values()),
+              words(
+                  ObjectAnomaly.NOT_LINEARIZABLE,
+                  ObjectAnomaly.FALSE_REFUSAL,
+                  ReplicaAnomaly.DIVERGED_CONTENTS,
+                  ReplicaAnomaly.DIVERGED_REVISIONS,
+                  ReplicaAnomaly.DECREASED_REVISION,
+                  RevisionAnomaly.DUPLICATE_REVISION,
+                  RevisionAnomaly.STALE_REVISION))
+          .flatMap(List::stream)
+          .toList();
+
+  /** A short hexadecimal number looks like a word, so the kind of a crash may still contain one. */
+  private static final Pattern HEXADECIMAL = Pattern.compile("(?<![\\w#])[a-f#]+(?![\\w#])");
+
+  private static List<String> words(Finding.Kind... kinds) {
+    return Stream.of(kinds).map(Finding.Kind::word).toList();
+  }
+
+  /** Groups the violations of one run. */
+  public static Map<Harm, List<Identity>> group(List<Identity> symptoms) {
+    List<Harm> classes = symptoms.stream().flatMap(each -> classOf(each.kind()).stream()).toList();
+    // Reads that contain a wrong value also disagree about the order, and may repeat that value.
+    Optional<Harm> main =
+        Stream.of(CORRUPT, REFUSED, DUPLICATED, LOST).filter(classes::contains).findFirst();
+    Map<Harm, List<Identity>> groups = new LinkedHashMap<>();
+    for (Identity symptom : symptoms) {
+      Optional<Harm> harm = classOf(symptom.kind());
+      if (CONSEQUENCES.contains(symptom.kind().violation())) {
+        harm = main;
+      }
+      groups
+          .computeIfAbsent(harm.orElseGet(() -> of(symptom)), unused -> new ArrayList<>())
+          .add(symptom);
+    }
+    return groups;
+  }
+
+  private static Optional<Harm> classOf(FindingKind kind) {
+    // A cycle that needs the order of real time or of a client means that a read missed a write.
+    if (kind.violation().matches("G[\\w-]+-(realtime|process)")
+        || kind.equals(new FindingKind("linearizable", ObjectAnomaly.LOST_UPDATE.word()))) {
+      return Optional.of(LOST);
+    }
+    return CLASSES.stream()
+        .filter(each -> each.getValue().contains(kind.violation()))
+        .map(Map.Entry::getKey)
+        .findFirst();
+  }
+
+  private static Harm of(Identity symptom) {
+    FindingKind kind = symptom.kind();
+    if (symptom.isDifference()) {
+      return new Harm(symptom.shortName(), symptom.title(), true);
+    }
+    boolean namesCause = kind.hasSymptom() || kind.appliesToAllWorkloads();
+    return new Harm(
+        namesCause ? HEXADECIMAL.matcher(kind.toString()).replaceAll("#") : kind.toString(),
+        kind.title(),
+        namesCause);
+  }
+
+  /** Returns whether it is a difference in answers, which has its own identifier and no history. */
+  boolean comparesAnswers() {
+    return key.startsWith("F-");
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Harm harm && key.equals(harm.key);
+  }
+
+  @Override
+  public int hashCode() {
+    return key.hashCode();
+  }
+}

@@ -1,0 +1,116 @@
+package dev.faultline.results.series;
+
+import dev.faultline.results.FindingKind;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+
+/**
+ * A symptom: one kind of violation in a system. Its identifiers accept it under any faults.
+ * Equality and the identifier ignore the system's version, and the workload if the kind {@linkplain
+ * FindingKind#appliesToAllWorkloads spans workloads}. The components keep both, because the
+ * identifiers of earlier releases included them.
+ */
+public record Identity(String system, String workload, FindingKind kind) {
+  /** The checker of a difference in answers. Its violation ends with its identifier. */
+  public static final String ANSWERS = "answers";
+
+  /** Returns whether this finding is from a comparison of answers, which has no history. */
+  boolean isDifference() {
+    return kind.checker().equals(ANSWERS) && kind.violation().contains(" F-");
+  }
+
+  /** Returns the title of the kind, without the identifier that a difference ends with. */
+  String title() {
+    return kind.title().replace(" " + shortName(), "");
+  }
+
+  /** Returns a short, stable identifier, suitable for tickets: {@code F-3f2a91c0}. */
+  public String shortName() {
+    if (isDifference()) {
+      return kind.violation().substring(kind.violation().lastIndexOf(' ') + 1);
+    }
+    return shortName(withoutVersion(system), workloadScope(), kind.violation());
+  }
+
+  /** Returns the workload to which the identifier applies, or {@code any}. */
+  public String workloadScope() {
+    return kind.appliesToAllWorkloads() ? "any" : workload;
+  }
+
+  /** Returns {@code etcd with bug} for {@code etcd:3.4.23 with bug}. */
+  public static String withoutVersion(String system) {
+    return system.replaceFirst("^([\\w-]+):\\S+", "$1");
+  }
+
+  /** Returns the most precise of the {@code acceptedIds} identifiers that matches this finding. */
+  public Optional<String> acceptedAs(Set<String> acceptedIds) {
+    return names().stream().filter(acceptedIds::contains).findFirst();
+  }
+
+  /**
+   * Returns a warning if this finding is accepted only by an identifier that also matches others.
+   */
+  public Optional<String> broadAcceptanceWarning(Set<String> acceptedIds) {
+    boolean isPrecise =
+        names(name -> new FindingKind(kind.checker(), name).equals(kind))
+            .anyMatch(acceptedIds::contains);
+    return acceptedAs(acceptedIds)
+        .filter(unused -> !isPrecise)
+        .map(broad ->
+            "%s can accept unrelated findings; use %s for '%s'"
+                .formatted(broad, shortName(), kind.title()));
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Identity that && hasSameSubject(that) && kind.equals(that.kind);
+  }
+
+  /** Reports whether {@code other} is about the same system and workloads. */
+  private boolean hasSameSubject(Identity other) {
+    return withoutVersion(system).equals(withoutVersion(other.system))
+        && (workload.equals(other.workload) || workloadScope().equals(other.workloadScope()));
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(withoutVersion(system), workloadScope(), kind);
+  }
+
+  /** Returns the short name, followed by those that earlier releases used. */
+  public List<String> names() {
+    return names(unused -> true).distinct().toList();
+  }
+
+  /**
+   * Returns the short name, then the identifiers of the current and legacy kinds that pass {@code
+   * violationFilter}.
+   */
+  private Stream<String> names(Predicate<String> violationFilter) {
+    return Stream.concat(
+        Stream.of(shortName()),
+        Stream.concat(Stream.of(kind.violation()), kind.legacyViolations().stream())
+            .filter(violationFilter)
+            .flatMap(violation ->
+                Stream.of(withoutVersion(system), system)
+                    .map(name -> shortName(name, workload, violation))));
+  }
+
+  /** Returns {@code F-} followed by the CRC-32 of the arguments and the checker's name. */
+  private String shortName(String systemName, String workloadScope, String violation) {
+    return identifier(systemName, workloadScope, kind.checker(), violation);
+  }
+
+  static String identifier(String... parts) {
+    CRC32 sum = new CRC32();
+    sum.update(String.join("\n", parts).getBytes(StandardCharsets.UTF_8));
+    return "F-" + HexFormat.of().toHexDigits((int) sum.getValue());
+  }
+}

@@ -1,0 +1,168 @@
+package dev.faultline.results.series;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.faultline.results.FindingKind;
+import dev.faultline.results.series.SeriesFinding.Status;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class AssessmentTest {
+  private static final String LOST = "linearizable: lost-write";
+  private static final Retests FAILING = new Retests(20, new Rate(20, 20), 0, true);
+  private static final Retests PASSING = new Retests(30, new Rate(0, 30), 30, false);
+
+  private final Map<String, String> accepted = new TreeMap<>();
+  private Ledger ledger = Ledger.EMPTY;
+  private Observations tonight = new Observations();
+  private List<SeriesFinding> findings = List.of();
+
+  @Test
+  void symptomsOfOneHarmAreOneFindingThatNeedsTheirCommonFaults() {
+    runs(1, 5, "kill,pause", LOST);
+    runs(1, 5, "kill,network", "serializable: incompatible-order", "serializable: G0");
+
+    assertThat(endNight("a")).containsExactly(Status.NEW);
+    assertThat(findings.getFirst().signature().title()).isEqualTo("Lost or stale data after kill");
+    assertThat(findings.getFirst().signature().id()).as("users store it").isEqualTo("F-b1d2d202");
+  }
+
+  @Test
+  void anIsolationAnomalyOnItsOwnIsNotLostData() {
+    runs(1, 5, "kill", LOST);
+    runs(1, 5, "kill", "serializable: G2-item");
+
+    assertThat(endNight("a")).containsExactly(Status.NEW, Status.NEW);
+  }
+
+  @Test
+  void anIdentifierKeepsItsConditionsWithoutTheEarlierNights() {
+    runs(2, 5, "kill,power-loss", LOST);
+    endNight("a");
+    acceptAll();
+    ledger = Ledger.EMPTY;
+    runs(2, 5, "kill,power-loss,pause", LOST);
+    runs(1, 5, "kill", LOST);
+
+    assertThat(endNight("b")).containsExactly(Status.WORSE, Status.ACCEPTED);
+  }
+
+  @Test
+  void aReleasedIdentifierHasTheEarlierNightsAsItsConditions() {
+    accepted.put(symptom(LOST).shortName(), "known");
+    runs(2, 5, "kill,power-loss", LOST);
+    assertThat(endNight("a")).containsExactly(Status.ACCEPTED);
+
+    runs(1, 5, "kill", LOST);
+    assertThat(endNight("b")).contains(Status.WORSE);
+    runs(1, 5, "kill", LOST);
+    assertThat(endNight("b")).contains(Status.KNOWN);
+  }
+
+  @Test
+  void aHigherRateFailsEachNightUntilItIsAccepted() {
+    runs(6, 40, "kill", LOST);
+    endNight("a");
+    acceptAll();
+    for (String build : List.of("b", "b", "c")) {
+      runs(30, 40, "kill", LOST);
+      assertThat(endNight(build)).containsExactly(Status.WORSE);
+    }
+    acceptAll();
+    for (String build : List.of("d", "e")) {
+      runs(30, 40, "kill", LOST);
+      assertThat(endNight(build)).containsExactly(Status.ACCEPTED);
+    }
+  }
+
+  @Test
+  void aConstantRateIsRarelyWorse() {
+    SplittableRandom random = new SplittableRandom(1);
+    int worse = 0;
+    for (int week = 0; week < 150; week++) {
+      ledger = Ledger.EMPTY;
+      double chance = random.nextDouble(0.6);
+      int count = random.nextInt(2, 20);
+      for (int night = 0; night < 7; night++) {
+        runs(
+            (int) random.doubles(count).filter(each -> each < chance).count(), count, "kill", LOST);
+        worse += Collections.frequency(endNight("build " + night), Status.WORSE);
+      }
+    }
+    assertThat(worse).isLessThanOrEqualTo(3);
+  }
+
+  @Test
+  void aFixNeedsAChangedBuildAndEnoughPassesInARow() {
+    runs(5, 5, "kill", LOST);
+    endNight("a");
+
+    assertThat(retest("a", FAILING)).isEqualTo(Status.NOT_SEEN);
+    assertThat(retest("b", PASSING)).isEqualTo(Status.NOT_SEEN);
+    assertThat(retest("b", FAILING)).isEqualTo(Status.NOT_SEEN);
+    assertThat(retest("c", PASSING)).isEqualTo(Status.NOT_SEEN);
+    assertThat(retest("d", PASSING)).isEqualTo(Status.FIXED);
+  }
+
+  @Test
+  void passesFixNothingWithTheSameBuildOrAnUnknownRate() {
+    runs(5, 5, "kill", LOST);
+    endNight("a");
+    Retests many = new Retests(5_000, Rate.NONE, 5_000, false);
+
+    assertThat(retest("b", many)).isEqualTo(Status.NOT_SEEN);
+    assertThat(retest("a", FAILING)).isEqualTo(Status.NOT_SEEN);
+    assertThat(retest("a", many)).isEqualTo(Status.NOT_SEEN);
+  }
+
+  private Status retest(String build, Retests result) {
+    runs(0, 5, "kill");
+    tonight.addRetest(findings.getFirst().signature(), result);
+    return endNight(build).getFirst();
+  }
+
+  private void runs(int failing, int all, String faults, String... kinds) {
+    RunContext context =
+        new RunContext("kv", new Conditions(List.of(faults.split(","))), List.of(), List.of());
+    for (int run = 0; run < all; run++) {
+      tonight.addRun(faults, faults);
+      if (run < failing) {
+        Failure.allIn(
+                context,
+                Stream.of(kinds).map(AssessmentTest::symptom).toList(),
+                faults,
+                1,
+                Reproducer.of(faults, Map.of("seed", "" + tonight.runs())),
+                "")
+            .forEach(tonight::add);
+      }
+    }
+  }
+
+  private static Identity symptom(String kind) {
+    return new Identity("system", "register", FindingKind.parse(kind));
+  }
+
+  private List<Status> endNight(String build) {
+    Assessment assessment =
+        new Assessment(
+            ledger,
+            new Night(Instant.ofEpochSecond(ledger.nights().size()), "", build),
+            tonight,
+            accepted);
+    ledger = assessment.ledger();
+    tonight = new Observations();
+    findings = assessment.findings();
+    return findings.stream().map(SeriesFinding::status).toList();
+  }
+
+  private void acceptAll() {
+    findings.forEach(each -> accepted.put(each.acceptingId(), "known"));
+  }
+}
