@@ -34,6 +34,10 @@ public final class CrashMessage {
   private static final String CAUSED_BY = "Caused by: ";
 
   private static final int TAIL_BYTES = 256 << 10;
+
+  /** A busy server logs megabytes of stack traces while it shuts down. */
+  private static final int SHUTDOWN_TAIL_BYTES = 16 << 20;
+
   private static final int MAX_MESSAGE_LENGTH = 140;
 
   /** A fatal message that is followed by more lines than this did not end the process. */
@@ -177,30 +181,56 @@ public final class CrashMessage {
 
   /** Identifies an exit by the last of a node's {@code logs}, or by a panic in an earlier one. */
   static Crash ofExit(List<Path> logs, long exitCode) {
-    List<List<String>> tails = logs.reversed().stream().map(CrashMessage::readLastLines).toList();
-    return identify(
-        tails.stream()
-            .filter(lines -> panicOrFatal(lines).isPresent())
+    Optional<Path> log =
+        logs.reversed().stream()
+            .filter(each -> panicOrFatal(readLastLines(each)).isPresent())
             .findFirst()
-            .orElse(tails.isEmpty() ? List.of() : tails.getFirst()),
-        exitCode);
+            .or(() -> logs.reversed().stream().findFirst());
+    List<String> lines = log.map(CrashMessage::readLastLines).orElse(List.of());
+    Crash crash = identify(lines, exitCode);
+    return log.flatMap(file -> refineJavaExit(crash.symptom, lines, file, exitCode))
+        .filter(better -> !better.equals(crash.symptom))
+        .map(better -> new Crash(better, Optional.of(crash.symptom)))
+        .orElse(crash);
+  }
+
+  /** Returns a better symptom if the end of a Java server's log says too little about the cause. */
+  private static Optional<String> refineJavaExit(
+      String symptom, List<String> lines, Path log, long exitCode) {
+    boolean isLastLine = ExitCause.of(symptom) == ExitCause.LAST_LINE;
+    boolean isLastException =
+        loggedException(lines)
+            .map(cause -> ExitCause.MESSAGE.symptom(normalize(cause)))
+            .equals(Optional.of(symptom));
+    List<String> exceptions = LoggedExceptions.allIn(lines);
+    Optional<String> cause = Optional.empty();
+    if ((isLastLine || isLastException) && LoggedExceptions.endWithShutdown(exceptions)) {
+      cause =
+          LoggedExceptions.allIn(readLastLines(log, SHUTDOWN_TAIL_BYTES)).reversed().stream()
+              .filter(LoggedExceptions::mayBeCause)
+              .findFirst();
+    } else if (isLastException && !symptom.contains(": ")) {
+      cause = exceptions.reversed().stream().findFirst();
+    }
+    // The Java simulator appends this line.
+    if (cause.isEmpty() && isLastLine && lines.getLast().equals("[exit code " + exitCode + "]")) {
+      return Optional.of(identify(lines.subList(0, lines.size() - 1), exitCode).symptom);
+    }
+    return cause.map(each -> ExitCause.MESSAGE.symptom(normalize(each)));
+  }
+
+  /**
+   * Returns the first Java exception near the end of {@code log} that may have caused a failure.
+   */
+  public static Optional<String> firstErrorIn(Path log) {
+    return LoggedExceptions.allIn(readLastLines(log)).stream()
+        .filter(LoggedExceptions::mayBeCause)
+        .findFirst()
+        .map(CrashMessage::normalize);
   }
 
   /** Uses the first that exists of a crash message, a signal, the last line and the exit code. */
   static Crash identify(List<String> lines, long exitCode) {
-    // The Java simulator appends this line, after which earlier releases named some exits.
-    if (!lines.isEmpty() && lines.getLast().equals("[exit code " + exitCode + "]")) {
-      Crash former = identifyByAllLines(lines, exitCode);
-      return ExitCause.of(former.symptom) == ExitCause.LAST_LINE
-          ? new Crash(
-              identifyByAllLines(lines.subList(0, lines.size() - 1), exitCode).symptom,
-              Optional.of(former.symptom))
-          : former;
-    }
-    return identifyByAllLines(lines, exitCode);
-  }
-
-  private static Crash identifyByAllLines(List<String> lines, long exitCode) {
     Optional<Match> panic = panicOrFatal(lines);
     Optional<String> legacySymptom = panic.map(Match::message).map(ExitCause.MESSAGE::symptom);
     Optional<ExitSignal> signal = ExitSignal.of(exitCode);
@@ -209,11 +239,6 @@ public final class CrashMessage {
     String symptom =
         lastReport(lines, panic.map(Match::line).orElse(0), isSudden)
             .map(ExitCause.MESSAGE::symptom)
-            .or(() ->
-                panic
-                    .filter(match -> match.line == lines.size())
-                    .flatMap(match -> refine(match.message, lines))
-                    .map(ExitCause.MESSAGE::symptom))
             .or(() -> legacySymptom)
             .or(() ->
                 lastNonRoutineLine(lines)
@@ -225,27 +250,6 @@ public final class CrashMessage {
                     .map(line -> ExitCause.LAST_LINE.symptom(normalizedMessageOf(line))))
             .orElse(ExitCause.EXIT_CODE.symptom(Long.toString(exitCode)));
     return new Crash(symptom, legacySymptom.filter(former -> !former.equals(symptom)));
-  }
-
-  /**
-   * Returns a better name than the last logged {@code exception}, if that has no message or is only
-   * an effect of the shutdown.
-   */
-  private static Optional<String> refine(String exception, List<String> lines) {
-    return LoggedExceptions.isAftermath(exception) || !exception.contains(": ")
-        ? LoggedExceptions.causesIn(lines).reversed().stream()
-            .findFirst()
-            .map(CrashMessage::normalize)
-        : Optional.empty();
-  }
-
-  /**
-   * Returns the first Java exception near the end of {@code log} that was logged as an error, and
-   * is not due to the network or a shutdown.
-   */
-  public static Optional<String> firstErrorIn(Path log) {
-    List<String> lines = readLastLines(log);
-    return LoggedExceptions.causesIn(lines).stream().findFirst().map(CrashMessage::normalize);
   }
 
   /**
@@ -385,8 +389,12 @@ public final class CrashMessage {
   }
 
   private static List<String> readLastLines(Path log) {
+    return readLastLines(log, TAIL_BYTES);
+  }
+
+  private static List<String> readLastLines(Path log, int maxBytes) {
     try (InputStream in = Files.newInputStream(log)) {
-      in.skipNBytes(Math.max(0, Files.size(log) - TAIL_BYTES));
+      in.skipNBytes(Math.max(0, Files.size(log) - maxBytes));
       return new String(in.readAllBytes(), StandardCharsets.UTF_8)
           .lines()
           .filter(line -> !(line.startsWith("[simulation: ") && line.endsWith(" has no effect]")))

@@ -9,11 +9,16 @@ import java.util.regex.Pattern;
  * Finds the Java exceptions in a log that may be the cause of a failure, rather than its effect.
  */
 final class LoggedExceptions {
-  /** What a server logs once it is shutting down, or has lost its peers. */
-  private static final Pattern AFTERMATH =
+  private static final Pattern SHUTDOWN =
       Pattern.compile(
-          "(?i)\\bclos(ed|ing)\\b|Closed\\w*Exception|shut(ting)? ?down|Interrupted|RejectedExecution|NotReady|NotLeader"
-              + "|Timeout|timed out|^java\\.net\\.|Connection (reset|refused)|Broken pipe|UNAVAILABLE");
+          "(?i)\\bclos(ed|ing)\\b|Close\\w*(Exception|Trace)|shut(ting)? ?down|Interrupted|RejectedExecution");
+
+  private static final Pattern UNAVAILABLE_PEER =
+      Pattern.compile(
+          "(?i)NotReady|NotLeader|Timeout|timed out|^java\\.net\\.|Connection (reset|refused)|Broken pipe|UNAVAILABLE");
+
+  /** A single exception that mentions a closed resource may well be the cause. */
+  private static final int MIN_SHUTDOWN_EXCEPTIONS = 3;
 
   /** A stack frame outside the JDK. */
   private static final Pattern FRAME =
@@ -21,12 +26,20 @@ final class LoggedExceptions {
 
   private LoggedExceptions() {}
 
-  static boolean isAftermath(String exception) {
-    return AFTERMATH.matcher(exception).find();
+  /** One without a message is usually the end of a connection. */
+  static boolean mayBeCause(String exception) {
+    return exception.contains(": ")
+        && !SHUTDOWN.matcher(exception).find()
+        && !UNAVAILABLE_PEER.matcher(exception).find();
+  }
+
+  static boolean endWithShutdown(List<String> exceptions) {
+    return exceptions.reversed().stream().takeWhile(SHUTDOWN.asPredicate()).count()
+        >= MIN_SHUTDOWN_EXCEPTIONS;
   }
 
   /** Returns the root cause of each exception that was logged as an error, in order. */
-  static List<String> causesIn(List<String> lines) {
+  static List<String> allIn(List<String> lines) {
     List<String> causes = new ArrayList<>();
     for (int i = 1; i < lines.size(); i++) {
       if (CrashMessage.JAVA_EXCEPTION.matcher(lines.get(i)).matches()
@@ -34,7 +47,7 @@ final class LoggedExceptions {
         causes.add(rootCause(lines.subList(i, lines.size())));
       }
     }
-    causes.removeIf(LoggedExceptions::isAftermath);
+
     return causes;
   }
 

@@ -136,36 +136,57 @@ class CrashMessageTest {
   }
 
   @Test
-  void aCrashIsNotNamedAfterItsShutdown() {
+  void aCrashIsNotNamedAfterItsShutdown(@TempDir Path logs) throws IOException {
     List<String> log = new ArrayList<>(List.of("ERROR roll", "java.io.IOException: no segment"));
-    for (int i = 0; i < 100; i++) {
+    for (int i = 0; i < 10_000; i++) {
       log.addAll(List.of("ERROR append", "a.ServerNotReadyException: state is CLOSING"));
     }
 
-    assertThat(message(log)).contains("java.io.IOException: no segment");
-    assertThat(CrashMessage.identify(log, 1).legacySymptom())
+    assertThat(exitAfter(logs, log).symptom()).isEqualTo("logged java.io.IOException: no segment");
+    assertThat(exitAfter(logs, log).legacySymptom())
         .contains("logged a.ServerNotReadyException: state is CLOSING");
   }
 
   @Test
-  void anExceptionWithoutAMessageIsNamedWithItsMethod() {
+  void anExceptionWithoutAMessageIsNamedWithItsMethod(@TempDir Path logs) throws IOException {
     assertThat(
-            message(
-                List.of(
-                    "ERROR load",
-                    "java.io.EOFException",
-                    "\tat java.base/java.io.DataInputStream.readInt(D.java:1)",
-                    "\tat a.b.Header.read(Header.java:9)")))
-        .contains("java.io.EOFException in Header.read");
+            exitAfter(
+                    logs,
+                    List.of(
+                        "ERROR load",
+                        "java.io.EOFException",
+                        "\tat java.base/java.io.DataInputStream.readInt(D.java:1)",
+                        "\tat a.b.Header.read(Header.java:9)"))
+                .symptom())
+        .isEqualTo("logged java.io.EOFException in Header.read");
   }
 
   @Test
-  void theSimulatorsLastLineDoesNotNameACrash() {
-    CrashMessage.Crash crash =
-        CrashMessage.identify(List.of("corrupt segment", "[exit code 1]"), 1);
+  void theSimulatorsLastLineDoesNotNameACrash(@TempDir Path logs) throws IOException {
+    CrashMessage.Crash crash = exitAfter(logs, List.of("corrupt segment", "[exit code 1]"));
 
     assertThat(crash.symptom()).isEqualTo("logged corrupt segment");
     assertThat(crash.legacySymptom()).contains("last logged exit code #]");
+  }
+
+  @Test
+  void theFirstErrorIsNotOneOfTheNetwork(@TempDir Path logs) throws IOException {
+    Path log =
+        Files.write(
+            logs.resolve("node.log"),
+            List.of(
+                "ERROR a",
+                "java.net.ConnectException: refused",
+                "ERROR b",
+                "java.io.IOException: Negative position",
+                "ERROR c",
+                "java.io.IOException: not open"));
+
+    assertThat(CrashMessage.firstErrorIn(log)).contains("java.io.IOException: Negative position");
+  }
+
+  private static CrashMessage.Crash exitAfter(Path logs, List<String> lines) throws IOException {
+    return CrashMessage.ofExit(List.of(Files.write(logs.resolve("node.log"), lines)), 1);
   }
 
   private static Optional<String> message(List<String> lines) {
