@@ -23,6 +23,7 @@ public class Server {
   private static void handle(HttpExchange exchange, Path data) throws IOException {
     String key = exchange.getRequestURI().getPath().substring("/kv/".length());
     Path file = data.resolve("key-" + key.replace('/', '_'));
+    fsync(data); // A crash or an error may have come between an earlier move and its sync.
     String current = Files.exists(file) ? Files.readString(file) : "";
     String expected = exchange.getRequestURI().getQuery();
     if (exchange.getRequestMethod().equals("GET")) {

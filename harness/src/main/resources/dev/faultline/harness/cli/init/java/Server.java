@@ -6,6 +6,8 @@ import java.io.RandomAccessFile;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -34,11 +36,23 @@ public class Server {
     long end = 0;
     try {
       while (true) {
-        apply(log.readUTF().split("\t", -1));
+        String record = log.readUTF();
+        if (record.isEmpty() || record.contains("\0")) {
+          break; // A power loss can leave zeros in place of the last record.
+        }
+        apply(record.split("\t", -1));
         end = log.getFilePointer();
       }
     } catch (EOFException e) {
-      log.setLength(end);
+      // This is the end of the log.
+    }
+    // After a failed sync, the records may be readable without being on the disk, so write them again.
+    log.setLength(end);
+    log.seek(0);
+    log.write(Files.readAllBytes(file));
+    log.getFD().sync();
+    try (FileChannel directory = FileChannel.open(file.getParent())) {
+      directory.force(true);
     }
   }
 
@@ -66,8 +80,13 @@ public class Server {
         return "conflict";
       }
     }
-    log.writeUTF(request);
-    log.getFD().sync();
+    try {
+      log.writeUTF(request);
+      log.getFD().sync();
+    } catch (IOException e) {
+      e.printStackTrace();
+      System.exit(1); // Only a replay of the log can tell whether this record is in it.
+    }
     apply(words);
     return "ok";
   }
