@@ -8,10 +8,17 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.hunt.RunIndex;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.results.ExitCode;
+import dev.faultline.results.series.Assessment;
+import dev.faultline.results.series.Identity;
+import dev.faultline.results.series.Ledger;
+import dev.faultline.results.series.Night;
+import dev.faultline.results.series.Observations;
+import dev.faultline.results.text.MarkdownDocument;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -215,21 +222,47 @@ final class BugsCampaign extends LabCommand {
   private void measureParts(List<BenchmarkProgram> programs)
       throws IOException, InterruptedException {
     PartTable table = new PartTable();
+    List<List<String>> findings = new ArrayList<>();
     long seed = firstSeed; // Hunts with the same seed would try the same parts.
     for (BenchmarkProgram program : programs) {
       Search search =
           new Search("parts", launcher(PlantedBug.checkoutDirectory(), program), List.of());
       for (List<BenchmarkBug> bugs : program.bugsByBuild()) {
         for (int i = 0; i < seeds().length; i++, seed++) {
-          var unused = hunt(search, program, bugs, seed, budget(bugs, PARTS_BUDGET_PER_BUG));
+          HuntScore score = hunt(search, program, bugs, seed, budget(bugs, PARTS_BUDGET_PER_BUG));
           RunIndex runs =
               new RunIndex(directory("hunts").resolve(huntName(search, program, bugs, seed)));
           table.add(program.name(), bugs, runs.read(run -> true));
+          findings.add(findingsRow(huntName(search, program, bugs, seed), score));
         }
       }
     }
     out().println(table.toMarkdown());
+    out()
+        .println(
+            MarkdownDocument.tableOf(
+                List.of("Hunt", "Bugs reported", "Kinds of violation", "Findings"), findings));
     out().printf("hunts: %s%n", directory("hunts")).flush();
+  }
+
+  /** Shows how well a hunt has grouped its violations: at best, into one finding for each bug. */
+  private List<String> findingsRow(String hunt, HuntScore score) throws IOException {
+    Observations observed = Observations.read(directory("hunts").resolve(hunt));
+    long kinds =
+        observed.failures().stream()
+            .flatMap(each -> each.symptoms().stream())
+            .map(Identity::kind)
+            .distinct()
+            .count();
+    int findings =
+        new Assessment(Ledger.EMPTY, new Night(Instant.EPOCH, "", ""), observed, Map.of())
+            .findings()
+            .size();
+    return List.of(
+        hunt,
+        String.valueOf(score.reported().size()),
+        String.valueOf(kinds),
+        String.valueOf(findings));
   }
 
   private Duration budget(List<BenchmarkBug> bugs, Duration perBug) {

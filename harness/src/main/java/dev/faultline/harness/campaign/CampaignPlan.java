@@ -252,8 +252,10 @@ public final class CampaignPlan {
     counterpartFor(given.overlaidWith(GivenOptions.ofOptions(overrides)))
         .ifPresent(system -> overrides.put(ClusterSettings.SYSTEM, system));
     GivenOptions all = given.overlaidWith(GivenOptions.ofOptions(overrides));
-    // A comparison of answers has no faults, so the default ones need not be possible.
-    if (entry.sameAnswersAs().isPresent() && all.text(FaultSettings.FAULTS).isEmpty()) {
+    // A comparison of answers has no faults, and a hunt chooses its own, so the default ones need
+    // not be possible.
+    boolean hasDefaultFaults = all.text(FaultSettings.FAULTS).isEmpty();
+    if ((entry.sameAnswersAs().isPresent() || entry.hunt().isPresent()) && hasDefaultFaults) {
       all = all.withValue(FaultSettings.FAULTS, List.of());
     }
     Scenario scenario = Scenario.resolve(all);
@@ -291,9 +293,13 @@ public final class CampaignPlan {
     Map<String, String> options = options(given, overrides, scenario);
     // Validate up front, so that a mistake does not surface only after hours.
     try (RunSetup setup = RunSetup.of(scenario)) {
-      ignoredOptions.add(all, setup.request());
-      IgnoredOptions.refusedKeys(all, setup.request())
-          .forEach(key -> options.remove(key.storedName()));
+      if (entry.hunt().isEmpty()) {
+        ignoredOptions.add(all, setup.request());
+        IgnoredOptions.refusedKeys(all, setup.request())
+            .forEach(key -> options.remove(key.storedName()));
+      } else if (hasDefaultFaults) {
+        options.remove(FaultSettings.FAULTS.word());
+      }
       if (isOptional) {
         optionalImages.put(configuration, setup.request().images());
       }

@@ -331,7 +331,10 @@ public final class CampaignRunner {
 
   /** Returns the scenario of {@code cell}, named after the cell. */
   static Scenario scenario(CampaignCell cell) {
-    return Scenario.resolve(options(cell));
+    GivenOptions options = options(cell);
+    boolean choosesFaults = cell.hunts() && options.text(FaultSettings.FAULTS).isEmpty();
+    return Scenario.resolve(
+        choosesFaults ? options.withValue(FaultSettings.FAULTS, List.of()) : options);
   }
 
   /** Returns the options of the configurations whose runs can be repeated, by their keys. */

@@ -191,8 +191,8 @@ final class CampaignCommand extends FaultlineCommand {
               cell -> night.hunt(cell, accepted.file(), Optional.ofNullable(threads)));
       try (GracefulExit unused2 =
               new GracefulExit(() -> {
-                runner.interrupt();
                 night.interrupt();
+                runner.interrupt();
               });
           workers) {
         CampaignComparison comparison = night.end(night.execute(campaign, runner, workers));

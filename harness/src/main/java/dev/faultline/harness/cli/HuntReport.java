@@ -170,8 +170,13 @@ record HuntReport(
     if (format == Format.JSON) {
       command.print(JsonFiles.toJson(summary.toJsonDocument()));
     } else {
-      // Without findings, what matters is what has been tested.
-      boolean isDetailed = format == Format.WITH_RUNS || summary.assessment().findings().isEmpty();
+      // Without findings, what matters is what has been tested. The violations of a hunt that an
+      // earlier release began are not in the assessment.
+      boolean isDetailed =
+          format == Format.WITH_RUNS
+              || summary.assessment().findings().isEmpty()
+              || (hunt.record().totals().invalidRuns() > 0
+                  && summary.assessment().openFindings().isEmpty());
       command.print((isDetailed ? details + "\n" : "") + report.screen(style(), acceptedFile));
     }
     return summary;

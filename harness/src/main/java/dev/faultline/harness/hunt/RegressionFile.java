@@ -47,6 +47,7 @@ public record RegressionFile(Path path) {
   private static final Pattern UNCLOSED_QUOTE = Pattern.compile("\\s*[^\\s#]*'");
   private static final String PLUGIN_OPTION = "--" + ClusterSettings.PLUGIN.word();
 
+  private static final Pattern SYSTEM_COMMENT = Pattern.compile(" \\[system (.*?)] ");
   private static final Pattern BUILD_ID_COMMENT = Pattern.compile(" # build (\\p{XDigit}+): ");
 
   /**
@@ -54,9 +55,9 @@ public record RegressionFile(Path path) {
    *
    * @param build the {@linkplain ProgramChecksums#id identifier} of the programs with which it
    *     failed; empty if none was recorded
-   * @param line the whole line, whose comment may have a {@link #systemNote}
+   * @param system the name of the system of a file; empty if none was recorded
    */
-  record Entry(SequencedMap<ScenarioKey<?>, String> options, String build, String line) {}
+  record Entry(SequencedMap<ScenarioKey<?>, String> options, String build, String system) {}
 
   /** Returns the part of a comment that names the system of a file. */
   public static String systemNote(String system) {
@@ -81,10 +82,13 @@ public record RegressionFile(Path path) {
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i).strip();
       if (!line.isEmpty() && !line.startsWith("#")) {
+        Matcher system = SYSTEM_COMMENT.matcher(line);
         Matcher build = BUILD_ID_COMMENT.matcher(line);
         runs.add(
             new Entry(
-                options(line, path + ":" + (i + 1)), build.find() ? build.group(1) : "", line));
+                options(line, path + ":" + (i + 1)),
+                build.find() ? build.group(1) : "",
+                system.find() ? system.group(1) : ""));
       }
     }
     return runs;

@@ -44,7 +44,7 @@ public final class RegressionReplay {
   private final ClusterSettings hunted;
 
   private final PinnedImages huntedImages;
-  private final String systemNote;
+  private final String systemName;
   private final Optional<String> upgradeTarget;
   private final boolean isUnmodifiedServer;
 
@@ -61,7 +61,7 @@ public final class RegressionReplay {
    */
   public RegressionReplay(Hunt hunt, Scenario hunted, boolean isUnmodifiedServer) {
     this.hunt = hunt;
-    this.systemNote = RegressionFile.systemNote(SystemNames.of(hunted));
+    this.systemName = SystemNames.of(hunted);
     this.hunted = hunted.cluster();
     this.huntedImages = hunted.systemCache().images();
     this.upgradeTarget = hunted.upgrade().target();
@@ -72,7 +72,7 @@ public final class RegressionReplay {
   public Optional<String> replay(RegressionFile file) throws IOException, EnvironmentException {
     int applicable = 0;
     for (RegressionFile.Entry entry : file.entries()) {
-      if (entry.line().contains(systemNote)
+      if (entry.system().equals(systemName)
           && StoredScenario.lacksSystemFile(GivenOptions.ofOptions(entry.options()))) {
         entry.options().put(ClusterSettings.SYSTEM, hunted.system()); // The file has moved.
       }

@@ -10,6 +10,12 @@ import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.vary.Candidate;
+import dev.faultline.nemeses.CrashCheck;
+import dev.faultline.nemeses.Failpoint;
+import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.StandardFault;
+import dev.faultline.nemeses.fault.Variant;
+import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.results.series.Conditions;
 import dev.faultline.results.series.Reproducer;
@@ -19,7 +25,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The configurations of a night, with the build that it tests.
@@ -83,20 +91,18 @@ public record Configurations(Map<String, GivenOptions> byKey) {
   }
 
   private static Candidate without(Candidate run, List<String> kinds) {
-    if (kinds.isEmpty()) {
-      return run;
+    if (kinds.isEmpty() || run.scenario().cluster().kind() != ClusterKind.SIMULATED) {
+      return run.withoutSteps(stepsOf(kinds, run.plan()));
     }
+    List<String> nodes = run.scenario().cluster().nodeNames();
+    FaultPlan weakened =
+        kinds.contains(Conditions.POWER_LOSS)
+            ? new FaultPlan(
+                run.plan().steps().stream().map(step -> withKillForPowerLoss(step, nodes)).toList())
+            : run.plan();
     Candidate smaller =
-        run.withoutStepsInSameSetup(
-            run.plan().steps().stream()
-                .filter(step ->
-                    !Collections.disjoint(
-                        kinds,
-                        Conditions.ofFault(
-                                step.fault().kind().label(), step.fault().variant().label())
-                            .names()))
-                .map(FaultStep::id)
-                .toList());
+        run.withoutStepsInSameSetup(stepsOf(kinds, run.plan()))
+            .with(weakened.withoutSteps(stepsOf(kinds, weakened)));
     if (!kinds.contains(Conditions.KILL) && !kinds.contains(Conditions.POWER_LOSS)) {
       return smaller;
     }
@@ -108,5 +114,60 @@ public record Configurations(Map<String, GivenOptions> byKey) {
             SimulatorFault.DISK_ERRORS);
     disabled.addAll(run.scenario().simulatorFaults().disabled());
     return smaller.with(SimulatorFaultOptions.WITHOUT, List.copyOf(disabled));
+  }
+
+  private static List<String> stepsOf(List<String> kinds, FaultPlan plan) {
+    return plan.steps().stream()
+        .filter(step -> !Collections.disjoint(kinds, kindsOf(step.fault())))
+        .map(FaultStep::id)
+        .toList();
+  }
+
+  private static List<String> kindsOf(Fault fault) {
+    return Conditions.ofFault(fault.kind().label(), fault.variant().label()).names();
+  }
+
+  /** Keeps the restart of a step that cuts the power, because that alone may cause the failure. */
+  private static FaultStep withKillForPowerLoss(FaultStep step, List<String> nodes) {
+    Fault fault = step.fault();
+    Failpoint point = fault.failpoint();
+    boolean cutsPower = kindsOf(fault).contains(Conditions.POWER_LOSS);
+    Fault kill;
+    if (point != null) {
+      kill =
+          Fault.of(
+              new Failpoint(
+                  cutsPower ? Failpoint.Action.CRASH : point.action(),
+                  cutsPower && point.timing() == Failpoint.Timing.DURING
+                      ? Failpoint.Timing.BEFORE
+                      : point.timing(),
+                  point.site(),
+                  point.call(),
+                  point.isOptional(),
+                  Optional.empty(),
+                  point
+                      .check()
+                      .map(check ->
+                          new CrashCheck(
+                              CrashCheck.Kind.CHECK,
+                              check.inRecovery(),
+                              check.withBareMajority()))),
+              fault.nodes());
+    } else if (cutsPower) {
+      kill =
+          Stream.of(Variant.Target.values())
+              .map(target -> new Fault(StandardFault.KILL, target, fault.nodes()))
+              .filter(each -> Candidate.isValidForNodes(each, nodes))
+              .findFirst()
+              .orElse(fault);
+    } else {
+      return step;
+    }
+    return new FaultStep(
+        step.id(),
+        step.trigger(),
+        step.duration(),
+        new Fault(kill.action(), kill.variant(), kill.nodes(), fault.target()),
+        step.until());
   }
 }

@@ -135,12 +135,12 @@ public final class FollowUps {
     }
     List<Failure> failures = outcome.map(each -> failuresOf(each, run)).orElse(List.of());
     observed.countReplay();
-    observed.replace(
-        original,
-        original.replayedWithout(
-            replay.leftOut(),
-            failures.stream().filter(each -> hasSameHarm(each, original)).findFirst()));
-    failures.stream().filter(each -> !hasSameHarm(each, original)).forEach(observed::add);
+    Optional<Failure> recurred =
+        failures.stream().filter(each -> hasSameHarm(each, original)).findFirst();
+    observed.replace(original, original.replayedWithout(replay.leftOut(), recurred));
+    if (recurred.isEmpty()) {
+      failures.forEach(each -> observed.add(each.derivedFrom(original)));
+    }
   }
 
   private void retest(
@@ -154,9 +154,11 @@ public final class FollowUps {
       return;
     }
     List<Failure> failures = failuresOf(outcome, retest.run());
-    failures.forEach(
-        each -> observed.add(hasSameHarm(each, sample) ? each.withSymptomsOf(sample) : each));
-    boolean hasFailed = failures.stream().anyMatch(each -> hasSameHarm(each, sample));
+    Optional<Failure> recurred =
+        failures.stream().filter(each -> hasSameHarm(each, sample)).findFirst();
+    // If the known bug has acted, the run's other violations are probably its effects.
+    recurred.map(List::of).orElse(failures).forEach(each -> observed.add(each.derivedFrom(sample)));
+    boolean hasFailed = recurred.isPresent();
     boolean misbehaves =
         failures.stream()
                 .anyMatch(each -> !earlier.knewTogether(retest.finding(), each.signature()))

@@ -14,6 +14,7 @@ import dev.faultline.harness.scenario.SimulatorFeature;
 import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.scenario.UpgradeSettings;
 import dev.faultline.nemeses.PlanException;
+import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
@@ -87,14 +88,14 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
     List<String> nodes = scenario().cluster().nodeNames();
     return withoutSteps(
         plan.steps().stream()
-            .filter(step -> !isValidForNodes(step, nodes))
+            .filter(step -> !isValidForNodes(step.fault(), nodes))
             .map(FaultStep::id)
             .toList());
   }
 
-  private static boolean isValidForNodes(FaultStep step, List<String> nodes) {
+  public static boolean isValidForNodes(Fault fault, List<String> nodes) {
     try {
-      step.fault().check(nodes);
+      fault.check(nodes);
       return true;
     } catch (PlanException unused) {
       return false;

@@ -289,7 +289,7 @@ class CampaignCommandTest {
     Ran third = start("nights", "--keep", "1");
 
     assertThat(third.status()).as("the finding is retested").isOne();
-    assertThat(third.err()).contains("deleted 3 runs of earlier campaigns");
+    assertThat(third.err()).contains("deleted 4 runs of earlier campaigns");
     assertThat(killed).doesNotExist();
     assertThat(anotherThing).exists();
     List<StoredCampaign> nights = CampaignDirectory.readAll(directory.resolve("nights"));
@@ -351,6 +351,16 @@ class CampaignCommandTest {
     assertThat(directory.resolve("all/series-state/campaign-small.json"))
         .content()
         .contains("atMillis");
+  }
+
+  @Test
+  void aHuntOfOneNodeChoosesItsOwnFaults() throws IOException {
+    Files.writeString(file, "{nodes: 1, duration: 1m, every: 2s, seeds: 3, matrix: {hunt: 1m}}");
+
+    assertThat(CampaignPlan.of(CampaignFile.read(file.toString()), Map.of(), new Seed(1)).cells())
+        .singleElement()
+        .satisfies(cell ->
+            assertThat(cell.options()).containsOnlyKeys("nodes", "every", "cluster", "hunt"));
   }
 
   private String refused(String text, String... options) throws IOException {

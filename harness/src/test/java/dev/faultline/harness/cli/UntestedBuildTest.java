@@ -190,7 +190,7 @@ class UntestedBuildTest {
     assertThat(ran.out()).containsPattern("skipped +configuration extra");
     assertThat(last().directory().summaryMarkdown())
         .content()
-        .contains("Skipped configuration extra");
+        .containsIgnoringWhitespaces("skipped configuration extra");
   }
 
   @Test

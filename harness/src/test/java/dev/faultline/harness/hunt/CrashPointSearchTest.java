@@ -174,6 +174,21 @@ class CrashPointSearchTest {
     return coverage;
   }
 
+  @Test
+  void theNextNightBeginsWithANewSiteAndRepeatsNoPoint() {
+    generateProgram(1);
+    SiteCoverage first = hunt(new SiteCoverage(), Shard.UNSHARDED, 3);
+    List<String> tried = List.copyOf(acted);
+    acted.clear();
+    program.put("create:index:main/added@ffffff", List.of());
+    SiteCoverage next = new SiteCoverage();
+    next.crashPoints().earlierHunts = first.crashPoints().huntsByPoint();
+
+    hunt(next, Shard.UNSHARDED, 3);
+
+    assertThat(acted).doesNotContainAnyElementsOf(tried).first().asString().contains("main/added");
+  }
+
   private void assertSummaryIsTrue(SiteCoverage coverage) {
     assertThat(coverage.untriedCrashPoints()).noneMatch(acted::contains);
     assertThat(coverage.crashPointCount() - coverage.untriedCrashPoints().size())

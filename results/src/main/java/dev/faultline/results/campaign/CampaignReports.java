@@ -55,7 +55,8 @@ public final class CampaignReports {
     notes.add(Map.entry("not shown", PropertyText.describeRare(campaign.properties())));
     notes.add(Map.entry("replaced", CampaignText.describeReplacedRuns(campaign)));
     notes.add(Map.entry("assertions", CampaignText.describeUnreachedAssertions(campaign)));
-    notes.add(Map.entry("tested", CampaignText.testedVersions(campaign)));
+    notes.add(
+        Map.entry("tested", campaign.label() == null ? CampaignText.testedVersions(campaign) : ""));
     notes.removeIf(note -> note.getValue().isEmpty());
     return new SeriesReport(
         campaign.name(),

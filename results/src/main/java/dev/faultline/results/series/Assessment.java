@@ -56,6 +56,7 @@ public final class Assessment {
             failures.stream()
                 .sorted(
                     Comparator.comparing(Failure::needsPosix)
+                        .thenComparing(each -> !each.signature().hasSameHarm(signature))
                         .thenComparingInt(each -> each.signature().needs().kinds().names().size())
                         .thenComparingInt(each -> each.original().names().size()))
                 .toList()));
@@ -148,24 +149,7 @@ public final class Assessment {
     } else if (increase.isEmpty() && (known.isEmpty() || !hasOpenSibling(signature))) {
       baseline = baseline.plus(rates);
     }
-    List<Failure> samples =
-        failures.stream()
-            .filter(each -> each.runs() > 0 && each.reproducer().canBeVaried())
-            .limit(MAX_SAMPLES)
-            .toList();
-    Entry updated =
-        new Entry(
-            signature,
-            entry.lastGood(),
-            entry.firstBad(),
-            night,
-            Ledger.appendNight(
-                entry.rates(),
-                new Rate(failures.stream().mapToLong(Failure::runs).sum(), observations.runs)),
-            baseline,
-            entry.fix().after(night.build(), true, observations.retestsOf(signature)),
-            entry.needsOwnId(),
-            samples.isEmpty() ? entry.samples() : samples);
+    Entry updated = withFailures(entry, baseline, failures);
     entries.add(updated);
 
     Optional<Signature> stronger =
@@ -201,20 +185,56 @@ public final class Assessment {
     }
   }
 
+  private Entry withFailures(Entry entry, Baseline baseline, List<Failure> failures) {
+    Signature signature = entry.signature();
+    List<Failure> samples =
+        failures.stream()
+            .filter(each ->
+                each.runs() > 0
+                    && each.reproducer().canBeVaried()
+                    && each.signature().hasSameHarm(signature))
+            .limit(MAX_SAMPLES)
+            .toList();
+    boolean keepsSamples =
+        samples.isEmpty()
+            || (entry.fix().hasUsefulSamples()
+                && entry.samples().stream().allMatch(this::wasTested));
+    FixEvidence fix = keepsSamples ? entry.fix() : entry.fix().forOtherSamples();
+    return new Entry(
+        signature,
+        entry.lastGood(),
+        entry.firstBad(),
+        night,
+        Ledger.appendNight(
+            entry.rates(),
+            new Rate(failures.stream().mapToLong(Failure::runs).sum(), observations.runs)),
+        baseline,
+        fix.after(night.build(), true, observations.retestsOf(signature)),
+        entry.needsOwnId(),
+        entry.tried(),
+        keepsSamples ? entry.samples() : samples);
+  }
+
+  private boolean wasTested(Failure sample) {
+    return observations.configurations.contains(sample.reproducer().configuration());
+  }
+
   private Entry newEntry(Signature signature, List<Failure> failures) {
-    List<Signature> siblings =
-        earlier.entries().stream().map(Entry::signature).filter(signature::hasSameHarm).toList();
+    List<Entry> siblings =
+        earlier.entries().stream().filter(each -> each.signature().hasSameHarm(signature)).toList();
     boolean exceedsEarlierNights =
         !siblings.isEmpty()
             && !hadHarmWithThisBuild(signature)
             && failures.stream()
                 .anyMatch(each ->
-                    each.acceptedBySymptoms(accepted.keySet()).isPresent()
-                        && siblings.stream()
-                            .noneMatch(other -> each.original().includes(other.needs())));
+                    each.runs() > 0
+                        && each.acceptedBySymptoms(accepted.keySet()).isPresent()
+                        && siblings.stream().noneMatch(other -> hasShown(other, each)));
     boolean wasTested =
         failures.stream()
-            .anyMatch(each -> earlier.configurations().contains(each.reproducer().configuration()));
+            .anyMatch(each ->
+                each.runs() > 0
+                    && earlier.configurations().contains(each.reproducer().configuration()));
     Night lastGood =
         earlier.nights().reversed().stream()
             .filter(each -> wasTested && !each.build().equals(night.build()))
@@ -229,7 +249,22 @@ public final class Assessment {
         Baseline.NONE,
         FixEvidence.NONE,
         exceedsEarlierNights,
+        failures.stream().map(Failure::tried).reduce(Conditions.NONE, Conditions::plus),
         failures.subList(0, 1));
+  }
+
+  /**
+   * Returns whether a finding has occurred with the faults of {@code failure}, or in its
+   * configuration of a campaign.
+   */
+  private static boolean hasShown(Entry finding, Failure failure) {
+    return failure.original().includes(finding.signature().needs())
+        || finding
+                .baseline()
+                .rates()
+                .getOrDefault(failure.reproducer().configuration(), Rate.NONE)
+                .failures()
+            > 0;
   }
 
   /** A build cannot be worse than itself. */
@@ -289,10 +324,7 @@ public final class Assessment {
     if (!isAccepted && (entry.fix().showsFix() || !earlier.nights().contains(entry.lastBad()))) {
       return;
     }
-    boolean wasTested =
-        entry.samples().stream()
-            .anyMatch(
-                each -> observations.configurations.contains(each.reproducer().configuration()));
+    boolean wasTested = entry.samples().stream().anyMatch(this::wasTested);
     FixEvidence fix = entry.fix().after(night.build(), false, observations.retestsOf(signature));
     Entry updated =
         new Entry(
@@ -304,6 +336,7 @@ public final class Assessment {
             entry.baseline(),
             fix,
             entry.needsOwnId(),
+            entry.tried(),
             entry.samples());
     entries.add(updated);
     if (wasTested) {

@@ -3,16 +3,19 @@ package dev.faultline.results.series;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.checkers.faults.FaultAttributes;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
+import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.History;
-import dev.faultline.results.PowerFailure;
 import dev.faultline.results.text.ScreenText;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -61,6 +64,7 @@ public record Conditions(@JsonValue List<String> names) {
 
   static Conditions of(History history, List<CheckResult> results) {
     FaultWindows faults = FaultWindows.of(history);
+    int end = endOfEvidence(history, results);
     List<String> names = new ArrayList<>();
     for (FaultWindow fault : faults.windows()) {
       FaultAttributes attributes = fault.attributes();
@@ -68,7 +72,7 @@ public record Conditions(@JsonValue List<String> names) {
           fault.fault().equals("failpoint")
               ? fault.effect() == FaultWindow.Effect.EFFECTIVE
               : fault.effect() != FaultWindow.Effect.SKIPPED;
-      if (hasActed) {
+      if (hasActed && fault.startEvent() <= end) {
         names.addAll(ofFault(fault.fault(), attributes.variant()).names);
         if (attributes.restarts()) {
           names.add(KILL);
@@ -79,7 +83,8 @@ public record Conditions(@JsonValue List<String> names) {
         }
       }
     }
-    if (!PowerFailure.allIn(faults).isEmpty()) {
+    if (faults.phases().stream()
+        .anyMatch(phase -> phase.name().equals(Phase.POWER_FAILED) && phase.event() <= end)) {
       names.addAll(List.of(POWER_LOSS, KILL));
     }
     DiskLosses losses = DiskLosses.beforeViolation(history, results);
@@ -91,6 +96,31 @@ public record Conditions(@JsonValue List<String> names) {
         .forEach(loss ->
             names.add("with unsynced " + loss.file().replaceAll("[a-f]*\\d[\\da-f]*", "N")));
     return new Conditions(names);
+  }
+
+  /**
+   * Returns the event by which each kind of violation had occurred. Later faults cannot be a cause.
+   */
+  private static int endOfEvidence(History history, List<CheckResult> results) {
+    Map<String, Integer> firstByKind = new TreeMap<>();
+    for (CheckResult result : results) {
+      for (Finding violation : result.violations()) {
+        // Without an impossible result, the evidence may consist only of what was lost later.
+        int end =
+            violation.impossibleEvent() == null
+                ? history.size()
+                : violation.events().stream()
+                    .mapToInt(event ->
+                        event < history.size()
+                            ? Math.max(event, history.counterpart(event))
+                            : event)
+                    .max()
+                    .orElse(history.size());
+        firstByKind.merge(
+            result.checker() + violation.kind() + violation.about().which(), end, Math::min);
+      }
+    }
+    return firstByKind.values().stream().max(Integer::compare).orElse(history.size());
   }
 
   public boolean includes(Conditions other) {

@@ -113,9 +113,18 @@ public record Failure(
             example.directory));
   }
 
-  /** Returns this failure of a retest with the symptoms under which it may have been accepted. */
-  public Failure withSymptomsOf(Failure retested) {
-    return new Failure(signature, original, retested.symptoms, stratum, runs, tried, example);
+  /**
+   * Returns this failure of a replay or a retest of {@code parent}, with the symptoms of that one.
+   * A campaign that released identifiers made pass must not fail because of runs that it never
+   * planned.
+   */
+  public Failure derivedFrom(Failure parent) {
+    // A variation may show the harm before a fault, which does not make the finding worse.
+    Conditions had =
+        signature.hasSameHarm(parent.signature)
+            ? original.plus(parent.signature.needs())
+            : original;
+    return new Failure(signature.with(had), had, parent.symptoms, stratum, runs, tried, example);
   }
 
   boolean resembles(Failure other) {

@@ -18,6 +18,10 @@ public record FixEvidence(List<String> badBuilds, Rate onBadBuilds, int passes, 
   private static final int MIN_PASSES = 60;
   public static final int RULE_OF_THREE = 3;
   public static final int IMPROVEMENT_FACTOR = 10;
+
+  /** The limit for measuring the failure rate of a finding that variations rarely show. */
+  private static final int MAX_OLD_RUNS = 200;
+
   static final FixEvidence NONE = new FixEvidence(List.of(), Rate.NONE, 0, 0);
 
   /** Returns how many passes show a rate below a tenth of {@code old}, with 95 % confidence. */
@@ -48,6 +52,20 @@ public record FixEvidence(List<String> badBuilds, Rate onBadBuilds, int passes, 
 
   boolean knowsOldRate() {
     return onBadBuilds.runs() >= MIN_OLD_RUNS && onBadBuilds.failures() >= MIN_OLD_FAILURES;
+  }
+
+  boolean needsOldRuns() {
+    return !knowsOldRate() && onBadBuilds.runs() < MAX_OLD_RUNS;
+  }
+
+  /** Returns whether the variations of the present samples fail often enough to keep them. */
+  boolean hasUsefulSamples() {
+    return knowsOldRate() || (onBadBuilds.failures() > 0 && needsOldRuns());
+  }
+
+  /** The old rate applies only to the samples with which it was measured. */
+  FixEvidence forOtherSamples() {
+    return new FixEvidence(badBuilds, Rate.NONE, 0, variations);
   }
 
   boolean showsFix() {

@@ -12,13 +12,10 @@ import java.util.function.Predicate;
  * fixed. It ignores what is accepted, so that accepting a finding does not change the runs.
  */
 public final class FollowUpPlan {
-  private static final int MAX_REPLAYS_PER_KIND = 6;
+  private static final int MAX_REPLAYS_PER_KIND = 8;
 
   /** The retests in one night of a finding whose fix cannot be confirmed anyway. */
   private static final int MAX_SPOT_CHECKS = 10;
-
-  /** The limit for measuring the failure rate of a finding that variations rarely show. */
-  private static final int MAX_OLD_RUNS = 200;
 
   /**
    * A replay of a failure without some kinds of fault. Those with a low {@code rank} come first.
@@ -47,7 +44,7 @@ public final class FollowUpPlan {
         addReplaysOfNew(failures, replays);
       } else if (known.stream()
           .anyMatch(each -> !each.fix().badBuilds().contains(assessment.night.build()))) {
-        addReplaysOfKnown(finding.signature(), failures, replays);
+        addReplaysOfKnown(known.orElseThrow(), failures, replays);
       }
     }
     return replays.stream()
@@ -62,7 +59,9 @@ public final class FollowUpPlan {
       long tries = Grouping.replaysWithout(kind, failures);
       boolean suffices =
           failures.stream()
-              .anyMatch(each -> each.signature().needs().independentKinds().size() == 1);
+              .anyMatch(each ->
+                  each.signature().needs().independentKinds().size() == 1
+                      && !kind.equals(Conditions.POWER_LOSS));
       for (Failure each : failures) {
         boolean isOnlyFault = each.signature().needs().kinds().equals(leftOut);
         if (!each.tried().includes(leftOut)) {
@@ -76,16 +75,26 @@ public final class FollowUpPlan {
     }
   }
 
-  /** A run that had further faults may have failed because of a new bug, which needs those. */
+  /**
+   * A run that had further faults may have failed because of a new bug, which needs those. A power
+   * loss leaves a kill.
+   */
   private static void addReplaysOfKnown(
-      Signature finding, List<Failure> failures, List<Replay> replays) {
-    Conditions needs = finding.needs().kinds();
-    long tries = failures.stream().filter(each -> each.tried().includes(needs)).count();
-    for (Failure each : failures.reversed()) {
-      if (each.runs() > 0
-          && !each.tried().includes(needs)
-          && !needs.includes(each.signature().needs().kinds())) {
-        replays.add(new Replay(each, needs, tries + 1));
+      Ledger.Entry finding, List<Failure> failures, List<Replay> replays) {
+    List<String> needs = finding.signature().needs().independentKinds();
+    // Without a fault that was never shown to be needed, the known bug itself might look worse.
+    List<Conditions> choices =
+        finding.tried().names().containsAll(needs)
+            ? needs.stream().map(kind -> new Conditions(List.of(kind))).toList()
+            : List.of(new Conditions(needs));
+    for (Conditions leftOut : choices) {
+      long tries = failures.stream().filter(each -> each.tried().includes(leftOut)).count();
+      for (Failure each : failures.reversed()) {
+        if (each.runs() > 0
+            && !each.tried().includes(leftOut)
+            && !leftOut.includes(each.signature().needs().kinds())) {
+          replays.add(new Replay(each, leftOut, tries + 1));
+        }
       }
     }
   }
@@ -102,28 +111,46 @@ public final class FollowUpPlan {
                 each -> assessment.observations.retestsOf(each.finding).runs()));
   }
 
+  /** Returns the faults that only older findings need. Their failures would obscure a retest. */
+  private Conditions needsOfOthers(Ledger.Entry finding) {
+    List<String> own = finding.signature().needs().names();
+    return new Conditions(
+        assessment.earlier.entries().stream()
+            .filter(each ->
+                !own.isEmpty()
+                    && each.signature().system().equals(finding.signature().system())
+                    && !each.firstBad().started().isAfter(finding.firstBad().started()))
+            .flatMap(each -> each.signature().needs().independentKinds().stream())
+            .filter(kind -> !own.contains(kind))
+            .toList());
+  }
+
   private Optional<Retest> retestOf(Ledger.Entry entry) {
     List<Failure> samples =
         entry.samples().stream().filter(each -> canRun.test(each.reproducer())).toList();
     Retests done = assessment.observations.retestsOf(entry.signature());
     FixEvidence fix = entry.fix();
-    if (samples.isEmpty() || fix.showsFix()) {
+    if (samples.size() < entry.samples().size() || fix.showsFix()) {
       return Optional.empty();
     }
     if (!entry.lastBad().equals(assessment.night) && done.runs() < samples.size()) {
       Failure sample = samples.get(done.runs());
-      return Optional.of(new Retest(entry.signature(), sample, sample.reproducer()));
+      return Optional.of(
+          new Retest(entry.signature(), sample, sample.reproducer().without(needsOfOthers(entry))));
     }
     boolean isUseful =
         fix.badBuilds().contains(assessment.night.build())
-            ? !fix.knowsOldRate() && fix.onBadBuilds().runs() < MAX_OLD_RUNS
+            ? fix.needsOldRuns()
             : !done.doubted()
                 && done.runs() < MAX_SPOT_CHECKS * (fix.knowsOldRate() ? done.passes() + 1 : 1);
     // Consecutive variations differ in their seeds and shifts, so each sample gets a pair of them.
     Failure sample = samples.get(fix.variations() / 2 % samples.size());
     return isUseful
         ? Optional.of(
-            new Retest(entry.signature(), sample, sample.reproducer().varied(fix.variations() + 1)))
+            new Retest(
+                entry.signature(),
+                sample,
+                sample.reproducer().without(needsOfOthers(entry)).varied(fix.variations() + 1)))
         : Optional.empty();
   }
 }

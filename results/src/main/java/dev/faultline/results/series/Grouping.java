@@ -29,6 +29,8 @@ final class Grouping {
     List<Failure> unexplained = new ArrayList<>(failures);
     unexplained.removeIf(
         failure -> known.stream().anyMatch(each -> each.explains(failure.signature())));
+    unexplained.sort(
+        Comparator.comparingInt(each -> each.signature().harm().possibleCauses().size()));
     while (!unexplained.isEmpty()) {
       Signature first = unexplained.getFirst().signature();
       Signature next =
@@ -89,7 +91,7 @@ final class Grouping {
                 failures.stream()
                     .filter(each -> each.signature().needs().names().contains(kind))
                     .toList())
-            .max(Comparator.comparingLong(Grouping::seeds))
+            .max(Comparator.comparingLong(Grouping::seeds).thenComparingInt(List::size))
             .orElseThrow();
     Conditions common = commonConditions(largest);
     boolean hasDetail =

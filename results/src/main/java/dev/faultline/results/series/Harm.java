@@ -39,7 +39,6 @@ public record Harm(String key, String title, boolean namesCause) {
                   ObjectAnomaly.LOST_WRITE,
                   ObjectAnomaly.REVIVED_VALUE,
                   ObjectAnomaly.NONMONOTONIC_READ,
-                  ObjectAnomaly.FALSE_REFUSAL,
                   ObjectAnomaly.MISSING_ELEMENT,
                   ObjectAnomaly.NOT_EMPTY,
                   ObjectAnomaly.LOST_MESSAGE,
@@ -57,15 +56,20 @@ public record Harm(String key, String title, boolean namesCause) {
           Map.entry(CORRUPT, words(ObjectAnomaly.GARBAGE_READ)),
           Map.entry(REFUSED, words(ObjectAnomaly.ABORTED_READ, Anomaly.G1A)));
 
-  /** These have causes of their own, but they also follow from each of the classes. */
+  /** These show that some data is wrong, but not how. Each of the classes can cause them. */
+  private static final List<String> UNSPECIFIC =
+      words(
+          ObjectAnomaly.NOT_LINEARIZABLE,
+          ObjectAnomaly.FALSE_REFUSAL,
+          ReplicaAnomaly.DIVERGED_CONTENTS,
+          ReplicaAnomaly.DIVERGED_REVISIONS);
+
+  /** These have causes of their own, so they count for a class only in a run that shows it. */
   private static final List<String> CONSEQUENCES =
       Stream.of(
+              UNSPECIFIC,
               words(Anomaly.values()),
               words(
-                  ObjectAnomaly.NOT_LINEARIZABLE,
-                  ObjectAnomaly.FALSE_REFUSAL,
-                  ReplicaAnomaly.DIVERGED_CONTENTS,
-                  ReplicaAnomaly.DIVERGED_REVISIONS,
                   ReplicaAnomaly.DECREASED_REVISION,
                   RevisionAnomaly.DUPLICATE_REVISION,
                   RevisionAnomaly.STALE_REVISION))
@@ -120,6 +124,13 @@ public record Harm(String key, String title, boolean namesCause) {
         namesCause ? HEXADECIMAL.matcher(kind.toString()).replaceAll("#") : kind.toString(),
         kind.title(),
         namesCause);
+  }
+
+  /** Returns the harms that can show as this one, beginning with itself. */
+  List<Harm> possibleCauses() {
+    return UNSPECIFIC.contains(key.substring(key.indexOf(' ') + 1))
+        ? List.of(this, LOST, DUPLICATED, CORRUPT, REFUSED)
+        : List.of(this);
   }
 
   /** Returns whether it is a difference in answers, which has its own identifier and no history. */

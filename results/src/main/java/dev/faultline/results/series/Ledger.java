@@ -22,6 +22,7 @@ public record Ledger(List<Night> nights, List<String> configurations, List<Entry
    * @param lastGood the night before {@code firstBad}, if it tested the same with another build
    * @param rates for the last of the ledger's nights, since it was first seen
    * @param needsOwnId whether the identifiers of its symptoms were accepted for other conditions
+   * @param tried the kinds of fault that replays left out in its first night
    * @param samples the failures that are retested
    */
   record Entry(
@@ -33,6 +34,7 @@ public record Ledger(List<Night> nights, List<String> configurations, List<Entry
       Baseline baseline,
       FixEvidence fix,
       boolean needsOwnId,
+      Conditions tried,
       List<Failure> samples) {}
 
   Optional<Entry> entry(Signature signature) {
@@ -47,7 +49,7 @@ public record Ledger(List<Night> nights, List<String> configurations, List<Entry
         .anyMatch(known ->
             entries.stream()
                 .anyMatch(each ->
-                    each.signature.hasSameHarm(other)
+                    each.signature.with(Conditions.NONE).explains(other)
                         && !each.firstBad.started().isAfter(known.lastBad.started())));
   }
 

@@ -70,6 +70,7 @@ public record SeriesFinding(
   /** Returns the checkers' terms for it, each with its workload. */
   List<String> symptoms() {
     return failures.stream()
+        .filter(each -> each.runs() > 0)
         .flatMap(each -> each.symptoms().stream())
         .map(each -> each.workloadScope() + ": " + each.title())
         .distinct()

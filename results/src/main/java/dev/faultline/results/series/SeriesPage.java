@@ -87,7 +87,10 @@ final class SeriesPage {
                       "Open the run's report",
                       MarkupWriter.urlEncode(directory.relativize(file).toString())));
           page.close()
-              .leaf("small", "Symptoms by workload: " + String.join("; ", finding.symptoms()));
+              .leaf(
+                  "small",
+                  (finding.symptoms().isEmpty() ? "" : "Symptoms by workload: ")
+                      + String.join("; ", finding.symptoms()));
         });
     finding
         .explainCommand(directory)

@@ -68,7 +68,7 @@ public record SeriesReport(
     int nights = assessment.earlier.nights().size();
     Observations all = assessment.observations;
     return (nights == 0
-            ? "none: this series starts afresh"
+            ? "none, so this series starts afresh"
             : NumberText.count(nights, "earlier night"))
         + (all.replays() == 0 ? "" : "; " + NumberText.count(all.replays(), "replay"))
         + (all.retestRuns() == 0 ? "" : "; " + NumberText.count(all.retestRuns(), "retest"));

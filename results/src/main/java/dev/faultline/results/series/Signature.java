@@ -30,7 +30,9 @@ public record Signature(String system, Harm harm, Conditions needs) {
 
   /** Returns whether this finding can have caused a failure with the signature {@code other}. */
   boolean explains(Signature other) {
-    return hasSameHarm(other) && other.needs.includes(needs);
+    return system.equals(other.system)
+        && other.harm.possibleCauses().contains(harm)
+        && other.needs.includes(needs);
   }
 
   Signature with(Conditions otherNeeds) {
@@ -45,7 +47,8 @@ public record Signature(String system, Harm harm, Conditions needs) {
     return acceptedIds.isEmpty()
         ? List.of()
         : needs.subsets().stream()
-            .map(this::with)
+            .flatMap(subset ->
+                harm.possibleCauses().stream().map(cause -> new Signature(system, cause, subset)))
             .filter(each -> acceptedIds.contains(each.id()))
             .toList();
   }

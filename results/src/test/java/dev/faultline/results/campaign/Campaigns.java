@@ -53,7 +53,7 @@ public final class Campaigns {
   }
 
   /** Returns {@code kept}, of whose findings these are accepted. */
-  static StoredCampaign accepting(StoredCampaign kept, FindingKind... kinds) {
+  public static StoredCampaign accepting(StoredCampaign kept, FindingKind... kinds) {
     Map<String, String> reasons = new LinkedHashMap<>();
     for (FindingKind kind : kinds) {
       reasons.put(new Identity("raft", "register", kind).shortName(), "until 4.2 is out");
@@ -61,7 +61,7 @@ public final class Campaigns {
     return new StoredCampaign(kept.directory(), kept.campaign().withAccepted(reasons));
   }
 
-  static CampaignComparison compare(StoredCampaign current, List<StoredCampaign> earlier) {
+  public static CampaignComparison compare(StoredCampaign current, List<StoredCampaign> earlier) {
     try {
       return new CampaignComparison(
           current, earlier, CampaignSeries.ledger(earlier, current.campaign()));

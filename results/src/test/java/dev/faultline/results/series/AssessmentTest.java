@@ -121,6 +121,37 @@ class AssessmentTest {
     assertThat(retest("a", many)).isEqualTo(Status.NOT_SEEN);
   }
 
+  @Test
+  void aKnownLossAfterPowerLossesIsReplayedWithKillsOnANewBuild() {
+    runs(2, 5, "kill,power-loss", LOST);
+    endNight("a");
+    runs(2, 5, "kill,power-loss", LOST);
+
+    assertThat(
+            new FollowUpPlan(ledger, new Night(Instant.MAX, "", "b"), tonight, unused -> true)
+                .nextReplay()
+                .orElseThrow()
+                .leftOut()
+                .names())
+        .containsExactly("power-loss");
+    assertThat(
+            new FollowUpPlan(ledger, new Night(Instant.MAX, "", "a"), tonight, unused -> true)
+                .nextReplay())
+        .isEmpty();
+  }
+
+  @Test
+  void anUnspecificSymptomJoinsAFindingButDoesNotAcceptIt() {
+    runs(1, 5, "kill", "linearizable: false-refusal");
+    runs(1, 5, "kill", "linearizable: garbage-read");
+    runs(1, 5, "pause", "linearizable: false-refusal");
+    assertThat(endNight("a")).hasSize(2);
+    acceptAll();
+    runs(1, 5, "pause", LOST);
+
+    assertThat(endNight("b")).contains(Status.NEW);
+  }
+
   private Status retest(String build, Retests result) {
     runs(0, 5, "kill");
     tonight.addRetest(findings.getFirst().signature(), result);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.RunSummary;
 import dev.faultline.results.Runs;
+import dev.faultline.results.campaign.CampaignDirectory;
 import dev.faultline.results.campaign.Campaigns;
 import dev.faultline.results.compare.Comparisons;
 import java.io.ByteArrayInputStream;
@@ -59,11 +60,15 @@ class RunServerTest {
   @Test
   void aCampaignIsListedWithWhatItFound() throws IOException {
     Path campaigns = directory.resolve("results/campaigns");
+    List<CampaignDirectory.StoredCampaign> nights = new ArrayList<>();
     for (int night = 0; night < 2; night++) {
       Path path = Files.createDirectories(campaigns.resolve("night-" + night));
-      Campaigns.night(night, Campaigns.passed(), Campaigns.broken(Campaigns.STALE))
-          .campaign()
-          .write(path.resolve("campaign.json"));
+      nights.add(
+          Campaigns.compare(
+                  Campaigns.night(night, Campaigns.passed(), Campaigns.broken(Campaigns.STALE)),
+                  nights)
+              .current());
+      nights.getLast().campaign().write(path.resolve("campaign.json"));
     }
     assertThat(get("/").text())
         .contains("1 new finding; 1 of 2 runs passed", "1 known finding; 1 of 2 runs passed");

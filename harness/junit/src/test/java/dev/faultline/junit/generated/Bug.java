@@ -23,6 +23,9 @@ record Bug(What harm, Set<Event> trigger, double chance) {
     if (random.nextInt(3) == 0) {
       trigger.add(Behavior.pick(events, random));
     }
+    if (random.nextInt(10) == 0) {
+      trigger.clear();
+    }
     What[] harms = {What.LOSES, What.LOSES, What.CORRUPTS, What.EXITS};
     return new Bug(Behavior.pick(harms, random), trigger, random.nextInt(3, 11) / 10.0);
   }

@@ -96,7 +96,8 @@ final class GeneratedWeek {
   List<Outcome> execute() throws IOException {
     Files.createDirectories(directory);
     Files.writeString(
-        directory.resolve("nightly.yaml"), CAMPAIGN.replace("FAULTS", Behavior.pick(MATRICES, random)));
+        directory.resolve("nightly.yaml"),
+        CAMPAIGN.replace("FAULTS", Behavior.pick(MATRICES, random)));
     Build build = buildOf(1);
     for (int night = 1; night <= 7; night++) {
       // Most nights test a new commit, which changes none of the bugs.
@@ -107,7 +108,7 @@ final class GeneratedWeek {
           directory.resolve("accepted.yaml"),
           acceptedIds.stream().map(id -> id + ": known").toList());
       StringWriter output = new StringWriter();
-      int exitCode = EmbeddedCommandLine.execute(command(build), output, output);
+      int exitCode = executeNight(command(build), output);
       List<Bug> met =
           build.runsWithBugs.stream().flatMap(run -> run.met().stream()).distinct().toList();
       build.runsWithBugs.clear();
@@ -119,6 +120,26 @@ final class GeneratedWeek {
               .formatted(night, met, outcomes.subList(before, outcomes.size()), output));
     }
     return outcomes;
+  }
+
+  /** Every third week divides its campaigns into two shards. */
+  private int executeNight(List<String> command, StringWriter output) throws IOException {
+    Path results = Files.createDirectories(directory.resolve("results"));
+    List<String> last = new ArrayList<>(command);
+    if (!isHunt && seed % 3 == 0) {
+      last = new ArrayList<>(List.of("campaign", "merge"));
+      for (String shard : List.of("1/2", "2/2")) {
+        Path part = Files.createTempDirectory(directory, "shard");
+        List<String> words = new ArrayList<>(command);
+        words.addAll(List.of("--shard=" + shard, "--against=" + results, "--out=" + part));
+        assertThat(EmbeddedCommandLine.execute(words, new StringWriter(), output))
+            .as("%s", output)
+            .isBetween(0, 2);
+        last.add(part.toString());
+      }
+    }
+    last.add("--out=" + results);
+    return EmbeddedCommandLine.execute(last, output, output);
   }
 
   private Build buildOf(int night) {
@@ -155,11 +176,7 @@ final class GeneratedWeek {
                     "--regressions=" + directory.resolve(random.nextInt() + ".txt"))
                 : List.of("campaign", directory.resolve("nightly.yaml").toString()));
     words.addAll(SCENARIO);
-    words.addAll(
-        List.of(
-            "--arguments=" + build.argument,
-            "--seed=" + random.nextInt(1 << 30),
-            "--out=" + directory.resolve("results")));
+    words.addAll(List.of("--arguments=" + build.argument, "--seed=" + random.nextInt(1 << 30)));
     return words;
   }
 
