@@ -15,7 +15,7 @@ final class LoggedExceptions {
 
   private static final Pattern UNAVAILABLE_PEER =
       Pattern.compile(
-          "(?i)NotReady|NotLeader|Timeout|timed out|^java\\.net\\.|Connection (reset|refused)|Broken pipe|UNAVAILABLE");
+          "(?i)NotReady|NotLeader|Timeout|timed out|^java\\.net\\.|Connection reset|refused|Broken pipe|UNAVAILABLE");
 
   /** A single exception that mentions a closed resource may well be the cause. */
   private static final int MIN_SHUTDOWN_EXCEPTIONS = 3;
