@@ -2,14 +2,14 @@ package dev.faultline.junit.generated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.EnumMultiset;
-import com.google.common.collect.Multiset;
 import dev.faultline.harness.FileTree;
 import dev.faultline.junit.generated.GeneratedWeek.Outcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,13 +25,14 @@ class GeneratedWeeksIT {
 
   @Test
   void nightsReportWhatChanged(@TempDir Path directory) throws IOException {
-    long firstSeed = Long.getLong("weeks.seed", 1);
-    Multiset<Outcome> all = EnumMultiset.create(Outcome.class);
+    // The default weeks include a campaign, a hunt, and a fix that two nights can confirm.
+    long firstSeed = Long.getLong("weeks.seed", 109);
+    Map<Outcome, Integer> all = new EnumMap<>(Outcome.class);
     for (long seed = firstSeed; seed < firstSeed + Integer.getInteger("weeks.count", 3); seed++) {
       Path files = directory.resolve("week-" + seed);
       GeneratedWeek week = new GeneratedWeek(seed, files);
       List<Outcome> outcomes = week.execute();
-      all.addAll(outcomes);
+      outcomes.forEach(each -> all.merge(each, 1, Integer::sum));
       System.out.println(week + ": " + outcomes);
       if (!Collections.disjoint(outcomes, WRONG)) {
         System.out.println(week.log().indent(4));
@@ -40,12 +41,12 @@ class GeneratedWeeksIT {
     }
     System.out.println("all weeks: " + all);
 
-    assertThat(all)
+    assertThat(all.keySet())
         .contains(Outcome.NEW_BUG_FLAGGED, Outcome.RIGHTLY_FIXED)
         .doesNotContain(Outcome.WRONGLY_FIXED);
-    assertThat(all.count(Outcome.NEW_BUG_MISSED))
-        .isLessThanOrEqualTo(all.count(Outcome.NEW_BUG_FLAGGED) / 19);
-    assertThat(all.count(Outcome.FALSE_ALARM))
-        .isLessThanOrEqualTo(all.count(Outcome.QUIET_NIGHT) / 99);
+    assertThat(all.getOrDefault(Outcome.NEW_BUG_MISSED, 0))
+        .isLessThanOrEqualTo(all.getOrDefault(Outcome.NEW_BUG_FLAGGED, 0) / 19);
+    assertThat(all.getOrDefault(Outcome.FALSE_ALARM, 0))
+        .isLessThanOrEqualTo(all.getOrDefault(Outcome.QUIET_NIGHT, 0) / 99);
   }
 }
