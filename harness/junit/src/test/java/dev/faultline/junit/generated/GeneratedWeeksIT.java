@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Compares what a week of nightly tests reports with the bugs that the store really had. The system
- * properties {@code weeks.seed} and {@code weeks.count} set the first seed and the number of weeks.
+ * properties {@code weeks.seed} and {@code weeks.count} set the first seed and the number of weeks. {@code weeks.hidden} skips those whose new bug does not hide behind a known one.
  */
 @Tag("nightly")
 class GeneratedWeeksIT {
@@ -31,7 +31,8 @@ class GeneratedWeeksIT {
     for (long seed = firstSeed; seed < firstSeed + Integer.getInteger("weeks.count", 3); seed++) {
       Path files = directory.resolve("week-" + seed);
       GeneratedWeek week = new GeneratedWeek(seed, files);
-      List<Outcome> outcomes = week.execute();
+      if (Boolean.getBoolean("weeks.hidden") && !week.addsHiddenBug()) { continue; }
+List<Outcome> outcomes = week.execute();
       outcomes.forEach(each -> all.merge(each, 1, Integer::sum));
       System.out.println(week + ": " + outcomes);
       if (!Collections.disjoint(outcomes, WRONG)) {
