@@ -1,5 +1,8 @@
 package dev.faultline.harness.series;
 
+import java.time.Duration;
+import dev.faultline.nemeses.plan.Trigger;
+import dev.faultline.harness.simulation.Branch;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.confirm.NearbyRuns;
 import dev.faultline.harness.run.setup.RunSetup;
@@ -90,7 +93,20 @@ public record Configurations(Map<String, GivenOptions> byKey) {
             .candidate(candidate.options(), run.variation());
   }
 
-  private static Candidate without(Candidate run, List<String> kinds) {
+  /**
+ * Returns one run of the pair {@code number} of a comparison; for 0, without any variation. Both runs of a pair use one build, so unlike the variations of a retest, they can keep the beginning of the original.
+ */
+Candidate paired(Reproducer run, Conditions leftOut, int number) {
+  Candidate original = candidate(run);
+  if (number == 0) { return without(original, leftOut.names()); }
+  Duration beforeFaults = original.plan().steps().stream()
+    .flatMap(step -> step.trigger() instanceof Trigger.At(Duration time) ? Stream.of(Duration.ofMillis(time.toMillis() / 2)) : Stream.empty())
+    .min(Duration::compareTo).orElse(Duration.ZERO);
+  Branch branch = new Branch(beforeFaults, original.scenario().seed().fork("pair " + number));
+  return without(new NearbyRuns(original.scenario(), original.plan()).candidate(original.options(), 2 * number).with(SimulatorFaultOptions.BRANCH, List.of(branch)), leftOut.names());
+}
+
+private static Candidate without(Candidate run, List<String> kinds) {
     if (kinds.isEmpty() || run.scenario().cluster().kind() != ClusterKind.SIMULATED) {
       return run.withoutSteps(stepsOf(kinds, run.plan()));
     }

@@ -1,5 +1,11 @@
 package dev.faultline.harness.series;
 
+import java.util.function.Supplier;
+import dev.faultline.harness.vary.Candidate;
+import dev.faultline.results.series.FaultComparison;
+import java.util.function.Predicate;
+import dev.faultline.results.series.Signature;
+import dev.faultline.results.series.Harm;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.Verdict;
@@ -97,30 +103,26 @@ public final class FollowUps {
             observed.runs(), Math.min(RETESTS_OF_SMALL_SERIES, observed.runs() * BUDGET_PARTS));
     while (!stop.isDone()) {
       long startNanos = System.nanoTime();
-      Optional<FollowUpPlan.Replay> replay =
+      FollowUpPlan simulated = new FollowUpPlan(earlier, night, observed, configurations::simulates);
+Optional<FollowUpPlan.Replay> replay =
           observed.replays() < share && replayNanos < maxNanos
-              ? new FollowUpPlan(earlier, night, observed, configurations::simulates).nextReplay()
+              ? simulated.nextReplay()
               : Optional.empty();
       if (replay.isPresent()) {
         replay(replay.get(), observed, stop);
         replayNanos += System.nanoTime() - startNanos;
         continue;
       }
-      Optional<FollowUpPlan.Retest> retest =
-          shard.number() == 1 && observed.retestRuns() < maxRetests && retestNanos < maxNanos
-              ? new FollowUpPlan(
-                      earlier,
-                      night,
-                      observed,
-                      observed.retestRuns() < share
-                          ? configurations::has
-                          : configurations::simulates)
-                  .nextRetest()
-              : Optional.empty();
-      if (retest.isEmpty()) {
-        return;
-      }
-      retest(retest.get(), earlier, observed, stop);
+      if (observed.retestRuns() >= maxRetests || retestNanos >= maxNanos) { return; }
+Optional<FaultComparison> comparison = simulated.nextComparison();
+FollowUpPlan retests = observed.retestRuns() < share ? new FollowUpPlan(earlier, night, observed, configurations::has) : simulated;
+Optional<FollowUpPlan.Retest> retest = shard.number() == 1 ? retests.nextRetest() : Optional.empty();
+// Retests add up over nights, and comparisons do not, so those get two thirds of the runs.
+if (comparison.isPresent() && (retest.isEmpty() || 3 * observed.comparisonRuns() <= 2 * observed.retestRuns())) {
+  compare(comparison.get(), observed, stop);
+} else if (retest.isPresent()) {
+  retest(retest.get(), earlier, observed, stop);
+} else { return; }
       retestNanos += System.nanoTime() - startNanos;
     }
   }
@@ -143,7 +145,21 @@ public final class FollowUps {
     }
   }
 
-  private void retest(
+  private void compare(FaultComparison comparison, Observations observed, CompletableFuture<?> stop) throws IOException, EnvironmentException {
+  Signature finding = comparison.finding();
+  Reproducer run = comparison.run(); int pair = comparison.steps();
+  Predicate<RunOutcome> hasHarm = outcome -> Harm.group(SystemNames.symptoms(outcome.candidate().scenario(), outcome.results())).containsKey(finding.harm());
+  boolean failsWithFault = pair == 0 || executeRun(() -> configurations.paired(run, Conditions.NONE, pair), Optional.empty(), stop).filter(hasHarm).isPresent();
+  Optional<RunOutcome> control = executeRun(() -> configurations.paired(run, comparison.leftOut(), pair), Optional.empty(), stop);
+  // The known bug must have had its chance.
+  boolean passes = control.stream().anyMatch(each -> !(each.verdict() instanceof Verdict.Invalid)
+    && RunContext.of(finding.system(), each.history(), each.results()).conditions().includes(finding.needs().kinds()));
+  if (!stop.isDone()) {
+    observed.replace(comparison, comparison.after(failsWithFault, control.filter(hasHarm).isPresent(), passes));
+  }
+}
+
+private void retest(
       FollowUpPlan.Retest retest, Ledger earlier, Observations observed, CompletableFuture<?> stop)
       throws IOException, EnvironmentException {
     Failure sample = retest.sample();
@@ -208,10 +224,10 @@ public final class FollowUps {
    */
   private Optional<RunOutcome> executeRun(Reproducer run, CompletableFuture<?> stop)
       throws IOException, EnvironmentException {
-    try {
-      Optional<Path> out =
-          configurations.simulates(run) ? Optional.empty() : Optional.of(runsDirectory);
-      return new ExperimentRunner(out, workers, stop).runOnce(configurations.candidate(run));
+    return executeRun(() -> configurations.candidate(run), configurations.simulates(run) ? Optional.empty() : Optional.of(runsDirectory), stop); }
+
+private Optional<RunOutcome> executeRun(Supplier<Candidate> run, Optional<Path> out, CompletableFuture<?> stop) throws IOException, EnvironmentException {
+try { return new ExperimentRunner(out, workers, stop).runOnce(run.get());
     } catch (UserError unused) {
       return Optional.empty(); // The system has lost a workload or a fault that the run had.
     }

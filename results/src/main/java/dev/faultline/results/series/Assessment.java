@@ -1,5 +1,6 @@
 package dev.faultline.results.series;
 
+import java.util.LinkedHashSet;
 import dev.faultline.results.series.Ledger.Entry;
 import dev.faultline.results.series.SeriesFinding.Status;
 import java.util.ArrayList;
@@ -21,6 +22,8 @@ public final class Assessment {
   final Ledger earlier;
   final Night night;
   final Observations observations;
+final HiddenFindings hidden;
+private final Map<Signature, Signature> hiddenBy;
   private final Map<String, String> accepted;
   private final Map<Signature, List<Failure>> groups;
 
@@ -44,18 +47,18 @@ public final class Assessment {
             .flatMap(each -> each.acceptedAs(accepted.keySet()).stream())
             .distinct()
             .toList();
-    this.groups =
-        Grouping.of(
-            observations.failures,
-            Stream.concat(acceptedFindings.stream(), unfixed().map(Entry::signature))
-                .distinct()
-                .toList());
+    this.hidden = new HiddenFindings(earlier, night, observations);
+this.hiddenBy = hidden.shown();
+Set<Signature> known = new LinkedHashSet<>(acceptedFindings);
+earlier.unfixed().filter(each -> !hidden.isRuledOut(each)).forEach(each -> known.add(each.signature()));
+known.addAll(hiddenBy.keySet());
+this.groups = Grouping.of(observations.failures, List.copyOf(known));
     groups.forEach((signature, failures) ->
         addPresent(
             signature,
             failures.stream()
                 .sorted(
-                    Comparator.comparing(Failure::needsPosix)
+                    Comparator.comparing(Failure::needsPosix).thenComparing(each -> !hidden.isProof(each))
                         .thenComparing(each -> !each.signature().hasSameHarm(signature))
                         .thenComparingInt(each -> each.signature().needs().kinds().names().size())
                         .thenComparingInt(each -> each.original().names().size()))
@@ -123,13 +126,11 @@ public final class Assessment {
             other -> !other.equals(finding) && other.explains(finding.with(failure.original())));
   }
 
-  private Stream<Entry> unfixed() {
-    return earlier.entries().stream().filter(each -> !each.fix().showsFix());
-  }
+
 
   private void addPresent(Signature signature, List<Failure> failures) {
     Optional<Entry> known =
-        unfixed().filter(each -> each.signature().equals(signature)).findFirst();
+        earlier.unfixed().filter(each -> each.signature().equals(signature)).findFirst();
     Entry entry = known.orElseGet(() -> newEntry(signature, failures));
     Optional<String> acceptance = acceptance(entry, failures);
     Map<String, Rate> rates = rates(signature, /* countsAmbiguous= */ true);
@@ -153,7 +154,7 @@ public final class Assessment {
     entries.add(updated);
 
     Optional<Signature> stronger =
-        Stream.concat(unfixed().map(Entry::signature), acceptedFindings.stream())
+        Stream.concat(earlier.unfixed().map(Entry::signature), acceptedFindings.stream())
             .filter(other ->
                 other.hasSameHarm(signature) && signature.needs().isWeakerThan(other.needs()))
             .findFirst();
@@ -179,9 +180,7 @@ public final class Assessment {
       report(
           known.isPresent() ? Status.KNOWN : Status.NEW,
           updated,
-          signature.id(),
-          describeBuilds(entry),
-          failures);
+          signature.id(), Optional.ofNullable(hiddenBy.get(signature)).map(other -> "needs %s, unlike %s; ".formatted(signature.needs().minus(other.needs()).describe(), other.id())).orElse("") + describeBuilds(entry), failures);
     }
   }
 
@@ -211,8 +210,7 @@ public final class Assessment {
         baseline,
         fix.after(night.build(), true, observations.retestsOf(signature)),
         entry.needsOwnId(),
-        entry.tried(),
-        keepsSamples ? entry.samples() : samples);
+        entry.tried(), hidden.extraFaults(signature), keepsSamples ? entry.samples() : samples);
   }
 
   private boolean wasTested(Failure sample) {
@@ -247,10 +245,9 @@ public final class Assessment {
         night,
         List.of(),
         Baseline.NONE,
-        FixEvidence.NONE,
-        exceedsEarlierNights,
+        FixEvidence.NONE, exceedsEarlierNights || hiddenBy.containsKey(signature),
         failures.stream().map(Failure::tried).reduce(Conditions.NONE, Conditions::plus),
-        failures.subList(0, 1));
+        Map.of(), failures.subList(0, 1));
   }
 
   /**
@@ -269,7 +266,7 @@ public final class Assessment {
 
   /** A build cannot be worse than itself. */
   private boolean hadHarmWithThisBuild(Signature signature) {
-    return unfixed()
+    return earlier.unfixed()
         .anyMatch(each ->
             each.signature().hasSameHarm(signature)
                 && each.firstBad().build().equals(night.build()));
@@ -295,12 +292,12 @@ public final class Assessment {
                     .or(() ->
                         failure
                             .acceptedBySymptoms(accepted.keySet())
-                            .filter(unused -> !entry.needsOwnId()))
+                            )
                     .stream())
             .toList();
     return Optional.ofNullable(accepted.get(entry.signature().id()))
         .or(() ->
-            ids.size() == failures.size()
+            !entry.needsOwnId() && ids.size() == failures.size()
                 ? Optional.ofNullable(accepted.get(ids.getFirst()))
                 : Optional.empty());
   }
@@ -336,8 +333,7 @@ public final class Assessment {
             entry.baseline(),
             fix,
             entry.needsOwnId(),
-            entry.tried(),
-            entry.samples());
+            entry.tried(), entry.extraFaults(), entry.samples());
     entries.add(updated);
     if (wasTested) {
       String reason =

@@ -135,7 +135,9 @@ public record Conditions(@JsonValue List<String> names) {
     return new Conditions(names.stream().filter(other.names::contains).toList());
   }
 
-  public Conditions plus(Conditions other) {
+  Conditions minus(Conditions other) { return new Conditions(names.stream().filter(name -> !other.names.contains(name)).toList()); }
+
+public Conditions plus(Conditions other) {
     return new Conditions(Stream.concat(names.stream(), other.names.stream()).toList());
   }
 

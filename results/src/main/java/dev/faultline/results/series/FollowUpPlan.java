@@ -99,7 +99,9 @@ public final class FollowUpPlan {
     }
   }
 
-  /** Findings take turns. A first night has no retests, because most hunts are never repeated. */
+  public Optional<FaultComparison> nextComparison() { return assessment.hidden.next(canRun); }
+
+/** Findings take turns. A first night has no retests, because most hunts are never repeated. */
   public Optional<Retest> nextRetest() {
     if (assessment.earlier.nights().isEmpty()) {
       return Optional.empty();
@@ -111,7 +113,7 @@ public final class FollowUpPlan {
                 each -> assessment.observations.retestsOf(each.finding).runs()));
   }
 
-  /** Returns the faults that only older findings need. Their failures would obscure a retest. */
+  /** Returns the faults that only older or hidden findings need. Their failures would obscure a retest. */
   private Conditions needsOfOthers(Ledger.Entry finding) {
     List<String> own = finding.signature().needs().names();
     return new Conditions(
@@ -119,7 +121,7 @@ public final class FollowUpPlan {
             .filter(each ->
                 !own.isEmpty()
                     && each.signature().system().equals(finding.signature().system())
-                    && !each.firstBad().started().isAfter(finding.firstBad().started()))
+                    && (!each.firstBad().started().isAfter(finding.firstBad().started()) || assessment.earlier.hiding(each).isPresent()))
             .flatMap(each -> each.signature().needs().independentKinds().stream())
             .filter(kind -> !own.contains(kind))
             .toList());

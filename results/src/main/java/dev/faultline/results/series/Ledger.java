@@ -1,5 +1,10 @@
 package dev.faultline.results.series;
 
+import com.fasterxml.jackson.annotation.Nulls;
+import java.util.Map;
+import com.fasterxml.jackson.annotation.OptBoolean;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -21,9 +26,10 @@ public record Ledger(List<Night> nights, List<String> configurations, List<Entry
    *
    * @param lastGood the night before {@code firstBad}, if it tested the same with another build
    * @param rates for the last of the ledger's nights, since it was first seen
-   * @param needsOwnId whether the identifiers of its symptoms were accepted for other conditions
+   * @param needsOwnId whether identifiers that match it were accepted for another finding
    * @param tried the kinds of fault that replays left out in its first night
-   * @param samples the failures that are retested
+   * @param extraFaults for kinds of fault that it does not need, the lowest share of a night's runs whose failure may have needed one; see {@link HiddenFindings}
+ * @param samples the failures that are retested
    */
   record Entry(
       Signature signature,
@@ -35,7 +41,14 @@ public record Ledger(List<Night> nights, List<String> configurations, List<Entry
       FixEvidence fix,
       boolean needsOwnId,
       Conditions tried,
-      List<Failure> samples) {}
+      @JsonProperty(isRequired = OptBoolean.FALSE) @JsonSetter(nulls = Nulls.AS_EMPTY) Map<String, Double> extraFaults, List<Failure> samples) {}
+
+Stream<Entry> unfixed() { return entries.stream().filter(each -> !each.fix.showsFix()); }
+
+/** Returns the older finding that can have caused every failure of {@code entry}. */
+Optional<Signature> hiding(Entry entry) {
+  return unfixed().filter(each -> entry.needsOwnId && each.firstBad.started().isBefore(entry.firstBad.started()) && each.signature.explains(entry.signature)).map(Entry::signature).findFirst();
+}
 
   Optional<Entry> entry(Signature signature) {
     return entries.stream().filter(each -> each.signature.equals(signature)).findFirst();

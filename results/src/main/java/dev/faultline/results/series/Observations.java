@@ -41,6 +41,7 @@ public final class Observations {
   @JsonProperty SortedMap<String, Retests> retests = new TreeMap<>();
   @JsonProperty List<Progress> coverage = new ArrayList<>();
   @JsonProperty List<Failure> failures = new ArrayList<>();
+@JsonProperty List<FaultComparison> comparisons = new ArrayList<>();
 
   /** Reads those of a night; none if an earlier release stored it. */
   public static Observations read(Path directory) throws IOException {
@@ -87,6 +88,7 @@ public final class Observations {
     other.runsByStratum.forEach((stratum, count) -> runsByStratum.merge(stratum, count, Long::sum));
     other.retests.forEach((id, each) -> retests.merge(id, each, Retests::plus));
     failures.addAll(other.failures);
+comparisons.addAll(other.comparisons);
     // Shards cover much the same, so their curves cannot be added.
     coverage = other.coverage.size() > coverage.size() ? other.coverage : coverage;
   }
@@ -107,7 +109,11 @@ public final class Observations {
     failures.set(failures.indexOf(old), updated);
   }
 
-  public List<Failure> failures() {
+  public void replace(FaultComparison old, FaultComparison updated) { comparisons.remove(old); comparisons.add(updated); }
+
+public int comparisonRuns() { return comparisons.stream().mapToInt(FaultComparison::runs).sum(); }
+
+public List<Failure> failures() {
     return List.copyOf(failures);
   }
 
@@ -120,8 +126,9 @@ public final class Observations {
     return replays;
   }
 
-  public int retestRuns() {
-    return retests.values().stream().mapToInt(Retests::runs).sum();
+  /** Includes the {@link #comparisonRuns}. */
+public int retestRuns() {
+    return comparisonRuns() + retests.values().stream().mapToInt(Retests::runs).sum();
   }
 
   Retests retestsOf(Signature finding) {

@@ -1,5 +1,6 @@
 package dev.faultline.results.series;
 
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.results.FindingKind;
@@ -152,7 +153,32 @@ class AssessmentTest {
     assertThat(endNight("b")).contains(Status.NEW);
   }
 
-  private Status retest(String build, Retests result) {
+  @Test void aBugThatNeedsMoreFaultsThanAnAcceptedOneFailsUntilItIsGone() {
+  runs(2, 10, "kill", LOST); endNight("a"); acceptAll();
+
+  assertThat(nightWithPauses("b", /* needsPause= */ false)).containsExactly(Status.ACCEPTED);
+  assertThat(nightWithPauses("c", /* needsPause= */ true)).containsExactly(Status.NEW, Status.ACCEPTED);
+  assertThat(findings.getFirst().signature().needs().names()).containsExactly("kill", "pause");
+  assertThat(nightWithPauses("d", /* needsPause= */ true)).containsExactly(Status.KNOWN, Status.ACCEPTED);
+  assertThat(nightWithPauses("e", /* needsPause= */ false)).containsExactly(Status.NOT_SEEN, Status.ACCEPTED);
+}
+
+@Test void aFaultThatHasAlwaysHelpedTheKnownBugIsNoNewFinding() {
+  nightWithPauses("a", /* needsPause= */ true); acceptAll();
+
+  assertThat(nightWithPauses("b", /* needsPause= */ true)).containsExactly(Status.ACCEPTED);
+  assertThat(nightWithPauses("c", /* needsPause= */ true)).containsExactly(Status.ACCEPTED);
+}
+
+private List<Status> nightWithPauses(String build, boolean needsPause) {
+  runs(2, 10, "kill", LOST); runs(2, 10, "kill,pause", LOST);
+  Stream.generate(() -> new FollowUpPlan(ledger, new Night(Instant.MAX, "", build), tonight, unused -> true).nextComparison())
+    .takeWhile(Optional::isPresent).map(Optional::orElseThrow)
+    .forEach(each -> tonight.replace(each, each.after(true, !needsPause, needsPause)));
+  return endNight(build);
+}
+
+private Status retest(String build, Retests result) {
     runs(0, 5, "kill");
     tonight.addRetest(findings.getFirst().signature(), result);
     return endNight(build).getFirst();
