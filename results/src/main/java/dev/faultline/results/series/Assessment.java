@@ -19,6 +19,9 @@ import java.util.stream.Stream;
 public final class Assessment {
   private static final int MAX_SAMPLES = 3;
 
+/** The previous night may well have missed a bug that fails fewer runs. */
+private static final int MIN_FAILURES_TO_DATE = 3;
+
   final Ledger earlier;
   final Night night;
   final Observations observations;
@@ -174,13 +177,13 @@ this.groups = Grouping.of(observations.failures, List.copyOf(known));
           signature.id(),
           "%s needed %s; %s"
               .formatted(
-                  stronger.get().id(), stronger.get().needs().describe(), describeBuilds(entry)),
+                  stronger.get().id(), stronger.get().needs().describe(), describeBuilds(updated)),
           failures);
     } else {
       report(
           known.isPresent() ? Status.KNOWN : Status.NEW,
           updated,
-          signature.id(), Optional.ofNullable(hiddenBy.get(signature)).map(other -> "needs %s, unlike %s; ".formatted(signature.needs().minus(other.needs()).describe(), other.id())).orElse("") + describeBuilds(entry), failures);
+          signature.id(), Optional.ofNullable(hiddenBy.get(signature)).map(other -> "needs %s, unlike %s; ".formatted(signature.needs().minus(other.needs()).describe(), other.id())).orElse("") + describeBuilds(updated), failures);
     }
   }
 
@@ -362,6 +365,6 @@ this.groups = Grouping.of(observations.failures, List.copyOf(known));
     return (good == null
             ? "first seen in build "
             : "last good " + good.describeBuild() + ", first bad ")
-        + entry.firstBad().describeBuild();
+        + entry.firstBad().describeBuild() + (good != null && entry.rates().getFirst().failures() < MIN_FAILURES_TO_DATE ? " (rare, so it may be older)" : "");
   }
 }

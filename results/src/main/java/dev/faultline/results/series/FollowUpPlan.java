@@ -52,7 +52,7 @@ public final class FollowUpPlan {
         .min(Comparator.comparingLong(Replay::rank));
   }
 
-  /** Each fault that all failures had may be incidental. That is unlikely for a run's only one. */
+  /** Each fault that all failures had may be incidental. That is unlikely for a run's only one, which gets one replay. */
   private static void addReplaysOfNew(List<Failure> failures, List<Replay> replays) {
     for (String kind : Grouping.commonConditions(failures).independentKinds()) {
       Conditions leftOut = new Conditions(List.of(kind));
@@ -69,7 +69,7 @@ public final class FollowUpPlan {
               new Replay(
                   each,
                   leftOut,
-                  tries + (isOnlyFault ? MAX_REPLAYS_PER_KIND - 1 : suffices ? 2 : 0)));
+                  tries + (isOnlyFault ? (tries == 0 ? 1 : MAX_REPLAYS_PER_KIND - 1) : suffices ? 2 : 0)));
         }
       }
     }

@@ -170,6 +170,19 @@ class AssessmentTest {
   assertThat(nightWithPauses("c", /* needsPause= */ true)).containsExactly(Status.ACCEPTED);
 }
 
+@Test void aNewFindingIsReplayedWithoutItsOnlyFaultBeforeKnownOnes() {
+  runs(2, 5, "kill", LOST); endNight("a");
+  runs(5, 5, "kill,network", LOST); runs(1, 5, "pause", LOST);
+
+  assertThat(new FollowUpPlan(ledger, new Night(Instant.MAX, "", "b"), tonight, unused -> true).nextReplay().orElseThrow().leftOut().names()).containsExactly("pause");
+}
+
+@Test void aSingleFailureDoesNotBlameItsBuild() {
+  runs(0, 30, "kill"); endNight("a"); runs(1, 30, "kill", LOST); endNight("b");
+
+  assertThat(findings.getFirst().reason()).contains("may be older");
+}
+
 private List<Status> nightWithPauses(String build, boolean needsPause) {
   runs(2, 10, "kill", LOST); runs(2, 10, "kill,pause", LOST);
   Stream.generate(() -> new FollowUpPlan(ledger, new Night(Instant.MAX, "", build), tonight, unused -> true).nextComparison())
