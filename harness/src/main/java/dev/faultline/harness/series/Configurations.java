@@ -1,8 +1,5 @@
 package dev.faultline.harness.series;
 
-import java.time.Duration;
-import dev.faultline.nemeses.plan.Trigger;
-import dev.faultline.harness.simulation.Branch;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.confirm.NearbyRuns;
 import dev.faultline.harness.run.setup.RunSetup;
@@ -11,6 +8,7 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.harness.simulation.Branch;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.nemeses.CrashCheck;
@@ -20,8 +18,10 @@ import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.Variant;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
+import dev.faultline.nemeses.plan.Trigger;
 import dev.faultline.results.series.Conditions;
 import dev.faultline.results.series.Reproducer;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -94,19 +94,32 @@ public record Configurations(Map<String, GivenOptions> byKey) {
   }
 
   /**
- * Returns one run of the pair {@code number} of a comparison; for 0, without any variation. Both runs of a pair use one build, so unlike the variations of a retest, they can keep the beginning of the original.
- */
-Candidate paired(Reproducer run, Conditions leftOut, int number) {
-  Candidate original = candidate(run);
-  if (number == 0) { return without(original, leftOut.names()); }
-  Duration beforeFaults = original.plan().steps().stream()
-    .flatMap(step -> step.trigger() instanceof Trigger.At(Duration time) ? Stream.of(Duration.ofMillis(time.toMillis() / 2)) : Stream.empty())
-    .min(Duration::compareTo).orElse(Duration.ZERO);
-  Branch branch = new Branch(beforeFaults, original.scenario().seed().fork("pair " + number));
-  return without(new NearbyRuns(original.scenario(), original.plan()).candidate(original.options(), 2 * number).with(SimulatorFaultOptions.BRANCH, List.of(branch)), leftOut.names());
-}
+   * Returns one run of the pair {@code number} of a comparison; for 0, without any variation. Both
+   * runs of a pair use one build, so unlike the variations of a retest, they can keep the beginning
+   * of the original.
+   */
+  Candidate paired(Reproducer run, Conditions leftOut, int number) {
+    Candidate original = candidate(run);
+    if (number == 0) {
+      return without(original, leftOut.names());
+    }
+    Duration beforeFaults =
+        original.plan().steps().stream()
+            .flatMap(step ->
+                step.trigger() instanceof Trigger.At(Duration time)
+                    ? Stream.of(Duration.ofMillis(time.toMillis() / 2))
+                    : Stream.empty())
+            .min(Duration::compareTo)
+            .orElse(Duration.ZERO);
+    Branch branch = new Branch(beforeFaults, original.scenario().seed().fork("pair " + number));
+    return without(
+        new NearbyRuns(original.scenario(), original.plan())
+            .candidate(original.options(), 2 * number)
+            .with(SimulatorFaultOptions.BRANCH, List.of(branch)),
+        leftOut.names());
+  }
 
-private static Candidate without(Candidate run, List<String> kinds) {
+  private static Candidate without(Candidate run, List<String> kinds) {
     if (kinds.isEmpty() || run.scenario().cluster().kind() != ClusterKind.SIMULATED) {
       return run.withoutSteps(stepsOf(kinds, run.plan()));
     }

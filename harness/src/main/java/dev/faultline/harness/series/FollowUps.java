@@ -1,11 +1,5 @@
 package dev.faultline.harness.series;
 
-import java.util.function.Supplier;
-import dev.faultline.harness.vary.Candidate;
-import dev.faultline.results.series.FaultComparison;
-import java.util.function.Predicate;
-import dev.faultline.results.series.Signature;
-import dev.faultline.results.series.Harm;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.Verdict;
@@ -20,13 +14,16 @@ import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.run.setup.SystemNames;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.vary.Candidate;
 import dev.faultline.harness.vary.ExperimentRunner;
 import dev.faultline.harness.vary.RunOutcome;
 import dev.faultline.results.campaign.Shard;
 import dev.faultline.results.series.Assessment;
 import dev.faultline.results.series.Conditions;
 import dev.faultline.results.series.Failure;
+import dev.faultline.results.series.FaultComparison;
 import dev.faultline.results.series.FollowUpPlan;
+import dev.faultline.results.series.Harm;
 import dev.faultline.results.series.Ledger;
 import dev.faultline.results.series.Night;
 import dev.faultline.results.series.Observations;
@@ -34,12 +31,15 @@ import dev.faultline.results.series.Rate;
 import dev.faultline.results.series.Reproducer;
 import dev.faultline.results.series.Retests;
 import dev.faultline.results.series.RunContext;
+import dev.faultline.results.series.Signature;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Executes the replays and retests that a {@link FollowUpPlan} chooses, within their budgets. Not
@@ -103,8 +103,9 @@ public final class FollowUps {
             observed.runs(), Math.min(RETESTS_OF_SMALL_SERIES, observed.runs() * BUDGET_PARTS));
     while (!stop.isDone()) {
       long startNanos = System.nanoTime();
-      FollowUpPlan simulated = new FollowUpPlan(earlier, night, observed, configurations::simulates);
-Optional<FollowUpPlan.Replay> replay =
+      FollowUpPlan simulated =
+          new FollowUpPlan(earlier, night, observed, configurations::simulates);
+      Optional<FollowUpPlan.Replay> replay =
           observed.replays() < share && replayNanos < maxNanos
               ? simulated.nextReplay()
               : Optional.empty();
@@ -113,16 +114,25 @@ Optional<FollowUpPlan.Replay> replay =
         replayNanos += System.nanoTime() - startNanos;
         continue;
       }
-      if (observed.retestRuns() >= maxRetests || retestNanos >= maxNanos) { return; }
-Optional<FaultComparison> comparison = simulated.nextComparison();
-FollowUpPlan retests = observed.retestRuns() < share ? new FollowUpPlan(earlier, night, observed, configurations::has) : simulated;
-Optional<FollowUpPlan.Retest> retest = shard.number() == 1 ? retests.nextRetest() : Optional.empty();
-// Retests add up over nights, and comparisons do not, so those get two thirds of the runs.
-if (comparison.isPresent() && (retest.isEmpty() || 3 * observed.comparisonRuns() <= 2 * observed.retestRuns())) {
-  compare(comparison.get(), observed, stop);
-} else if (retest.isPresent()) {
-  retest(retest.get(), earlier, observed, stop);
-} else { return; }
+      if (observed.retestRuns() >= maxRetests || retestNanos >= maxNanos) {
+        return;
+      }
+      Optional<FaultComparison> comparison = simulated.nextComparison();
+      FollowUpPlan retests =
+          observed.retestRuns() < share
+              ? new FollowUpPlan(earlier, night, observed, configurations::has)
+              : simulated;
+      Optional<FollowUpPlan.Retest> retest =
+          shard.number() == 1 ? retests.nextRetest() : Optional.empty();
+      // Retests add up over nights, and comparisons do not, so those get two thirds of the runs.
+      if (comparison.isPresent()
+          && (retest.isEmpty() || 3 * observed.comparisonRuns() <= 2 * observed.retestRuns())) {
+        compare(comparison.get(), observed, stop);
+      } else if (retest.isPresent()) {
+        retest(retest.get(), earlier, observed, stop);
+      } else {
+        return;
+      }
       retestNanos += System.nanoTime() - startNanos;
     }
   }
@@ -145,21 +155,40 @@ if (comparison.isPresent() && (retest.isEmpty() || 3 * observed.comparisonRuns()
     }
   }
 
-  private void compare(FaultComparison comparison, Observations observed, CompletableFuture<?> stop) throws IOException, EnvironmentException {
-  Signature finding = comparison.finding();
-  Reproducer run = comparison.run(); int pair = comparison.steps();
-  Predicate<RunOutcome> hasHarm = outcome -> Harm.group(SystemNames.symptoms(outcome.candidate().scenario(), outcome.results())).containsKey(finding.harm());
-  boolean failsWithFault = pair == 0 || executeRun(() -> configurations.paired(run, Conditions.NONE, pair), Optional.empty(), stop).filter(hasHarm).isPresent();
-  Optional<RunOutcome> control = executeRun(() -> configurations.paired(run, comparison.leftOut(), pair), Optional.empty(), stop);
-  // The known bug must have had its chance.
-  boolean passes = control.stream().anyMatch(each -> !(each.verdict() instanceof Verdict.Invalid)
-    && RunContext.of(finding.system(), each.history(), each.results()).conditions().includes(finding.needs().kinds()));
-  if (!stop.isDone()) {
-    observed.replace(comparison, comparison.after(failsWithFault, control.filter(hasHarm).isPresent(), passes));
+  private void compare(FaultComparison comparison, Observations observed, CompletableFuture<?> stop)
+      throws IOException, EnvironmentException {
+    Signature finding = comparison.finding();
+    Reproducer run = comparison.run();
+    int pair = comparison.steps();
+    Predicate<RunOutcome> hasHarm =
+        outcome ->
+            Harm.group(SystemNames.symptoms(outcome.candidate().scenario(), outcome.results()))
+                .containsKey(finding.harm());
+    boolean failsWithFault =
+        pair == 0
+            || executeRun(
+                    () -> configurations.paired(run, Conditions.NONE, pair), Optional.empty(), stop)
+                .filter(hasHarm)
+                .isPresent();
+    Optional<RunOutcome> control =
+        executeRun(
+            () -> configurations.paired(run, comparison.leftOut(), pair), Optional.empty(), stop);
+    // The known bug must have had its chance.
+    boolean passes =
+        control.stream()
+            .anyMatch(each ->
+                !(each.verdict() instanceof Verdict.Invalid)
+                    && RunContext.of(finding.system(), each.history(), each.results())
+                        .conditions()
+                        .includes(finding.needs().kinds()));
+    if (!stop.isDone()) {
+      observed.replace(
+          comparison,
+          comparison.after(failsWithFault, control.filter(hasHarm).isPresent(), passes));
+    }
   }
-}
 
-private void retest(
+  private void retest(
       FollowUpPlan.Retest retest, Ledger earlier, Observations observed, CompletableFuture<?> stop)
       throws IOException, EnvironmentException {
     Failure sample = retest.sample();
@@ -224,10 +253,17 @@ private void retest(
    */
   private Optional<RunOutcome> executeRun(Reproducer run, CompletableFuture<?> stop)
       throws IOException, EnvironmentException {
-    return executeRun(() -> configurations.candidate(run), configurations.simulates(run) ? Optional.empty() : Optional.of(runsDirectory), stop); }
+    return executeRun(
+        () -> configurations.candidate(run),
+        configurations.simulates(run) ? Optional.empty() : Optional.of(runsDirectory),
+        stop);
+  }
 
-private Optional<RunOutcome> executeRun(Supplier<Candidate> run, Optional<Path> out, CompletableFuture<?> stop) throws IOException, EnvironmentException {
-try { return new ExperimentRunner(out, workers, stop).runOnce(run.get());
+  private Optional<RunOutcome> executeRun(
+      Supplier<Candidate> run, Optional<Path> out, CompletableFuture<?> stop)
+      throws IOException, EnvironmentException {
+    try {
+      return new ExperimentRunner(out, workers, stop).runOnce(run.get());
     } catch (UserError unused) {
       return Optional.empty(); // The system has lost a workload or a fault that the run had.
     }

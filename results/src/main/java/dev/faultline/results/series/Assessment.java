@@ -1,11 +1,11 @@
 package dev.faultline.results.series;
 
-import java.util.LinkedHashSet;
 import dev.faultline.results.series.Ledger.Entry;
 import dev.faultline.results.series.SeriesFinding.Status;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,14 +19,14 @@ import java.util.stream.Stream;
 public final class Assessment {
   private static final int MAX_SAMPLES = 3;
 
-/** The previous night may well have missed a bug that fails fewer runs. */
-private static final int MIN_FAILURES_TO_DATE = 3;
+  /** The previous night may well have missed a bug that fails fewer runs. */
+  private static final int MIN_FAILURES_TO_DATE = 3;
 
   final Ledger earlier;
   final Night night;
   final Observations observations;
-final HiddenFindings hidden;
-private final Map<Signature, Signature> hiddenBy;
+  final HiddenFindings hidden;
+  private final Map<Signature, Signature> hiddenBy;
   private final Map<String, String> accepted;
   private final Map<Signature, List<Failure>> groups;
 
@@ -51,17 +51,21 @@ private final Map<Signature, Signature> hiddenBy;
             .distinct()
             .toList();
     this.hidden = new HiddenFindings(earlier, night, observations);
-this.hiddenBy = hidden.shown();
-Set<Signature> known = new LinkedHashSet<>(acceptedFindings);
-earlier.unfixed().filter(each -> !hidden.isRuledOut(each)).forEach(each -> known.add(each.signature()));
-known.addAll(hiddenBy.keySet());
-this.groups = Grouping.of(observations.failures, List.copyOf(known));
+    this.hiddenBy = hidden.shown();
+    Set<Signature> known = new LinkedHashSet<>(acceptedFindings);
+    earlier
+        .unfixed()
+        .filter(each -> !hidden.isRuledOut(each))
+        .forEach(each -> known.add(each.signature()));
+    known.addAll(hiddenBy.keySet());
+    this.groups = Grouping.of(observations.failures, List.copyOf(known));
     groups.forEach((signature, failures) ->
         addPresent(
             signature,
             failures.stream()
                 .sorted(
-                    Comparator.comparing(Failure::needsPosix).thenComparing(each -> !hidden.isProof(each))
+                    Comparator.comparing(Failure::needsPosix)
+                        .thenComparing(each -> !hidden.isProof(each))
                         .thenComparing(each -> !each.signature().hasSameHarm(signature))
                         .thenComparingInt(each -> each.signature().needs().kinds().names().size())
                         .thenComparingInt(each -> each.original().names().size()))
@@ -129,8 +133,6 @@ this.groups = Grouping.of(observations.failures, List.copyOf(known));
             other -> !other.equals(finding) && other.explains(finding.with(failure.original())));
   }
 
-
-
   private void addPresent(Signature signature, List<Failure> failures) {
     Optional<Entry> known =
         earlier.unfixed().filter(each -> each.signature().equals(signature)).findFirst();
@@ -183,7 +185,14 @@ this.groups = Grouping.of(observations.failures, List.copyOf(known));
       report(
           known.isPresent() ? Status.KNOWN : Status.NEW,
           updated,
-          signature.id(), Optional.ofNullable(hiddenBy.get(signature)).map(other -> "needs %s, unlike %s; ".formatted(signature.needs().minus(other.needs()).describe(), other.id())).orElse("") + describeBuilds(updated), failures);
+          signature.id(),
+          Optional.ofNullable(hiddenBy.get(signature))
+                  .map(other ->
+                      "needs %s, unlike %s; "
+                          .formatted(signature.needs().minus(other.needs()).describe(), other.id()))
+                  .orElse("")
+              + describeBuilds(updated),
+          failures);
     }
   }
 
@@ -213,7 +222,9 @@ this.groups = Grouping.of(observations.failures, List.copyOf(known));
         baseline,
         fix.after(night.build(), true, observations.retestsOf(signature)),
         entry.needsOwnId(),
-        entry.tried(), hidden.extraFaults(signature), keepsSamples ? entry.samples() : samples);
+        entry.tried(),
+        hidden.extraFaults(signature),
+        keepsSamples ? entry.samples() : samples);
   }
 
   private boolean wasTested(Failure sample) {
@@ -248,9 +259,11 @@ this.groups = Grouping.of(observations.failures, List.copyOf(known));
         night,
         List.of(),
         Baseline.NONE,
-        FixEvidence.NONE, exceedsEarlierNights || hiddenBy.containsKey(signature),
+        FixEvidence.NONE,
+        exceedsEarlierNights || hiddenBy.containsKey(signature),
         failures.stream().map(Failure::tried).reduce(Conditions.NONE, Conditions::plus),
-        Map.of(), failures.subList(0, 1));
+        Map.of(),
+        failures.subList(0, 1));
   }
 
   /**
@@ -269,7 +282,8 @@ this.groups = Grouping.of(observations.failures, List.copyOf(known));
 
   /** A build cannot be worse than itself. */
   private boolean hadHarmWithThisBuild(Signature signature) {
-    return earlier.unfixed()
+    return earlier
+        .unfixed()
         .anyMatch(each ->
             each.signature().hasSameHarm(signature)
                 && each.firstBad().build().equals(night.build()));
@@ -292,10 +306,7 @@ this.groups = Grouping.of(observations.failures, List.copyOf(known));
                     .filter(each -> each.explains(failure.signature()))
                     .map(Signature::id)
                     .findFirst()
-                    .or(() ->
-                        failure
-                            .acceptedBySymptoms(accepted.keySet())
-                            )
+                    .or(() -> failure.acceptedBySymptoms(accepted.keySet()))
                     .stream())
             .toList();
     return Optional.ofNullable(accepted.get(entry.signature().id()))
@@ -336,7 +347,9 @@ this.groups = Grouping.of(observations.failures, List.copyOf(known));
             entry.baseline(),
             fix,
             entry.needsOwnId(),
-            entry.tried(), entry.extraFaults(), entry.samples());
+            entry.tried(),
+            entry.extraFaults(),
+            entry.samples());
     entries.add(updated);
     if (wasTested) {
       String reason =
@@ -365,6 +378,9 @@ this.groups = Grouping.of(observations.failures, List.copyOf(known));
     return (good == null
             ? "first seen in build "
             : "last good " + good.describeBuild() + ", first bad ")
-        + entry.firstBad().describeBuild() + (good != null && entry.rates().getFirst().failures() < MIN_FAILURES_TO_DATE ? " (rare, so it may be older)" : "");
+        + entry.firstBad().describeBuild()
+        + (good != null && entry.rates().getFirst().failures() < MIN_FAILURES_TO_DATE
+            ? " (rare, so it may be older)"
+            : "");
   }
 }

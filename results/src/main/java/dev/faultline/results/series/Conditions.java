@@ -135,9 +135,11 @@ public record Conditions(@JsonValue List<String> names) {
     return new Conditions(names.stream().filter(other.names::contains).toList());
   }
 
-  Conditions minus(Conditions other) { return new Conditions(names.stream().filter(name -> !other.names.contains(name)).toList()); }
+  Conditions minus(Conditions other) {
+    return new Conditions(names.stream().filter(name -> !other.names.contains(name)).toList());
+  }
 
-public Conditions plus(Conditions other) {
+  public Conditions plus(Conditions other) {
     return new Conditions(Stream.concat(names.stream(), other.names.stream()).toList());
   }
 

@@ -52,7 +52,10 @@ public final class FollowUpPlan {
         .min(Comparator.comparingLong(Replay::rank));
   }
 
-  /** Each fault that all failures had may be incidental. That is unlikely for a run's only one, which gets one replay. */
+  /**
+   * Each fault that all failures had may be incidental. That is unlikely for a run's only one,
+   * which gets one replay.
+   */
   private static void addReplaysOfNew(List<Failure> failures, List<Replay> replays) {
     for (String kind : Grouping.commonConditions(failures).independentKinds()) {
       Conditions leftOut = new Conditions(List.of(kind));
@@ -69,7 +72,10 @@ public final class FollowUpPlan {
               new Replay(
                   each,
                   leftOut,
-                  tries + (isOnlyFault ? (tries == 0 ? 1 : MAX_REPLAYS_PER_KIND - 1) : suffices ? 2 : 0)));
+                  tries
+                      + (isOnlyFault
+                          ? (tries == 0 ? 1 : MAX_REPLAYS_PER_KIND - 1)
+                          : suffices ? 2 : 0)));
         }
       }
     }
@@ -99,9 +105,11 @@ public final class FollowUpPlan {
     }
   }
 
-  public Optional<FaultComparison> nextComparison() { return assessment.hidden.next(canRun); }
+  public Optional<FaultComparison> nextComparison() {
+    return assessment.hidden.next(canRun);
+  }
 
-/** Findings take turns. A first night has no retests, because most hunts are never repeated. */
+  /** Findings take turns. A first night has no retests, because most hunts are never repeated. */
   public Optional<Retest> nextRetest() {
     if (assessment.earlier.nights().isEmpty()) {
       return Optional.empty();
@@ -113,7 +121,10 @@ public final class FollowUpPlan {
                 each -> assessment.observations.retestsOf(each.finding).runs()));
   }
 
-  /** Returns the faults that only older or hidden findings need. Their failures would obscure a retest. */
+  /**
+   * Returns the faults that only older or hidden findings need. Their failures would obscure a
+   * retest.
+   */
   private Conditions needsOfOthers(Ledger.Entry finding) {
     List<String> own = finding.signature().needs().names();
     return new Conditions(
@@ -121,7 +132,8 @@ public final class FollowUpPlan {
             .filter(each ->
                 !own.isEmpty()
                     && each.signature().system().equals(finding.signature().system())
-                    && (!each.firstBad().started().isAfter(finding.firstBad().started()) || assessment.earlier.hiding(each).isPresent()))
+                    && (!each.firstBad().started().isAfter(finding.firstBad().started())
+                        || assessment.earlier.hiding(each).isPresent()))
             .flatMap(each -> each.signature().needs().independentKinds().stream())
             .filter(kind -> !own.contains(kind))
             .toList());

@@ -1,11 +1,11 @@
 package dev.faultline.results.series;
 
-import com.fasterxml.jackson.annotation.Nulls;
-import java.util.Map;
-import com.fasterxml.jackson.annotation.OptBoolean;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.annotation.OptBoolean;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +28,9 @@ public record Ledger(List<Night> nights, List<String> configurations, List<Entry
    * @param rates for the last of the ledger's nights, since it was first seen
    * @param needsOwnId whether identifiers that match it were accepted for another finding
    * @param tried the kinds of fault that replays left out in its first night
-   * @param extraFaults for kinds of fault that it does not need, the lowest share of a night's runs whose failure may have needed one; see {@link HiddenFindings}
- * @param samples the failures that are retested
+   * @param extraFaults for kinds of fault that it does not need, the lowest share of a night's runs
+   *     whose failure may have needed one; see {@link HiddenFindings}
+   * @param samples the failures that are retested
    */
   record Entry(
       Signature signature,
@@ -41,14 +42,24 @@ public record Ledger(List<Night> nights, List<String> configurations, List<Entry
       FixEvidence fix,
       boolean needsOwnId,
       Conditions tried,
-      @JsonProperty(isRequired = OptBoolean.FALSE) @JsonSetter(nulls = Nulls.AS_EMPTY) Map<String, Double> extraFaults, List<Failure> samples) {}
+      @JsonProperty(isRequired = OptBoolean.FALSE) @JsonSetter(nulls = Nulls.AS_EMPTY)
+          Map<String, Double> extraFaults,
+      List<Failure> samples) {}
 
-Stream<Entry> unfixed() { return entries.stream().filter(each -> !each.fix.showsFix()); }
+  Stream<Entry> unfixed() {
+    return entries.stream().filter(each -> !each.fix.showsFix());
+  }
 
-/** Returns the older finding that can have caused every failure of {@code entry}. */
-Optional<Signature> hiding(Entry entry) {
-  return unfixed().filter(each -> entry.needsOwnId && each.firstBad.started().isBefore(entry.firstBad.started()) && each.signature.explains(entry.signature)).map(Entry::signature).findFirst();
-}
+  /** Returns the older finding that can have caused every failure of {@code entry}. */
+  Optional<Signature> hiding(Entry entry) {
+    return unfixed()
+        .filter(each ->
+            entry.needsOwnId
+                && each.firstBad.started().isBefore(entry.firstBad.started())
+                && each.signature.explains(entry.signature))
+        .map(Entry::signature)
+        .findFirst();
+  }
 
   Optional<Entry> entry(Signature signature) {
     return entries.stream().filter(each -> each.signature.equals(signature)).findFirst();

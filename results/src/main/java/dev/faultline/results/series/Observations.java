@@ -41,7 +41,7 @@ public final class Observations {
   @JsonProperty SortedMap<String, Retests> retests = new TreeMap<>();
   @JsonProperty List<Progress> coverage = new ArrayList<>();
   @JsonProperty List<Failure> failures = new ArrayList<>();
-@JsonProperty List<FaultComparison> comparisons = new ArrayList<>();
+  @JsonProperty List<FaultComparison> comparisons = new ArrayList<>();
 
   /** Reads those of a night; none if an earlier release stored it. */
   public static Observations read(Path directory) throws IOException {
@@ -88,7 +88,7 @@ public final class Observations {
     other.runsByStratum.forEach((stratum, count) -> runsByStratum.merge(stratum, count, Long::sum));
     other.retests.forEach((id, each) -> retests.merge(id, each, Retests::plus));
     failures.addAll(other.failures);
-comparisons.addAll(other.comparisons);
+    comparisons.addAll(other.comparisons);
     // Shards cover much the same, so their curves cannot be added.
     coverage = other.coverage.size() > coverage.size() ? other.coverage : coverage;
   }
@@ -109,11 +109,16 @@ comparisons.addAll(other.comparisons);
     failures.set(failures.indexOf(old), updated);
   }
 
-  public void replace(FaultComparison old, FaultComparison updated) { comparisons.remove(old); comparisons.add(updated); }
+  public void replace(FaultComparison old, FaultComparison updated) {
+    comparisons.remove(old);
+    comparisons.add(updated);
+  }
 
-public int comparisonRuns() { return comparisons.stream().mapToInt(FaultComparison::runs).sum(); }
+  public int comparisonRuns() {
+    return comparisons.stream().mapToInt(FaultComparison::runs).sum();
+  }
 
-public List<Failure> failures() {
+  public List<Failure> failures() {
     return List.copyOf(failures);
   }
 
@@ -127,7 +132,7 @@ public List<Failure> failures() {
   }
 
   /** Includes the {@link #comparisonRuns}. */
-public int retestRuns() {
+  public int retestRuns() {
     return comparisonRuns() + retests.values().stream().mapToInt(Retests::runs).sum();
   }
 

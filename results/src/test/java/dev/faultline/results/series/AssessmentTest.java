@@ -1,6 +1,5 @@
 package dev.faultline.results.series;
 
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.results.FindingKind;
@@ -9,6 +8,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -153,45 +153,70 @@ class AssessmentTest {
     assertThat(endNight("b")).contains(Status.NEW);
   }
 
-  @Test void aBugThatNeedsMoreFaultsThanAnAcceptedOneFailsUntilItIsGone() {
-  runs(2, 10, "kill", LOST); endNight("a"); acceptAll();
+  @Test
+  void aBugThatNeedsMoreFaultsThanAnAcceptedOneFailsUntilItIsGone() {
+    runs(2, 10, "kill", LOST);
+    endNight("a");
+    acceptAll();
 
-  assertThat(nightWithPauses("b", /* needsPause= */ false)).containsExactly(Status.ACCEPTED);
-  assertThat(nightWithPauses("c", /* needsPause= */ true)).containsExactly(Status.NEW, Status.ACCEPTED);
-  assertThat(findings.getFirst().signature().needs().names()).containsExactly("kill", "pause");
-  assertThat(nightWithPauses("d", /* needsPause= */ true)).containsExactly(Status.KNOWN, Status.ACCEPTED);
-  assertThat(nightWithPauses("e", /* needsPause= */ false)).containsExactly(Status.NOT_SEEN, Status.ACCEPTED);
-}
+    assertThat(nightWithPauses("b", /* needsPause= */ false)).containsExactly(Status.ACCEPTED);
+    assertThat(nightWithPauses("c", /* needsPause= */ true))
+        .containsExactly(Status.NEW, Status.ACCEPTED);
+    assertThat(findings.getFirst().signature().needs().names()).containsExactly("kill", "pause");
+    assertThat(nightWithPauses("d", /* needsPause= */ true))
+        .containsExactly(Status.KNOWN, Status.ACCEPTED);
+    assertThat(nightWithPauses("e", /* needsPause= */ false))
+        .containsExactly(Status.NOT_SEEN, Status.ACCEPTED);
+  }
 
-@Test void aFaultThatHasAlwaysHelpedTheKnownBugIsNoNewFinding() {
-  nightWithPauses("a", /* needsPause= */ true); acceptAll();
+  @Test
+  void aFaultThatHasAlwaysHelpedTheKnownBugIsNoNewFinding() {
+    nightWithPauses("a", /* needsPause= */ true);
+    acceptAll();
 
-  assertThat(nightWithPauses("b", /* needsPause= */ true)).containsExactly(Status.ACCEPTED);
-  assertThat(nightWithPauses("c", /* needsPause= */ true)).containsExactly(Status.ACCEPTED);
-}
+    assertThat(nightWithPauses("b", /* needsPause= */ true)).containsExactly(Status.ACCEPTED);
+    assertThat(nightWithPauses("c", /* needsPause= */ true)).containsExactly(Status.ACCEPTED);
+  }
 
-@Test void aNewFindingIsReplayedWithoutItsOnlyFaultBeforeKnownOnes() {
-  runs(2, 5, "kill", LOST); endNight("a");
-  runs(5, 5, "kill,network", LOST); runs(1, 5, "pause", LOST);
+  @Test
+  void aNewFindingIsReplayedWithoutItsOnlyFaultBeforeKnownOnes() {
+    runs(2, 5, "kill", LOST);
+    endNight("a");
+    runs(5, 5, "kill,network", LOST);
+    runs(1, 5, "pause", LOST);
 
-  assertThat(new FollowUpPlan(ledger, new Night(Instant.MAX, "", "b"), tonight, unused -> true).nextReplay().orElseThrow().leftOut().names()).containsExactly("pause");
-}
+    assertThat(
+            new FollowUpPlan(ledger, new Night(Instant.MAX, "", "b"), tonight, unused -> true)
+                .nextReplay()
+                .orElseThrow()
+                .leftOut()
+                .names())
+        .containsExactly("pause");
+  }
 
-@Test void aSingleFailureDoesNotBlameItsBuild() {
-  runs(0, 30, "kill"); endNight("a"); runs(1, 30, "kill", LOST); endNight("b");
+  @Test
+  void aSingleFailureDoesNotBlameItsBuild() {
+    runs(0, 30, "kill");
+    endNight("a");
+    runs(1, 30, "kill", LOST);
+    endNight("b");
 
-  assertThat(findings.getFirst().reason()).contains("may be older");
-}
+    assertThat(findings.getFirst().reason()).contains("may be older");
+  }
 
-private List<Status> nightWithPauses(String build, boolean needsPause) {
-  runs(2, 10, "kill", LOST); runs(2, 10, "kill,pause", LOST);
-  Stream.generate(() -> new FollowUpPlan(ledger, new Night(Instant.MAX, "", build), tonight, unused -> true).nextComparison())
-    .takeWhile(Optional::isPresent).map(Optional::orElseThrow)
-    .forEach(each -> tonight.replace(each, each.after(true, !needsPause, needsPause)));
-  return endNight(build);
-}
+  private List<Status> nightWithPauses(String build, boolean needsPause) {
+    runs(2, 10, "kill", LOST);
+    runs(2, 10, "kill,pause", LOST);
+    Stream.generate(() ->
+            new FollowUpPlan(ledger, new Night(Instant.MAX, "", build), tonight, unused -> true)
+                .nextComparison())
+        .takeWhile(Optional::isPresent)
+        .map(Optional::orElseThrow)
+        .forEach(each -> tonight.replace(each, each.after(true, !needsPause, needsPause)));
+    return endNight(build);
+  }
 
-private Status retest(String build, Retests result) {
+  private Status retest(String build, Retests result) {
     runs(0, 5, "kill");
     tonight.addRetest(findings.getFirst().signature(), result);
     return endNight(build).getFirst();

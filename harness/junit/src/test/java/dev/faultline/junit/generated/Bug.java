@@ -30,9 +30,17 @@ record Bug(What harm, Set<Event> trigger, double chance) {
     return new Bug(Behavior.pick(harms, random), trigger, random.nextInt(3, 11) / 10.0);
   }
 
-  /** Returns whether no test can tell the two apart. All exits have the same error, which identifies a bug. */
-boolean resembles(Bug other) { return harm == other.harm && (trigger.equals(other.trigger) || (harm == What.EXITS && isHiddenBy(other))); }
+  /**
+   * Returns whether no test can tell the two apart. All exits have the same error, which identifies
+   * a bug.
+   */
+  boolean resembles(Bug other) {
+    return harm == other.harm
+        && (trigger.equals(other.trigger) || (harm == What.EXITS && isHiddenBy(other)));
+  }
 
-/** Returns whether {@code other} could have caused every failure of this bug. */
-boolean isHiddenBy(Bug other) { return harm == other.harm && trigger.containsAll(other.trigger); }
+  /** Returns whether {@code other} could have caused every failure of this bug. */
+  boolean isHiddenBy(Bug other) {
+    return harm == other.harm && trigger.containsAll(other.trigger);
+  }
 }

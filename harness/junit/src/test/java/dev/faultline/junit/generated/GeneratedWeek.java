@@ -33,9 +33,9 @@ final class GeneratedWeek {
     /** Such a night was also UNKNOWN, because those bugs left too little evidence. */
     INCONCLUSIVE_NIGHT,
     FALSE_ALARM,
-/** One known bug had hidden the other, and now each has its finding. */
-KNOWN_BUGS_SEPARATED,
- RIGHTLY_FIXED,
+    /** One known bug had hidden the other, and now each has its finding. */
+    KNOWN_BUGS_SEPARATED,
+    RIGHTLY_FIXED,
     WRONGLY_FIXED
   }
 
@@ -193,7 +193,11 @@ KNOWN_BUGS_SEPARATED,
       outcomes.add(exitCode == 1 ? Outcome.NEW_BUG_FLAGGED : Outcome.NEW_BUG_MISSED);
     }
     if (build.bugs.equals(known)) {
-      if (output.contains("unlike") && hasHiddenBug(met) && !outcomes.contains(Outcome.KNOWN_BUGS_SEPARATED)) { outcomes.add(Outcome.KNOWN_BUGS_SEPARATED); } else if (!metBefore.isEmpty() && metBefore.containsAll(met)) {
+      if (output.contains("unlike")
+          && hasHiddenBug(met)
+          && !outcomes.contains(Outcome.KNOWN_BUGS_SEPARATED)) {
+        outcomes.add(Outcome.KNOWN_BUGS_SEPARATED);
+      } else if (!metBefore.isEmpty() && metBefore.containsAll(met)) {
         outcomes.add(exitCode == 1 ? Outcome.FALSE_ALARM : Outcome.QUIET_NIGHT);
         if (exitCode == 2) {
           outcomes.add(Outcome.INCONCLUSIVE_NIGHT);
@@ -206,12 +210,18 @@ KNOWN_BUGS_SEPARATED,
     }
   }
 
-  private boolean hasHiddenBug(List<Bug> met) { return met.stream().anyMatch(bug -> known.stream().anyMatch(other -> bug.isHiddenBy(other) && !bug.resembles(other))); }
+  private boolean hasHiddenBug(List<Bug> met) {
+    return met.stream()
+        .anyMatch(bug ->
+            known.stream().anyMatch(other -> bug.isHiddenBy(other) && !bug.resembles(other)));
+  }
 
-/** Returns whether the new bug has the harm of a known one, and needs its trigger and more. */
-boolean addsHiddenBug() { return hasHiddenBug(List.of(added)); }
+  /** Returns whether the new bug has the harm of a known one, and needs its trigger and more. */
+  boolean addsHiddenBug() {
+    return hasHiddenBug(List.of(added));
+  }
 
-private static List<String> ids(Pattern pattern, String output) {
+  private static List<String> ids(Pattern pattern, String output) {
     return pattern.matcher(output).results().map(match -> match.group(1)).toList();
   }
 

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Compares what a week of nightly tests reports with the bugs that the store really had. The system
- * properties {@code weeks.seed} and {@code weeks.count} set the first seed and the number of weeks. {@code weeks.hidden} skips those whose new bug does not hide behind a known one.
+ * properties {@code weeks.seed} and {@code weeks.count} set the first seed and the number of weeks.
+ * {@code weeks.hidden} skips those whose new bug does not hide behind a known one.
  */
 @Tag("nightly")
 class GeneratedWeeksIT {
@@ -31,8 +32,10 @@ class GeneratedWeeksIT {
     for (long seed = firstSeed; seed < firstSeed + Integer.getInteger("weeks.count", 3); seed++) {
       Path files = directory.resolve("week-" + seed);
       GeneratedWeek week = new GeneratedWeek(seed, files);
-      if (Boolean.getBoolean("weeks.hidden") && !week.addsHiddenBug()) { continue; }
-List<Outcome> outcomes = week.execute();
+      if (Boolean.getBoolean("weeks.hidden") && !week.addsHiddenBug()) {
+        continue;
+      }
+      List<Outcome> outcomes = week.execute();
       outcomes.forEach(each -> all.merge(each, 1, Integer::sum));
       System.out.println(week + ": " + outcomes);
       if (!Collections.disjoint(outcomes, WRONG)) {
