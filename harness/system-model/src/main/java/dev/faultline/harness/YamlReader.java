@@ -34,6 +34,11 @@ final class YamlReader {
   private static final String TYPOGRAPHIC_QUOTES_TEMPLATE =
       "(?m)((?:^|[:\\[{,-]) *)[%1$s]([^%1$s\"'\n]*)[%1$s]( *(?:$|[,\\]}]| #))";
 
+  /** Matches a quoted or block scalar, whose characters are the author's. */
+  private static final String LITERAL =
+      "(?m)(?<literal>(?<=^|[:\\[{,-]) *+(?:\"[^\"\\\\\n]*+(?:\\\\.[^\"\\\\\n]*+)*+\"|(?:'[^'\n]*+')++)"
+          + "|(?<=[:-] )[|>][-+\\d]*\r?\n(?<indent> ++).*+(?:\\R++\\k<indent>.*+)*+)|";
+
   private static final Pattern POSITION_IN_MESSAGE = Pattern.compile("line (\\d+), column (\\d+)");
   private static final Pattern INDENTED_WITH_SPACES = Pattern.compile("(?m)^\t* ");
   private static final Pattern INDENTING_TAB = Pattern.compile("(?m)(?<=^|\\G)\t");
@@ -70,6 +75,8 @@ final class YamlReader {
   /** The greatest nesting depth within the current value so far. */
   private int maxDepthReached;
 
+  private int lastCodePoint;
+  private int lastIndex;
   private long expandedValueCount;
   private long expandedCharacterCount;
 
@@ -149,18 +156,31 @@ final class YamlReader {
    * numbers are preserved.
    */
   private static String stripPasteArtifacts(String text) {
-    String plain =
-        text.replaceAll("\\p{Zs}", " ")
-            .replaceAll("[\u200b\u2060\ufeff]", "")
+    String plain = replaceOutsideLiterals(text, "\\p{Zs}", " ");
+    plain =
+        replaceOutsideLiterals(plain, "[\u200b\u2060\ufeff]", "")
             .replaceFirst("\\A(\\s*)(```|~~~)[^`\n]*", "$1")
-            .replaceFirst("(\n[ \t]*)(```|~~~)(\\s*)\\z", "$1$3")
-            .replaceAll(TYPOGRAPHIC_QUOTES_TEMPLATE.formatted("\u201c\u201d\u201e"), "$1\"$2\"$3")
-            .replaceAll(TYPOGRAPHIC_QUOTES_TEMPLATE.formatted("\u2018\u2019\u201a"), "$1'$2'$3");
+            .replaceFirst("(\n[ \t]*)(```|~~~)(\\s*)\\z", "$1$3");
+    plain =
+        replaceOutsideLiterals(
+            plain, TYPOGRAPHIC_QUOTES_TEMPLATE.formatted("\u201c\u201d\u201e"), "$3\"$4\"$5");
+    plain =
+        replaceOutsideLiterals(
+            plain, TYPOGRAPHIC_QUOTES_TEMPLATE.formatted("\u2018\u2019\u201a"), "$3'$4'$5");
     // YAML forbids indenting with tabs, but they are unambiguous if no line is indented with
     // spaces.
     return INDENTED_WITH_SPACES.matcher(plain).find()
         ? plain
         : INDENTING_TAB.matcher(plain).replaceAll("  ");
+  }
+
+  /** The groups of {@code regex} are numbered from 3. */
+  private static String replaceOutsideLiterals(String text, String regex, String replacement) {
+    return text.chars().allMatch(c -> c < 0x80)
+        ? text
+        : Pattern.compile(LITERAL + regex)
+            .matcher(text)
+            .replaceAll(match -> match.group("literal") == null ? replacement : "$0");
   }
 
   private YamlNode readValue() {
@@ -250,8 +270,12 @@ final class YamlReader {
     };
   }
 
-  private static int charOffset(TokenStreamLocation position) {
-    return Math.toIntExact(Math.max(0, position.getCharOffset()));
+  /** Returns the index in the text. The parser counts code points. */
+  private int charOffset(TokenStreamLocation position) {
+    int codePoint = Math.toIntExact(Math.max(0, position.getCharOffset()));
+    lastIndex = text.offsetByCodePoints(lastIndex, codePoint - lastCodePoint);
+    lastCodePoint = codePoint;
+    return lastIndex;
   }
 
   private YamlNode readMapping(String location) {

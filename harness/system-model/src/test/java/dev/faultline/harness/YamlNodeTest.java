@@ -15,6 +15,19 @@ class YamlNodeTest {
   @TempDir Path directory;
 
   @Test
+  void textBeyondAsciiChangesNoOtherValue() {
+    YamlNode.Mapping all =
+        (YamlNode.Mapping)
+            YamlReader.parse(
+                Path.of("a.yaml"),
+                "# 🚀\na: &x 1\nb: *x\nc: ~\nd: 'to: “you”,\u00a0me'\ne: |\n  say: “hi”\nf:\u00a0“g”\n");
+
+    assertThat(all.entries().values())
+        .extracting(entry -> ((YamlNode.Text) entry.value()).value())
+        .containsExactly("1", "1", "", "to: “you”,\u00a0me", "say: “hi”\n", "g");
+  }
+
+  @Test
   void oversizedDocumentsAreRejectedAtALimit() {
     assertThatThrownBy(() -> read("a: " + "[".repeat(100_000))).hasMessageContaining("100 levels");
     assertThatThrownBy(() -> read(aliases(200, 1))).hasMessageContaining("100 levels");

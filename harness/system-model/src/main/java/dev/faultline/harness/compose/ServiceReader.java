@@ -131,6 +131,11 @@ record ServiceReader(
     Optional<YamlNode.Text> configured = config.text("pull_policy");
     String policy = configured.map(YamlNode.Text::value).orElse("missing");
     if (!List.of("missing", "if_not_present", "never", "build").contains(policy)) {
+      if (!policy.matches("always|daily|weekly|refresh|every_.+")) {
+        throw configured
+            .orElseThrow()
+            .error("unknown pull_policy '" + policy + "'; use missing, never, build or always");
+      }
       warnings.add(
           configured.orElseThrow().location(), "an image that exists is never pulled again");
     }

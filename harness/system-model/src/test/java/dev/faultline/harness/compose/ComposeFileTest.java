@@ -303,6 +303,8 @@ class ComposeFileTest {
     assertThat(read(file).services().values())
         .extracting(Service::mayPull)
         .containsExactly(false, false, true);
+    assertThatThrownBy(() -> read(file.replace("never", "Never")))
+        .hasMessageContaining("unknown pull_policy");
   }
 
   @Test
