@@ -1,5 +1,6 @@
 package dev.faultline.harness;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -133,5 +134,23 @@ public record CompiledSource(Path directory, String mainClass) {
     } catch (IOException unused) { // The cache is not writable; the next run compiles again.
       return Files.createTempDirectory("faultline-compiled");
     }
+  }
+
+  /** Returns a fingerprint of a class path: its files with their sizes and modification times. */
+  public static String fingerprint(String classPath) throws IOException {
+    StringBuilder all = new StringBuilder();
+    for (String entry : classPath.split(File.pathSeparator, -1)) {
+      all.append(entry);
+      if (Files.exists(Path.of(entry))) {
+        try (Stream<Path> files = Files.walk(Path.of(entry))) { // For a JAR, yields just that file.
+          files
+              .sorted()
+              .map(Path::toFile)
+              .forEach(file ->
+                  all.append(file).append(' ').append(file.length()).append(file.lastModified()));
+        }
+      }
+    }
+    return all.toString();
   }
 }

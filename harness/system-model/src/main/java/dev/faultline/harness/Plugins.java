@@ -1,5 +1,6 @@
 package dev.faultline.harness;
 
+import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.net.MalformedURLException;
@@ -10,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 
 /**
@@ -26,15 +29,43 @@ public final class Plugins {
    * Returns a class loader for {@code jars} that also sees the class path. Classes are loaded
    * lazily, so it must stay open as long as any of them may be used.
    *
-   * @throws UserError if a file does not exist or is not a JAR file
+   * @throws UserError if a file does not exist, or is neither a JAR file nor a Java source file
+   *     that compiles
    */
   public static URLClassLoader loader(List<Path> jars) {
     ClassLoader parent = Plugins.class.getClassLoader();
     List<URL> urls = new ArrayList<>();
     for (Path jar : jars) {
-      urls.add(jarUrl(jar));
+      urls.add(jar.toString().endsWith(".java") ? compile(jar, jars) : jarUrl(jar));
     }
     return new URLClassLoader("plugins", urls.toArray(URL[]::new), parent);
+  }
+
+  /**
+   * Compiles a source file against Faultline and the other plugins, and returns the URL of its
+   * classes.
+   */
+  private static URL compile(Path source, List<Path> plugins) {
+    String classPath =
+        Stream.concat(
+                Stream.of(System.getProperty("java.class.path")),
+                plugins.stream().map(Path::toString).filter(name -> !name.endsWith(".java")))
+            .collect(Collectors.joining(File.pathSeparator));
+    try {
+      return CompiledSource.of(
+              source,
+              classPath,
+              CompiledSource.fingerprint(classPath),
+              FileTree.cacheDirectory().resolve("drivers"),
+              List.of())
+          .directory()
+          .toUri()
+          .toURL();
+    } catch (CompiledSource.DoesNotCompileException e) {
+      throw new UserError("plugin", source + " does not compile:\n" + e.getMessage());
+    } catch (IOException e) {
+      throw new UserError("plugin", source + " cannot be read: " + e);
+    }
   }
 
   /**

@@ -245,7 +245,7 @@ final class DriverClasses {
           CompiledSource.of(
               source,
               classPath,
-              fingerprint(classPath),
+              CompiledSource.fingerprint(classPath),
               FileTree.cacheDirectory().resolve("drivers"),
               List.of());
       URL[] urls = {compiled.directory().toUri().toURL()};
@@ -256,24 +256,6 @@ final class DriverClasses {
     } catch (IOException e) {
       throw new UserError(errorLocation, "the driver " + source + " cannot be read: " + e);
     }
-  }
-
-  /** Returns a fingerprint of a class path: its files with their sizes and modification times. */
-  private static String fingerprint(String classPath) throws IOException {
-    StringBuilder all = new StringBuilder();
-    for (String entry : classPath.split(File.pathSeparator, -1)) {
-      all.append(entry);
-      if (Files.exists(Path.of(entry))) {
-        try (Stream<Path> files = Files.walk(Path.of(entry))) { // For a JAR, yields just that file.
-          files
-              .sorted()
-              .map(Path::toFile)
-              .forEach(file ->
-                  all.append(file).append(' ').append(file.length()).append(file.lastModified()));
-        }
-      }
-    }
-    return all.toString();
   }
 
   /** A compiled driver: its class name, its class file directory and its class loader. */
