@@ -214,7 +214,18 @@ final class PolygraphSolver implements ResumableSolver {
 
   private void buildInitialOrder() {
     addKnownAntiDependencies();
-    int[] order = precedence.sort();
+    boolean hasOldSnapshots =
+        level.reads() == Level.Reads.SNAPSHOT
+            && !level.hasRealTimeOrder()
+            && observed.length > 0
+            && precedence.isInOrderOfExecution();
+    int[] order =
+        hasOldSnapshots
+            ? precedence.sort(
+                new SnapshotGuess(history)
+                    .order(
+                        precedence, level.hasSessionOrder() ? history.sessionPredecessors() : null))
+            : precedence.sort();
     if (order == null) {
       core.or(precedence.transactions(precedence.cycle()));
       history.addSources(core);

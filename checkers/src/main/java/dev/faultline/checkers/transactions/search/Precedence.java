@@ -191,6 +191,10 @@ final class Precedence {
    * reads precede their writes in it, as they do in a file that lists one session after another.
    */
   private int[] likelyOrder() {
+    return isInOrderOfExecution() ? byCompletion() : byDepth();
+  }
+
+  boolean isInOrderOfExecution() {
     int early = 0;
     int reads = 0;
     for (int t = 0; t < history.transactionCount; t++) {
@@ -200,7 +204,7 @@ final class Precedence {
         early += writer > t ? 1 : 0;
       }
     }
-    return early > reads / MAX_EARLY_READS_ONE_IN ? byDepth() : byCompletion();
+    return early <= reads / MAX_EARLY_READS_ONE_IN;
   }
 
   /**
