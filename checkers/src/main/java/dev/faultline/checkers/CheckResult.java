@@ -1,6 +1,8 @@
 package dev.faultline.checkers;
 
 import dev.faultline.checkers.history.Doubt;
+import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.history.Origin;
 import dev.faultline.checkers.json.Json;
 import java.util.List;
 
@@ -38,6 +40,9 @@ public record CheckResult(
    */
   public static final String MISSING_EVIDENCE = "missingEvidence";
 
+  /** The key in {@code details} for the fields whose meaning was inferred, or that were ignored. */
+  public static final String LAYOUT = "layout";
+
   public CheckResult {
     findings = List.copyOf(findings);
   }
@@ -68,6 +73,23 @@ public record CheckResult(
     String reason = doubt.what() + " (otherwise the result would be: " + originalVerdict + ")";
     return new CheckResult(
         checker, Verdict.unknown(reason), reason, List.of(), details, elapsedNanos, peakBytes);
+  }
+
+  /** Returns this result with the doubt and the layout of an imported history. */
+  public CheckResult qualifiedBy(History history) {
+    String layout = history.origin().map(Origin::layout).orElse("");
+    CheckResult result =
+        layout.isEmpty()
+            ? this
+            : new CheckResult(
+                checker,
+                verdict,
+                summary,
+                findings,
+                details.with(LAYOUT, Json.of(layout)),
+                elapsedNanos,
+                peakBytes);
+    return history.doubt().map(result::doubted).orElse(result);
   }
 
   /** Returns an UNKNOWN result because the clients did not observe what {@code reason} names. */

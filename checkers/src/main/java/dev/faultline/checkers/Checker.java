@@ -4,8 +4,10 @@ import dev.faultline.checkers.history.Doubt;
 import dev.faultline.checkers.history.EventOrder;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.OtherOrder;
+import dev.faultline.checkers.history.PresumedOutcomes;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Checks whether a recorded run satisfies one guarantee, such as linearizability.
@@ -75,9 +77,23 @@ public interface Checker {
       return new CheckOutcome(List.of(), "", reason).toResult(name(), System.nanoTime());
     }
     CheckResult checked = checkInFileAndTimestampOrder(history, budget);
-    CheckResult result = needsReads() ? Observations.require(history, checked) : checked;
-    Doubt doubt = history.doubt().orElse(null);
-    return doubt == null ? result : result.doubted(doubt);
+    Optional<Doubt> presumed =
+        checked.verdict() instanceof Verdict.Invalid
+            ? PresumedOutcomes.doubt(history)
+            : Optional.empty();
+    if (presumed.isPresent()) {
+      CheckResult certain =
+          checkInFileAndTimestampOrder(
+              PresumedOutcomes.withdraw(history), remainingAfter(checked, budget));
+      checked =
+          certain.verdict() instanceof Verdict.Invalid ? certain : checked.doubted(presumed.get());
+    }
+    return (needsReads() ? Observations.require(history, checked) : checked).qualifiedBy(history);
+  }
+
+  private static Budget remainingAfter(CheckResult result, Budget budget) {
+    Duration left = budget.time().minusNanos(result.elapsedNanos());
+    return new Budget(left.isNegative() ? Duration.ZERO : left, budget.memoryBytes());
   }
 
   private CheckResult checkInFileAndTimestampOrder(History history, Budget budget) {
@@ -86,11 +102,9 @@ public interface Checker {
     if (other == null || byFile.verdict() instanceof Verdict.Unknown) {
       return byFile;
     }
-    Duration remaining = budget.time().minusNanos(byFile.elapsedNanos());
+
     CheckResult byTime =
-        check(
-            new Recording(other.history(), null),
-            new Budget(remaining.isNegative() ? Duration.ZERO : remaining, budget.memoryBytes()));
+        check(new Recording(other.history(), null), remainingAfter(byFile, budget));
     if (byFile.verdict().equals(byTime.verdict())) {
       return byFile;
     }

@@ -69,6 +69,20 @@ public final class CombinedVerdict {
     List<CheckResult> refuted = new ArrayList<>();
     for (Candidate candidate : recognition.candidates()) {
       CheckResult result = checker.check(candidate, remainingBudget(budget, startNanos));
+      String fuller = Members.text(result.details(), LinearizabilityChecker.FULLER_MODEL);
+      if (result.verdict() instanceof Verdict.Unknown && Models.named(fuller).isPresent()) {
+        CheckResult asMap =
+            checker.check(
+                new Candidate.Linearizable(fuller, "updates return what they replace"),
+                remainingBudget(budget, startNanos));
+        return asMap.verdict() instanceof Verdict.Invalid
+            ? unknownResult(
+                result.checker(),
+                "%s. If it describes the previous value, the history is INVALID as --model %s"
+                    .formatted(result.summary(), fuller),
+                result.details())
+            : asMap;
+      }
       if (!(result.verdict() instanceof Verdict.Invalid)) {
         return refuted.isEmpty()
             ? result

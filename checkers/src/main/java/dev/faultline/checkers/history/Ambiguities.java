@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * #addUnchecked}. {@code CheckResult.doubted} then withholds every verdict that could depend on it.
  */
 final class Ambiguities {
-  /** The member of the line that carries a doubt through a conversion to NDJSON. */
-  private static final String MEMBER = "faultline/doubt";
+  /** The member of the line that carries a doubt through a conversion. */
+  static final String MEMBER = "faultline/doubt";
 
-  private static final String AFFECTS_VALID = "ofValid";
+  static final String AFFECTS_VALID = "ofValid";
 
   /** For truncated files that are not written in the order of the invocations. */
   static final Doubt TRUNCATED =
@@ -41,6 +41,12 @@ final class Ambiguities {
     if (strongest == null || (ambiguity.ofValid() && !strongest.ofValid())) {
       strongest = ambiguity;
     }
+  }
+
+  /** Replaces what was collected, because unrecognized members are its likely cause. */
+  void replaceWith(Doubt unrecognized) {
+    strongest = unrecognized;
+    uncheckedCount = 0;
   }
 
   /** Returns the doubt that rules out the most verdicts, if there is any. */

@@ -1,5 +1,6 @@
 package dev.faultline.checkers.history;
 
+import dev.faultline.checkers.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -30,6 +31,9 @@ public final class ClientHistories extends GeneratedTextStream {
    */
   private static final long MIN_UNIT_RATIO = 900;
 
+  /** A greater time is already in nanoseconds since 1970. */
+  private static final long MAX_UNSCALED_TIME = 4_200_000_000_000_000L;
+
   private static final long MIN_UNIX_SECONDS = 1_000_000_000;
 
   /** A cursor over one client's history. */
@@ -37,6 +41,9 @@ public final class ClientHistories extends GeneratedTextStream {
     private final String name;
     private final History history;
     private int nextEvent;
+
+    /** Whether its times are whole numbers in a unit of which other files have fractions. */
+    private boolean hasUnscaledTimes;
 
     private ClientCursor(Path file, History history) {
       this.name = String.valueOf(file.getFileName()).replaceFirst("\\..*", "");
@@ -48,7 +55,17 @@ public final class ClientHistories extends GeneratedTextStream {
     }
 
     private long nextEventTime() {
-      return HistoryBuilder.recordedTime(history, nextEvent);
+      return timeOf(nextEvent);
+    }
+
+    private long timeOf(int event) {
+      return TimeScale.toNanos(
+              Json.of(HistoryBuilder.recordedTime(history, event)), hasUnscaledTimes)
+          .orElseThrow();
+    }
+
+    private boolean hasFractionalTimes() {
+      return history.origin().filter(Origin::hasFractionalTimes).isPresent();
     }
 
     private boolean isAtInvocation() {
@@ -88,7 +105,7 @@ public final class ClientHistories extends GeneratedTextStream {
   static InputStream of(
       List<Path> files,
       Optional<EventOrder> order,
-      Map<String, EventMember> memberMapping,
+      FieldMapping memberMapping,
       Ambiguities ambiguities)
       throws IOException {
     Map<Path, History> histories = new LinkedHashMap<>();
@@ -116,7 +133,7 @@ public final class ClientHistories extends GeneratedTextStream {
       History history = client.history;
       Map<Integer, Integer> processes = new HashMap<>();
       for (int i = 0; i < history.size(); i++) {
-        Event event = history.event(i).at(HistoryBuilder.recordedTime(history, i));
+        Event event = history.event(i).at(client.timeOf(i));
         if (!event.isNemesis()) {
           int process = processes.computeIfAbsent(event.process(), unused -> names.size());
           names.putIfAbsent(process, history.clientName(event.process()) + " of " + client.name);
@@ -169,6 +186,13 @@ public final class ClientHistories extends GeneratedTextStream {
             "record timestamps, or write all events to one file in the order in which they happen");
       }
       clients.add(new ClientCursor(file, history));
+    }
+    if (clients.stream().anyMatch(ClientCursor::hasFractionalTimes)) {
+      clients.forEach(client ->
+          client.hasUnscaledTimes =
+              !client.hasFractionalTimes()
+                  && !client.isExhausted()
+                  && client.nextEventTime() < MAX_UNSCALED_TIME);
     }
     return clients;
   }

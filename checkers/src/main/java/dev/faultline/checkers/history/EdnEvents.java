@@ -53,16 +53,12 @@ final class EdnEvents {
    * @param remedy the advice to give if a value is not an operation
    */
   EdnEvents(String remedy) {
-    this(remedy, Map.of());
+    this(remedy, new FieldUsage(FieldMapping.NONE));
   }
 
-  /**
-   * Creates an empty collector, with the user's mapping {@code memberMapping} from member names to
-   * meanings.
-   */
-  EdnEvents(String remedy, Map<String, EventMember> memberMapping) {
+  EdnEvents(String remedy, FieldUsage usage) {
     this.remedy = remedy;
-    this.eventFactory = new EventFactory(memberMapping, this::uniqueKeyName, word -> word, false);
+    this.eventFactory = new EventFactory(usage, this::uniqueKeyName, word -> word);
   }
 
   /** Adds {@code value}, which must be the last value that {@code edn} read. */
@@ -93,6 +89,7 @@ final class EdnEvents {
     Event event;
     try {
       event = eventFactory.create(withValue(map));
+      ambiguities().readLine(map);
     } catch (IllegalHistoryException e) {
       throw new SyntaxException(line, column, e.problem(), e.remedy());
     }

@@ -33,7 +33,7 @@ public final class EtcdRecord {
           ("Type Range Txn LeaseGrant LeaseRevoke Defragment Compact Start End Limit KeysOnly"
                   + " Revision Conditions ExpectedRevision ExpectedVersion OperationsOnSuccess"
                   + " OperationsOnFailure Put Delete Key Value Hash LeaseID Failure Results KVs Count"
-                  + " Deleted ModRevision Version Error ClientError MemberID")
+                  + " Deleted ModRevision Version Error ClientError MemberID member-id")
               .split(" "));
 
   /** A request has one of these members. The others are null or omitted. */
@@ -41,9 +41,6 @@ public final class EtcdRecord {
       List.of("Range", "Txn", "LeaseGrant", "LeaseRevoke", "Defragment", "Compact");
 
   private static final Json TRUE = Json.of(true);
-  private static final List<Json> ZERO_VALUES =
-      List.of(
-          Json.NULL, Json.of(0), Json.of(""), Json.of(false), Json.array(), new Json.Obj(Map.of()));
 
   private final Ambiguities ambiguities;
   private final Predicate<String> isIgnored;
@@ -206,7 +203,7 @@ public final class EtcdRecord {
     Json start = Json.of(text(range, "Start"));
     Json.Obj query = new Json.Obj(Map.of("start", start));
     for (String name : List.of("End", "Limit", "Revision")) {
-      if (!ZERO_VALUES.contains(member(range, name))) {
+      if (!StructuredValues.isZero(member(range, name))) {
         query = query.with(name.toLowerCase(Locale.ROOT), member(range, name));
       }
     }
@@ -281,7 +278,7 @@ public final class EtcdRecord {
       members.forEach((name, content) -> {
         if (KNOWN_MEMBERS.contains(name)) {
           reportUnknownMembers(content);
-        } else if (!ZERO_VALUES.contains(content) && !isIgnored.test(name)) {
+        } else if (!StructuredValues.isZero(content) && !isIgnored.test(name)) {
           ambiguities.addUnchecked(
               "the member \"%s\" of an etcd operation; ignore it with --member %s=nothing"
                   .formatted(name, name));

@@ -58,6 +58,10 @@ public record Event(
     return new Event(timeNanos, process, completionType, f, key, result, node, cause, null);
   }
 
+  Event ended(EventType outcome, Json result, @Nullable OperationError cause) {
+    return new Event(timeNanos, process, outcome, f, key, result, node, cause, meta);
+  }
+
   Event with(Json.Obj newMeta) {
     return new Event(timeNanos, process, type, f, key, value, node, error, newMeta);
   }

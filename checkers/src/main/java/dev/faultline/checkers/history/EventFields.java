@@ -25,6 +25,15 @@ final class EventFields {
     return unrecognized;
   }
 
+  /**
+   * Removes the unrecognized members, and returns them as an object; JSON null if there are none.
+   */
+  Json takeUnrecognized() {
+    Json all = unrecognized.isEmpty() ? Json.NULL : new Json.Obj(unrecognized);
+    unrecognized.clear();
+    return all;
+  }
+
   boolean has(EventMember member) {
     return find(member) != null;
   }

@@ -62,34 +62,28 @@ final class EventFile {
    */
   private @Nullable HistoryFormatException nonEventError;
 
-  private EventFile(
-      Path file, boolean isNdjson, Map<String, EventMember> memberMapping, EventConsumer consumer) {
+  private EventFile(Path file, boolean isNdjson, FieldUsage usage, EventConsumer consumer) {
     this.file = file;
     this.isNdjson = isNdjson;
     this.consumer = consumer;
-    this.parser = new EventParser(isNdjson, memberMapping);
+    this.parser = new EventParser(isNdjson, usage);
   }
 
   /**
    * Passes the events of {@code file}, plain or gzipped, to {@code consumer}.
    *
    * @param isNdjson whether each event is on its own line
-   * @param memberMapping the user's mapping from member names to meanings
    * @return the file's properties, or empty if {@code requireOrdered} is set and a timestamp
    *     decreases
    * @throws HistoryFormatException if the content is not a history
    * @throws IOException if reading fails, or the consumer fails to write
    */
   static Optional<Summary> read(
-      Path file,
-      boolean isNdjson,
-      boolean requireOrdered,
-      Map<String, EventMember> memberMapping,
-      EventConsumer consumer)
+      Path file, boolean isNdjson, boolean requireOrdered, FieldUsage usage, EventConsumer consumer)
       throws IOException {
     try (HistoryInput in = HistoryReader.open(file)) {
       LineInput input = new LineInput(in);
-      EventFile events = new EventFile(file, isNdjson, memberMapping, consumer);
+      EventFile events = new EventFile(file, isNdjson, usage, consumer);
       while (isNdjson ? input.next() : input.nextObject(file)) {
         // Editors and shells leave blank lines.
         if (!input.isBlank() && !events.read(input, requireOrdered)) {

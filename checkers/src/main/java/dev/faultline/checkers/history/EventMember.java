@@ -38,17 +38,16 @@ public enum EventMember {
   /** The argument of an invocation, or the result of a completion. */
   VALUE(
       "value val v argument arg args arguments input param params payload data element elem item"
-          + " body ops mops txn transaction operations"),
+          + " body delta request ops mops txn transaction operations"),
   /** The start time, in a record of a whole operation. */
-  CALL("call calltime callns start starttime startns begin begintime invoke invokedat invoketime"),
+  CALL("call called start started begin invoke invoked invocation sent"),
   /** The end time, in a record of a whole operation. */
   RETURN(
-      "return returntime returnns end endtime endns finish finishtime returnedat completedat"
-          + " completetime"),
+      "end ended finish finished complete completed completion return returned ret response resp done"),
   /** The result of the operation. */
   RESULT(
-      "answer result results ret retval returnvalue returned return output out outputs response"
-          + " resp reply res got observed readvalue balances"),
+      "answer result results ret returned return output out outputs response"
+          + " resp reply res got observed read balances"),
   /** Whether the operation succeeded: {@code true} or {@code false}. */
   SUCCESS(
       "success succeeded ok applied swapped committed acquired updated changed done granted accepted"
@@ -56,15 +55,15 @@ public enum EventMember {
   /** Whether the outcome is unknown, as after a timeout: {@code true} or {@code false}. */
   UNKNOWN("unknown indeterminate timedout timeout"),
   /** The expected value of a compare-and-set. */
-  OLD("old oldvalue from expected expect compare prev"),
+  OLD("old from expected expect compare prev"),
   /** The new value of a compare-and-set. */
-  NEW("new newvalue to next swap desired"),
+  NEW("new to next swap desired"),
   /** The timestamp of the event. */
   TIME("time t ts timestamp timens timenanos nanos nanotime timeunixnano at datetime date"),
   /** The node that received the request. */
   NODE("node server replica endpoint"),
   /** The error that the operation returned. */
-  ERROR("error err errormessage errmsg exception failure reason"),
+  ERROR("error err errorcode errormessage errmsg exception failure reason"),
   /** An identifier shared by the invocation and completion of one operation. */
   ID("id opid operationid requestid reqid callid uuid i seq"),
   /** Metadata that the system returned with the value. */
@@ -76,7 +75,13 @@ public enum EventMember {
       "host hostname addr address ip port pid threadname debug clock localtime latency duration"
           + " elapsed rtt took retry retries attempt attempts link via trace traceid span spanid"
           + " correlationid log logger level line seed run runid test testid rebalancelog"
-          + " faultlinekey");
+          + " faultlinekey faultlinedoubt ofvalid metadata final tries term leader"),
+  /**
+   * How the operation ended, in a word such as {@code ok}, {@code timeout} or {@code not-found}.
+   */
+  OUTCOME("outcome status statuscode code cas"),
+  /** Whether the key existed: {@code true} or {@code false}. */
+  FOUND("found exists exist existed present");
 
   /**
    * Names of annotations. They are ignored unless the operation's argument or result is otherwise
@@ -91,24 +96,33 @@ public enum EventMember {
           "message",
           "msg",
           "text",
-          "version",
-          "revision",
-          "rev",
-          "term",
-          "leader",
           "size",
           "bytes",
           "extvalue");
 
   /** Meanings for which additional matching members can safely be ignored. */
   private static final Set<EventMember> DUPLICATES_ALLOWED =
-      EnumSet.of(PROCESS, TIME, NODE, ERROR, ID, META, INDEX, CALL, RETURN, IGNORED);
+      EnumSet.of(PROCESS, NODE, ID, META, INDEX, IGNORED);
 
-  /** Matches names whose suffix denotes a measurement, a timestamp or a host. */
-  private static final Pattern DESCRIPTIVE_NAME =
+  /** Matches the normalized names of measurements. */
+  private static final Pattern DURATION =
       Pattern.compile(
-          "(?i:.*(latency|duration|elapsed|millis|micros|nanos|seconds|hostname|uuid|debug))"
-              + "|(?i:.*[_-](ms|us|ns|secs?|time|at|ts|host|addr))|.*[a-z](Ms|Ns|Time|At|Host)");
+          ".*latency.*|(duration|elapsed|rtt|took)(ns|us|ms|s|nanos|micros|millis|seconds)?");
+
+  // The parts of compound names, such as input_val, expected_value and cas_applied.
+  private static final Pattern INPUT_QUALIFIERS =
+      Pattern.compile("^(input|in|arg|write|written|put)");
+  private static final Pattern VALUE_QUALIFIERS = Pattern.compile("^cas|(?<=.)val(ue)?$");
+  private static final Pattern OUTPUT_QUALIFIERS =
+      Pattern.compile("^(cas|is|was|output|out|result|resp|read|got)");
+
+  private static final Pattern DESCRIPTION =
+      Pattern.compile("served.*|.*(host|hostname|addr|uuid|debug|nodeid|serverid)");
+
+  /** Matches what follows the event in the normalized name of a time, as in {@code startedatms}. */
+  private static final Pattern TIME_SUFFIX =
+      Pattern.compile(
+          "(at|time|ts|timestamp|tick|seq)?(unix|mono)?(ns|nanos?|us|micros|ms|millis|s|secs?)?");
 
   @SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list.
   private final List<String> names;
@@ -140,10 +154,32 @@ public enum EventMember {
    * not match.
    */
   int rank(String name) {
-    return names.indexOf(normalize(name));
+    String normalized = normalize(name);
+    for (int i = 0; (this == CALL || this == RETURN || this == TIME) && i < names.size(); i++) {
+      String stem = names.get(i);
+      if (normalized.length() > stem.length()
+          && (normalized.equals("t" + stem)
+              || (normalized.startsWith(stem)
+                  && TIME_SUFFIX.matcher(normalized.substring(stem.length())).matches()))) {
+        return 1; // Unlike "return", "return_ns" cannot be a result.
+      }
+    }
+    int exact = names.indexOf(normalized);
+    Pattern qualifiers =
+        switch (this) {
+          case VALUE -> INPUT_QUALIFIERS;
+          case RESULT, OLD, NEW -> VALUE_QUALIFIERS;
+          case SUCCESS, UNKNOWN, FOUND, OUTCOME, ERROR -> OUTPUT_QUALIFIERS;
+          default -> null;
+        };
+    return exact < 0
+            && qualifiers != null
+            && names.contains(qualifiers.matcher(normalized).replaceAll(""))
+        ? names.size()
+        : exact;
   }
 
-  private static String normalize(String name) {
+  static String normalize(String name) {
     StringBuilder normalized = new StringBuilder();
     for (char c : name.toLowerCase(Locale.ROOT).toCharArray()) {
       if ((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9')) {
@@ -156,18 +192,14 @@ public enum EventMember {
   /** Returns whether {@code value} is valid for a member with this meaning. */
   boolean accepts(Json value) {
     return switch (this) {
-      case TYPE -> value instanceof Json.Text(String label) && EventType.fromLabel(label) != null;
+      case TYPE -> ReportedOutcome.of(value) != null;
       case F -> value instanceof Json.Text;
       case PROCESS, KEY, NODE -> value instanceof Json.Text || value instanceof Json.Int;
       case SUCCESS, UNKNOWN -> value instanceof Json.Bool;
+      case FOUND -> value instanceof Json.Bool || value instanceof Json.Int;
       case TIME, CALL, RETURN -> TimeScale.toNanos(value, false).isPresent();
       default -> true;
     };
-  }
-
-  /** Returns whether additional members with this meaning can safely be ignored. */
-  boolean allowsDuplicates() {
-    return DUPLICATES_ALLOWED.contains(this);
   }
 
   /**
@@ -178,8 +210,16 @@ public enum EventMember {
     return ANNOTATION_NAMES.contains(normalize(name));
   }
 
-  /** Returns whether {@code name} denotes a measurement, a timestamp or a host. */
-  static boolean isDescriptive(String name) {
-    return DESCRIPTIVE_NAME.matcher(name).matches();
+  /**
+   * Returns whether a member called {@code name} that has no other meaning cannot affect a verdict.
+   */
+  static boolean isMetadata(String name) {
+    return isDuration(name)
+        || DESCRIPTION.matcher(normalize(name)).matches()
+        || DUPLICATES_ALLOWED.stream().anyMatch(each -> each.rank(name) >= 0);
+  }
+
+  static boolean isDuration(String name) {
+    return DURATION.matcher(normalize(name)).matches();
   }
 }

@@ -23,10 +23,9 @@ final class EventParser {
    * @param isIndexed whether the member {@code index}, if present, must increase. Files from other
    *     tools may omit or reorder events.
    */
-  EventParser(boolean isIndexed, Map<String, EventMember> memberMapping) {
+  EventParser(boolean isIndexed, FieldUsage usage) {
     this.isIndexed = isIndexed;
-    this.eventFactory =
-        new EventFactory(memberMapping, IndependentKeys::name, EventSyntax::normalize, false);
+    this.eventFactory = new EventFactory(usage, IndependentKeys::name, EventSyntax::normalize);
   }
 
   /**

@@ -76,6 +76,14 @@ public interface History {
     return "nil";
   }
 
+  /**
+   * Returns how this history was imported. It is empty for a history that Faultline has just
+   * recorded.
+   */
+  default Optional<Origin> origin() {
+    return Optional.empty();
+  }
+
   /** Returns an ambiguity in the input that may affect the verdict. Usually empty. */
   default Optional<Doubt> doubt() {
     return Optional.empty();

@@ -38,6 +38,7 @@ public final class HistoryBuilder {
   private final Map<EventType, LongTable> kindNumbers = new EnumMap<>(EventType.class);
 
   private final List<Kind> kinds = new ArrayList<>();
+  private @Nullable Origin origin;
   private final ValuePool values = new ValuePool();
   private final ErrorsAndMeta errorsAndMeta = new ErrorsAndMeta(values);
 
@@ -74,6 +75,12 @@ public final class HistoryBuilder {
   /** Declares that the order of events is meaningful only within each process. */
   public HistoryBuilder withoutRealTimeOrder() {
     realTimeOrder = false;
+    return this;
+  }
+
+  /** Declares that the events come from a file that a user has given. */
+  public HistoryBuilder importedAs(Origin newOrigin) {
+    origin = newOrigin;
     return this;
   }
 
@@ -247,6 +254,14 @@ public final class HistoryBuilder {
     return ((Columns) history).chunk(index).times[index & EventChunk.EVENT_MASK];
   }
 
+  /**
+   * Completes the import of {@code history}, which this class has built, before it is published.
+   */
+  static void setOrigin(History history, Origin origin) {
+    ((Columns) history).builder().origin = origin;
+    history.otherOrder().ifPresent(other -> setOrigin(other.history(), origin));
+  }
+
   private final class Columns implements History {
 
     private final EventChunk[] chunkArray = chunks.toArray(new EventChunk[0]);
@@ -284,6 +299,15 @@ public final class HistoryBuilder {
     @Override
     public Optional<OtherOrder> otherOrder() {
       return Optional.ofNullable(otherOrder);
+    }
+
+    private HistoryBuilder builder() {
+      return HistoryBuilder.this;
+    }
+
+    @Override
+    public Optional<Origin> origin() {
+      return Optional.ofNullable(origin);
     }
 
     @Override

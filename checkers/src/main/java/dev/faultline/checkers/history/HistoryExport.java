@@ -143,6 +143,11 @@ public final class HistoryExport {
       if (event.meta() != null) {
         EdnWriter.append(out.append(", :meta "), event.meta());
       }
+      if (index == history.size() - 1 && history.doubt().isPresent()) {
+        Doubt doubt = history.doubt().get();
+        JsonWriter.appendString(out.append(", :" + Ambiguities.MEMBER + " "), doubt.what());
+        out.append(", :" + Ambiguities.AFFECTS_VALID + " ").append(doubt.ofValid());
+      }
       out.append("}\n");
     }
 

@@ -68,8 +68,7 @@ public final class HistoryFolder {
    * @throws HistoryFormatException if the files cannot be merged
    */
   public static InputStream openMerged(
-      List<Path> files, Optional<EventOrder> order, Map<String, EventMember> memberMapping)
-      throws IOException {
+      List<Path> files, Optional<EventOrder> order, FieldMapping memberMapping) throws IOException {
     Path first = files.getFirst();
     if (!first.endsWith(ETCD_OPERATIONS_FILE) && !KafkaToolOutput.matchesFile(first)) {
       return ClientHistories.of(files, order, memberMapping, reportIgnoredHistories(files));

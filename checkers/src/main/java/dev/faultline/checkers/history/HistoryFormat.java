@@ -40,7 +40,7 @@ public enum HistoryFormat {
 
   /** Matches the start time in a record that describes a whole operation. */
   private static final Pattern OPERATION =
-      Pattern.compile("\"(?i:call|invoke|start|begin)\\w*\"\\s*:\\s*\"?-?\\d");
+      Pattern.compile("\"(?i:(t_?)?(call|invo[kc]|start|begin|sent))[\\w-]*\"\\s*:\\s*\"?-?\\d");
 
   /**
    * Matches an invocation. This distinguishes events, which may also have a start time, from

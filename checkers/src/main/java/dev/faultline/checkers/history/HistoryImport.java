@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,11 @@ public final class HistoryImport {
 
   private static final int FORMAT_DETECTION_BYTES = 1 << 14;
   private static final int BUFFER_BYTES = 1 << 16;
+
+  /** Matches a header that declares an initial value other than an empty one. */
+  private static final Pattern INITIAL_VALUE =
+      Pattern.compile(
+          "\\s*\\{[^\\[{]*?\"((?i)init(ial)?_?(value|state)?)\"\\s*:\\s*+(?!0\\b|null|\"\"|\\{}|\\[])");
 
   private HistoryImport() {}
 
@@ -65,40 +72,62 @@ public final class HistoryImport {
       Optional<EventOrder> order,
       Map<String, EventMember> memberMapping)
       throws IOException {
+    return read(file, format, order, new FieldMapping(memberMapping, Map.of(), false));
+  }
+
+  /** Reads {@code file}, with the user's declarations about its fields. */
+  public static History read(
+      Path file, Optional<HistoryFormat> format, Optional<EventOrder> order, FieldMapping mapping)
+      throws IOException {
     try {
-      return read(file, format(file, format), order, memberMapping);
+      HistoryFormat actual = format(file, format);
+      FieldUsage usage = new FieldUsage(mapping);
+      Matcher initial = INITIAL_VALUE.matcher(HistoryInput.untranslatedBeginning(file));
+      usage.initialValueName =
+          initial.lookingAt() && !mapping.meanings().containsKey(initial.group(1))
+              ? initial.group(1)
+              : "";
+      History history = read(file, actual, order, usage);
+      Optional<FieldUsage> again = usage.secondPass();
+      if (again.isPresent()) {
+        usage = again.get();
+        history = read(file, actual, order, usage);
+      }
+      HistoryBuilder.setOrigin(
+          history,
+          new Origin(
+              usage.describe(),
+              actual == HistoryFormat.EDN || actual == HistoryFormat.JEPSEN_LOG,
+              usage.hasFractionalTimes));
+      return history;
     } catch (OutOfMemoryError e) {
       throw new HistoryTooLargeException(file, e);
     }
   }
 
   private static History read(
-      Path file,
-      HistoryFormat format,
-      Optional<EventOrder> order,
-      Map<String, EventMember> memberMapping)
+      Path file, HistoryFormat format, Optional<EventOrder> order, FieldUsage usage)
       throws IOException {
-    if (format == HistoryFormat.NDJSON) {
+    boolean namesCallTime = usage.mapping.meanings().containsValue(EventMember.CALL);
+    if (format == HistoryFormat.NDJSON && !namesCallTime) {
       Optional<History> ordered =
-          order.isEmpty() && memberMapping.isEmpty()
-              ? HistoryReader.read(file, true)
+          order.isEmpty() && usage.mapping.isEmpty()
+              ? HistoryReader.read(file, true, usage)
               : Optional.empty();
       return ordered.isPresent() && !IndependentKeys.areEmbeddedIn(ordered.get())
           ? ordered.get()
-          : readJson(file, true, order, memberMapping);
+          : readJson(file, true, order, usage);
     }
-    if (format == HistoryFormat.JSON) {
-      Optional<History> fromRecords = OperationRecords.read(file, memberMapping);
-      return fromRecords.isPresent()
-          ? fromRecords.get()
-          : readJson(file, false, order, memberMapping);
+    if (format == HistoryFormat.JSON || format == HistoryFormat.NDJSON) {
+      Optional<History> fromRecords = OperationRecords.read(file, order, usage);
+      return fromRecords.isPresent() ? fromRecords.get() : readJson(file, false, order, usage);
     }
     if (format == HistoryFormat.PLUME) {
       return PlumeHistory.read(file);
     }
     try {
       return format == HistoryFormat.EDN
-          ? readEdn(file, order, memberMapping)
+          ? readEdn(file, order, usage)
           : new JepsenLog(file).read(order);
     } catch (SyntaxException e) {
       throw new HistoryFormatException(file, e.line(), e.column(), e.problem(), e.remedyOr(""));
@@ -108,10 +137,7 @@ public final class HistoryImport {
   }
 
   private static History readJson(
-      Path file,
-      boolean isNdjson,
-      Optional<EventOrder> order,
-      Map<String, EventMember> memberMapping)
+      Path file, boolean isNdjson, Optional<EventOrder> order, FieldUsage usage)
       throws IOException {
     List<LocatedEvent> events = new ArrayList<>();
     EventFile.Summary summary =
@@ -119,7 +145,7 @@ public final class HistoryImport {
                 file,
                 isNdjson,
                 false,
-                memberMapping,
+                usage,
                 (unused, event, input) ->
                     events.add(new LocatedEvent(event, input.line(), input.column())))
             .orElseThrow();
@@ -170,14 +196,12 @@ public final class HistoryImport {
         : found;
   }
 
-  private static History readEdn(
-      Path file, Optional<EventOrder> order, Map<String, EventMember> memberMapping)
+  private static History readEdn(Path file, Optional<EventOrder> order, FieldUsage usage)
       throws IOException {
     try (HistoryInput in = HistoryInput.open(file)) {
       Reader text = new InputStreamReader(in, UTF_8.newDecoder());
       EdnReader edn = new EdnReader(new BufferedReader(text, BUFFER_BYTES), new KeyNames());
-      EdnEvents events =
-          new EdnEvents("expected a map with :process, :type, :f and :value", memberMapping);
+      EdnEvents events = new EdnEvents("expected a map with :process, :type, :f and :value", usage);
       boolean unused = edn.enterSequence();
       for (Json value = edn.next(); value != null; value = edn.next()) {
         events.add(value, edn);

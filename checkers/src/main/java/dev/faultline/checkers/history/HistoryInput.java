@@ -143,6 +143,14 @@ public final class HistoryInput extends FilterInputStream {
     return super.read(into, start, length);
   }
 
+  /** Returns the beginning of {@code file} with its header, which a translator may remove. */
+  static String untranslatedBeginning(Path file) throws IOException {
+    try (InputStream raw = openRaw(file);
+        InputStream in = isGzipped(file) ? GzipInput.of(file, raw) : raw) {
+      return new String(in.readNBytes(FIRST_TEXT_BYTES), UTF_8);
+    }
+  }
+
   static boolean isGzipped(Path file) throws IOException {
     try (InputStream in = new BufferedInputStream(openRaw(file))) {
       return peekFirstTwoBytes(in) == GZIP_MAGIC;

@@ -2,7 +2,6 @@ package dev.faultline.checkers.history;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +25,7 @@ public final class HistoryReader {
    */
   public static History read(Path file) throws IOException {
     try {
-      return read(file, false).orElseThrow();
+      return read(file, false, new FieldUsage(FieldMapping.NONE)).orElseThrow();
     } catch (OutOfMemoryError e) {
       // The partial history is now unreachable, so there is memory for the exception.
       throw new HistoryTooLargeException(file, e);
@@ -37,13 +36,14 @@ public final class HistoryReader {
    * Reads {@code file}. If {@code requireOrdered} is set, returns empty if timestamps decrease or
    * only some events have one.
    */
-  static Optional<History> read(Path file, boolean requireOrdered) throws IOException {
+  static Optional<History> read(Path file, boolean requireOrdered, FieldUsage usage)
+      throws IOException {
     HistoryBuilder builder = new HistoryBuilder();
     return EventFile.read(
             file,
             true,
             requireOrdered,
-            Map.of(),
+            usage,
             (unused, event, unused2) -> {
               int unused3 = builder.append(event);
             })
@@ -102,14 +102,20 @@ public final class HistoryReader {
   private static boolean visit(Path file, boolean requireOrdered, EventVisitor visitor)
       throws IOException {
     InvocationMatcher pairing = new InvocationMatcher();
+    FieldUsage usage = new FieldUsage(FieldMapping.NONE);
+    Ambiguities ambiguities = new Ambiguities();
     try {
       EventFile.Summary summary =
           EventFile.read(
                   file,
                   true,
                   requireOrdered,
-                  Map.of(),
+                  usage,
                   (index, event, unused) -> {
+                    String presumption = PresumedOutcomes.of(event.meta());
+                    if (!presumption.isEmpty()) {
+                      ambiguities.add(new Doubt(presumption, false));
+                    }
                     InvocationMatcher.PendingInvocation invoked = pairing.accept(index, event);
                     // A completion need not repeat the key.
                     visitor.event(index, event, invoked == null ? event.key() : invoked.key());
@@ -119,11 +125,17 @@ public final class HistoryReader {
         visitor.onTruncated();
       }
       if (summary != null && summary.ambiguity() != null) {
-        visitor.onAmbiguity(summary.ambiguity());
+        ambiguities.add(summary.ambiguity());
       }
+      if (usage.secondPass().isPresent()) {
+        ambiguities.addUnchecked(
+            "flags that can be interpreted only with the whole history in memory");
+      }
+      ambiguities.strongest().ifPresent(visitor::onAmbiguity);
       return summary != null
           && !summary.hasPartialTimes()
-          && summary.ambiguity() == null
+          && ambiguities.strongest().isEmpty()
+          && usage.describe().isEmpty()
           && summary.scale().equals(TimeScale.NANOS);
     } catch (OutOfMemoryError e) {
       throw new HistoryTooLargeException(file, e);

@@ -62,7 +62,7 @@ final class InvocationMatcher {
         throw new IllegalHistoryException(
             "process",
             "process " + event.process() + " completes an operation that it did not invoke",
-            "record the invocation before its completion");
+            "record the invocation before its completion; for one record per operation, name its times with --member NAME=call,NAME=return");
       }
       checkSameOperation(invoked, event);
       pendingByProcess.remove(event.process());

@@ -3,7 +3,6 @@ package dev.faultline.checkers.history;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -21,21 +20,27 @@ import org.jspecify.annotations.Nullable;
 final class MemberResolver {
 
   private static final List<EventMember> RESULT_MEMBERS =
-      List.of(EventMember.VALUE, EventMember.SUCCESS, EventMember.UNKNOWN, EventMember.ERROR);
+      List.of(
+          EventMember.VALUE,
+          EventMember.SUCCESS,
+          EventMember.RESULT,
+          EventMember.UNKNOWN,
+          EventMember.ERROR,
+          EventMember.OUTCOME,
+          EventMember.FOUND);
 
   private static final EventMember[] MEMBERS = EventMember.values();
 
   private final Map<String, EventMember> memberMapping;
   private final Map<String, Map<EventMember, Integer>> matchPrioritiesByName = new HashMap<>();
-  private final Map<String, Boolean> descriptiveByName = new HashMap<>();
+  private final FieldUsage usage;
+  private final boolean hasOuterFlag;
+  private final Map<String, Boolean> isMetadataByName = new HashMap<>();
 
-  /**
-   * Creates a mapper.
-   *
-   * @param memberMapping the user's mapping from member names to meanings
-   */
-  MemberResolver(Map<String, EventMember> memberMapping) {
-    this.memberMapping = memberMapping;
+  MemberResolver(FieldUsage usage) {
+    this.usage = usage;
+    this.hasOuterFlag = usage.hasTwoSuccessFlags;
+    this.memberMapping = usage.mapping.meanings();
   }
 
   /** Returns the fields of an event that uses only canonical names, or null if it needs mapping. */
@@ -80,7 +85,8 @@ final class MemberResolver {
       if (!text.isEmpty() && Character.isDigit(text.charAt(0))) {
         return EventMember.TIME.accepts(value) ? 1 : 2;
       }
-      return EventType.fromLabel(text) != null ? 3 : hasOldAndNew(text) ? 4 : 2;
+      ReportedOutcome outcome = ReportedOutcome.of(value);
+      return outcome == null ? 2 : outcome == ReportedOutcome.INVOKED ? 3 : 4;
     }
     if (value instanceof Json.Obj) {
       return 5;
@@ -92,17 +98,6 @@ final class MemberResolver {
   }
 
   /**
-   * Returns whether the argument of {@code f} may be split over two members, for the old and the
-   * new value.
-   */
-  static boolean hasOldAndNew(String f) {
-    return switch (f) {
-      case "cas", "CAS", "Cas", "transfer", "TRANSFER", "Transfer" -> true;
-      default -> false;
-    };
-  }
-
-  /**
    * Returns the recognized members. Key-like names are recognized only if {@code mayHaveKey} is
    * set.
    */
@@ -111,17 +106,24 @@ final class MemberResolver {
     EventFields fields = new EventFields(remaining);
     List<Json> keys = new ArrayList<>();
     memberMapping.forEach((name, member) -> {
-      Json value = remaining.remove(name);
+      Json value = take(name, member, remaining);
       if (value != null && member == EventMember.KEY) {
         keys.add(value);
       } else if (value != null && member != EventMember.IGNORED) {
-        fields.putIfAbsent(member, value);
+        if (fields.get(member) instanceof Json.Null) {
+          fields.put(member, value);
+        } else {
+          remaining.put(name, value);
+        }
       }
     });
+    if (usage.mapping.isVerbatim()) {
+      copyFromInput(remaining, fields, keys);
+    }
     for (EventMember member : MEMBERS) {
       if (member == EventMember.KEY) {
         extractKeys(mayHaveKey ? remaining : new HashMap<>(), keys);
-      } else if (isApplicable(member, fields) && !fields.has(member)) {
+      } else if (isApplicable(member) && !fields.has(member)) {
         moveBestMatchToFields(member, remaining, fields);
       }
     }
@@ -143,18 +145,56 @@ final class MemberResolver {
       fields.put(EventMember.F, type);
       fields.put(EventMember.TYPE, null);
     }
-    if (fields.get(EventMember.RESULT) instanceof Json.Obj(Map<String, Json> parts)) {
+    if (hasOuterFlag && !fields.has(EventMember.OUTCOME)) {
+      // The outer one says only whether there was a response.
+      fields.put(EventMember.OUTCOME, fields.find(EventMember.SUCCESS));
+      fields.put(EventMember.SUCCESS, null);
+    }
+    if (!usage.mapping.isVerbatim()
+        && fields.get(EventMember.RESULT) instanceof Json.Obj(Map<String, Json> parts)) {
       unpackResult(parts, fields);
     }
-    remaining.entrySet().removeIf(member -> isSafeToIgnore(member.getKey(), member.getValue()));
-
+    for (String name : List.copyOf(remaining.keySet())) {
+      if (isMetadata(name) || remaining.get(name) instanceof Json.Null) {
+        Json unused = take(name, EventMember.IGNORED, remaining);
+      }
+    }
     return fields;
+  }
+
+  private @Nullable Json take(String name, EventMember meaning, Map<String, Json> members) {
+    Json value = members.remove(name);
+    if (value != null && !(value instanceof Json.Null) && !name.equals(EdnEvents.EXPLICIT_KEY)) {
+      usage.add(name, meaning);
+    }
+    return value;
+  }
+
+  /** Finds the function, and a key that the user has named, in an input that must stay whole. */
+  private void copyFromInput(Map<String, Json> members, EventFields fields, List<Json> keys) {
+    String input = bestMatch(EventMember.VALUE, members);
+    if (input != null && members.get(input) instanceof Json.Obj(Map<String, Json> parts)) {
+      parts.forEach((name, value) -> {
+        if (memberMapping.get(name) == EventMember.KEY) {
+          keys.add(value);
+        } else if (memberMapping.get(name) == EventMember.F
+            || (!hasFunction(members) && matchPriority(name, EventMember.F) >= 0)) {
+          fields.putIfAbsent(EventMember.F, value);
+        }
+      });
+    }
   }
 
   private void moveBestMatchToFields(
       EventMember member, Map<String, Json> remaining, EventFields fields) {
     String name = bestMatch(member, remaining);
-    Json value = name == null ? null : remaining.remove(name);
+    if (member == EventMember.RETURN
+        && name != null
+        && !fields.has(EventMember.CALL)
+        && matchPriority(name, EventMember.RESULT) >= 0) {
+      return;
+    }
+    Json value = name == null ? null : take(name, member, remaining);
     if (value != null) {
       fields.put(member, value);
     }
@@ -167,8 +207,10 @@ final class MemberResolver {
   private void extractKeys(Map<String, Json> remaining, List<Json> keys) {
     String name = bestMatch(EventMember.KEY, remaining);
     boolean mayHaveMore = true;
-    while (name != null && mayHaveMore) {
-      Json value = remaining.remove(name);
+    while (name != null
+        && mayHaveMore
+        && (!usage.mapping.isVerbatim() || name.equalsIgnoreCase("key"))) {
+      Json value = take(name, EventMember.KEY, remaining);
       if (value != null && !(value instanceof Json.Null)) {
         keys.add(value);
       }
@@ -183,18 +225,40 @@ final class MemberResolver {
    */
   private Map<String, Json> flatten(Map<String, Json> members) {
     Map<String, Json> all = new LinkedHashMap<>(members);
-    if (hasFunction(members)) {
-      return all;
-    }
     members.forEach((name, value) -> {
-      boolean mayHoldCall =
-          matchPriority(name, EventMember.F) >= 0 || matchPriority(name, EventMember.VALUE) > 0;
-      if (mayHoldCall && value instanceof Json.Obj(Map<String, Json> parts) && hasFunction(parts)) {
+      if (!usage.mapping.isVerbatim()
+          && !memberMapping.containsKey(name)
+          && value instanceof Json.Obj(Map<String, Json> parts)
+          && holdsCall(name, parts, members)) {
         all.remove(name);
-        parts.forEach(all::putIfAbsent);
+        parts.forEach((inner, part) -> {
+          // The bounds of a range are not the times of the operation.
+          boolean isTaken =
+              !(all.getOrDefault(inner, Json.NULL) instanceof Json.Null)
+                  || matchPriority(inner, EventMember.CALL) >= 0
+                  || matchPriority(inner, EventMember.RETURN) >= 0;
+          if (!isTaken || !isRepeatable(inner)) {
+            all.put(isTaken ? name + "." + inner : inner, part);
+          }
+        });
       }
     });
     return all;
+  }
+
+  private boolean holdsCall(String name, Map<String, Json> parts, Map<String, Json> members) {
+    return name.equalsIgnoreCase("input")
+        || name.equalsIgnoreCase("request")
+        || ((matchPriority(name, EventMember.F) >= 0 || matchPriority(name, EventMember.VALUE) > 0)
+            && !hasFunction(members)
+            && hasFunction(parts));
+  }
+
+  /** Returns whether an input or output may repeat this member of its operation. */
+  private boolean isRepeatable(String name) {
+    return matchPriority(name, EventMember.KEY) >= 0
+        || matchPriority(name, EventMember.F) >= 0
+        || isMetadata(name);
   }
 
   private boolean hasFunction(Map<String, Json> members) {
@@ -205,40 +269,47 @@ final class MemberResolver {
                 && !EventMember.TYPE.accepts(member.getValue()));
   }
 
-  /** Splits a result object into its value, success flag and error. */
+  /**
+   * Splits a result object into its value, flags and error, if it has any. Its other members become
+   * unrecognized.
+   */
   private void unpackResult(Map<String, Json> parts, EventFields fields) {
     Map<String, Json> remaining = new LinkedHashMap<>(parts);
-    EventFields inside = new EventFields(remaining);
-    memberMapping.forEach((name, member) -> {
-      EventMember meaning = member == EventMember.RESULT ? EventMember.VALUE : member;
-      Json value =
-          meaning == EventMember.IGNORED || RESULT_MEMBERS.contains(meaning)
-              ? remaining.remove(name)
-              : null;
-      if (value != null) {
-        inside.put(meaning, value);
-      }
-    });
+    Map<String, EventMember> meanings = new LinkedHashMap<>(memberMapping);
+    meanings.keySet().retainAll(parts.keySet());
+    remaining.keySet().removeAll(meanings.keySet());
     for (EventMember member : RESULT_MEMBERS) {
-      if (!inside.has(member)) {
-        moveBestMatchToFields(member, remaining, inside);
+      String name = bestMatch(member, remaining);
+      if (name != null) {
+        meanings.put(name, member);
       }
     }
-    boolean isRecognized =
-        remaining.size() < parts.size()
-            && remaining.entrySet().stream()
-                .allMatch(each -> isSafeToIgnore(each.getKey(), each.getValue()));
-    if (!isRecognized) {
+    String type = bestMatch(EventMember.TYPE, remaining);
+    type = type == null && parts.containsKey("kind") ? "kind" : type;
+    if (type != null
+        && (!meanings.isEmpty() || EventMember.TYPE.accepts(parts.getOrDefault(type, Json.NULL)))) {
+      meanings.putIfAbsent(type, EventMember.OUTCOME);
+    }
+    usage.hasTwoSuccessFlags |=
+        meanings.containsValue(EventMember.SUCCESS) && fields.has(EventMember.SUCCESS);
+    if (usage.writtenShapes.contains(parts.keySet())
+        || (meanings.isEmpty() && !parts.isEmpty())
+        || (parts.containsKey("key") && !fields.has(EventMember.KEY))) {
       return;
     }
-    fields.put(EventMember.RESULT, inside.get(EventMember.VALUE));
-    for (EventMember member : RESULT_MEMBERS) {
-      if (member != EventMember.VALUE
-          && inside.has(member)
-          && fields.get(member) instanceof Json.Null) {
-        fields.put(member, inside.get(member));
+    fields.put(EventMember.RESULT, Json.NULL);
+    parts.forEach((name, value) -> {
+      EventMember meaning =
+          meanings.get(name) == EventMember.VALUE ? EventMember.RESULT : meanings.get(name);
+      if (meaning == EventMember.IGNORED || (meaning == null && isMetadata(name))) {
+        usage.add(name, EventMember.IGNORED);
+      } else if (meaning != null && fields.get(meaning) instanceof Json.Null) {
+        usage.add(name, meaning);
+        fields.put(meaning, value);
+      } else if (!name.equalsIgnoreCase("key")) {
+        fields.unrecognized().put(UnrecognizedMembers.IN_OUTPUT + name, value);
       }
-    }
+    });
   }
 
   /**
@@ -256,7 +327,7 @@ final class MemberResolver {
       }
       boolean isNull = each.getValue() instanceof Json.Null;
       if (!isNull && !member.accepts(each.getValue())) {
-        if (rank > 0) {
+        if (rank > 0 || member == EventMember.RETURN) {
           continue;
         }
         rank = Short.MAX_VALUE;
@@ -270,27 +341,17 @@ final class MemberResolver {
     return best;
   }
 
-  /**
-   * Returns whether to look for {@code member}. Some members have names that usually mean something
-   * else, and apply only in certain contexts.
-   */
-  private static boolean isApplicable(EventMember member, EventFields fields) {
+  /** Returns whether to look for {@code member}. A custom model interprets some itself. */
+  private boolean isApplicable(EventMember member) {
     return switch (member) {
       case IGNORED -> false;
-      case CALL -> !EventMember.TYPE.accepts(fields.get(EventMember.TYPE));
-      case RETURN -> fields.has(EventMember.CALL);
-      case OLD, NEW ->
-          !(fields.get(EventMember.F) instanceof Json.Text(String f)) || hasOldAndNew(f);
+      case SUCCESS, FOUND, OLD, NEW -> !usage.mapping.isVerbatim();
       default -> true;
     };
   }
 
-  private boolean isSafeToIgnore(String name, Json value) {
-    return value instanceof Json.Null
-        || descriptiveByName.computeIfAbsent(name, EventMember::isDescriptive)
-        || Arrays.stream(MEMBERS)
-            .anyMatch(each ->
-                each.allowsDuplicates() && matchPriority(name, each) >= 0 && each.accepts(value));
+  private boolean isMetadata(String name) {
+    return isMetadataByName.computeIfAbsent(name, EventMember::isMetadata);
   }
 
   /**

@@ -12,8 +12,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * Reads histories that have one record per operation, with its call and return times, as in
@@ -34,69 +36,57 @@ final class OperationRecords {
   /** The invocation and completion of an operation, before their process and times are assigned. */
   record EventPair(Event invocation, Event completion) {}
 
-  private static final EventMember[] COMPLETION_MEMBERS = {
-    EventMember.SUCCESS, EventMember.UNKNOWN, EventMember.ERROR, EventMember.META
-  };
-  private static final Json PLACEHOLDER_PROCESS = Json.of(0);
-  private static final Json INVOKE = Json.of("invoke");
-  private static final Json OK = Json.of("ok");
-
-  /** Functions that take no argument, so that a single value in their record is the result. */
-  private static final List<String> NO_ARGUMENT_FUNCTIONS =
-      List.of("read", "dequeue", "pop", "drain", "generate");
-
   private final OperationTimeline timeline = new OperationTimeline();
   private final JsonReader json = new JsonReader();
-  private final Map<String, FunctionInfo> functions = new HashMap<>();
+  private final Map<String, RecordedFunction> functions = new HashMap<>();
   private final MemberResolver memberResolver;
   private final LayoutCache layouts;
-  private final EventFactory eventFactory;
+  private final FieldUsage usage;
+  private final Ambiguities ambiguities = new Ambiguities();
+  private final UnrecognizedMembers unrecognized = new UnrecognizedMembers();
+  private final OperationReader reader;
   private final EtcdRecord etcd;
 
   /** Whether any time has a fraction, in which case integers are seconds too. */
   private final boolean hasFractionalTimes;
 
-  /** A function's name in lower case, and whether it is among {@link #NO_ARGUMENT_FUNCTIONS}. */
-  private record FunctionInfo(Json.Text f, boolean takesNoArgument) {
-    static FunctionInfo named(String name) {
-      String f = name.toLowerCase(Locale.ROOT);
-      return new FunctionInfo(
-          new Json.Text(f), NO_ARGUMENT_FUNCTIONS.contains(Synonyms.canonical(f)));
-    }
-  }
+  private boolean hasReturnTimes;
 
-  private OperationRecords(Map<String, EventMember> memberMapping, boolean hasFractionalTimes) {
+  private OperationRecords(FieldUsage usage, boolean hasFractionalTimes) {
     this.hasFractionalTimes = hasFractionalTimes;
-    memberResolver = new MemberResolver(memberMapping);
+    memberResolver = new MemberResolver(usage);
     layouts = new LayoutCache(this::resolveRecordMembers);
-    eventFactory =
-        new EventFactory(memberMapping, IndependentKeys::name, EventSyntax::normalize, true);
+    this.usage = usage;
+    usage.hasFractionalTimes |= hasFractionalTimes;
+    reader = new OperationReader(usage, ambiguities);
     etcd =
         new EtcdRecord(
-            eventFactory.ambiguities(), name -> memberMapping.get(name) == EventMember.IGNORED);
+            ambiguities, name -> usage.mapping.meanings().get(name) == EventMember.IGNORED);
   }
 
   /**
    * Reads the history in {@code file}, or returns empty if its first object is not an operation
    * record.
    */
-  static Optional<History> read(Path file, Map<String, EventMember> memberMapping)
+  static Optional<History> read(Path file, Optional<EventOrder> order, FieldUsage usage)
       throws IOException {
-    return new OperationRecords(memberMapping, false).readAll(file, memberMapping);
+    return new OperationRecords(usage, false).readAll(file, order);
   }
 
-  private Optional<History> readAll(Path file, Map<String, EventMember> memberMapping)
-      throws IOException {
+  private Optional<History> readAll(Path file, Optional<EventOrder> order) throws IOException {
     try (HistoryInput in = HistoryReader.open(file)) {
       LineInput objects = new LineInput(in);
       boolean found = objects.nextObject(file);
+      if (found && isHeader(objects)) {
+        found = objects.nextObject(file);
+      }
       if (!found || !isRecord(objects)) {
         return Optional.empty();
       }
       for (; found; found = objects.nextObject(file)) {
         try {
           if (!add(layouts.resolve(parse(objects)))) {
-            return new OperationRecords(memberMapping, true).readAll(file, memberMapping);
+            return new OperationRecords(usage, true).readAll(file, order);
           }
         } catch (SyntaxException e) {
           throw objects.malformed(file, e, "each event must be a JSON object");
@@ -104,39 +94,67 @@ final class OperationRecords {
           throw objects.malformed(file, 1, 1, e.problem(), e.remedy());
         }
       }
-      return Optional.of(buildHistory(file, objects.isTruncated() || in.isTruncated()));
+      return Optional.of(buildHistory(file, order, objects.isTruncated() || in.isTruncated()));
     }
   }
 
-  private History buildHistory(Path file, boolean truncated) throws HistoryFormatException {
+  private History buildHistory(Path file, Optional<EventOrder> order, boolean truncated)
+      throws HistoryFormatException {
     if (truncated) {
-      eventFactory.ambiguities().add(Ambiguities.TRUNCATED);
+      ambiguities.add(Ambiguities.TRUNCATED);
     }
-    Doubt ambiguity = eventFactory.ambiguity().orElse(null);
+    reader.finish();
+    unrecognized.ambiguity(usage, hasReturnTimes).ifPresent(ambiguities::replaceWith);
+    Doubt ambiguity = ambiguities.strongest().orElse(null);
     HistoryBuilder builder = new HistoryBuilder();
-    timeline.forEachEvent(builder::append);
-    History history = builder.build(truncated, null, Map.of(), ambiguity);
-    if (!IndependentKeys.areEmbeddedIn(history)) {
+    OtherOrder other = null;
+    if (timeline.forEachEvent(
+            /* keepsSessions= */ !order.equals(Optional.of(EventOrder.TIME)), builder::append)
+        && order.isEmpty()) {
+      HistoryBuilder concurrent = new HistoryBuilder();
+      timeline.forEachEvent(concurrent::append);
+      other =
+          new OtherOrder(
+              concurrent.build(),
+              "several clients end one transaction and begin the next at the same time");
+    }
+    History history = builder.build(truncated, other, timeline.processNames, ambiguity);
+    if (usage.mapping.isVerbatim() || !IndependentKeys.areEmbeddedIn(history)) {
       return history;
     }
     List<LocatedEvent> events = new ArrayList<>();
     timeline.forEachEvent(event -> events.add(new LocatedEvent(event, 1, 1)));
     return HistoryImport.ofJson(
-        file, events, truncated, Map.of(), ambiguity, Optional.of(EventOrder.FILE));
+        file, events, truncated, timeline.processNames, ambiguity, Optional.of(EventOrder.FILE));
   }
 
   private Map<String, Json> parse(LineInput object) {
     json.reset(object.bytes(), 0, object.length());
-    return json.readMembers();
+    return usage.mapping.replaceValues(json.readMembers());
+  }
+
+  private boolean isHeader(LineInput object) {
+    return tryResolve(object)
+        .filter(members ->
+            Stream.of(EventMember.PROCESS, EventMember.KEY, EventMember.VALUE, EventMember.RETURN)
+                .noneMatch(members::has))
+        .isPresent();
   }
 
   private boolean isRecord(LineInput object) {
+    return tryResolve(object)
+        .filter(members ->
+            members.has(EventMember.CALL)
+                && ReportedOutcome.of(members.get(EventMember.TYPE)) != ReportedOutcome.INVOKED)
+        .isPresent();
+  }
+
+  private Optional<EventFields> tryResolve(LineInput object) {
     try {
-      EventFields members = memberResolver.resolve(parse(object), true);
-      return members.has(EventMember.CALL)
-          && !EventMember.TYPE.accepts(members.get(EventMember.TYPE));
+      return Optional.of(
+          new MemberResolver(new FieldUsage(usage.mapping)).resolve(parse(object), true));
     } catch (SyntaxException unused) {
-      return false; // The event parser will report the error.
+      return Optional.empty(); // The event parser will report the error.
     }
   }
 
@@ -145,8 +163,20 @@ final class OperationRecords {
     Json input = removeIgnoringCase(rawMembers, "input");
     Json output = removeIgnoringCase(rawMembers, "output");
     if (!EtcdRecord.isRequest(input)) {
-      mergeInputAndOutput(rawMembers, input, output);
-      return memberResolver.resolve(rawMembers, true);
+      EventFields members = memberResolver.resolve(record, true);
+      if (input instanceof Json.Text && !members.has(EventMember.F)) {
+        members.put(EventMember.F, input);
+        members.put(EventMember.VALUE, null);
+      }
+      Stream<String> inputNames =
+          input instanceof Json.Obj(Map<String, Json> parts)
+              ? parts.keySet().stream()
+              : record.keySet().stream().filter(name -> name.matches("(?i)(input|arg|param).*"));
+      if (inputNames.anyMatch(name -> EventMember.VALUE.rank(name) >= 0)) {
+        members.putIfAbsent(
+            EventMember.RESULT, Json.NULL); // The input must not be mistaken for the result.
+      }
+      return members;
     }
     EventFields members = memberResolver.resolve(rawMembers, true);
     members.put(EventMember.VALUE, input);
@@ -164,7 +194,7 @@ final class OperationRecords {
       throw malformed("the operation has no Call", "give the time of its invocation");
     }
     Json returned = members.get(EventMember.RETURN);
-    if (!hasFractionalTimes && (hasFraction(called) || hasFraction(returned))) {
+    if (!hasFractionalTimes && (TimeScale.hasFraction(called) || TimeScale.hasFraction(returned))) {
       return false;
     }
     long call = parseTimeOrThrow("Call", called);
@@ -176,21 +206,18 @@ final class OperationRecords {
     if (end < call) {
       throw malformed(
           "the operation returned at " + end + ", before its call at " + call,
-          "take both times from one monotonic clock");
+          "take both times from one monotonic clock, or name them with --member NAME=call,NAME=return");
     }
     Json input = members.get(EventMember.VALUE);
+    hasReturnTimes |= !isPending;
     EventPair pair =
-        EtcdRecord.isRequest(input)
+        EtcdRecord.isRequest(input) && !usage.mapping.isVerbatim()
             ? etcd.toEvents(input, members.get(EventMember.RESULT))
             : toEvents(members);
     if (pair != null) {
       timeline.add(members.get(EventMember.PROCESS), call, end, pair);
     }
     return true;
-  }
-
-  private static boolean hasFraction(Json time) {
-    return time instanceof Json.Real || time instanceof Json.Decimal;
   }
 
   private static Json removeIgnoringCase(Map<String, Json> members, String name) {
@@ -204,22 +231,6 @@ final class OperationRecords {
     return Json.NULL;
   }
 
-  /** Merges an operation's input and output into its top-level members. */
-  private static void mergeInputAndOutput(Map<String, Json> members, Json input, Json output) {
-    if (input instanceof Json.Obj(Map<String, Json> inputMembers)) {
-      inputMembers.forEach(members::put);
-    } else if (input instanceof Json.Text
-        && members.keySet().stream().noneMatch(name -> EventMember.F.rank(name) >= 0)) {
-      members.put("f", input);
-    } else if (!(input instanceof Json.Null)) {
-      members.put("value", input);
-    }
-    if (!(output instanceof Json.Null && input instanceof Json.Null)) {
-      // Set even a null output, so that the input is not mistaken for the result.
-      members.put("answer", output);
-    }
-  }
-
   private long parseTimeOrThrow(String member, Json time) {
     OptionalLong nanos = TimeScale.toNanos(time, hasFractionalTimes);
     if (nanos.isEmpty()) {
@@ -229,67 +240,75 @@ final class OperationRecords {
     return nanos.getAsLong();
   }
 
-  /**
-   * Splits a record into an invocation and a completion, and parses them like events of any foreign
-   * format.
-   */
+  /** Splits a record into an invocation and a completion. */
   private EventPair toEvents(EventFields members) {
-    if (!(members.get(EventMember.F) instanceof Json.Text(String reported))) {
-      throw malformed(
-          "the input does not name an operation",
-          "expected an input such as {\"op\":\"write\",\"key\":\"x\",\"value\":3}");
+    RecordedFunction function = functionOf(members);
+    Json value = reader.value(function, members, true);
+    boolean isVerbatim = usage.mapping.isVerbatim();
+    boolean isResult = !members.has(EventMember.RESULT) || reader.hasOutcomeAsResult(members);
+    boolean isPlaceholder =
+        members.has(EventMember.KEY) ? StructuredValues.isZero(value) : value.equals(Json.of(""));
+    Json argument =
+        function.role == RecordedFunction.Role.READ && !isVerbatim && (isResult || isPlaceholder)
+            ? Json.NULL
+            : value;
+    if (function.role == RecordedFunction.Role.WRITE
+        && !members.has(EventMember.VALUE)
+        && value instanceof Json.Null) {
+      ambiguities.add(
+          new Doubt(
+              "a " + function.name + " has no value; name its member with --member NAME=value",
+              true));
     }
-    FunctionInfo operation = functions.computeIfAbsent(reported, FunctionInfo::named);
-    boolean takesNoArgument = operation.takesNoArgument();
-    Json value = members.get(EventMember.VALUE);
-    boolean valueIsResult = takesNoArgument && !members.has(EventMember.RESULT);
-    boolean valueIsPlaceholder =
-        takesNoArgument && (members.has(EventMember.KEY) || value.equals(Json.of("")));
-    Json argument = valueIsResult || valueIsPlaceholder ? Json.NULL : value;
-    EventFields invoked = eventFieldsFromRecord(members, operation.f(), INVOKE, argument);
-    EventFields completed =
-        eventFieldsFromRecord(members, operation.f(), OK, valueIsResult ? value : argument);
-    completed.put(EventMember.RESULT, valueIsResult ? null : members.get(EventMember.RESULT));
-    for (EventMember member : COMPLETION_MEMBERS) {
-      completed.put(member, members.find(member));
+    String key = IndependentKeys.name(members.get(EventMember.KEY));
+    Event completion =
+        reader.complete(
+            new Event(
+                0,
+                0,
+                EventType.OK,
+                function.name,
+                key,
+                value,
+                EventFactory.parseNodeName(members.get(EventMember.NODE)),
+                OperationReader.error(members.get(EventMember.ERROR), EventType.OK),
+                members.find(EventMember.META) instanceof Json.Obj meta ? meta : null),
+            argument,
+            function,
+            members);
+    unrecognized.add(completion, function, members.unrecognized());
+    if (completion.type() == EventType.INFO) {
+      unrecognized.addPossibleArguments(members.unrecognized());
     }
-    Event invocation = eventFactory.create(invoked);
-    Event completion = eventFactory.create(completed);
-    if (completion.value() instanceof Json.Null && !takesNoArgument) {
-      completion = completion.withValue(invocation.value());
-    }
-    // After a timeout, false is only the zero value of the result.
-    OperationError error = completion.error();
-    boolean refused =
-        invocation.f().equals("cas")
-            && completion.value().equals(Json.of(false))
-            && (completion.type() == EventType.OK
-                || (error != null && error.code().equals(OperationError.COMPARE_FAILED)));
+    boolean isRefused =
+        !isVerbatim
+            && function.canonical.equals("cas")
+            && completion.type() == EventType.OK
+            && completion.value().equals(Json.of(false));
     return new EventPair(
-        invocation,
-        refused
-            ? invocation.fail(
-                new OperationError(OperationError.COMPARE_FAILED, "another value was there", true))
-            : completion);
+        Event.invoke(0, function.name, key, argument),
+        isRefused ? OperationReader.refused(completion, argument) : completion);
   }
 
-  private static EventFields eventFieldsFromRecord(
-      EventFields record, Json.Text f, Json type, Json value) {
-    EventFields event =
-        new EventFields(
-            record.unrecognized().isEmpty()
-                ? record.unrecognized()
-                : new LinkedHashMap<>(record.unrecognized()));
-    event.put(EventMember.PROCESS, PLACEHOLDER_PROCESS);
-    event.put(EventMember.TYPE, type);
-    event.put(EventMember.F, f);
-    event.put(EventMember.KEY, record.find(EventMember.KEY));
-    event.put(EventMember.VALUE, value);
-    if (MemberResolver.hasOldAndNew(f.value())) {
-      event.put(EventMember.OLD, record.get(EventMember.OLD));
-      event.put(EventMember.NEW, record.get(EventMember.NEW));
+  private RecordedFunction functionOf(EventFields members) {
+    if (usage.mapping.isVerbatim()) {
+      return usage.function(
+          Objects.requireNonNullElse(IndependentKeys.name(members.get(EventMember.F)), "call"));
     }
-    return event;
+    String name =
+        members.get(EventMember.F) instanceof Json.Text(String reported)
+            ? reported
+            : members.has(EventMember.F)
+                ? null
+                : EventSyntax.functionOf(EventType.INVOKE, members.find(EventMember.VALUE));
+    if (name == null) {
+      EventFactory.rejectNumberedFunction(members);
+      throw malformed(
+          "the input does not name an operation",
+          "expected an input such as {\"op\":\"write\",\"key\":\"x\",\"value\":3}; for another name, use --member NAME=f");
+    }
+    return functions.computeIfAbsent(
+        name, each -> usage.function(EventSyntax.normalize(each).toLowerCase(Locale.ROOT)));
   }
 
   private static SyntaxException malformed(String problem, String remedy) {

@@ -42,8 +42,9 @@ final class OperationTable extends GeneratedTextStream {
   private static final List<EventMember> PROCESS_OR_TIME_COLUMNS =
       List.of(EventMember.PROCESS, EventMember.TIME, EventMember.CALL);
 
+  /** Omits spellings such as 1.10 and 1e5, which as numbers would equal other keys and values. */
   private static final Pattern NUMBER =
-      Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d+)?");
+      Pattern.compile("-?(0|[1-9]\\d*)(\\.0+|\\.\\d*[1-9]|(\\.\\d+[eE][+-]?|[eE][+-])\\d+)?");
 
   private static final List<String> NULL_LITERALS = List.of("null", "nil", "NULL", "None");
 

@@ -8,10 +8,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -24,8 +22,8 @@ import java.util.regex.Pattern;
  *       history {@linkplain History#hasRealTimeOrder has no real-time order}.
  *   <li>Transaction -1 stands for all aborted transactions. Each of its writes becomes a failed
  *       transaction, and its reads are ignored.
- *   <li>Every register is initially 0, which becomes null in the history. A first transaction of a
- *       session that only writes zeros spells out that initial state, and is dropped.
+ *   <li>Every register is initially 0, which becomes null in the history. If transaction 0 only
+ *       writes zeros, it spells out that initial state, and is dropped.
  * </ul>
  */
 final class PlumeHistory {
@@ -34,6 +32,7 @@ final class PlumeHistory {
 
   private static final Json READ = Json.of("r");
   private static final Json WRITE = Json.of("w");
+  private static final Json INITIAL_TRANSACTION_ID = Json.of(0);
   private static final Json INITIAL_VALUE = Json.of(0);
   private static final Json ABORTED_TRANSACTION_ID = Json.of(-1);
 
@@ -44,9 +43,6 @@ final class PlumeHistory {
   private static final class Key {
     final Json name;
     final Json emptyRead;
-
-    /** Whether a committed transaction writes 0 to it. */
-    boolean isZeroWritten;
 
     Key(Json name) {
       this.name = name;
@@ -68,7 +64,6 @@ final class PlumeHistory {
   private final Map<Json, Session> sessions = new HashMap<>();
   private final Map<Integer, String> processNames = new HashMap<>();
   private final Map<Json, Key> keys = new HashMap<>();
-  private boolean anyOperationWritesZero;
 
   private PlumeHistory() {}
 
@@ -108,7 +103,7 @@ final class PlumeHistory {
   private void add(PlumeLine line) {
     Operation operation =
         new Operation(line.writes(), keys.computeIfAbsent(line.key(), Key::new), line.value());
-    anyOperationWritesZero |= operation.writesInitialValue();
+
     Session session = sessions.get(line.session());
     if (session == null) {
       session = new Session(sessions.size(), new HashMap<>());
@@ -131,14 +126,18 @@ final class PlumeHistory {
   }
 
   private History buildHistory(boolean truncated) {
+    for (Session session : sessions.values()) {
+      Transaction first = session.transactionsById().get(INITIAL_TRANSACTION_ID);
+      if (first != null && first.operations().stream().allMatch(Operation::writesInitialValue)) {
+        transactions.remove(first);
+      }
+    }
     sessions.clear();
     Ambiguities ambiguities = new Ambiguities();
     if (truncated) {
       ambiguities.add(Ambiguities.TRUNCATED);
     }
-    if (anyOperationWritesZero) {
-      resolveZeros(ambiguities);
-    }
+
     HistoryBuilder builder = new HistoryBuilder();
     while (!transactions.isEmpty()) {
       append(transactions.remove(), builder);
@@ -149,29 +148,6 @@ final class PlumeHistory {
         .build(truncated, null, processNames, ambiguities.strongest().orElse(null));
   }
 
-  /**
-   * Drops the transactions that spell out the initial state, and marks the keys that others set to
-   * 0.
-   */
-  private void resolveZeros(Ambiguities ambiguities) {
-    Set<Integer> started = new HashSet<>();
-    transactions.removeIf(each ->
-        each.committed()
-            && started.add(each.process())
-            && each.operations().stream().allMatch(Operation::writesInitialValue));
-    for (Transaction each : transactions) {
-      for (Operation operation : each.operations()) {
-        if (each.committed() && operation.writesInitialValue()) {
-          operation.key().isZeroWritten = true;
-          ambiguities.add(
-              new Doubt(
-                  "a transaction writes 0, which is also the initial value, so reads of 0 are ambiguous",
-                  false));
-        }
-      }
-    }
-  }
-
   private static void append(Transaction transaction, HistoryBuilder builder) {
     Json[] requests = new Json[transaction.operations().size()];
     Json[] results = new Json[requests.length];
@@ -179,9 +155,11 @@ final class PlumeHistory {
       Operation operation = transaction.operations().get(i);
       Key key = operation.key();
       requests[i] =
-          operation.writes() ? microOperation(WRITE, key.name, operation.value()) : key.emptyRead;
-      boolean hasResult =
-          !operation.writes() && (key.isZeroWritten || !operation.value().equals(INITIAL_VALUE));
+          operation.writes()
+              ? microOperation(
+                  WRITE, key.name, operation.writesInitialValue() ? Json.NULL : operation.value())
+              : key.emptyRead;
+      boolean hasResult = !operation.writes() && !operation.value().equals(INITIAL_VALUE);
       results[i] = hasResult ? microOperation(READ, key.name, operation.value()) : requests[i];
     }
     Event invocation = Event.invoke(transaction.process(), "txn", null, Json.array(requests));

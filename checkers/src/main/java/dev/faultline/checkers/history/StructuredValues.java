@@ -8,10 +8,22 @@ import org.jspecify.annotations.Nullable;
 /** Converts arguments and results that other programs write as objects to their plain forms. */
 public final class StructuredValues {
 
-  /** Names of a flag that is true if a read found its key. */
-  private static final List<String> PRESENCE_FLAGS = List.of("exists", "exist", "found", "present");
-
   private StructuredValues() {}
+
+  /** Returns whether {@code value} is what many recorders write for a field that was never set. */
+  public static boolean isZero(Json value) {
+    return value instanceof Json.Null
+        || (value instanceof Json.Text(String text) && text.isEmpty())
+        || (value instanceof Json.Int(long number) && number == 0)
+        || (value instanceof Json.Bool(boolean flag) && !flag)
+        || (value instanceof Json.Array(List<Json> values) && values.isEmpty())
+        || (value instanceof Json.Obj(Map<String, Json> members) && members.isEmpty());
+  }
+
+  /** Returns whether {@code result} only says that an operation succeeded, as {@code "OK"} does. */
+  public static boolean isAcknowledgment(Json result) {
+    return result.equals(Json.of(true)) || ReportedOutcome.of(result) == ReportedOutcome.OK;
+  }
 
   /**
    * Returns the content of a result that is wrapped in an object with one member, such as {@code
@@ -59,10 +71,7 @@ public final class StructuredValues {
     }
     String flag = presenceFlag(members);
     Json value = firstMemberWithMeaning(members, EventMember.VALUE);
-    long annotations =
-        members.keySet().stream()
-            .filter(name -> EventMember.isAnnotation(name) || EventMember.isDescriptive(name))
-            .count();
+    long annotations = members.keySet().stream().filter(EventMember::isMetadata).count();
     if (flag == null || members.size() != annotations + (value == null ? 1 : 2)) {
       return result;
     }
@@ -73,10 +82,9 @@ public final class StructuredValues {
   }
 
   /** Returns the name of the member that states whether a read found its key, or null. */
-  static @Nullable String presenceFlag(Map<String, Json> members) {
+  private static @Nullable String presenceFlag(Map<String, Json> members) {
     for (Map.Entry<String, Json> member : members.entrySet()) {
-      if (member.getValue() instanceof Json.Bool
-          && PRESENCE_FLAGS.stream().anyMatch(member.getKey()::equalsIgnoreCase)) {
+      if (member.getValue() instanceof Json.Bool && EventMember.FOUND.rank(member.getKey()) >= 0) {
         return member.getKey();
       }
     }

@@ -26,15 +26,13 @@ public final class Synonyms {
       Map.ofEntries(
           entry("get", "read"),
           entry("del", "delete"),
+          entry("compareandset", "cas"),
+          entry("compareandswap", "cas"),
           entry("put", "write"),
           entry("set", "write"),
           entry("lock", ACQUIRE),
           entry("trylock", ACQUIRE),
-          entry("try_lock", ACQUIRE),
-          entry("try-lock", ACQUIRE),
           entry("tryacquire", ACQUIRE),
-          entry("try_acquire", ACQUIRE),
-          entry("try-acquire", ACQUIRE),
           entry("unlock", "release"),
           entry("inc", ADD),
           entry("incr", ADD),
@@ -76,7 +74,9 @@ public final class Synonyms {
     if (finalRead != null && finalRead.matches()) {
       return canonical(finalRead.group(1) == null ? finalRead.group(2) : finalRead.group(1));
     }
-    return CANONICAL_NAMES.contains(lower) ? lower : CANONICAL_BY_SYNONYM.getOrDefault(lower, f);
+    return CANONICAL_NAMES.contains(lower)
+        ? lower
+        : CANONICAL_BY_SYNONYM.getOrDefault(EventMember.normalize(lower), f);
   }
 
   /** Returns whether {@code f} names a read at the end of a test, such as {@code final-read}. */

@@ -108,7 +108,9 @@ record TimeScale(long origin, long toNanos) {
 
   private static long secondsOrMillisToNanos(BigDecimal number) {
     long unit =
-        number.compareTo(BigDecimal.valueOf(MAX_UNIX_SECONDS)) < 0 ? SECOND_NANOS : MILLI_NANOS;
+        number.compareTo(BigDecimal.valueOf(MAX_UNIX_SECONDS)) < 0
+            ? SECOND_NANOS
+            : number.longValue() / MICRO_NANOS < MAX_UNIX_SECONDS ? MILLI_NANOS : MICRO_NANOS;
     return number.multiply(BigDecimal.valueOf(unit)).longValue();
   }
 
@@ -124,5 +126,13 @@ record TimeScale(long origin, long toNanos) {
     } catch (DateTimeException | ArithmeticException unused) {
       return OptionalLong.empty();
     }
+  }
+
+  static boolean hasFraction(Json time) {
+    return time instanceof Json.Real
+        || time instanceof Json.Decimal
+        || (time instanceof Json.Text(String text)
+            && text.contains(".")
+            && NUMBER.matcher(text).matches());
   }
 }

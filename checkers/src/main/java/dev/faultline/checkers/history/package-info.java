@@ -29,9 +29,11 @@
  * builds each event from its members, using the names listed in {@link
  * dev.faultline.checkers.history.EventMember}. Unrecognized data that may be significant is
  * reported as an ambiguity, a {@link dev.faultline.checkers.history.Doubt}, so that no verdict
- * depends on ignored data. Importers collect such data in {@code Doubts}. Timestamps may go
- * backwards. {@code EventOrderResolver} then determines what is known about the order, without
- * changing any timestamp.
+ * depends on ignored data. Importers collect such data in {@code Ambiguities}, and the
+ * linearizability checker adds the values that its model does not use. {@code OperationReader}
+ * derives outcomes and results; {@link dev.faultline.checkers.history.PresumedOutcomes} keeps a
+ * violation from resting on its guesses. Timestamps may go backwards. {@code EventOrderResolver}
+ * then determines what is known about the order, without changing any timestamp.
  *
  * <p>Other inputs, such as tables and Porcupine's HTML visualizations, are converted to one of
  * these formats while they are read. {@link dev.faultline.checkers.history.HistoryInput} offers the
@@ -54,8 +56,8 @@
  * }
  * }</pre>
  *
- * <p>Tested by {@code HistoryReaderTest}, {@code HistoryImportTest}, {@code MemberResolverTest} and
- * {@code EventOrderResolverTest}.
+ * <p>Tested by {@code GeneratedLayoutsTest}, {@code HistoryReaderTest}, {@code HistoryImportTest},
+ * {@code MemberResolverTest} and {@code EventOrderResolverTest}.
  */
 @NullMarked
 package dev.faultline.checkers.history;

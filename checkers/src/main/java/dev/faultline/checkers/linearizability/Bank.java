@@ -1,5 +1,6 @@
 package dev.faultline.checkers.linearizability;
 
+import dev.faultline.checkers.history.Synonyms;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
@@ -154,5 +155,10 @@ record Bank(String name, Json total, boolean overdraft)
       case Json.Array(List<Json> balances) -> balances;
       default -> List.of(read.result());
     };
+  }
+
+  @Override
+  public boolean usesResult(Call call) {
+    return Synonyms.canonical(call.f()).equals(READ);
   }
 }

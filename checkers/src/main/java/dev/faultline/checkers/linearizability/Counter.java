@@ -124,4 +124,10 @@ record Counter(Answer answer) implements BuiltInModel<Long>, ObjectAlgorithm {
       default -> UnsupportedCallException.unknownFunctionMessage(name(), call);
     };
   }
+
+  /** Choosing the plain model declares that the numbers which additions return mean nothing. */
+  @Override
+  public boolean usesResult(Call call) {
+    return call.result() instanceof Json.Int || BuiltInModel.super.usesResult(call);
+  }
 }

@@ -9,6 +9,7 @@ import dev.faultline.checkers.linearizability.operations.Limits;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,9 +17,14 @@ import org.jspecify.annotations.Nullable;
  * The operations of one key, converted for a model either individually or to columnar form.
  *
  * @param invocations the indexes of the key's invocations in {@code history}
+ * @param indeterminate the invocations whose outcome is unknown, whatever their completions say
  */
 @SuppressWarnings("ArrayRecordComponent") // It is never compared.
-public record KeyHistory(History history, Model<?> model, int[] invocations) {
+public record KeyHistory(History history, Model<?> model, int[] invocations, BitSet indeterminate) {
+
+  public KeyHistory(History history, Model<?> model, int[] invocations) {
+    this(history, model, invocations, new BitSet());
+  }
 
   /**
    * Groups the invocation indexes of {@code history} by key, with keys in order of first
@@ -94,7 +100,8 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
    */
   public TimedOperation operation(int invocation) {
     int completion = history.counterpart(invocation);
-    EventType completionType = completion < 0 ? EventType.INFO : history.type(completion);
+    EventType completionType =
+        completion < 0 || indeterminate.get(invocation) ? EventType.INFO : history.type(completion);
     Json value = completionType == EventType.OK ? history.value(completion) : Json.NULL;
     Call.Answer answer =
         switch (completionType) {

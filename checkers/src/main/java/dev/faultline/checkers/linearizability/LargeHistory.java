@@ -10,6 +10,7 @@ import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.history.HistoryReader;
 import dev.faultline.checkers.history.HistorySize;
 import dev.faultline.checkers.history.HistoryTooLargeException;
+import dev.faultline.checkers.history.Origin;
 import dev.faultline.checkers.linearizability.operations.Limits;
 import dev.faultline.checkers.linearizability.operations.Limits.BudgetExceededException;
 import dev.faultline.checkers.linearizability.operations.Operations;
@@ -277,7 +278,7 @@ public final class LargeHistory {
 
   private History read(Part part) throws IOException {
     Limits limits = limits();
-    HistoryBuilder builder = new HistoryBuilder();
+    HistoryBuilder builder = new HistoryBuilder().importedAs(new Origin("", false, false));
     int[] positions = new int[Math.toIntExact(part.size())];
     HistoryReader.scan(
         file,

@@ -47,6 +47,9 @@ public final class Models {
               "txn [[\"r\", k, null], [\"w\", k, v]] over several registers",
               initial -> Optional.of(new MultiRegister(initial))),
           parameterlessEntry(new AppendKv(), "get, put s, append s (Porcupine's kv)"),
+          parameterlessEntry(
+              new MapEntry(List.of("write", "delete", "append")),
+              "a register whose write, delete and append return the previous value"),
           parameterlessEntry(Semaphore.mutex(), "acquire, release; any client may release"),
           parameterlessEntry(Semaphore.ownedMutex(), "a mutex that only its holder may release"),
           parameterlessEntry(
@@ -135,6 +138,12 @@ public final class Models {
     int equals = name.indexOf('=');
     if (equals < 0 || names().contains(name)) {
       return createModel(name, Json.NULL);
+    }
+    if (name.startsWith("map=")) {
+      List<String> returning = List.of(name.substring(equals + 1).split(",", -1));
+      return MapEntry.PARAMETERS.containsAll(returning)
+          ? Optional.of(new MapEntry(returning))
+          : Optional.empty();
     }
     if (name.endsWith("=found")) {
       return createModel(name.substring(0, equals), Register.INFERRED)

@@ -1,5 +1,6 @@
 package dev.faultline.checkers.linearizability;
 
+import dev.faultline.checkers.history.Synonyms;
 import dev.faultline.checkers.json.Json;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -97,5 +98,10 @@ record NumberRegister(Counter counter) implements BuiltInModel<Json> {
   @Override
   public @Nullable String problem(Call call) {
     return isAddition(call) ? null : REGISTER.problem(call);
+  }
+
+  @Override
+  public boolean usesResult(Call call) {
+    return REGISTER.usesResult(call) || Synonyms.canonical(call.f()).startsWith("add");
   }
 }

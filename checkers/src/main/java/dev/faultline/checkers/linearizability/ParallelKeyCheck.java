@@ -38,6 +38,7 @@ final class ParallelKeyCheck {
   private final long memoryBytes;
   private final long deadlineNanos;
   private final Report report;
+  private final UnusedValues unusedValues;
 
   /** The invocations of each key. */
   private final int[][] invocationsByKey;
@@ -55,6 +56,8 @@ final class ParallelKeyCheck {
     this.deadlineNanos = limits.deadlineNanos();
     this.report = report;
     invocationsByKey = KeyHistory.invocationsByKey(history, limits);
+    unusedValues = new UnusedValues(history, checker.model, limits);
+    report.addUnused(unusedValues);
   }
 
   int clientOperationCount() {
@@ -179,7 +182,7 @@ final class ParallelKeyCheck {
         checker.model instanceof Register register
             ? register.in(history, invocations)
             : checker.model;
-    KeyHistory recorded = new KeyHistory(history, model, invocations);
+    KeyHistory recorded = new KeyHistory(history, model, invocations, unusedValues.indeterminate);
     Operations operations;
     try {
       operations = recorded.encode(limits);

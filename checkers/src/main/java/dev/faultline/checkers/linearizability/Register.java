@@ -171,4 +171,9 @@ record Register(String name, boolean withCas, Json initial, Json deletedValue)
         ? null
         : "the value of a cas must be [expected, new], not " + JsonWriter.toString(call.argument());
   }
+
+  @Override
+  public boolean usesResult(Call call) {
+    return Synonyms.canonical(call.f()).equals(READ);
+  }
 }

@@ -5,6 +5,7 @@ import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Times;
 import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.history.Doubt;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.search.SearchResult;
@@ -16,7 +17,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +49,10 @@ final class Report {
 
   private final List<Finding> lostMessageFindings = new ArrayList<>();
   private int keyCount;
+  private boolean ignoresDeleteFlags;
+  private @Nullable String unusedArgument;
+  private @Nullable String unusedResult;
+  private final Set<String> mapParameters = new TreeSet<>();
   private long operationCount;
   private boolean anyOperationCompleted;
   private long redeliveries;
@@ -161,7 +168,20 @@ final class Report {
     }
   }
 
+  synchronized void addUnused(UnusedValues values) {
+    unusedArgument = unusedArgument == null ? values.unusedArgument : unusedArgument;
+    unusedResult = unusedResult == null ? values.unusedResult : unusedResult;
+    ignoresDeleteFlags |= values.ignoresDeleteFlags;
+    mapParameters.addAll(values.mapParameters);
+  }
+
   synchronized CheckResult result() {
+    return unusedArgument == null || unsupportedCall != null
+        ? resultOfKeys()
+        : resultOfKeys().doubted(new Doubt(unusedArgument, true));
+  }
+
+  private CheckResult resultOfKeys() {
     if (violatingKeyCount > 0) {
       String others =
           violatingKeyCount == 1
@@ -174,6 +194,9 @@ final class Report {
     if (unsupportedCall != null) {
       String problem = String.valueOf(unsupportedCall.getMessage());
       return result(Verdict.unknown(problem), problem);
+    }
+    if (unusedResult != null) {
+      return result(Verdict.unknown(unusedResult), unusedResult);
     }
     if (firstUnknownReason != null) {
       String others =
@@ -193,6 +216,9 @@ final class Report {
             + Plurals.of(operationCount, "operation")
             + " on "
             + Plurals.of(keyCount, "key")
+            + (ignoresDeleteFlags
+                ? "; delete always returns false or 0, which only --model map=existed uses"
+                : "")
             + (redeliveries == 0
                 ? ""
                 : "; "
@@ -220,6 +246,10 @@ final class Report {
     details.put("invalidKeys", Json.of(violatingKeyCount));
     details.put("unknownKeys", Json.of(undecidedKeyCount));
     details.put("keptOperations", Json.of(counterexampleOperations));
+    if (unusedResult != null && (model instanceof Register || model instanceof AppendKv)) {
+      details.put(
+          LinearizabilityChecker.FULLER_MODEL, Json.of("map=" + String.join(",", mapParameters)));
+    }
     if (redeliveries > 0) {
       details.put("redeliveries", Json.of(redeliveries));
     }

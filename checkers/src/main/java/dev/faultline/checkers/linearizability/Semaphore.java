@@ -172,4 +172,14 @@ record Semaphore(String name, boolean dependsOnProcess, int maxOwners, int maxPe
             held.values().stream().flatMap(Deque::stream).limit(relevantCount),
             Stream.of(impossible)));
   }
+
+  @Override
+  public boolean usesResult(Call call) {
+    return false;
+  }
+
+  @Override
+  public boolean usesArgument(Call call) {
+    return false;
+  }
 }

@@ -1,6 +1,7 @@
 package dev.faultline.checkers.linearizability;
 
 import dev.faultline.checkers.history.StructuredValues;
+import dev.faultline.checkers.history.Synonyms;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.operations.Operations;
@@ -141,5 +142,15 @@ record SetOfValues() implements BuiltInModel<Set<Json>>, ObjectAlgorithm {
           case REMOVE -> elements.remove(call.argument());
           default -> false;
         };
+  }
+
+  @Override
+  public boolean usesResult(Call call) {
+    return call.result() instanceof Json.Bool || Synonyms.canonical(call.f()).equals(READ);
+  }
+
+  @Override
+  public boolean usesArgument(Call call) {
+    return !Synonyms.canonical(call.f()).equals(READ);
   }
 }

@@ -127,4 +127,14 @@ record VersionedRegister()
         ? pair.get(1)
         : call.result();
   }
+
+  @Override
+  public boolean usesResult(Call call) {
+    return REGISTER.usesResult(call) || call.result() instanceof Json.Array;
+  }
+
+  @Override
+  public boolean usesArgument(Call call) {
+    return REGISTER.usesArgument(call) || call.argument() instanceof Json.Array;
+  }
 }

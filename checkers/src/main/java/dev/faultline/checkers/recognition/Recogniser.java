@@ -124,6 +124,7 @@ public final class Recogniser {
   private final Set<ValueForm> unwrappedReads = EnumSet.noneOf(ValueForm.class);
 
   private boolean sawSendOrPoll;
+  private boolean writesEmptyText;
   private final MicroOperationNames microOperations = new MicroOperationNames();
   private final InitialValue initial = new InitialValue();
   private final PreexistingData preexistingData = new PreexistingData();
@@ -224,6 +225,7 @@ public final class Recogniser {
         balances.recordRead(value);
       }
     } else if (!isResult && WRITE_FUNCTIONS.contains(f)) {
+      writesEmptyText |= value instanceof Json.Text(String text) && text.isEmpty();
       initial.recordWrite(key == null ? "" : key);
       writtenForms.add(f.equals("cas") ? ValueForm.ofLastElement(value) : form);
     }
@@ -289,7 +291,14 @@ public final class Recogniser {
           && signatureOf("append").returnsAny(EnumSet.of(INTEGER, MAP, VERSIONED, LIST))) {
         return List.of();
       }
-      return singleCandidate("append-kv", "get, put and append of strings");
+      Candidate strings = new Linearizable("append-kv", "get, put and append of strings");
+      return writesEmptyText
+              && !functions.contains("append")
+              && signatureOf("read").returnsAny(EnumSet.of(NULL))
+          ? List.of(
+              new Linearizable("cas-register", "an empty string differs from an absent key"),
+              strings)
+          : List.of(strings);
     }
     if (callsOnly("read", "write", "cas", "delete")) {
       return registerCandidates();

@@ -7,7 +7,11 @@ import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.json.Members;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,10 +29,13 @@ final class MicroOperations {
   final ScanExpander scans;
   private boolean hasSeenScan;
 
-  MicroOperations(Transactions transactions) {
+  /** The committed inserts of each key, less its deletes. */
+  private final Map<Integer, Integer> netInsertsByKey = new TreeMap<>();
+
+  MicroOperations(Transactions transactions, ScanWindow window) {
     this.transactions = transactions;
     this.workload = transactions.workload;
-    this.scans = new ScanExpander(transactions);
+    this.scans = new ScanExpander(transactions, window);
   }
 
   /** Gives the reads and deletes of a transaction a third part if they have none. */
@@ -146,12 +153,16 @@ final class MicroOperations {
   }
 
   /** Registers the keys of a transaction that is added later. */
-  void addKeys(List<Json> operations, EventType outcome) {
+  void addKeys(List<Json> operations, Transaction transaction) {
     for (Json operation : operations) {
       List<Json> parts = Members.elements(operation);
       if (!isScan(parts)) {
-        int unused = transactions.versions.key(parts.get(1));
-      } else if (outcome == EventType.OK) {
+        int key = transactions.versions.key(parts.get(1));
+        if (!isRead(parts)) {
+          scans.lifetimes.addWrite(key, transaction);
+        }
+      } else if (transaction.isOk()) {
+        scans.lifetimes.addScan(transaction);
         scans.registerKeys(parseScanSelection(parts), parts.get(2));
       }
     }
@@ -171,6 +182,11 @@ final class MicroOperations {
       int key = transactions.versions.key(parts.get(1));
       if (!isRead(parts)) {
         transactions.addWrite(key, parts.get(2));
+        if (parts.get(2) instanceof Json.Null
+            ? outcome != EventType.FAIL
+            : outcome == EventType.OK && functionName(parts).equals("insert")) {
+          netInsertsByKey.merge(key, parts.get(2) instanceof Json.Null ? -1 : 1, Integer::sum);
+        }
       } else if (outcome == EventType.OK) {
         transactions.addRead(key, parts.get(2));
       } else {
@@ -184,6 +200,47 @@ final class MicroOperations {
         transactions.recordRevision(headerRevision);
       }
     }
+  }
+
+  /**
+   * Reports the inserts and deletes that are more than plain writes. Call this once the history is
+   * complete.
+   */
+  void reportConditionalWrites() {
+    VersionTable versions = transactions.versions;
+    netInsertsByKey.forEach((key, inserts) -> {
+      if (inserts > 1) {
+        transactions.problems.add(
+            0,
+            HistoryProblems.ENTIRE_TRANSACTION,
+            "two inserts of "
+                + versions.keyName(key)
+                + " committed without a delete; record an upsert as w, and an insert that needs an absent key as a read of null and a w");
+      }
+    });
+    IntPredicate isComposite = key -> versions.name(key) instanceof Json.Array;
+    if (netInsertsByKey.keySet().stream().anyMatch(isComposite::test)
+        && IntStream.range(0, transactions.operationCount())
+            .noneMatch(
+                op -> !transactions.isDelete(op) && isComposite.test(transactions.key(op)))) {
+      transactions.problems.addUnparsable(
+          0,
+          HistoryProblems.ENTIRE_TRANSACTION,
+          "a delete seems to name a range; record it as a scan, and a delete of each row");
+      transactions.ignoredKeys.set(0, versions.keyCount());
+    }
+  }
+
+  /**
+   * Returns whether a malformed step can have changed only the key that it names. A second key may
+   * end a range.
+   */
+  static boolean writesOneKey(List<Json> parts) {
+    return parts.size() > 1
+        && Selection.isOrdered(parts.get(1))
+        && (List.of("w", "append", "insert").contains(functionName(parts))
+            || (functionName(parts).equals(DELETE)
+                && (parts.size() == 2 || parts.get(2).getClass() != parts.get(1).getClass())));
   }
 
   private static boolean isRead(List<Json> parts) {

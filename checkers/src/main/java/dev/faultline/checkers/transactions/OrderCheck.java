@@ -1,5 +1,6 @@
 package dev.faultline.checkers.transactions;
 
+import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.transactions.graph.Deadline;
 import dev.faultline.checkers.transactions.graph.Deadline.OutOfTimeException;
 import dev.faultline.checkers.transactions.models.Anomaly;
@@ -51,6 +52,9 @@ final class OrderCheck {
   private @Nullable Refutation refutation;
   private @Nullable String undecidedReason;
 
+  /** Present if an order fits only the limited scans; see {@link ScanWindow}. */
+  Optional<Set<Json>> keysMissedByScans = Optional.empty();
+
   OrderCheck(TransactionAnalysis analysis, Deadline deadline, long memoryBytes) {
     this.analysis = analysis;
     this.deadline = deadline;
@@ -76,7 +80,8 @@ final class OrderCheck {
     for (ConsistencyModel model : options.models().stream().sorted().toList()) {
       Optional<Level> level = Level.of(model);
       if (model == ConsistencyModel.REPEATABLE_READ
-          && !analysis.transactions.scans.omitted().isEmpty()) {
+          && !(analysis.transactions.scans.omitted().isEmpty()
+              && analysis.transactions.limitedScans.isEmpty())) {
         boolean unused =
             holds(Level.MONOTONIC_ATOMIC_VIEW) && holdsIfPhantomsAllowed(Level.SERIALIZABLE);
       } else if (level.isPresent()) {
@@ -196,6 +201,41 @@ final class OrderCheck {
   }
 
   private Outcome searchAndVerifyByReplay(CommittedHistory committed, Level level) {
+    Transactions transactions = analysis.transactions;
+    // Where reads may be stale, the empty initial state explains every row that a scan lacks.
+    boolean mayBeStale =
+        level.reads() == Level.Reads.COMMITTED || committed.scans().allowsPhantoms();
+    if (transactions.limitedScans.isEmpty()
+        || (mayBeStale && transactions.versions.preloadedKeyCount() == 0)) {
+      return search(committed, level);
+    }
+    // The other rows can be verified only against snapshots.
+    Level strong =
+        weakestFromSnapshotIsolationUp(each -> ModelLattice.implies(each.model(), level.model()))
+            .filter(this::isSearchable)
+            .orElse(level);
+    Outcome outcome = search(committed, strong);
+    Set<Json> missed = Set.of();
+    if (outcome instanceof Schedule schedule && !strong.isWeak()) {
+      try {
+        missed = ScanWindow.missedKeys(transactions, schedule, deadline);
+      } catch (OutOfTimeException unused) {
+        return new Outcome.Undecided("the replay of the scans timed out; give the check more time");
+      }
+      if (missed.isEmpty()) {
+        return schedule;
+      }
+    } else if (strong != level) {
+      outcome = search(committed, level);
+    }
+    if (!(outcome instanceof Schedule)) {
+      return outcome;
+    }
+    keysMissedByScans = Optional.of(missed);
+    return new Outcome.Undecided("the scans must be checked against more keys");
+  }
+
+  private Outcome search(CommittedHistory committed, Level level) {
     Outcome outcome = OrderSearch.decide(committed, level, deadline, memoryBytes);
     if (!(outcome instanceof Schedule schedule)) {
       return outcome;

@@ -27,6 +27,8 @@ final class ReadAnomalies {
 
   private final int[] firstGarbage;
 
+  private boolean allowsChangedReads;
+
   ReadAnomalies(Transactions transactions, AnomalyCollector anomalies) {
     this.transactions = transactions;
     this.versions = transactions.versions;
@@ -70,7 +72,8 @@ final class ReadAnomalies {
             transactions.key(read),
             key -> "one scan of T1 returned " + key + " twice",
             t);
-      } else if (transactions.sharesKey(read) && contradictsEarlierOperations(t, read)) {
+      } else if (transactions.sharesKey(read)
+          && (allowsChangedReads ? missesOwnWrite(read) : contradictsEarlierOperations(t, read))) {
         boolean isChanged = isWritten(transactions.firstOperation(t), read, read);
         anomalies.add(
             Anomaly.INTERNAL,
@@ -96,6 +99,37 @@ final class ReadAnomalies {
     transactions.scans.reads().stream()
         .filter(transactions::isRead)
         .forEach(this::checkRowMatchesScanPredicate);
+  }
+
+  /**
+   * Returns whether some read misses a write of its own transaction. If so, only such reads are
+   * reported as internal anomalies.
+   */
+  boolean restrictToMissedOwnWrites() {
+    allowsChangedReads =
+        IntStream.range(0, transactions.operationCount())
+            .filter(transactions::sharesKey)
+            .anyMatch(op ->
+                (transactions.isRead(op) || transactions.isOmittedByScan(op))
+                    && missesOwnWrite(op));
+    return allowsChangedReads;
+  }
+
+  private boolean missesOwnWrite(int read) {
+    int length = transactions.length(read);
+    for (int op = read - 1;
+        op >= transactions.firstOperation(transactions.transactionOf(read));
+        op--) {
+      if (transactions.isWrite(op) && transactions.key(op) == transactions.key(read)) {
+        if (transactions.workload == Workload.WR) {
+          return !transactions.explains(transactions.value(op), read);
+        }
+        if (--length < 0 || transactions.versionRead(read, length) != transactions.value(op)) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private boolean readsFinalCommittedRegisterWrite(int read) {

@@ -265,8 +265,8 @@ final class Replay {
     IntList log = logs.get(transactions.key(read));
     int seen = logLength[read] == 0 ? NONE : log.get(logLength[read] - 1);
     int missed = logLength[read] == log.size() ? NONE : log.get(logLength[read]);
-    boolean mustSeeOwnWrite = level.reads() != Reads.COMMITTED && level.reads() != Reads.MONOTONIC;
-    if (ownWrite != NONE && mustSeeOwnWrite) {
+
+    if (ownWrite != NONE) {
       return seen == ownWrite;
     }
     if (seen != NONE && transactions.transactionOf(seen) == t) {

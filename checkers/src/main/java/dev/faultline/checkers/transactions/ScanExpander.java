@@ -6,6 +6,7 @@ import dev.faultline.checkers.json.Members;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +48,13 @@ final class ScanExpander {
 
   private long omittedKeyBudget = Runtime.getRuntime().maxMemory() / OMITTED_KEY_BYTES;
 
-  ScanExpander(Transactions transactions) {
+  private final ScanWindow window;
+  final KeyLifetimes lifetimes;
+  private boolean hasOnlyOrderedKeys;
+
+  ScanExpander(Transactions transactions, ScanWindow window) {
+    this.window = window;
+    this.lifetimes = new KeyLifetimes(window, transactions.versions);
     this.transactions = transactions;
     this.versions = transactions.versions;
   }
@@ -128,6 +135,13 @@ final class ScanExpander {
       allKeyIds.stream()
           .filter(key -> Selection.isOrdered(versions.name(key)))
           .forEach(key -> keyIdsInKeyOrder.put(versions.name(key), key));
+      hasOnlyOrderedKeys = keyIdsInKeyOrder.size() == allKeyIds.size();
+      // The writes before the first scan have not been registered.
+      IntStream.range(0, transactions.operationCount())
+          .filter(transactions::isWrite)
+          .forEach(write ->
+              lifetimes.addWrite(
+                  transactions.key(write), transactions.get(transactions.transactionOf(write))));
     }
     if (selection instanceof Selection.Range range) {
       return rangesAreUnreliable ? List.of() : range.valuesInRange(keyIdsInKeyOrder);
@@ -150,6 +164,13 @@ final class ScanExpander {
     if (result instanceof Json.Null) {
       problem.accept("has no result; record {} if it returned no rows");
       return;
+    }
+    if (selection instanceof Selection.Range(Json from, Json to) && from.equals(to)) {
+      problem.accept("covers no key, because a range excludes its end");
+    }
+    if (hasOnlyOrderedKeys && isWide(covered)) {
+      transactions.limitedScans.set(transactions.operationCount() - 1);
+      covered = lifetimes.keysNear(transaction, selection);
     }
     Set<Integer> returned = new HashSet<>();
     for (Map.Entry<Integer, Json> row : parseRows(result)) {
@@ -174,6 +195,15 @@ final class ScanExpander {
         transactions.addScanned(key, null);
       }
     }
+  }
+
+  /** Counting all keys of a range would take linear time. */
+  private boolean isWide(Collection<Integer> keys) {
+    Iterator<Integer> each = keys.iterator();
+    for (int count = 0; count < window.maxKeys() && each.hasNext(); count++) {
+      each.next();
+    }
+    return each.hasNext();
   }
 
   /**

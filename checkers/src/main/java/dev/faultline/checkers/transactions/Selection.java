@@ -34,7 +34,8 @@ sealed interface Selection {
           && (to instanceof Json.Null || KEY_ORDER.compare(key, to) < 0);
     }
 
-    <V> Collection<V> valuesInRange(NavigableMap<Json, V> keys) {
+    @Override
+    public <V> Collection<V> valuesInRange(NavigableMap<Json, V> keys) {
       NavigableMap<Json, V> tail = from instanceof Json.Null ? keys : keys.tailMap(from, true);
       return (to instanceof Json.Null ? tail : tail.headMap(to)).values();
     }
@@ -92,6 +93,11 @@ sealed interface Selection {
   /** Returns whether {@link #KEY_ORDER} applies to {@code key}. */
   static boolean isOrdered(Json key) {
     return key instanceof Json.Int || key instanceof Json.Text;
+  }
+
+  /** Returns a view of the values of those {@code keys} that the scan covers. */
+  default <V> Collection<V> valuesInRange(NavigableMap<Json, V> keys) {
+    return keys.values();
   }
 
   /** Returns whether the scan returns a key that it covers, if the key has {@code value}. */

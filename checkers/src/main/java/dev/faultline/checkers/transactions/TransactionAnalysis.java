@@ -2,6 +2,7 @@ package dev.faultline.checkers.transactions;
 
 import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.transactions.Dependencies.VersionOrder;
 import dev.faultline.checkers.transactions.graph.Cycle;
 import dev.faultline.checkers.transactions.graph.CycleSearch;
@@ -18,9 +19,11 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +71,9 @@ final class TransactionAnalysis {
   private @Nullable OrderCheck orderCheck;
   private boolean isSearchSkipped;
 
+  /** Whether a weak model is violated by a read that misses a write of its own transaction. */
+  boolean missesOwnWrite;
+
   /** The first, short search for an order, if it found that there is none. */
   private @Nullable OrderCheck quickRefutation;
 
@@ -96,6 +102,15 @@ final class TransactionAnalysis {
     transactions.versions.assumeNoAbortedReads(forbidden.contains(Anomaly.G1A));
     this.collector = new AnomalyCollector(transactions.versions, options.examples());
     ReadAnomalies reads = new ReadAnomalies(transactions, collector);
+    // The weak levels allow a repeated read to differ, but presuppose that a transaction sees its
+    // own writes.
+    if (!forbidden.contains(Anomaly.INTERNAL)
+        && options.models().stream()
+            .anyMatch(model -> ModelLattice.implies(model, ConsistencyModel.READ_COMMITTED))
+        && reads.restrictToMissedOwnWrites()) {
+      missesOwnWrite = true;
+      forbidden.add(Anomaly.INTERNAL);
+    }
     this.dependencies =
         new Dependencies(
             transactions,
@@ -210,7 +225,11 @@ final class TransactionAnalysis {
     attempt.run(options);
     Refutation refutation = attempt.refutation();
     quickRefutation = refutation != null && refutation.isMinimal() ? attempt : null;
-    orderCheck = attempt.refutation() == null && attempt.undecidedReason() == null ? attempt : null;
+    orderCheck =
+        attempt.refutation() == null
+                && (attempt.undecidedReason() == null || attempt.keysMissedByScans.isPresent())
+            ? attempt
+            : null;
     return orderCheck != null;
   }
 
@@ -378,6 +397,13 @@ final class TransactionAnalysis {
     return orderCheck == null ? null : orderCheck.witness();
   }
 
+  /** Is present if the analysis must be repeated with a wider {@link ScanWindow}. */
+  Optional<Set<Json>> keysMissedByScans() {
+    return orderCheck == null || !violations().isEmpty()
+        ? Optional.empty()
+        : orderCheck.keysMissedByScans;
+  }
+
   boolean forbids(Anomaly anomaly) {
     return forbidden.contains(anomaly);
   }
@@ -425,7 +451,7 @@ final class TransactionAnalysis {
       return Verdict.unknown(
           "the check timed out while searching for cycles; give the check more time");
     }
-    if (graph.isEmpty() && !hasAmbiguousReads()) {
+    if (graph.isEmpty() && !hasAmbiguousReads() && transactions.limitedScans.isEmpty()) {
       return Verdict.unknown("no transaction depends on another, so nothing was tested");
     }
     List<String> undetectable = forbidden.undetectable();
@@ -465,6 +491,10 @@ final class TransactionAnalysis {
     }
     if (ruledOutByAll != null) {
       return ModelLattice.partitionWeakest(ruledOutByAll);
+    }
+    if (missesOwnWrite) {
+      return ModelLattice.ruledOutBy(
+          Stream.concat(unconditional.stream(), Stream.of(Anomaly.G1B)).toList());
     }
     if (guarantee != null) {
       return ModelLattice.ruledOutBy(

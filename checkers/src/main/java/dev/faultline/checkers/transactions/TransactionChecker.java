@@ -9,11 +9,15 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryFormat;
 import dev.faultline.checkers.history.HistoryFormatException;
 import dev.faultline.checkers.history.HistoryImport;
+import dev.faultline.checkers.history.PresumedOutcomes;
+import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.transactions.graph.Deadline;
 import dev.faultline.checkers.transactions.graph.Dependency;
+import dev.faultline.checkers.transactions.search.Level;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
@@ -112,10 +116,14 @@ public final class TransactionChecker implements Checker {
 
   @Override
   public CheckResult check(Recording recording, Budget budget) {
+    return check(recording, budget, firstWindow());
+  }
+
+  CheckResult check(Recording recording, Budget budget, ScanWindow window) {
     long startNanos = System.nanoTime();
-    Transactions transactions = TransactionReader.read(recording.history(), workload, initial);
-    TransactionAnalysis analysis = analyse(transactions, startNanos, budget);
-    if (mayDependOnInitialState(transactions, analysis)) {
+    TransactionAnalysis analysis =
+        analyse(recording.history(), initial, window, startNanos, budget);
+    if (mayDependOnInitialState(analysis.transactions, analysis)) {
       analysis = recheckWithAnyInitialState(analysis, recording.history(), startNanos, budget);
     }
     return report(analysis, startNanos);
@@ -132,17 +140,29 @@ public final class TransactionChecker implements Checker {
     long startNanos = System.nanoTime();
     Observations observations = new Observations();
     Transactions transactions =
-        TransactionReader.read(file, workload, initial, observations).orElse(null);
+        TransactionReader.read(file, workload, initial, firstWindow(), observations).orElse(null);
     UnaryOperator<CheckResult> withEvidence = observations::require;
     if (transactions == null) {
       History history = HistoryImport.read(file, Optional.of(HistoryFormat.NDJSON));
-      if (history.otherOrder().isPresent() || history.doubt().isPresent()) {
+      if (history.otherOrder().isPresent()
+          || history.doubt().isPresent()
+          || history.origin().stream().anyMatch(origin -> !origin.layout().isEmpty())
+          || PresumedOutcomes.doubt(history).isPresent()) {
         return check(history, budget);
       }
-      transactions = TransactionReader.read(history, workload, initial);
+      transactions = TransactionReader.read(history, workload, initial, firstWindow());
       withEvidence = result -> Observations.require(history, result);
     }
     TransactionAnalysis analysis = analyse(transactions, startNanos, budget);
+    if (analysis.keysMissedByScans().isPresent()) {
+      analysis =
+          analyse(
+              HistoryImport.read(file, Optional.of(HistoryFormat.NDJSON)),
+              initial,
+              firstWindow().widened(analysis.keysMissedByScans().get()),
+              startNanos,
+              budget);
+    }
     if (mayDependOnInitialState(transactions, analysis)) {
       analysis =
           recheckWithAnyInitialState(
@@ -172,10 +192,7 @@ public final class TransactionChecker implements Checker {
   private TransactionAnalysis recheckWithAnyInitialState(
       TransactionAnalysis guessed, History history, long startNanos, Budget budget) {
     TransactionAnalysis unconstrained =
-        analyse(
-            TransactionReader.read(history, workload, InitialState.UNCONSTRAINED),
-            startNanos,
-            budget);
+        analyse(history, InitialState.UNCONSTRAINED, firstWindow(), startNanos, budget);
     if (unconstrained.violations().isEmpty()) {
       guessed.markDependsOnInitialState();
       return guessed;
@@ -184,6 +201,28 @@ public final class TransactionChecker implements Checker {
     return guessed.transactions.preloadEvidence == InitialStateResolver.Evidence.WEAK
         ? guessed
         : unconstrained;
+  }
+
+  /** Only the order of a level can show that limited scans have missed nothing. */
+  private ScanWindow firstWindow() {
+    return searchesForOrder
+            && options.anomalies().isEmpty()
+            && options.models().stream().allMatch(model -> Level.of(model).isPresent())
+        ? ScanWindow.NARROW
+        : ScanWindow.UNLIMITED;
+  }
+
+  private TransactionAnalysis analyse(
+      History history, InitialState state, ScanWindow window, long startNanos, Budget budget) {
+    for (ScanWindow current = window; ; ) {
+      TransactionAnalysis analysis =
+          analyse(TransactionReader.read(history, workload, state, current), startNanos, budget);
+      Optional<Set<Json>> missed = analysis.keysMissedByScans();
+      if (missed.isEmpty()) {
+        return analysis;
+      }
+      current = current.widened(missed.get());
+    }
   }
 
   private TransactionAnalysis analyse(Transactions transactions, long startNanos, Budget budget) {

@@ -5,6 +5,7 @@ import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryReader;
+import dev.faultline.checkers.history.Origin;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.json.Members;
@@ -51,10 +52,10 @@ final class TransactionReader implements HistoryReader.EventVisitor {
   private int eventCount;
   private @Nullable Observations observations;
 
-  private TransactionReader(Workload workload, InitialState initial) {
+  private TransactionReader(Workload workload, InitialState initial, ScanWindow window) {
     this.initial = initial;
     this.transactions = new Transactions(workload);
-    this.microOperationParser = new MicroOperations(transactions);
+    this.microOperationParser = new MicroOperations(transactions, window);
   }
 
   static Transactions read(History history, Workload workload) {
@@ -62,7 +63,17 @@ final class TransactionReader implements HistoryReader.EventVisitor {
   }
 
   static Transactions read(History history, Workload workload, InitialState initial) {
-    TransactionReader reader = new TransactionReader(workload, initial);
+    return read(history, workload, initial, ScanWindow.UNLIMITED);
+  }
+
+  static Transactions read(
+      History history, Workload workload, InitialState initial, ScanWindow window) {
+    boolean isPresumedEmpty =
+        initial.equals(InitialState.UNDECLARED)
+            && history.origin().filter(Origin::startsEmpty).isPresent();
+    TransactionReader reader =
+        new TransactionReader(workload, isPresumedEmpty ? InitialState.EMPTY : initial, window);
+    reader.transactions.isPresumedEmpty = isPresumedEmpty;
     for (int event = 0; event < history.size(); event++) {
       reader.event(event, history.event(event), null);
     }
@@ -82,9 +93,13 @@ final class TransactionReader implements HistoryReader.EventVisitor {
    * plain transactions. The events are also passed to {@code observations}.
    */
   static Optional<Transactions> read(
-      Path file, Workload workload, InitialState initial, Observations observations)
+      Path file,
+      Workload workload,
+      InitialState initial,
+      ScanWindow window,
+      Observations observations)
       throws IOException {
-    TransactionReader reader = new TransactionReader(workload, initial);
+    TransactionReader reader = new TransactionReader(workload, initial, window);
     reader.observations = observations;
     boolean plain = HistoryReader.visit(file, reader);
     Transactions read = reader.finish(true);
@@ -127,6 +142,7 @@ final class TransactionReader implements HistoryReader.EventVisitor {
     resolver.addDeclaredKeys(microOperationParser.scans);
     deferred.forEach(Runnable::run);
     microOperationParser.scans.reportIncomparable();
+    microOperationParser.reportConditionalWrites();
     if (ignoresAllKeys) {
       transactions.ignoredKeys.set(0, transactions.versions.keyCount());
     }
@@ -186,7 +202,7 @@ final class TransactionReader implements HistoryReader.EventVisitor {
             lastEvent.timeNanos());
     List<Json> steps = ((Json.Array) value).values();
     if (microOperationParser.hasSeenScan()) {
-      microOperationParser.addKeys(steps, outcome);
+      microOperationParser.addKeys(steps, transaction);
       deferred.add(() -> store(transaction, steps, lastEvent));
     } else {
       store(transaction, steps, lastEvent);
@@ -210,7 +226,7 @@ final class TransactionReader implements HistoryReader.EventVisitor {
         if (MicroOperations.isReadOnly(parts)) {
           continue;
         }
-        if (parts.size() > 1 && Selection.isOrdered(parts.get(1))) {
+        if (MicroOperations.writesOneKey(parts)) {
           transactions.ignoredKeys.set(transactions.versions.key(parts.get(1)));
         } else {
           ignoresAllKeys = true;

@@ -157,6 +157,12 @@ final class TransactionReport {
         new ArrayList<>(Explanations.lines(() -> formatter.legend(involvedTransactions)));
     lines.addAll(proof);
     lines.addAll(guaranteeNote());
+    if (analysis.transactions.isPresumedEmpty
+        && (anomaly == Anomaly.GARBAGE_READ
+            || ModelLattice.implied(anomaly).contains(Anomaly.G1C_REALTIME))) {
+      lines.add(
+          "a Jepsen history starts from an empty database; if this one did not, use --initial-state");
+    }
     if (analysis.isOneOfSeveralMatchings()) {
       lines.add(
           "some elements were appended more than once; every other way to match them with their appends has a violation too");

@@ -57,6 +57,12 @@ final class Transactions {
   /** The reads of a key that their scan had already returned. */
   final BitSet duplicateRows = new BitSet();
 
+  /** The scans that a {@link ScanWindow} has limited. */
+  final BitSet limitedScans = new BitSet();
+
+  /** Whether the database is taken to be initially empty only because of the history's format. */
+  boolean isPresumedEmpty;
+
   /** What the history suggests about its undeclared initial state. */
   InitialStateResolver.Evidence preloadEvidence = InitialStateResolver.Evidence.NONE;
 

@@ -65,9 +65,9 @@
  * aborted.
  *
  * <p>A delete is a write of null. {@code ScanExpander} turns a range or predicate read into a read
- * of each key that it covers. Several writes may explain a missing row or a repeated value. The
- * fast pass leaves such {@code AmbiguousReads} to the search, unless only the initial state
- * explains them.
+ * of each key that it covers, within a {@code ScanWindow}. Several writes may explain a missing row
+ * or a repeated value. The fast pass leaves such {@code AmbiguousReads} to the search, unless only
+ * the initial state explains them.
  *
  * <p>The database may have contained data before the test. {@code InitialStateResolver} infers it
  * unless it is declared, and {@code TransactionChecker} then upholds INVALID only if no initial
@@ -81,11 +81,11 @@
  * element was appended twice is excluded, unless {@code RepeatedElements} can try every
  * interpretation. A failed append does not count if the model forbids aborted reads.
  *
- * <p>The fast pass deliberately differs from Elle in five ways. Reading a value that no transaction
- * wrote is an anomaly ({@code garbage-read}). An absent list and an empty list are the same state.
- * Reading a value that the same transaction writes later is a future read for registers too. The
- * version order continues across aborted versions. A transaction that depends only on itself is
- * considered to test nothing.
+ * <p>The fast pass deliberately differs from Elle in six ways. A transaction must see its own
+ * writes from read committed on. Reading a value that no transaction wrote is an anomaly ({@code
+ * garbage-read}). An absent list and an empty list are the same state. Reading a value that the
+ * same transaction writes later is a future read for registers too. The version order continues
+ * across aborted versions. A transaction that depends only on itself is considered to test nothing.
  *
  * <h2>A worked example</h2>
  *

@@ -9,7 +9,6 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -75,14 +74,15 @@ class HistoryFolderTest {
     write("notes.txt", "nothing");
     assertThat(HistoryFolder.files(folder)).containsExactly(consumer, producer);
     try (InputStream text =
-        HistoryFolder.openMerged(HistoryFolder.files(folder), Optional.empty(), Map.of())) {
+        HistoryFolder.openMerged(
+            HistoryFolder.files(folder), Optional.empty(), FieldMapping.NONE)) {
       assertThat(new String(text.readAllBytes(), UTF_8)).isEqualTo((started + "\n").repeat(2));
     }
   }
 
   private History joined(List<Path> files) throws IOException {
     Path whole = folder.resolve("whole");
-    try (InputStream text = HistoryFolder.openMerged(files, Optional.empty(), Map.of())) {
+    try (InputStream text = HistoryFolder.openMerged(files, Optional.empty(), FieldMapping.NONE)) {
       Files.write(whole, text.readAllBytes());
     }
     return HistoryReader.read(whole);

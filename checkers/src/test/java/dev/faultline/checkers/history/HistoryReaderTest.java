@@ -168,7 +168,7 @@ class HistoryReaderTest {
             + " | process 3 completes an operation on key z but invoked it on k",
         "{\"time\":4,\"process\":3,\"type\":\"ok\",\"f\":\"write\",\"value\":1} | 9"
             + " | time decreases from 5 to 4",
-        "{\"process\":3,\"type\":\"done\",\"f\":\"write\",\"value\":1} | 21 | type is \"done\"",
+        "{\"process\":3,\"type\":\"over\",\"f\":\"write\",\"value\":1} | 21 | type is \"over\"",
         "{\"process\":-2,\"type\":\"ok\",\"f\":\"write\",\"value\":1} | 12 | process is -2",
         "{\"process\":3,\"type\":\"ok\",\"f\":\"write\",\"value\":} | 46"
             + " | expected a value, found '}'",
@@ -221,7 +221,7 @@ class HistoryReaderTest {
                 file,
                 true,
                 false,
-                Map.of(),
+                new FieldUsage(FieldMapping.NONE),
                 (unused, unused2, unused3) -> {
                   throw new IllegalArgumentException("a defect");
                 }))

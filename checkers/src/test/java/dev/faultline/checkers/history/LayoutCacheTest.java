@@ -22,7 +22,7 @@ class LayoutCacheTest {
 
   @Test
   void returnsWhatTheResolverReturns() {
-    MemberResolver names = new MemberResolver(Map.of());
+    MemberResolver names = new MemberResolver(new FieldUsage(FieldMapping.NONE));
     Random random = new Random(77);
     for (int round = 0; round < 40; round++) {
       LayoutCache cache = new LayoutCache(members -> names.resolve(members, true));

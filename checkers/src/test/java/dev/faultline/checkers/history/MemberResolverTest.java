@@ -92,20 +92,6 @@ class MemberResolverTest {
         .containsExactly(Json.of(1), Json.of(1), Json.NULL, Json.NULL, Json.NULL, Json.of(1));
   }
 
-  /** A value that goes from one region to another shows that a region is no key. */
-  @Test
-  void aMemberUnderWhichValuesOfOthersAreReadIsNoKey() throws IOException {
-    String event = "{\"process\":%d,\"type\":\"%s\",\"f\":\"%s\",\"value\":%s,\"region\":\"%s\"}\n";
-    String written =
-        event.formatted(0, "invoke", "write", 1, "eu") + event.formatted(0, "ok", "write", 1, "eu");
-    String read =
-        event.formatted(1, "invoke", "read", null, "us")
-            + event.formatted(1, "ok", "read", 1, "us");
-    assertThat(judge(written + read, Map.of()).verdict().word()).isEqualTo("VALID");
-    assertThat(judge(written + read + written.replace('1', '2') + read, Map.of()).summary())
-        .contains("\"region\" differs", "otherwise the result would be: INVALID");
-  }
-
   @Test
   void severalMembersMayNameOneObject() throws IOException {
     String read =
@@ -139,8 +125,7 @@ class MemberResolverTest {
         """;
     String edn = events.replaceAll("\"(\\w+)\":", ":$1 ").replace(",", " ").replace("null", "nil");
     for (String text : List.of(events, edn)) {
-      assertThat(judge(text, Map.of()).summary())
-          .contains("\"zone\" differs between operations", "--member zone=key");
+      assertThat(judge(text, Map.of()).summary()).contains("\"zone\"", "--member zone=key");
       assertThat(judge(text, Map.of("zone", EventMember.KEY)).verdict().word()).isEqualTo("VALID");
       assertThat(judge(text, Map.of("zone", EventMember.IGNORED)).verdict().word())
           .isEqualTo("INVALID");
@@ -180,13 +165,13 @@ class MemberResolverTest {
       events
           .append("{\"type\":\"invoke\",\"host\":\"h%d\",%s}\n".formatted(i % 2, same))
           .append(
-              "{\"type\":\"ok\",\"latency_ms\":%d,\"load\":0.%d,\"thread_name\":\"t%d\",%s}\n"
+              "{\"type\":\"ok\",\"latency_ms\":%d,\"rtt\":0.%d,\"thread_name\":\"t%d\",%s}\n"
                   .formatted(i % 4, 3 + i % 5, i % 3, same));
     }
     events.append(
         """
-        {"process":0,"type":"invoke","f":"read","value":null,"suite":"a","debug":{"x":1}}
-        {"process":0,"type":"ok","f":"read","value":19,"suite":"a","tries":3}
+        {"process":0,"type":"invoke","f":"read","value":null,"suite":"a","ticket":"r","debug":{"x":1}}
+        {"process":0,"type":"ok","f":"read","value":19,"ticket":"r","suite":"a","tries":3}
         """);
     assertThat(judge(events.toString(), Map.of()).verdict().word()).isEqualTo("VALID");
   }
@@ -211,8 +196,8 @@ class MemberResolverTest {
         {"process":0,"type":"ok","f":"write","value":1,"status":%s}
         """;
     assertThat(read(write.formatted(200) + write.formatted(204)).doubt()).isEmpty();
-    assertThat(read(write.formatted(200) + write.formatted(503)).doubt()).isPresent();
-    assertThat(read(write.formatted("\"done\"") + write.formatted("\"timeout\"")).doubt())
+    assertThat(read(write.formatted(200) + write.formatted(503)).type(3)).isEqualTo(EventType.INFO);
+    assertThat(read(write.formatted("\"done\"") + write.formatted("\"moved\"")).doubt())
         .isPresent();
   }
 

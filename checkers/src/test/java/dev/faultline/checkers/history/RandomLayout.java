@@ -1,27 +1,40 @@
 package dev.faultline.checkers.history;
 
-import java.util.Map;
-import java.util.List;
-import dev.faultline.checkers.json.JsonReader;
-import dev.faultline.checkers.json.JsonWriter;
-import java.util.LinkedHashMap;
-import java.util.TreeMap;
-import java.util.random.RandomGenerator;
-import java.time.Instant;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-import java.util.HashMap;
-import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.history.RandomOperations.Operation;
 import dev.faultline.checkers.history.RandomOperations.Outcome;
 import dev.faultline.checkers.history.RandomOperations.Subject;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.JsonReader;
+import dev.faultline.checkers.json.JsonWriter;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** Writes operations as some recorder might, with randomly composed names, nesting, times, outcomes and extra fields. */
+/**
+ * Writes operations as some recorder might, with randomly composed names, nesting, times, outcomes
+ * and extra fields.
+ */
 final class RandomLayout {
-  private enum Syntax { LINES, ARRAY, TABLE, EDN }
+  private enum Syntax {
+    LINES,
+    ARRAY,
+    TABLE,
+    EDN
+  }
 
   /** How an outcome is recorded. */
-  private enum Style { STATUS, ERROR, FLAG, TYPE }
+  private enum Style {
+    STATUS,
+    ERROR,
+    FLAG,
+    TYPE
+  }
 
   private final RandomGenerator random;
   private final Subject subject;
@@ -38,25 +51,33 @@ final class RandomLayout {
   private final int timeUnit;
 
   RandomLayout(Subject subject, RandomGenerator random) {
-    this.random = random; this.subject = subject;
+    this.random = random;
+    this.subject = subject;
     syntax = Syntax.values()[random.nextInt(4)];
     hasEvents = syntax == Syntax.EDN || random.nextInt(3) == 0;
     style = Style.values()[random.nextInt(hasEvents ? 4 : 3)];
     isNested = syntax != Syntax.TABLE && random.nextBoolean();
     writesZeros = syntax != Syntax.TABLE && random.nextBoolean();
     hasTexts = subject == Subject.STRING || (subject != Subject.COUNTER && random.nextBoolean());
-    timeUnit = random.nextInt(5);
+    timeUnit = random.nextInt(6);
   }
 
-  boolean showsFailures() { return style == Style.STATUS || style == Style.TYPE; }
+  boolean showsFailures() {
+    return style == Style.STATUS || style == Style.TYPE;
+  }
 
-  /** Returns one of the words, always the same. Those after a bar are rare, and meant to be unknown to Faultline. */
+  /**
+   * Returns one of the words, always the same. Those after a bar are rare, and meant to be unknown
+   * to Faultline.
+   */
   private String pick(String words) {
-    return choices.computeIfAbsent(words, unused -> {
-      String[] groups = words.split(" \\| ", -1);
-      String[] all = groups[random.nextInt(25) == 0 ? groups.length - 1 : 0].split(" ", -1);
-      return all[random.nextInt(all.length)];
-    });
+    return choices.computeIfAbsent(
+        words,
+        unused -> {
+          String[] groups = words.split(" \\| ", -1);
+          String[] all = groups[random.nextInt(25) == 0 ? groups.length - 1 : 0].split(" ", -1);
+          return all[random.nextInt(all.length)];
+        });
   }
 
   /** Returns the objects of the file. */
@@ -69,14 +90,40 @@ final class RandomLayout {
       Map<String, Json> end = hasEvents ? new LinkedHashMap<>(call) : call;
       add(call, "Input input request", input(each));
       add(end, "Output output response", output(each));
-      String[] times = pick(hasEvents ? "time,time ts,ts call_ns,return_ns | tick,tick" : "Call,Return call_ns,return_ns start,end invokedAt,completedAt start_us,end_us | t0,t1 start,stop").split(",", -1);
+      if (isNested && style == Style.FLAG && pick("inner inner both").equals("both")) {
+        end.put("ok", Json.of(each.outcome() == Outcome.OK));
+      }
+      String[] times =
+          pick(hasEvents
+                  ? "time,time ts,ts call_ns,return_ns | tick,tick"
+                  : "Call,Return call_ns,return_ns start,end invokedAt,completedAt start_us,end_us | t0,t1 start,stop")
+              .split(",", -1);
       call.put(times[0], time(each.call()));
       end.put(times[1], time(each.end()));
       if (hasEvents) {
         String type = pick("type event phase");
         call.put(type, Json.of(pick("invoke invoke call")));
-        end.put(type, Json.of(style != Style.TYPE ? pick("ok return") : switch (each.outcome()) { case OK -> "ok"; case FAILED -> "fail"; case UNKNOWN -> "info"; }));
-        entries.put(pick("live live late").equals("live") ? 2 * each.call() : 2 * each.end() - 1, new Json.Obj(call));
+        end.put(
+            type,
+            Json.of(
+                style != Style.TYPE
+                    ? pick("ok return")
+                    : switch (each.outcome()) {
+                      case OK -> "ok";
+                      case FAILED -> "fail";
+                      case UNKNOWN -> "info";
+                    }));
+        if (style == Style.TYPE
+            && each.f().equals("cas")
+            && each.outcome() == Outcome.OK
+            && each.result().equals(false)
+            && pick("answered failed").equals("failed")) {
+          end.put(type, Json.of("fail"));
+          end.put("error", Json.of(pick("CasMismatch compare-failed")));
+        }
+        entries.put(
+            pick("live live late").equals("live") ? 2 * each.call() : 2 * each.end() - 1,
+            new Json.Obj(call));
       }
       entries.put(2 * each.end(), new Json.Obj(end));
     }
@@ -91,15 +138,27 @@ final class RandomLayout {
     Map<String, Json> input = new LinkedHashMap<>();
     String f = each.f();
     boolean usesSynonyms = subject == Subject.STRING || pick("plain synonyms").equals("synonyms");
-    input.put(pick("f op Op operation method | what"), Json.of(usesSynonyms ? f.replace("read", "get").replace("write", "put") : f));
-    String value = pick("value Value val arg | stuff");
-    if (f.equals("txn")) { input.put(value, steps(each, 0)); return input; }
+    input.put(
+        pick("f op Op operation method | what"),
+        Json.of(usesSynonyms ? f.replace("read", "get").replace("write", "put") : f));
+    String value = pick("value Value val arg input_val | stuff");
+    if (f.equals("txn")) {
+      input.put(value, steps(each, 0));
+      return input;
+    }
     input.put(pick("key Key k | slot"), Json.of("k" + each.key()));
     boolean hasArgument = !f.matches("read|delete|dequeue|pop|acquire|release");
-    if (hasArgument || writesZeros) { input.put(value, value(hasArgument ? each.argument() : 0)); }
+    if (hasArgument || writesZeros) {
+      input.put(value, value(hasArgument ? each.argument() : 0));
+    }
     boolean isConditional = f.equals("cas") || (subject == Subject.GUARDED && hasArgument);
     if (isConditional || writesZeros) {
-      input.put(pick(subject == Subject.GUARDED ? "version rev expected if_ms guard" : "expected old from | was"), value(isConditional ? each.expected() : 0));
+      input.put(
+          pick(
+              subject == Subject.GUARDED
+                  ? "version rev expected if_ms guard"
+                  : "expected old from | was"),
+          value(isConditional ? each.expected() : 0));
     }
     return input;
   }
@@ -110,19 +169,42 @@ final class RandomLayout {
     boolean isRead = each.f().equals("read") && subject != Subject.COUNTER;
     boolean isMissing = isOk && isRead && each.result().equals(0);
     String absence = pick("null flag word");
-    String result = pick(isNested ? "value Value result | saw" : "result ret output got | saw");
+    String result =
+        pick(isNested ? "value Value result | saw" : "result ret output got output_val | saw");
     String flag = pick("ok Ok success");
-    if (writesZeros) { output.put(result, value(0)); }
-    if (style == Style.FLAG) { output.put(flag, Json.of(isOk)); }
-    boolean hasCasFlag = subject == Subject.REGISTER && style != Style.FLAG && pick("result flag").equals("flag");
-    if (hasCasFlag && (writesZeros || (isOk && each.result().equals(true)))) { output.put(flag, Json.of(isOk && each.result().equals(true))); }
+    if (writesZeros) {
+      output.put(result, value(0));
+    }
+    if (style == Style.FLAG) {
+      output.put(flag, Json.of(isOk));
+    }
+    boolean hasCasFlag =
+        subject == Subject.REGISTER && style != Style.FLAG && pick("result flag").equals("flag");
+    if (hasCasFlag && (writesZeros || (isOk && each.result().equals(true)))) {
+      output.put(flag, Json.of(isOk && each.result().equals(true)));
+    }
     if (isOk && each.result() instanceof Boolean answer && !hasCasFlag) {
       output.put(result, Json.of(answer));
-    } else if (isOk && each.result() instanceof Integer number && (subject == Subject.MAP || each.f().matches("read|dequeue|pop|txn"))) {
-      output.put(result, each.f().equals("txn") ? steps(each, number) : number == 0 && !(isRead && writesZeros && absence.equals("flag")) ? Json.NULL : value(number));
+    } else if (isOk
+        && each.result() instanceof Integer number
+        && (subject == Subject.MAP || each.f().matches("read|dequeue|pop|txn"))) {
+      output.put(
+          result,
+          each.f().equals("txn")
+              ? steps(each, number)
+              : number == 0 && !(isRead && writesZeros && absence.equals("flag"))
+                  ? Json.NULL
+                  : value(number));
     }
-    if (absence.equals("flag") && subject != Subject.COUNTER && subject.functions.contains("read") && (isRead || writesZeros)) {
-      output.put(pick("found Exists | there"), Json.of(isOk && isRead && !isMissing));
+    if (absence.equals("flag")
+        && subject != Subject.COUNTER
+        && subject.functions.contains("read")
+        && (isRead || writesZeros)) {
+      output.put(
+          pick("found Exists | there"),
+          pick("booleans booleans numbers").equals("numbers")
+              ? Json.of((isOk && isRead && !isMissing) ? 1 : 0)
+              : Json.of(isOk && isRead && !isMissing));
     }
     addOutcome(output, each.outcome(), isMissing && absence.equals("word"));
     return output;
@@ -130,27 +212,50 @@ final class RandomLayout {
 
   private void addOutcome(Map<String, Json> output, Outcome outcome, boolean isMissing) {
     if (style == Style.STATUS) {
-      output.put(pick("status outcome Status | fate"), Json.of(pick(switch (outcome) {
-        case OK -> isMissing ? "not_found NotFound | gone" : "ok OK success | fine";
-        case FAILED -> "fail failed rejected | nope";
-        case UNKNOWN -> "info unknown timeout indeterminate | lost"; })));
+      output.put(
+          pick("status outcome Status | fate"),
+          Json.of(
+              pick(
+                  switch (outcome) {
+                    case OK -> isMissing ? "not_found NotFound | gone" : "ok OK success | fine";
+                    case FAILED -> "fail failed rejected | nope";
+                    case UNKNOWN -> "info unknown timeout indeterminate | lost";
+                  })));
     } else if (style == Style.ERROR && (writesZeros || isMissing || outcome != Outcome.OK)) {
-      output.put(pick("error Err | trouble"), JsonReader.parse(pick(outcome != Outcome.OK ? "'timeout' {} 'EOF' {'code':14}" : isMissing ? "'ErrNoKey' 'kv:key-not-found'" : "null '' 'OK'").replace('\'', '"')));
+      output.put(
+          pick("error Err | trouble"),
+          JsonReader.parse(
+              pick(outcome != Outcome.OK
+                      ? "'timeout' {} 'EOF' {'code':14}"
+                      : isMissing ? "'ErrNoKey' 'kv:key-not-found' 'KeyError(k)'" : "null '' 'OK'")
+                  .replace('\'', '"')));
     } else if (style == Style.FLAG && (writesZeros || outcome != Outcome.OK)) {
       output.put(pick("unknown timed_out | unsure"), Json.of(outcome != Outcome.OK));
     }
   }
 
   private Json steps(Operation each, int seen) {
-    return Json.array(Json.array(Json.of("r"), Json.of(each.key()), seen == 0 ? Json.NULL : value(seen)), Json.array(Json.of("w"), Json.of(each.key()), value(each.argument())));
+    return Json.array(
+        Json.array(Json.of("r"), Json.of(each.key()), seen == 0 ? Json.NULL : value(seen)),
+        Json.array(Json.of("w"), Json.of(each.key()), value(each.argument())));
   }
 
-  private Json value(int number) { return hasTexts ? Json.of(number == 0 ? "" : String.valueOf(number).replaceAll(".", "v$0")) : Json.of(number); }
+  private Json value(int number) {
+    return hasTexts
+        ? Json.of(
+            number == 0
+                ? ""
+                : subject != Subject.STRING && pick("words words decimals").equals("decimals")
+                    ? "3.1" + "0".repeat(number)
+                    : String.valueOf(number).replaceAll("\\d", "v$0"))
+        : Json.of(number);
+  }
 
   private Json time(int millis) {
     long sinceEpoch = 1_800_000_000_000L + millis;
     return switch (timeUnit) {
       case 0 -> Json.of(millis);
+      case 5 -> Json.decimal(String.valueOf(millis / 2.0));
       case 1 -> Json.of(sinceEpoch);
       case 2 -> Json.of(sinceEpoch * 1_000_000);
       case 3 -> Json.decimal(sinceEpoch + "e-3");
@@ -160,14 +265,28 @@ final class RandomLayout {
 
   String text(List<Json.Obj> entries) {
     List<String> lines = entries.stream().map(JsonWriter::toString).toList();
-    List<String> columns = entries.stream().flatMap(each -> each.members().keySet().stream()).distinct().toList();
+    List<String> columns =
+        entries.stream().flatMap(each -> each.members().keySet().stream()).distinct().toList();
     return switch (syntax) {
-      case LINES -> String.join("\n", lines);
-      case ARRAY -> "[" + String.join(",\n", lines) + "]";
-      case EDN -> String.join("\n", lines).replaceAll("\"(\\w+)\":", ":$1 ").replace("null", "nil");
-      case TABLE -> String.join(";", columns) + entries.stream().map(each -> columns.stream().map(name -> cell(each.members().get(name))).collect(Collectors.joining(";", "\n", ""))).collect(Collectors.joining());
-    } + "\n";
+          case LINES -> String.join("\n", lines);
+          case ARRAY -> "[" + String.join(",\n", lines) + "]";
+          case EDN ->
+              String.join("\n", lines).replaceAll("\"(\\w+)\":", ":$1 ").replace("null", "nil");
+          case TABLE ->
+              String.join(";", columns)
+                  + entries.stream()
+                      .map(each ->
+                          columns.stream()
+                              .map(name -> cell(each.members().get(name)))
+                              .collect(Collectors.joining(";", "\n", "")))
+                      .collect(Collectors.joining());
+        }
+        + "\n";
   }
 
-  private static String cell(@Nullable Json value) { return value == null ? "" : value instanceof Json.Text(String text) ? text : JsonWriter.toString(value); }
+  private static String cell(@Nullable Json value) {
+    return value == null
+        ? ""
+        : value instanceof Json.Text(String text) ? text : JsonWriter.toString(value);
+  }
 }

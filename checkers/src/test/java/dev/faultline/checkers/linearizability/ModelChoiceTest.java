@@ -11,7 +11,7 @@ class ModelChoiceTest {
   @Test
   void everyNameIsThatOfItsModel() {
     assertThat(Models.names())
-        .hasSize(26)
+        .hasSize(27)
         .allSatisfy(name -> {
           assertThat(OneKey.model(name).name()).isEqualTo(name);
           assertThat(Models.descriptions().get(name)).isNotBlank();

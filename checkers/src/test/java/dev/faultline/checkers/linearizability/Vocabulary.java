@@ -60,6 +60,11 @@ public final class Vocabulary {
               .add("get", "null", "\"\" \"a\" \"b\" \"ab\" \"ba\" \"aa\"")
               .add("put", "\"a\" \"b\"", "null")
               .add("append", "\"a\" \"b\"", "null");
+      case "map" ->
+          words
+              .add("read", "null", "null 1 2")
+              .add("write", "1 2", "null 1 2")
+              .add("delete", "null", "null 1 2");
       case "mutex", "semaphore" ->
           words.add("acquire", "null", "null").add("release", "null", "null");
       case "fenced-lock" ->

@@ -89,14 +89,14 @@ final class BruteForceRows {
     if (is("serializable") || is("snapshot") || is("repeatable")) {
       return hasSnapshot(txn, reads) ? Set.of(0) : Set.of();
     }
-    boolean mustSeeOwnWrites = is("read-atomic") || is("causal");
+
     List<Read> external = new ArrayList<>();
     for (Read read : reads) {
       List<Step> own =
           txn.steps.subList(0, read.index).stream()
               .filter(step -> step.kind() == Kind.WRITE && step.key() == read.key)
               .toList();
-      if (mustSeeOwnWrites && !own.isEmpty() && !sees(txn, read, 0)) {
+      if (!own.isEmpty() && !sees(txn, read, 0)) {
         return Set.of();
       }
       if (own.stream().noneMatch(write -> read.step.isExplained(read.key, write.value()))) {

@@ -245,7 +245,7 @@ record GoldenCase(Json.Obj json) {
   /** Elle's own tests leave invocations out; nothing is known of real time then. */
   private Transactions fromCompletions(List<Json.Obj> events) {
     Transactions transactions = new Transactions(workload());
-    MicroOperations operations = new MicroOperations(transactions);
+    MicroOperations operations = new MicroOperations(transactions, ScanWindow.UNLIMITED);
     for (Json.Obj event : events) {
       if (text(member(event, "type")).equals("invoke")) {
         continue;

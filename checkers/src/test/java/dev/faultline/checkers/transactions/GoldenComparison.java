@@ -101,6 +101,9 @@ final class GoldenComparison {
   private Set<Anomaly> broken() {
     Set<Anomaly> broken = ours.violations();
     broken.removeAll(leftOut);
+    if (ours.missesOwnWrite) {
+      broken.remove(Anomaly.INTERNAL); // Elle allows that at the weak levels.
+    }
     return broken;
   }
 

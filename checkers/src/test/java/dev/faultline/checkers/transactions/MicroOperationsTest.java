@@ -9,8 +9,10 @@ import org.junit.jupiter.api.Test;
 /** What is a transaction, and what is wrong with what is none. */
 class MicroOperationsTest {
 
-  private final MicroOperations lists = new MicroOperations(new Transactions(Workload.APPEND));
-  private final MicroOperations registers = new MicroOperations(new Transactions(Workload.WR));
+  private final MicroOperations lists =
+      new MicroOperations(new Transactions(Workload.APPEND), ScanWindow.UNLIMITED);
+  private final MicroOperations registers =
+      new MicroOperations(new Transactions(Workload.WR), ScanWindow.UNLIMITED);
 
   @Test
   void aTransactionIsAListOfMicroOperations() {

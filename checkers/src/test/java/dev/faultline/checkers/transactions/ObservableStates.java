@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The states that a database went through as transactions installed what they wrote, each at once,
@@ -80,22 +81,11 @@ final class ObservableStates {
 
   private boolean showCommitted(Txn txn, int index) {
     Op read = txn.ops.get(index);
-    if (states.stream()
-        .anyMatch(state -> isSame(read.seen, state.getOrDefault(read.key, List.of())))) {
-      return true;
-    }
     List<Integer> own = txn.writtenBefore(index);
-    if (workload == Workload.APPEND) {
-      List<Integer> expected = new ArrayList<>(present(read.key));
-      for (int value : own) {
-        expected.add(value);
-        if (expected.equals(read.seen)) {
-          return true;
-        }
-      }
-      return false;
-    }
-    return !read.seen.isEmpty() && own.contains(read.seen.getLast());
+    return own.isEmpty()
+        ? states.stream()
+            .anyMatch(state -> isSame(read.seen, state.getOrDefault(read.key, List.of())))
+        : isSame(read.seen, Stream.concat(present(read.key).stream(), own.stream()).toList());
   }
 
   /**

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.automatic.AutomaticTransactionChecker;
 import dev.faultline.checkers.history.History;
@@ -20,6 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -61,6 +63,21 @@ class PredicateOracleTest {
         assertThat(result.verdict() instanceof Verdict.Invalid)
             .as(() -> context)
             .isEqualTo(!BruteForceRows.allows(model.word(), rows));
+        if (!rows.lists) {
+          CheckResult limited =
+              new TransactionChecker(Workload.WR, TransactionOptions.of(model))
+                  .withInitialState(InitialState.EMPTY)
+                  .check(
+                      new Recording(history, null),
+                      Budget.standard(),
+                      new ScanWindow(0, 0, Set.of()));
+          assertThat(limited.verdict().word())
+              .as(() -> "with every scan limited: " + limited.summary() + "; " + context)
+              .isIn(
+                  result.verdict() instanceof Verdict.Unknown
+                      ? List.of("UNKNOWN", "VALID")
+                      : List.of(result.verdict().word()));
+        }
         if (result.verdict() instanceof Verdict.Unknown(String reason)) {
           assertThat(reason)
               .as(() -> context)

@@ -247,13 +247,7 @@ final class RandomRows {
       case WRITE ->
           step.value == 0
               ? List.of("['delete',0]", "['w',1,null]", "['delete',2,null]").get(step.key)
-              : "['"
-                  + (lists ? "append" : step.value == 3 ? "insert" : "w")
-                  + "',"
-                  + step.key
-                  + ","
-                  + step.value
-                  + "]";
+              : "['" + (lists ? "append" : "w") + "'," + step.key + "," + step.value + "]";
       case RANGE -> "['scan',[" + step.key + "," + step.end + "]," + rows + "]";
       case EQUAL -> "['rp',['='," + step.value + "]," + rows + "]";
       case REMAINDER -> "['rp',['mod',2," + step.value % 2 + "]," + rows + "]";

@@ -90,7 +90,7 @@ class TransactionFileTest {
   void namesLineAndOperationOfWhatIsMalformed() throws IOException {
     CheckResult unknown =
         sameBothWays(WRITE_SKEW.replace("[\"append\",\"x\",-7]", "[\"cas\",\"z\",-7]"));
-    assertThat(unknown.verdict().word()).isEqualTo("INVALID"); // The rest still shows it.
+    assertThat(unknown.verdict().word()).isEqualTo("UNKNOWN"); // It may have changed any key.
     assertThat(String.valueOf(unknown.details().members().get("problems")))
         .contains(
             "line 8, column 74: unknown micro-operation (workload append has r and append)"

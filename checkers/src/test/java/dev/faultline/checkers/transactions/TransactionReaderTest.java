@@ -38,7 +38,12 @@ class TransactionReaderTest {
     for (int seed = 0; seed < HISTORIES; seed++) {
       String text = new RandomFile(new Random(seed), workload).text();
       Transactions streamed =
-          TransactionReader.read(file(text), workload, InitialState.UNDECLARED, new Observations())
+          TransactionReader.read(
+                  file(text),
+                  workload,
+                  InitialState.UNDECLARED,
+                  ScanWindow.NARROW,
+                  new Observations())
               .orElseThrow();
       Transactions inMemory = TransactionReader.read(HistoryReader.read(file(text)), workload);
       assertThat(columns(streamed))
@@ -140,7 +145,8 @@ class TransactionReaderTest {
   private Transactions read(String text, Workload workload) throws IOException {
     Path file = file(text);
     Optional<Transactions> streamed =
-        TransactionReader.read(file, workload, InitialState.UNDECLARED, new Observations());
+        TransactionReader.read(
+            file, workload, InitialState.UNDECLARED, ScanWindow.NARROW, new Observations());
     return streamed.isPresent()
         ? streamed.get()
         : TransactionReader.read(HistoryReader.read(file), workload);

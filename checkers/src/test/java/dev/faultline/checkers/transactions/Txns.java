@@ -26,7 +26,7 @@ final class Txns {
 
   Txns(Workload workload) {
     transactions = new Transactions(workload);
-    microOperations = new MicroOperations(transactions);
+    microOperations = new MicroOperations(transactions, ScanWindow.UNLIMITED);
   }
 
   static Txns lists(String... txns) {

@@ -87,7 +87,8 @@ final class CheckCommand extends FaultlineCommand {
       names = "--plugin",
       paramLabel = "JARS",
       split = ",",
-      description = "Comma-separated jars with custom models, or with the workload of a run.")
+      description =
+          "Comma-separated jars or .java files with custom models, or with the workload of a run.")
   List<Path> plugins = List.of();
 
   @Mixin HistoryReadingOptions readingOptions = new HistoryReadingOptions();
@@ -189,6 +190,7 @@ final class CheckCommand extends FaultlineCommand {
           "--order",
           "requires the linearizable or transactions checker, not " + requestedChecker.name());
     }
+    readingOptions.readFor(requestedChecker);
     return new HistoryCheck(
         readingOptions.format(),
         readingOptions.order(),

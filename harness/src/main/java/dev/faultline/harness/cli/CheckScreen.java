@@ -9,6 +9,7 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.Synonyms;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.linearizability.Call;
 import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.Models;
@@ -75,6 +76,10 @@ record CheckScreen(PrintWriter out, int width) {
     }
     if (hint != null) {
       printWrapped("  ", hint);
+    }
+    String layout = Members.text(result.details(), CheckResult.LAYOUT);
+    if (!layout.isEmpty()) {
+      printWrapped("  read as  ", layout);
     }
     showOrders(result, checked.history());
     List<Finding> violations = result.violations();

@@ -5,8 +5,8 @@ import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.automatic.CombinedVerdict;
 import dev.faultline.checkers.automatic.DeclaredGuarantee;
-import dev.faultline.checkers.history.EventMember;
 import dev.faultline.checkers.history.EventOrder;
+import dev.faultline.checkers.history.FieldMapping;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryExport;
 import dev.faultline.checkers.history.HistoryFormat;
@@ -34,7 +34,6 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -57,7 +56,7 @@ import org.jspecify.annotations.Nullable;
 record HistoryCheck(
     Optional<HistoryFormat> format,
     Optional<EventOrder> order,
-    Map<String, EventMember> fieldMeanings,
+    FieldMapping fieldMeanings,
     Set<String> keys,
     @Nullable Checker requestedChecker,
     boolean showsOrders,
@@ -155,7 +154,10 @@ record HistoryCheck(
 
   private History read(HistorySource source, Budget limit) throws IOException {
     return ReadDeadline.within(
-        limit.time(), () -> HistoryImport.read(source.file(), format, order, fieldMeanings));
+        limit.time(),
+        () ->
+            HistoryReadingOptions.read(
+                source.file(), format, order, fieldMeanings, requestedChecker));
   }
 
   private LinearizabilityChecker withCheckOptions(
@@ -214,7 +216,7 @@ record HistoryCheck(
         };
     return new Result(
         OptionalLong.of(readNanos),
-        history.doubt().map(result::doubted).orElse(result),
+        result.qualifiedBy(history),
         history,
         history.isCutOff() ? history.size() - 1 : null);
   }

@@ -1,11 +1,20 @@
 package dev.faultline.harness.cli;
 
+import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.history.EventMember;
 import dev.faultline.checkers.history.EventOrder;
+import dev.faultline.checkers.history.FieldMapping;
+import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryFormat;
+import dev.faultline.checkers.history.HistoryImport;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.JsonReader;
+import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.run.report.Checkers;
 import dev.faultline.nemeses.NearestName;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -46,8 +55,10 @@ final class HistoryReadingOptions {
       paramLabel = "NAME=MEANING",
       split = ",",
       description =
-          "Meaning of a field in the events, such as got=answer or zone=key. NAME=nothing ignores the field. Default: inferred from its name; the verdict is UNKNOWN if an unrecognized field could matter.")
+          "Meaning of a field in the events, such as got=answer or zone=key. NAME=nothing ignores the field, and NAME:VALUE=WORD replaces a value, as in Op:0=get. Default: inferred from its name; the verdict is UNKNOWN if an unrecognized field could matter.")
   List<String> members = List.of();
+
+  private boolean isVerbatim;
 
   Optional<HistoryFormat> format() {
     return format == null
@@ -65,7 +76,8 @@ final class HistoryReadingOptions {
   }
 
   /** Returns the meanings of event fields given with {@code --member}, by field name. */
-  Map<String, EventMember> members() {
+  FieldMapping members() {
+    Map<String, Map<String, Json>> replacements = new LinkedHashMap<>();
     Map<String, EventMember> meanings = new LinkedHashMap<>();
     for (String member : members) {
       int equals = member.lastIndexOf('=');
@@ -73,6 +85,20 @@ final class HistoryReadingOptions {
         throw new UserError(
             "--member",
             "'" + member + "' is not NAME=MEANING; write, for example, " + member + "=answer");
+      }
+      int colon = member.indexOf(':');
+      String target = member.substring(equals + 1).strip();
+      if (colon > 0
+          && colon < equals
+          && EventMember.fromLabel(target)
+              .filter(meaning -> meaning != EventMember.UNKNOWN && meaning != EventMember.SUCCESS)
+              .isEmpty()) {
+        replacements
+            .computeIfAbsent(member.substring(0, colon).strip(), unused -> new LinkedHashMap<>())
+            .put(
+                member.substring(colon + 1, equals),
+                target.matches("null|true|false") ? JsonReader.parse(target) : Json.of(target));
+        continue;
       }
       meanings.put(
           member.substring(0, equals).strip(),
@@ -82,7 +108,35 @@ final class HistoryReadingOptions {
               EventMember::fromLabel,
               EventMember.labels()));
     }
-    return meanings;
+    return new FieldMapping(
+        meanings, replacements, isVerbatim && !meanings.containsValue(EventMember.VALUE));
+  }
+
+  /** Adapts the reading to {@code checker}: a custom model receives what was recorded. */
+  void readFor(@Nullable Checker checker) {
+    isVerbatim =
+        checker instanceof LinearizabilityChecker linearizable && linearizable.hasCustomModel();
+  }
+
+  /**
+   * Reads a history. Models that were written for earlier releases expect the arguments of the
+   * built-in ones, and get those if they reject what was recorded.
+   */
+  static History read(
+      Path file,
+      Optional<HistoryFormat> format,
+      Optional<EventOrder> order,
+      FieldMapping mapping,
+      @Nullable Checker checker)
+      throws IOException {
+    History history = HistoryImport.read(file, format, order, mapping);
+    if (mapping.isVerbatim()
+        && checker instanceof LinearizabilityChecker custom
+        && !custom.supports(history)) {
+      History converted = HistoryImport.read(file, format, order, mapping.withVerbatim(false));
+      return custom.supports(converted) ? converted : history;
+    }
+    return history;
   }
 
   static <T> T parseChoice(

@@ -6,12 +6,11 @@ import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.automatic.AutomaticChecker;
 import dev.faultline.checkers.automatic.CombinedVerdict;
 import dev.faultline.checkers.automatic.DeclaredGuarantee;
-import dev.faultline.checkers.history.EventMember;
 import dev.faultline.checkers.history.EventOrder;
+import dev.faultline.checkers.history.FieldMapping;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryFolder;
 import dev.faultline.checkers.history.HistoryFormat;
-import dev.faultline.checkers.history.HistoryImport;
 import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.checkers.revisions.EtcdReportWatchChecker;
 import dev.faultline.harness.UserError;
@@ -28,7 +27,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -83,13 +81,13 @@ final class ReportCommand extends FaultlineCommand {
   public Integer call() throws IOException {
     Optional<HistoryFormat> format = readingOptions.format();
     Optional<EventOrder> order = readingOptions.order();
-    Map<String, EventMember> fieldMeanings = readingOptions.members();
+    FieldMapping unusedButValid = readingOptions.members();
     Checker checker = checkerFromOptions();
     for (Path path : inputs) {
       out()
           .println(
               isHistory(path)
-                  ? writeHistoryReport(path, format, order, fieldMeanings, checker)
+                  ? writeHistoryReport(path, format, order, checker)
                   : regenerateReport(path));
     }
     return 0;
@@ -148,14 +146,13 @@ final class ReportCommand extends FaultlineCommand {
    * directory for piped input.
    */
   private Path writeHistoryReport(
-      Path path,
-      Optional<HistoryFormat> format,
-      Optional<EventOrder> order,
-      Map<String, EventMember> fieldMeanings,
-      Checker checker)
+      Path path, Optional<HistoryFormat> format, Optional<EventOrder> order, Checker checker)
       throws IOException {
+    readingOptions.readFor(checker);
     try (HistorySource source = HistorySource.open(path, readingOptions)) {
-      History history = HistoryImport.read(source.file(), format, order, fieldMeanings);
+      History history =
+          HistoryReadingOptions.read(
+              source.file(), format, order, readingOptions.members(), checker);
       CheckResult result =
           EtcdReportWatchChecker.check(
               check(source, format, history, checker),

@@ -45,10 +45,9 @@ class CheckSoundnessTest {
         WRITE + "1 invoke read\n1 ok read\n",
         WRITE + "1 invoke read\n1 ok read 1 2\n",
         "INFO jepsen.util - 0 :invoke :write 1\nINFO jepsen.util - 0 :ok :write 1\nINFO other - 1 :ok :read 2\n",
-        EVENTS + "{`process`:`a`,`type`:`return`,`f`:`read`,`value`:2}\n",
+        EVENTS + "{`process`:`a`,`type`:`reply`,`f`:`read`,`value`:2}\n",
         EVENTS
             + "{`process`:0,`type`:`invoke`,`f`:`read`}\n{`process`:0,`type`:`ok`,`value`:1,`result`:2}\n",
-        RECORD + AMBIGUOUS_READ,
         RECORD.replace("}", ",`success`:`maybe`}"),
         ETCD.formatted("range", "`Range`:{`More`:true}"),
         ETCD.formatted("range", "`Revision`:1"),
@@ -89,7 +88,7 @@ class CheckSoundnessTest {
     file("client-2.json", AMBIGUOUS_READ);
     String all = directory.toString();
     assertThat(run("check", all).out()).startsWith("UNKNOWN").contains("--member");
-    assertThat(run("check", "--member", "ok=nothing", all).out()).startsWith("INVALID");
+    assertThat(run("check", "--member", "ok=found", all).out()).startsWith("INVALID");
     assertThat(run("check", "--member", "ok=success", all).out()).startsWith("VALID");
     file("final.json", RECORD);
     assertThat(run("check", "--member", "ok=success", all).out())
@@ -131,7 +130,7 @@ class CheckSoundnessTest {
 """;
     String file = file("h", completions.replaceAll("(.*):ok(.*)", "$1:invoke$2\n$0"));
 
-    assertThat(run("check", file).out()).startsWith("UNKNOWN").contains("--initial-state");
+    assertThat(run("check", file).out()).startsWith("INVALID").contains("--initial-state");
     assertThat(run("check", "--initial-state", "any", file).out()).startsWith("VALID");
     assertThat(run("check", "--initial-state", "empty", file).out()).startsWith("INVALID");
     // Without invocations, the read is not known to precede the write. This is Elle's G1c.

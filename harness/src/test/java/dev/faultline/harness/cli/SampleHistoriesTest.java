@@ -37,7 +37,7 @@ class SampleHistoriesTest {
           sessions.txt          | --consistency-model strict-serializable | UNKNOWN | no real-time order
           final-read.edn        | | INVALID | did not return 2
           garbage-element.edn   | --workload append --initial-state empty | INVALID | garbage-read
-          garbage-element.edn   | --workload append | UNKNOWN | --initial-state
+          garbage-element.edn   | --workload append | INVALID | --initial-state
           rec-exists.ndjson     | | VALID   | cas-register
           set-in-map.edn        | | VALID   | set
           set-in-map.edn        | --model g-counter | UNKNOWN | must return an integer

@@ -11,19 +11,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * {@code check} with the model that {@code docs/how-to/check-history.md} shows, in a jar as a user
- * has it.
- */
+/** {@code check} with the model that {@code docs/how-to/check-history.md} shows. */
 class UserModelTest {
-
-  private static final String IMPORTS =
-      """
-      import dev.faultline.checkers.json.Json;
-      import dev.faultline.checkers.linearizability.Call;
-      import dev.faultline.checkers.linearizability.Model;
-      import org.jspecify.annotations.Nullable;
-      """;
 
   /** Twice 70 are withdrawn, and only 100 were there. */
   private static final String OVERDRAWN =
@@ -37,30 +26,40 @@ class UserModelTest {
       """;
 
   @TempDir Path directory;
-  private String jar = "";
+  private String plugin = "";
 
   @BeforeEach
-  void packsTheModelOfTheGuide() throws IOException {
+  void savesTheModelOfTheGuide() throws IOException {
     String guide = Files.readString(Path.of("..", "docs", "how-to/check-history.md"));
-    String source = guide.substring(guide.indexOf("public record Account"));
-    jar =
-        new PluginFixture(directory)
-            .jar("Account", IMPORTS + source.substring(0, source.indexOf("```")), false)
+    String source = guide.substring(guide.indexOf("import dev.faultline"));
+    plugin =
+        Files.writeString(
+                directory.resolve("Account.java"), source.substring(0, source.indexOf("```")))
             .toString();
   }
 
   @Test
   void aModelOfTheUsersOwnDecides() throws IOException {
     Path overdrawn = write(OVERDRAWN.formatted("ok"));
-    Ran ran = run("check", "--plugin", jar, "--model", "plugged.Account", overdrawn.toString());
+    Ran ran = run("check", "--plugin", plugin, "--model", "Account", overdrawn.toString());
     assertThat(ran.out()).startsWith("INVALID").contains("withdraw 70");
     assertThat(ran.status()).isEqualTo(1);
 
     Path refused = write(OVERDRAWN.formatted("fail"));
-    assertThat(
-            run("check", "--plugin", jar, "--model", "plugged.Account", refused.toString()).out())
+    assertThat(run("check", "--plugin", plugin, "--model", "Account", refused.toString()).out())
         .startsWith("VALID")
         .contains("linearizable as account");
+  }
+
+  @Test
+  void aModelThatRejectsTheRecordedInputGetsItsValue() throws IOException {
+    Path file =
+        write(
+            "{\"Input\":{\"op\":\"withdraw\",\"key\":\"a\",\"value\":5},\"Call\":1,\"Return\":2}\n");
+
+    assertThat(run("check", "--plugin", plugin, "--model", "Account", file.toString()).out())
+        .startsWith("INVALID")
+        .contains("withdraw 5");
   }
 
   @Test

@@ -107,7 +107,7 @@ public final class Checkers {
     if (known.isPresent()) {
       return known.get();
     }
-    if (!name.matches(QUALIFIED_CLASS)) {
+    if (!name.matches(QUALIFIED_CLASS) && (plugins.isEmpty() || !name.matches("[A-Z]\\w*"))) {
       throw unknownNameError("model", name, modelNames());
     }
     return Plugins.instance(Model.class, name, "--model", Plugins.loader(plugins));
