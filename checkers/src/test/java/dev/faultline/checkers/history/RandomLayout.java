@@ -24,9 +24,7 @@ final class RandomLayout {
   private enum Syntax {
     LINES,
     ARRAY,
-    TABLE,
-    EDN
-  }
+    TABLE, EDN, WRAPPED, MARKDOWN, LOG }
 
   /** How an outcome is recorded. */
   private enum Style {
@@ -53,8 +51,8 @@ final class RandomLayout {
   RandomLayout(Subject subject, RandomGenerator random) {
     this.random = random;
     this.subject = subject;
-    syntax = Syntax.values()[random.nextInt(4)];
-    hasEvents = syntax == Syntax.EDN || random.nextInt(3) == 0;
+    syntax = Syntax.values()[random.nextInt(Syntax.values().length)];
+    hasEvents = syntax == Syntax.EDN || syntax == Syntax.LOG || random.nextInt(3) == 0;
     style = Style.values()[random.nextInt(hasEvents ? 4 : 3)];
     isNested = syntax != Syntax.TABLE && random.nextBoolean();
     writesZeros = syntax != Syntax.TABLE && random.nextBoolean();
@@ -87,9 +85,10 @@ final class RandomLayout {
       Map<String, Json> call = new LinkedHashMap<>();
       call.put(pick("process client ClientId worker"), Json.of(operations.indexOf(each)));
       call.put(pick("host latency_ms attempt | mood"), Json.of(random.nextInt(1, 4)));
-      Map<String, Json> end = hasEvents ? new LinkedHashMap<>(call) : call;
+      if (each.f().equals("write") && pick("anonymous | identified").equals("identified")) { call.put("txid", Json.of("t" + each.call())); }
+Map<String, Json> end = hasEvents ? new LinkedHashMap<>(call) : call;
       add(call, "Input input request", input(each));
-      add(end, "Output output response", output(each));
+      add(end, "Output output response", output(each, operations.stream().anyMatch(other -> other.outcome() == Outcome.OK && other.result().equals(true))));
       if (isNested && style == Style.FLAG && pick("inner inner both").equals("both")) {
         end.put("ok", Json.of(each.outcome() == Outcome.OK));
       }
@@ -127,7 +126,8 @@ final class RandomLayout {
       }
       entries.put(2 * each.end(), new Json.Obj(end));
     }
-    return List.copyOf(entries.values());
+    if (hasEvents && pick("plain | marked").equals("marked")) { entries.putIfAbsent(1_300, new Json.Obj(Map.of(pick("type event phase"), Json.of("info"))).with("note", Json.of("healed"))); }
+return List.copyOf(entries.values());
   }
 
   private void add(Map<String, Json> entry, String names, Map<String, Json> part) {
@@ -147,7 +147,7 @@ final class RandomLayout {
       return input;
     }
     input.put(pick("key Key k | slot"), Json.of("k" + each.key()));
-    boolean hasArgument = !f.matches("read|delete|dequeue|pop|acquire|release");
+    boolean hasArgument = !f.matches("read|delete|dequeue|pop|acquire|release|generate");
     if (hasArgument || writesZeros) {
       input.put(value, value(hasArgument ? each.argument() : 0));
     }
@@ -163,7 +163,7 @@ final class RandomLayout {
     return input;
   }
 
-  private Map<String, Json> output(Operation each) {
+  private Map<String, Json> output(Operation each, boolean hasSuccessfulCas) {
     Map<String, Json> output = new LinkedHashMap<>();
     boolean isOk = each.outcome() == Outcome.OK;
     boolean isRead = each.f().equals("read") && subject != Subject.COUNTER;
@@ -180,14 +180,15 @@ final class RandomLayout {
     }
     boolean hasCasFlag =
         subject == Subject.REGISTER && style != Style.FLAG && pick("result flag").equals("flag");
-    if (hasCasFlag && (writesZeros || (isOk && each.result().equals(true)))) {
+    // A file without any flag could not show a refusal.
+ if (hasCasFlag && (writesZeros || (!hasSuccessfulCas && each.f().equals("cas")) || (isOk && each.result().equals(true)))) {
       output.put(flag, Json.of(isOk && each.result().equals(true)));
     }
     if (isOk && each.result() instanceof Boolean answer && !hasCasFlag) {
       output.put(result, Json.of(answer));
     } else if (isOk
         && each.result() instanceof Integer number
-        && (subject == Subject.MAP || each.f().matches("read|dequeue|pop|txn"))) {
+        && (subject == Subject.MAP || each.f().matches("read|dequeue|pop|txn|generate"))) {
       output.put(
           result,
           each.f().equals("txn")
@@ -270,7 +271,10 @@ final class RandomLayout {
     return switch (syntax) {
           case LINES -> String.join("\n", lines);
           case ARRAY -> "[" + String.join(",\n", lines) + "]";
-          case EDN ->
+          case WRAPPED -> "{\"name\":\"test\",\"history\":[\n" + String.join(",\n", lines) + "]}";
+case MARKDOWN -> "# A report\n\n```json\n" + String.join("\n", lines) + "\n```";
+case LOG -> "12:00:00 INFO " + String.join("\n12:00:00 INFO ", lines);
+case EDN ->
               String.join("\n", lines).replaceAll("\"(\\w+)\":", ":$1 ").replace("null", "nil");
           case TABLE ->
               String.join(";", columns)

@@ -14,6 +14,9 @@ final class RandomOperations {
     REGISTER("cas-register", "read read write write cas delete"),
     /** Writes and deletes return the previous value. */
     MAP("map", "read write write delete"),
+    /** Deletes return whether the key existed. Some stores always say that it did not. */
+    EXISTED("map=existed", "read write write delete"),
+    IDS("unique-ids", "generate"),
     STRING("append-kv", "read read write append"),
     COUNTER("counter", "read add"),
     SET("set", "add remove contains"),
@@ -57,7 +60,8 @@ final class RandomOperations {
     subject = Subject.values()[random.nextInt(Subject.values().length)];
     String[] functions = subject.functions.split(" ", -1);
     List<List<Integer>> state = List.of(new ArrayList<>(), new ArrayList<>());
-    for (int i = 1; i <= 8; i++) {
+    boolean deniesDeletes = subject == Subject.EXISTED && random.nextInt(3) == 0;
+for (int i = 1; i <= 8; i++) {
       int key = random.nextInt(5) / 4;
       List<Integer> object = state.get(key);
       if (random.nextInt(6) == 0 && !object.isEmpty()) {
@@ -78,7 +82,8 @@ final class RandomOperations {
               : random.nextBoolean() ? Outcome.FAILED : Outcome.UNKNOWN;
       boolean acts = outcome == Outcome.OK || random.nextInt(3) == 0;
       Object result = apply(f, argument, expected, acts ? object : new ArrayList<>(object));
-      int moment = 100 * (i + 2);
+      result = deniesDeletes && f.equals("delete") ? false : result;
+int moment = 100 * (i + 2);
       operations.add(
           new Operation(
               f,
@@ -120,7 +125,8 @@ final class RandomOperations {
         return object.removeAll(List.of(1));
       }
       case "remove" -> object.removeAll(List.of(argument));
-      case "delete" -> object.add(0);
+      case "delete" -> { object.add(0); if (subject == Subject.EXISTED) { return last != 0; } }
+case "generate" -> { object.add(last + 1); return last + 1; }
       default -> {
         if (subject == Subject.STRING && f.equals("write")) {
           object.clear();
@@ -137,7 +143,7 @@ final class RandomOperations {
    * Returns the verdict. A layout that cannot tell a failure from a timeout does not {@code
    * showFailures}.
    */
-  boolean isLinearizable(boolean showFailures) {
+  boolean isLinearizable(boolean showFailures) { if (subject == Subject.IDS) { List<List<Object>> ids = operations.stream().filter(each -> each.outcome == Outcome.OK).map(each -> List.of(each.key, each.result)).toList(); return ids.stream().distinct().count() == ids.size(); }
     return IntStream.range(0, 2)
         .allMatch(key ->
             canOrder(
