@@ -13,10 +13,11 @@ import java.util.random.RandomGenerator;
  */
 record Bug(What harm, Set<Event> trigger, double chance) {
   enum Event {
-    RESTART,
-    PAUSE,
-    CLOCK_CHANGE
-  }
+    RESTART("kill"), PAUSE("pause"), CLOCK_CHANGE("clock");
+
+ final String fault;
+
+ Event(String fault) { this.fault = fault; } }
 
   static Bug choose(Event[] events, RandomGenerator random) {
     Set<Event> trigger = EnumSet.of(Behavior.pick(events, random));

@@ -1,5 +1,8 @@
 package dev.faultline.junit.generated;
 
+import java.util.function.Predicate;
+import java.util.regex.MatchResult;
+import java.util.Comparator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.cli.EmbeddedCommandLine;
@@ -21,8 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * Seven nights of a campaign or a hunt, chosen by one seed. The store has two known bugs. A third,
- * which differs in its harm or its trigger, arrives on night 4. On night 6 it is fixed, or at times
- * only made rarer. Like a user, the week reads the terminal and accepts what the known bugs cause.
+ * which differs in its harm or its trigger, arrives on night 4. On night 6 it is fixed, or at times only made rarer. A known bug that hides behind the other is fixed then too. Like a user, the week reads the terminal and accepts what the known bugs cause.
  */
 final class GeneratedWeek {
   enum Outcome {
@@ -35,14 +37,23 @@ final class GeneratedWeek {
     FALSE_ALARM,
     /** One known bug had hidden the other, and now each has its finding. */
     KNOWN_BUGS_SEPARATED,
-    RIGHTLY_FIXED,
-    WRONGLY_FIXED
-  }
+    RIGHTLY_FIXED, WRONGLY_FIXED,
+/** A finding of the last night has the harm and the trigger of one of its bugs. */
+FINDING_OF_A_BUG,
+FINDING_WITH_WRONG_NEEDS,
+/** Such a finding describes only the bug that has been fixed. */
+FINDING_OF_A_FIXED_BUG,
+/** A build that had the same bugs was called the last good one. */
+WRONG_LAST_GOOD }
 
   private static final int FIRST_BAD_NIGHT = 4;
   private static final int FIX_NIGHT = 6;
   private static final Pattern TO_ACCEPT = Pattern.compile("(?m)^(?: +id +)?(F-\\p{XDigit}{8})");
-  private static final Pattern FIXED = Pattern.compile("(?m)^ +fixed +(F-\\p{XDigit}{8})");
+  private static final Pattern FIXED = Pattern.compile("(?m)^ +fixed +(F-\\p{XDigit}{8}) (.*)");
+
+/** Matches the title of a finding on the page, if runs of the night have had it. */
+private static final Pattern PRESENT = Pattern.compile("</code>\\s*([^<]*)</h3>\\s*<p>\\d+ of");
+
   private static final List<String> SCENARIO =
       List.of(
           "--system=generated",
@@ -76,7 +87,8 @@ final class GeneratedWeek {
   private final Bug added;
   private final Set<Bug> metBefore = new HashSet<>();
   private final Set<String> acceptedIds = new TreeSet<>();
-  private final List<Outcome> outcomes = new ArrayList<>();
+  
+private final List<Outcome> outcomes = new ArrayList<>();
   private final StringBuilder log = new StringBuilder();
 
   GeneratedWeek(long seed, Path directory) {
@@ -115,8 +127,7 @@ final class GeneratedWeek {
           build.runsWithBugs.stream().flatMap(run -> run.met().stream()).distinct().toList();
       build.runsWithBugs.clear();
       assertThat(exitCode).as("%s\n%s", this, output).isBetween(0, 2);
-      int before = outcomes.size();
-      judge(build, met, exitCode, output.toString());
+      int before = outcomes.size(); judge(build, met, exitCode, output.toString()); if (night == 7) { judgeNeeds(build); }
       log.append(
           "night %d met %s: %s\n%s"
               .formatted(night, met, outcomes.subList(before, outcomes.size()), output));
@@ -154,7 +165,7 @@ final class GeneratedWeek {
                 1,
                 Set.of(),
                 Behavior.Connections.ORDINARY));
-    List<Bug> bugs = new ArrayList<>(known);
+    List<Bug> bugs = new ArrayList<>(known); if (night >= FIX_NIGHT) { bugs.removeIf(bug -> hasHiddenBug(List.of(bug))); }
     if (night >= FIRST_BAD_NIGHT && night < FIX_NIGHT) {
       bugs.add(added);
     } else if (night >= FIX_NIGHT && !isReallyFixed) {
@@ -183,16 +194,16 @@ final class GeneratedWeek {
   }
 
   private void judge(Build build, List<Bug> met, int exitCode, String output) {
-    for (String id : ids(FIXED, output)) {
+    for (MatchResult fixed : FIXED.matcher(output).results().toList()) { String id = fixed.group(1); String title = fixed.group(2);
       outcomes.add(
-          acceptedIds.contains(id) || !build.bugs.equals(known)
+          (acceptedIds.contains(id) ? build.bugs.containsAll(known) || build.bugs.stream().anyMatch(bug -> describes(title, bug)) : !known.containsAll(build.bugs))
               ? Outcome.WRONGLY_FIXED
               : Outcome.RIGHTLY_FIXED);
     }
     if (met.contains(added) && !metBefore.contains(added)) {
       outcomes.add(exitCode == 1 ? Outcome.NEW_BUG_FLAGGED : Outcome.NEW_BUG_MISSED);
     }
-    if (build.bugs.equals(known)) {
+    if (known.containsAll(build.bugs)) { if (output.contains("last good")) { outcomes.add(Outcome.WRONG_LAST_GOOD); }
       if (output.contains("unlike")
           && hasHiddenBug(met)
           && !outcomes.contains(Outcome.KNOWN_BUGS_SEPARATED)) {
@@ -203,25 +214,45 @@ final class GeneratedWeek {
           outcomes.add(Outcome.INCONCLUSIVE_NIGHT);
         }
       }
-      acceptedIds.addAll(ids(TO_ACCEPT, output));
+      acceptedIds.addAll(firstGroups(TO_ACCEPT, output));
       metBefore.addAll(met);
     } else if (met.contains(added)) {
       metBefore.add(added);
     }
   }
 
-  private boolean hasHiddenBug(List<Bug> met) {
+
+
+private void judgeNeeds(Build build) throws IOException {
+ Path latest;
+ try (Stream<Path> files = Files.walk(directory.resolve("results"), 2)) {
+  latest = files.filter(file -> file.endsWith(isHunt ? "hunt.html" : "campaign.html")).max(Comparator.comparingLong(file -> file.toFile().lastModified())).orElseThrow();
+ }
+ for (String title : firstGroups(PRESENT, Files.readString(latest))) {
+   Predicate<Bug> isDescribed = bug -> describes(title, bug);
+   outcomes.add(build.bugs.stream().anyMatch(isDescribed) ? Outcome.FINDING_OF_A_BUG
+     : known.stream().anyMatch(isDescribed) || isDescribed.test(added) ? Outcome.FINDING_OF_A_FIXED_BUG : Outcome.FINDING_WITH_WRONG_NEEDS);
+   log.append("%s: %s\n".formatted(outcomes.getLast(), title));
+ } }
+
+/** The error of an exit identifies it, whatever the faults. */
+private static boolean describes(String title, Bug bug) {
+ if (bug.harm() == Behavior.What.EXITS) { return title.contains("gave up"); }
+ return title.startsWith(bug.harm() == Behavior.What.LOSES ? "Lost" : "Data that nobody")
+  && Stream.of(Bug.Event.values()).allMatch(event -> title.contains(event.fault) == bug.trigger().contains(event));
+}
+
+private boolean hasHiddenBug(List<Bug> met) {
     return met.stream()
         .anyMatch(bug ->
             known.stream().anyMatch(other -> bug.isHiddenBy(other) && !bug.resembles(other)));
   }
 
-  /** Returns whether the new bug has the harm of a known one, and needs its trigger and more. */
-  boolean addsHiddenBug() {
-    return hasHiddenBug(List.of(added));
+  /** Returns whether a bug has the harm of a known one, and needs its trigger and more. */
+  boolean hasHiddenBug() { return hasHiddenBug(known) || hasHiddenBug(List.of(added));
   }
 
-  private static List<String> ids(Pattern pattern, String output) {
+  private static List<String> firstGroups(Pattern pattern, String output) {
     return pattern.matcher(output).results().map(match -> match.group(1)).toList();
   }
 

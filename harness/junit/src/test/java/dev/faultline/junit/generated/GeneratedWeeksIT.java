@@ -17,12 +17,12 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Compares what a week of nightly tests reports with the bugs that the store really had. The system
  * properties {@code weeks.seed} and {@code weeks.count} set the first seed and the number of weeks.
- * {@code weeks.hidden} skips those whose new bug does not hide behind a known one.
+ * {@code weeks.hidden} skips those in which no bug hides behind a known one.
  */
 @Tag("nightly")
 class GeneratedWeeksIT {
   private static final List<Outcome> WRONG =
-      List.of(Outcome.NEW_BUG_MISSED, Outcome.FALSE_ALARM, Outcome.WRONGLY_FIXED);
+      List.of(Outcome.NEW_BUG_MISSED, Outcome.FALSE_ALARM, Outcome.WRONGLY_FIXED, Outcome.FINDING_OF_A_FIXED_BUG, Outcome.FINDING_WITH_WRONG_NEEDS, Outcome.WRONG_LAST_GOOD);
 
   @Test
   void nightsReportWhatChanged(@TempDir Path directory) throws IOException {
@@ -32,7 +32,7 @@ class GeneratedWeeksIT {
     for (long seed = firstSeed; seed < firstSeed + Integer.getInteger("weeks.count", 3); seed++) {
       Path files = directory.resolve("week-" + seed);
       GeneratedWeek week = new GeneratedWeek(seed, files);
-      if (Boolean.getBoolean("weeks.hidden") && !week.addsHiddenBug()) {
+      if (Boolean.getBoolean("weeks.hidden") && !week.hasHiddenBug()) {
         continue;
       }
       List<Outcome> outcomes = week.execute();
@@ -46,11 +46,13 @@ class GeneratedWeeksIT {
     System.out.println("all weeks: " + all);
 
     assertThat(all.keySet())
-        .contains(Outcome.NEW_BUG_FLAGGED, Outcome.RIGHTLY_FIXED)
+        .contains(Outcome.NEW_BUG_FLAGGED, Outcome.FINDING_OF_A_BUG, Outcome.RIGHTLY_FIXED)
         .doesNotContain(Outcome.WRONGLY_FIXED);
     assertThat(all.getOrDefault(Outcome.NEW_BUG_MISSED, 0))
         .isLessThanOrEqualTo(all.getOrDefault(Outcome.NEW_BUG_FLAGGED, 0) / 19);
     assertThat(all.getOrDefault(Outcome.FALSE_ALARM, 0))
         .isLessThanOrEqualTo(all.getOrDefault(Outcome.QUIET_NIGHT, 0) / 99);
+assertThat(all.getOrDefault(Outcome.WRONG_LAST_GOOD, 0)).isLessThanOrEqualTo(all.getOrDefault(Outcome.QUIET_NIGHT, 0) / 99);
+assertThat(all.getOrDefault(Outcome.FINDING_OF_A_FIXED_BUG, 0) + all.getOrDefault(Outcome.FINDING_WITH_WRONG_NEEDS, 0)).isLessThanOrEqualTo(all.getOrDefault(Outcome.FINDING_OF_A_BUG, 0) / 19);
   }
 }
