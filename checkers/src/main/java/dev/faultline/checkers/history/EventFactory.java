@@ -282,7 +282,8 @@ final class EventFactory {
       hasNamedProcess = true;
       return process(named, type);
     }
-    boolean isPending = lastAnonymousProcess >= 0 && pending.has(lastAnonymousProcess);
+    if (type == EventType.INFO && hasNamedProcess && isMarker(members)) { return Event.NEMESIS; }
+boolean isPending = lastAnonymousProcess >= 0 && pending.has(lastAnonymousProcess);
     if (!(named instanceof Json.Null)) {
       throw new IllegalHistoryException(
           "process",
@@ -298,7 +299,10 @@ final class EventFactory {
     return isPending ? lastAnonymousProcess : ++lastAnonymousProcess;
   }
 
-  /**
+  /** Returns whether an event without a process only marks a moment, such as the start of a phase. */
+private static boolean isMarker(EventFields members) { return Stream.of(EventMember.KEY, EventMember.VALUE, EventMember.ERROR).noneMatch(members::has); }
+
+/**
    * Returns the number of a process. A process that has a non-numeric name and invokes no
    * operations is treated as the nemesis.
    */
@@ -360,7 +364,7 @@ final class EventFactory {
       throw invalidMemberError("f", "a string", reported);
     }
     String f = invocation != null ? invocation.f() : null;
-    f = f == null && process != Event.NEMESIS ? EventSyntax.functionOf(type, value) : f;
+    if (f == null) { f = process != Event.NEMESIS ? EventSyntax.functionOf(type, value) : members.has(EventMember.PROCESS) ? null : "marker"; }
     if (f == null) {
       rejectNumberedFunction(members);
       throw missingMemberError("f");

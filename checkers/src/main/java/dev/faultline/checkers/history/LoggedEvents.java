@@ -57,7 +57,7 @@ final class LoggedEvents extends GeneratedTextStream {
   private static int eventStart(String line) {
     Matcher object = OBJECT.matcher(line);
     while (object.find()) {
-      if (HistoryFormat.containsEvent(
+      if (HistoryFormat.containsClientEvent(
           line.substring(object.start(), objectEnd(line, object.start())))) {
         return object.start();
       }

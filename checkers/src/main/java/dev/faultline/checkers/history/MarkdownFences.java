@@ -51,7 +51,7 @@ final class MarkdownFences extends GeneratedTextStream {
 
   private static boolean holdsHistory(String content) {
     return HistoryFormat.DATA.matcher(content).lookingAt()
-        ? HistoryFormat.containsEvent(content)
+        ? HistoryFormat.containsOperation(content)
         : OperationTable.matchesStart(content);
   }
 

@@ -62,7 +62,7 @@ final class WrappedEventList extends FilterInputStream {
       if (HistoryFormat.containsEvent(before)) {
         return null; // The outer object is an event, and this list is part of its value.
       }
-      if (first.lookingAt() && HistoryFormat.containsEvent(first.group())) {
+      if (first.lookingAt() && HistoryFormat.containsOperation(first.group())) {
         text.skipNBytes(before.getBytes(UTF_8).length);
         byte[] blanks = before.replaceAll("[^\n]", " ").getBytes(UTF_8);
         return new SequenceInputStream(

@@ -49,7 +49,7 @@ final class Report {
 
   private final List<Finding> lostMessageFindings = new ArrayList<>();
   private int keyCount;
-  private boolean ignoresDeleteFlags;
+  
   private @Nullable String unusedArgument;
   private @Nullable String unusedResult;
   private final Set<String> mapParameters = new TreeSet<>();
@@ -171,7 +171,7 @@ final class Report {
   synchronized void addUnused(UnusedValues values) {
     unusedArgument = unusedArgument == null ? values.unusedArgument : unusedArgument;
     unusedResult = unusedResult == null ? values.unusedResult : unusedResult;
-    ignoresDeleteFlags |= values.ignoresDeleteFlags;
+    
     mapParameters.addAll(values.mapParameters);
   }
 
@@ -216,9 +216,7 @@ final class Report {
             + Plurals.of(operationCount, "operation")
             + " on "
             + Plurals.of(keyCount, "key")
-            + (ignoresDeleteFlags
-                ? "; delete always returns false or 0, which only --model map=existed uses"
-                : "")
+            
             + (redeliveries == 0
                 ? ""
                 : "; "

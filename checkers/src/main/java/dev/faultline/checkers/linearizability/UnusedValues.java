@@ -45,8 +45,7 @@ final class UnusedValues {
   @Nullable String unusedResult;
   @Nullable String unusedArgument;
 
-  /** Whether deletes return false or 0. */
-  boolean ignoresDeleteFlags;
+  
 
   private final Map<String, Results> resultsByFunction = new LinkedHashMap<>();
   private final Set<Json> lockArguments = new HashSet<>();
@@ -118,10 +117,11 @@ final class UnusedValues {
     if (!isOne && StructuredValues.isAcknowledgment(result)) {
       return;
     }
-    ignoresDeleteFlags |= f.equals("delete") && !(result instanceof Json.Text);
+    
     results.hasOnlyFlags &= isOne || isZero(result);
     results.invocations.set(invocation, !(isOne && f.equals("delete")));
-    if (f.equals("cas") ? !isOne : !isZero(result)) {
+    // For a delete, false and 0 are ordinary answers.
+ if (f.equals("cas") ? !isOne : (!isZero(result) || (f.equals("delete") && !(result instanceof Json.Text)))) {
       results.informative = result;
     }
   }

@@ -85,7 +85,8 @@ public final class Recogniser {
           new Linearizable("semaphore", "several holders, and any client may release"),
           new Linearizable("mutex", "one holder, and any client may release"));
 
-  private static final Set<String> WRITE_FUNCTIONS = Set.of("write", "cas", "delete");
+  private static final Json ZERO = Json.of(0);
+private static final Set<String> WRITE_FUNCTIONS = Set.of("write", "cas", "delete");
 
   private static final String[] ETCD_STEPS =
       Stream.concat(
@@ -124,7 +125,7 @@ public final class Recogniser {
   private final Set<ValueForm> unwrappedReads = EnumSet.noneOf(ValueForm.class);
 
   private boolean sawSendOrPoll;
-  private boolean writesEmptyText;
+  private boolean writesEmptyText; private boolean writesZero;
   private final MicroOperationNames microOperations = new MicroOperationNames();
   private final InitialValue initial = new InitialValue();
   private final PreexistingData preexistingData = new PreexistingData();
@@ -225,7 +226,7 @@ public final class Recogniser {
         balances.recordRead(value);
       }
     } else if (!isResult && WRITE_FUNCTIONS.contains(f)) {
-      writesEmptyText |= value instanceof Json.Text(String text) && text.isEmpty();
+      writesZero |= value.equals(ZERO) || Members.elements(value).lastIndexOf(ZERO) > 0; writesEmptyText |= value instanceof Json.Text(String text) && text.isEmpty();
       initial.recordWrite(key == null ? "" : key);
       writtenForms.add(f.equals("cas") ? ValueForm.ofLastElement(value) : form);
     }
@@ -434,7 +435,8 @@ public final class Recogniser {
     if (!readsRows()) {
       List<Candidate> registers =
           new ArrayList<>(registerCandidates("cas-register", "reads and writes of single values"));
-      if (registers.size() == 1 && initial.mayDifferPerRegister()) {
+      if (!writesZero && initial.values().equals(List.of(Json.NULL, ZERO))) { registers.removeFirst(); // No read returned null, and 0 can only be the initial value.
+} else if (registers.size() == 1 && initial.mayDifferPerRegister()) {
         registers.add(PRELOADED_REGISTER);
       }
       return registers;

@@ -33,6 +33,9 @@ final class HistoryReadingOptions {
   private static final Pattern SIZE_PATTERN = Pattern.compile("(\\d{1,9})\\s*([kmg]?)i?b?");
   private static final int SHIFT_PER_SIZE_UNIT = 10;
 
+/** The meanings whose names are also outcomes, with which a value can be replaced. */
+private static final List<EventMember> OUTCOME_WORDS = List.of(EventMember.UNKNOWN, EventMember.SUCCESS, EventMember.ERROR, EventMember.FOUND);
+
   /** A smaller size without a unit is rejected, because the user probably meant megabytes. */
   private static final long MIN_UNITLESS_BYTES = 1L << 20;
 
@@ -91,7 +94,7 @@ final class HistoryReadingOptions {
       if (colon > 0
           && colon < equals
           && EventMember.fromLabel(target)
-              .filter(meaning -> meaning != EventMember.UNKNOWN && meaning != EventMember.SUCCESS)
+              .filter(meaning -> !OUTCOME_WORDS.contains(meaning))
               .isEmpty()) {
         replacements
             .computeIfAbsent(member.substring(0, colon).strip(), unused -> new LinkedHashMap<>())
