@@ -98,8 +98,7 @@ public record Configurations(Map<String, GivenOptions> byKey) {
    * runs of a pair use one build, so unlike the variations of a retest, they can keep the beginning
    * of the original.
    */
-  Candidate paired(Reproducer run, Conditions leftOut, int number) {
-    Candidate original = candidate(run);
+  Candidate paired(Reproducer run, Conditions fault, boolean hasFault, int number) { Candidate original = candidate(run); Conditions leftOut = hasFault ? Conditions.NONE : fault;
     if (number == 0) {
       return without(original, leftOut.names());
     }
@@ -111,12 +110,10 @@ public record Configurations(Map<String, GivenOptions> byKey) {
                     : Stream.empty())
             .min(Duration::compareTo)
             .orElse(Duration.ZERO);
-    Branch branch = new Branch(beforeFaults, original.scenario().seed().fork("pair " + number));
-    return without(
-        new NearbyRuns(original.scenario(), original.plan())
-            .candidate(original.options(), 2 * number)
-            .with(SimulatorFaultOptions.BRANCH, List.of(branch)),
-        leftOut.names());
+    // Other background faults give another beginning, whose luck would favor one side of every pair.
+ Branch branch = new Branch(disablesBackgroundFaults(fault.names()) ? Duration.ZERO : beforeFaults, original.scenario().seed().fork("pair " + number));
+    Candidate varied = new NearbyRuns(original.scenario(), original.plan()).candidate(original.options(), 2 * number);
+return without(simulates(run) ? varied.with(SimulatorFaultOptions.BRANCH, List.of(branch)) : varied, leftOut.names());
   }
 
   private static Candidate without(Candidate run, List<String> kinds) {
@@ -132,7 +129,7 @@ public record Configurations(Map<String, GivenOptions> byKey) {
     Candidate smaller =
         run.withoutStepsInSameSetup(stepsOf(kinds, run.plan()))
             .with(weakened.withoutSteps(stepsOf(kinds, weakened)));
-    if (!kinds.contains(Conditions.KILL) && !kinds.contains(Conditions.POWER_LOSS)) {
+    if (!disablesBackgroundFaults(kinds)) {
       return smaller;
     }
     Set<SimulatorFault> disabled =
@@ -145,7 +142,9 @@ public record Configurations(Map<String, GivenOptions> byKey) {
     return smaller.with(SimulatorFaultOptions.WITHOUT, List.copyOf(disabled));
   }
 
-  private static List<String> stepsOf(List<String> kinds, FaultPlan plan) {
+  private static boolean disablesBackgroundFaults(List<String> leftOut) { return leftOut.contains(Conditions.KILL) || leftOut.contains(Conditions.POWER_LOSS); }
+
+private static List<String> stepsOf(List<String> kinds, FaultPlan plan) {
     return plan.steps().stream()
         .filter(step -> !Collections.disjoint(kinds, kindsOf(step.fault())))
         .map(FaultStep::id)

@@ -1,5 +1,6 @@
 package dev.faultline.results.series;
 
+import java.util.HashMap;
 import dev.faultline.results.series.Ledger.Entry;
 import dev.faultline.results.series.SeriesFinding.Status;
 import java.util.ArrayList;
@@ -19,8 +20,8 @@ import java.util.stream.Stream;
 public final class Assessment {
   private static final int MAX_SAMPLES = 3;
 
-  /** The previous night may well have missed a bug that fails fewer runs. */
-  private static final int MIN_FAILURES_TO_DATE = 3;
+  /** A build is called good only if earlier nights would miss such a bug less often than this. */
+private static final double MAX_CHANCE_OF_MISS = 0.05;
 
   final Ledger earlier;
   final Night night;
@@ -33,7 +34,10 @@ public final class Assessment {
   /** The accepted findings that explain a failure of this night. */
   private final List<Signature> acceptedFindings;
 
-  private final List<Entry> entries = new ArrayList<>();
+  /** For a finding that may or may not be present, the one that explains all of its failures. */
+private final Map<Signature, Signature> maskedBy = new HashMap<>();
+
+private final List<Entry> entries = new ArrayList<>();
   private final List<SeriesFinding> findings = new ArrayList<>();
 
   /** Assesses a night. {@code accepted} has the reason for each accepted identifier. */
@@ -58,7 +62,7 @@ public final class Assessment {
         .filter(each -> !hidden.isRuledOut(each))
         .forEach(each -> known.add(each.signature()));
     known.addAll(hiddenBy.keySet());
-    this.groups = Grouping.of(observations.failures, List.copyOf(known));
+    this.groups = Grouping.of(observations.failures, List.copyOf(known)); earlier.unfixed().forEach(this::mergeIfMasked);
     groups.forEach((signature, failures) ->
         addPresent(
             signature,
@@ -133,7 +137,19 @@ public final class Assessment {
             other -> !other.equals(finding) && other.explains(finding.with(failure.original())));
   }
 
-  private void addPresent(Signature signature, List<Failure> failures) {
+  /** Failures do not show that a new build still has a bug, if one that needs fewer faults explains them. {@link HiddenFindings} decides for those that must fail the night on their own. */
+private void mergeIfMasked(Entry entry) {
+ Signature finding = entry.signature();
+ List<Failure> failures = groups.get(finding);
+ if (failures == null || entry.needsOwnId() || entry.fix().badBuilds().contains(night.build())) { return; }
+ groups.keySet().stream().filter(other -> other.hasSameHarm(finding) && other.needs().isWeakerThan(finding.needs())).findFirst().ifPresent(weaker -> {
+  maskedBy.put(finding, weaker);
+  groups.remove(finding);
+  groups.merge(weaker, failures, (own, added) -> Stream.concat(own.stream(), added.stream()).distinct().toList());
+ });
+}
+
+private void addPresent(Signature signature, List<Failure> failures) {
     Optional<Entry> known =
         earlier.unfixed().filter(each -> each.signature().equals(signature)).findFirst();
     Entry entry = known.orElseGet(() -> newEntry(signature, failures));
@@ -247,9 +263,10 @@ public final class Assessment {
             .anyMatch(each ->
                 each.runs() > 0
                     && earlier.configurations().contains(each.reproducer().configuration()));
-    Night lastGood =
+    double chanceOfMiss = Math.pow(earlier.nights().size() + 1, -failures.stream().mapToInt(Failure::runs).sum());
+Night lastGood =
         earlier.nights().reversed().stream()
-            .filter(each -> wasTested && !each.build().equals(night.build()))
+            .filter(each -> wasTested && chanceOfMiss <= MAX_CHANCE_OF_MISS && !each.build().equals(night.build()))
             .findFirst()
             .orElse(null);
     return new Entry(
@@ -336,7 +353,9 @@ public final class Assessment {
       return;
     }
     boolean wasTested = entry.samples().stream().anyMatch(this::wasTested);
-    FixEvidence fix = entry.fix().after(night.build(), false, observations.retestsOf(signature));
+    // A failure that may be its own resets the passes.
+Retests masked = new Retests(0, Rate.NONE, 0, maskedBy.containsKey(signature));
+FixEvidence fix = entry.fix().after(night.build(), false, observations.retestsOf(signature).plus(masked));
     Entry updated =
         new Entry(
             signature,
@@ -356,7 +375,7 @@ public final class Assessment {
           "last bad %s; %s%s"
               .formatted(
                   entry.lastBad().describeBuild(),
-                  fix.describe(night.build()),
+                  Optional.ofNullable(maskedBy.get(signature)).map(other -> other.id() + " may be hiding it").orElseGet(() -> fix.describe(night.build())),
                   isAccepted && fix.showsFix() ? "; remove it from accepted.yaml" : "");
       report(
           fix.showsFix() ? Status.FIXED : Status.NOT_SEEN,
@@ -379,8 +398,6 @@ public final class Assessment {
             ? "first seen in build "
             : "last good " + good.describeBuild() + ", first bad ")
         + entry.firstBad().describeBuild()
-        + (good != null && entry.rates().getFirst().failures() < MIN_FAILURES_TO_DATE
-            ? " (rare, so it may be older)"
-            : "");
+        ;
   }
 }

@@ -1,5 +1,7 @@
 package dev.faultline.results.series;
 
+import com.fasterxml.jackson.annotation.OptBoolean;
+import java.util.function.Predicate;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.faultline.results.JsonFiles;
 import java.io.IOException;
@@ -41,7 +43,8 @@ public final class Observations {
   @JsonProperty SortedMap<String, Retests> retests = new TreeMap<>();
   @JsonProperty List<Progress> coverage = new ArrayList<>();
   @JsonProperty List<Failure> failures = new ArrayList<>();
-  @JsonProperty List<FaultComparison> comparisons = new ArrayList<>();
+  
+@JsonProperty(isRequired = OptBoolean.FALSE) List<FaultComparison> comparisons = new ArrayList<>();
 
   /** Reads those of a night; none if an earlier release stored it. */
   public static Observations read(Path directory) throws IOException {
@@ -114,8 +117,7 @@ public final class Observations {
     comparisons.add(updated);
   }
 
-  public int comparisonRuns() {
-    return comparisons.stream().mapToInt(FaultComparison::runs).sum();
+  public int comparisonRuns(Predicate<Reproducer> isCounted) { return comparisons.stream().filter(each -> isCounted.test(each.run())).mapToInt(FaultComparison::runs).sum();
   }
 
   public List<Failure> failures() {
@@ -133,7 +135,7 @@ public final class Observations {
 
   /** Includes the {@link #comparisonRuns}. */
   public int retestRuns() {
-    return comparisonRuns() + retests.values().stream().mapToInt(Retests::runs).sum();
+    return comparisonRuns(unused -> true) + retests.values().stream().mapToInt(Retests::runs).sum();
   }
 
   Retests retestsOf(Signature finding) {

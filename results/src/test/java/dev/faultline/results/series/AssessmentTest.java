@@ -201,8 +201,17 @@ class AssessmentTest {
     runs(1, 30, "kill", LOST);
     endNight("b");
 
-    assertThat(findings.getFirst().reason()).contains("may be older");
-  }
+    assertThat(findings.getFirst().reason()).startsWith("first seen"); }
+
+@Test void aBugThatNeedsFewerFaultsNeitherConfirmsNorFixesAFinding() {
+ runs(2, 5, "kill,pause", LOST); endNight("a"); retest("a", FAILING); acceptAll();
+ tonight.addRetest(findings.getFirst().signature(), PASSING.plus(PASSING));
+ runs(2, 5, "kill,pause", LOST); runs(2, 5, "kill", LOST);
+ assertThat(endNight("b")).containsExactly(Status.WORSE, Status.NOT_SEEN);
+ assertThat(findings.getLast().reason()).contains("F-b1d2d202 may be hiding it");
+ runs(2, 5, "kill,pause", LOST);
+ assertThat(endNight("c")).containsExactly(Status.NOT_SEEN, Status.ACCEPTED);
+}
 
   private List<Status> nightWithPauses(String build, boolean needsPause) {
     runs(2, 10, "kill", LOST);
