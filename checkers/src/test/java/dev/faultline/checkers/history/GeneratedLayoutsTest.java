@@ -19,11 +19,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -79,7 +81,8 @@ class GeneratedLayoutsTest {
         right++;
       } else if (!answer.startsWith("UNKNOWN")) {
         opposite.add(example);
-      } else if (!HELPFUL.matcher(answer).find()) {
+      } else if (!HELPFUL.matcher(answer).find()
+          || repeatsAdvice(text, namesModel ? history.subject.model : "", answer)) {
         unhelpful.add(example);
       }
     }
@@ -137,9 +140,26 @@ class GeneratedLayoutsTest {
     assertThat(fields).isPositive();
   }
 
+  private boolean repeatsAdvice(String text, String model, String answer) throws IOException {
+    Matcher advice = Pattern.compile("ignore it with --member (\\S+)=nothing").matcher(answer);
+    return advice.find()
+        && check(text, model, Map.of(advice.group(1), EventMember.IGNORED))
+            .contains(advice.group());
+  }
+
   private boolean canChangeVerdict(
       String name, List<Json.Obj> entries, RandomLayout layout, Subject subject)
       throws IOException {
+    // Moving an operation in time changes both of its events.
+    for (Json client : entries.stream().map(GeneratedLayoutsTest::client).distinct().toList()) {
+      List<Json.Obj> mutant =
+          entries.stream()
+              .map(each -> client(each).equals(client) ? with(each, name, Json.of(77)) : each)
+              .toList();
+      if (!check(layout.text(mutant), subject.model).startsWith("VALID")) {
+        return true;
+      }
+    }
     for (Json value : List.of(Json.of("other"), Json.of(77), Json.of("ErrNoKey"))) {
       for (int changed = entries.size(); changed >= 0; changed--) {
         List<Json.Obj> mutant = new ArrayList<>(entries);
@@ -157,6 +177,10 @@ class GeneratedLayoutsTest {
       }
     }
     return false;
+  }
+
+  private static Json client(Json.Obj entry) {
+    return entry.members().values().iterator().next();
   }
 
   private static Stream<String> names(Json.Obj entry) {
@@ -186,9 +210,16 @@ class GeneratedLayoutsTest {
   }
 
   private String check(String text, String model) throws IOException {
+    return check(text, model, Map.of());
+  }
+
+  private String check(String text, String model, Map<String, EventMember> members)
+      throws IOException {
+    Path file = Files.writeString(directory.resolve("history"), text);
     try {
       CheckResult result =
-          HistoryFile.open(Files.writeString(directory.resolve("history"), text))
+          new HistoryFile(
+                  file, HistoryImport.read(file, Optional.empty(), Optional.empty(), members))
               .check(
                   Models.named(model)
                       .<Checker>map(each -> new LinearizabilityChecker(each).withThreads(1))

@@ -24,7 +24,12 @@ final class RandomLayout {
   private enum Syntax {
     LINES,
     ARRAY,
-    TABLE, EDN, WRAPPED, MARKDOWN, LOG }
+    TABLE,
+    EDN,
+    WRAPPED,
+    MARKDOWN,
+    LOG
+  }
 
   /** How an outcome is recorded. */
   private enum Style {
@@ -85,10 +90,25 @@ final class RandomLayout {
       Map<String, Json> call = new LinkedHashMap<>();
       call.put(pick("process client ClientId worker"), Json.of(operations.indexOf(each)));
       call.put(pick("host latency_ms attempt | mood"), Json.of(random.nextInt(1, 4)));
-      if (each.f().equals("write") && pick("anonymous | identified").equals("identified")) { call.put("txid", Json.of("t" + each.call())); }
-Map<String, Json> end = hasEvents ? new LinkedHashMap<>(call) : call;
-      add(call, "Input input request", input(each));
-      add(end, "Output output response", output(each, operations.stream().anyMatch(other -> other.outcome() == Outcome.OK && other.result().equals(true))));
+      if (each.f().equals("write") && pick("anonymous | identified").equals("identified")) {
+        call.put("txid", Json.of("t" + each.call()));
+      }
+      Map<String, Json> end = hasEvents ? new LinkedHashMap<>(call) : call;
+      Map<String, Json> input = input(each);
+      if (isNested && input.containsKey("value") && pick("whole whole split").equals("split")) {
+        call.put("args", new Json.Obj(Map.of("value", input.remove("value"))));
+        call.putAll(input);
+      } else {
+        add(call, "Input input request", input);
+      }
+      add(
+          end,
+          "Output output response",
+          output(
+              each,
+              operations.stream()
+                  .anyMatch(
+                      other -> other.outcome() == Outcome.OK && other.result().equals(true))));
       if (isNested && style == Style.FLAG && pick("inner inner both").equals("both")) {
         end.put("ok", Json.of(each.outcome() == Outcome.OK));
       }
@@ -98,7 +118,11 @@ Map<String, Json> end = hasEvents ? new LinkedHashMap<>(call) : call;
                   : "Call,Return call_ns,return_ns start,end invokedAt,completedAt start_us,end_us | t0,t1 start,stop")
               .split(",", -1);
       call.put(times[0], time(each.call()));
-      end.put(times[1], time(each.end()));
+      if (!hasEvents
+          || each.outcome() != Outcome.UNKNOWN
+          || pick("timed | untimed").equals("timed")) {
+        end.put(times[1], time(each.end()));
+      }
       if (hasEvents) {
         String type = pick("type event phase");
         call.put(type, Json.of(pick("invoke invoke call")));
@@ -126,8 +150,13 @@ Map<String, Json> end = hasEvents ? new LinkedHashMap<>(call) : call;
       }
       entries.put(2 * each.end(), new Json.Obj(end));
     }
-    if (hasEvents && pick("plain | marked").equals("marked")) { entries.putIfAbsent(1_300, new Json.Obj(Map.of(pick("type event phase"), Json.of("info"))).with("note", Json.of("healed"))); }
-return List.copyOf(entries.values());
+    if (hasEvents && pick("plain | marked").equals("marked")) {
+      entries.putIfAbsent(
+          1_300,
+          new Json.Obj(Map.of(pick("type event phase"), Json.of("info")))
+              .with("note", Json.of("healed")));
+    }
+    return List.copyOf(entries.values());
   }
 
   private void add(Map<String, Json> entry, String names, Map<String, Json> part) {
@@ -181,7 +210,10 @@ return List.copyOf(entries.values());
     boolean hasCasFlag =
         subject == Subject.REGISTER && style != Style.FLAG && pick("result flag").equals("flag");
     // A file without any flag could not show a refusal.
- if (hasCasFlag && (writesZeros || (!hasSuccessfulCas && each.f().equals("cas")) || (isOk && each.result().equals(true)))) {
+    if (hasCasFlag
+        && (writesZeros
+            || (!hasSuccessfulCas && each.f().equals("cas"))
+            || (isOk && each.result().equals(true)))) {
       output.put(flag, Json.of(isOk && each.result().equals(true)));
     }
     if (isOk && each.result() instanceof Boolean answer && !hasCasFlag) {
@@ -272,9 +304,9 @@ return List.copyOf(entries.values());
           case LINES -> String.join("\n", lines);
           case ARRAY -> "[" + String.join(",\n", lines) + "]";
           case WRAPPED -> "{\"name\":\"test\",\"history\":[\n" + String.join(",\n", lines) + "]}";
-case MARKDOWN -> "# A report\n\n```json\n" + String.join("\n", lines) + "\n```";
-case LOG -> "12:00:00 INFO " + String.join("\n12:00:00 INFO ", lines);
-case EDN ->
+          case MARKDOWN -> "# A report\n\n```json\n" + String.join("\n", lines) + "\n```";
+          case LOG -> entries.stream().map(RandomLayout::logLine).collect(Collectors.joining("\n"));
+          case EDN ->
               String.join("\n", lines).replaceAll("\"(\\w+)\":", ":$1 ").replace("null", "nil");
           case TABLE ->
               String.join(";", columns)
@@ -286,6 +318,13 @@ case EDN ->
                       .collect(Collectors.joining());
         }
         + "\n";
+  }
+
+  /** A time called {@code ts} moves to the prefix of the line. */
+  private static String logLine(Json.Obj entry) {
+    Map<String, Json> members = new LinkedHashMap<>(entry.members());
+    return (members.containsKey("ts") ? cell(members.remove("ts")) + ", " : "INFO ")
+        + JsonWriter.toString(new Json.Obj(members));
   }
 
   private static String cell(@Nullable Json value) {

@@ -61,7 +61,7 @@ final class RandomOperations {
     String[] functions = subject.functions.split(" ", -1);
     List<List<Integer>> state = List.of(new ArrayList<>(), new ArrayList<>());
     boolean deniesDeletes = subject == Subject.EXISTED && random.nextInt(3) == 0;
-for (int i = 1; i <= 8; i++) {
+    for (int i = 1; i <= 8; i++) {
       int key = random.nextInt(5) / 4;
       List<Integer> object = state.get(key);
       if (random.nextInt(6) == 0 && !object.isEmpty()) {
@@ -83,7 +83,7 @@ for (int i = 1; i <= 8; i++) {
       boolean acts = outcome == Outcome.OK || random.nextInt(3) == 0;
       Object result = apply(f, argument, expected, acts ? object : new ArrayList<>(object));
       result = deniesDeletes && f.equals("delete") ? false : result;
-int moment = 100 * (i + 2);
+      int moment = 100 * (i + 2);
       operations.add(
           new Operation(
               f,
@@ -125,8 +125,16 @@ int moment = 100 * (i + 2);
         return object.removeAll(List.of(1));
       }
       case "remove" -> object.removeAll(List.of(argument));
-      case "delete" -> { object.add(0); if (subject == Subject.EXISTED) { return last != 0; } }
-case "generate" -> { object.add(last + 1); return last + 1; }
+      case "delete" -> {
+        object.add(0);
+        if (subject == Subject.EXISTED) {
+          return last != 0;
+        }
+      }
+      case "generate" -> {
+        object.add(last + 1);
+        return last + 1;
+      }
       default -> {
         if (subject == Subject.STRING && f.equals("write")) {
           object.clear();
@@ -143,7 +151,15 @@ case "generate" -> { object.add(last + 1); return last + 1; }
    * Returns the verdict. A layout that cannot tell a failure from a timeout does not {@code
    * showFailures}.
    */
-  boolean isLinearizable(boolean showFailures) { if (subject == Subject.IDS) { List<List<Object>> ids = operations.stream().filter(each -> each.outcome == Outcome.OK).map(each -> List.of(each.key, each.result)).toList(); return ids.stream().distinct().count() == ids.size(); }
+  boolean isLinearizable(boolean showFailures) {
+    if (subject == Subject.IDS) {
+      List<List<Object>> ids =
+          operations.stream()
+              .filter(each -> each.outcome == Outcome.OK)
+              .map(each -> List.of(each.key, each.result))
+              .toList();
+      return ids.stream().distinct().count() == ids.size();
+    }
     return IntStream.range(0, 2)
         .allMatch(key ->
             canOrder(

@@ -22,7 +22,7 @@ class RecogniserTest {
         "read null -> 7; write 72 -> 72; read null -> null|cas-register",
         "read null -> 7|cas-register",
         "write 3 -> 3; read null -> 0|cas-register=0",
-"write 0 -> 0; read null -> 0|cas-register, cas-register=0",
+        "write 0 -> 0; read null -> 0|cas-register, cas-register=0",
         "write 3 -> 3; read null -> 0; read null -> null|cas-register",
         "write [1,2] -> [1,2]; read null -> [1,2]|cas-register",
         "write [null,3] -> [1,3]; read [null,null] -> [1,3]|versioned-register",
