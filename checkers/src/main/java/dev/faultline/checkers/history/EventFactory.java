@@ -66,6 +66,7 @@ final class EventFactory {
 
   private boolean someHaveTimes;
   private boolean someLackTimes;
+  private boolean timesDecrease;
 
   private long timeNanos;
   private long indeterminateWithoutArgumentCount;
@@ -144,12 +145,15 @@ final class EventFactory {
     } else if (!hasNativeLayout && !(members.get(EventMember.ID) instanceof Json.Null)) {
       process = virtualProcess(process, type, members.get(EventMember.ID));
     }
-    long nanos =
-        parseOrInheritTimeNanos(
-            members.get(
-                members.has(EventMember.TIME)
-                    ? EventMember.TIME
-                    : type == EventType.INVOKE ? EventMember.CALL : EventMember.RETURN));
+    Json time =
+        members.get(
+            members.has(EventMember.TIME)
+                ? EventMember.TIME
+                : type == EventType.INVOKE ? EventMember.CALL : EventMember.RETURN);
+    boolean isUntimedMarker =
+        process == Event.NEMESIS && someHaveTimes && time instanceof Json.Null;
+    long nanos = isUntimedMarker ? timeNanos : parseOrInheritTimeNanos(time);
+    timesDecrease |= nanos < timeNanos;
     Event invocation = type == EventType.INVOKE ? null : pending.remove(process);
     String key = keyNamer.apply(members.get(EventMember.KEY));
     if (!hasNativeLayout && invocation != null && key != null && !key.equals(invocation.key())) {
@@ -193,6 +197,8 @@ final class EventFactory {
       }
       unrecognized.add(event, function, members.unrecognized());
       track(event, members.unrecognized(), reported == null);
+    } else {
+      members.unrecognized().keySet().forEach(name -> usage.add(name, EventMember.IGNORED));
     }
     timeNanos = nanos;
     return event;
@@ -216,6 +222,12 @@ final class EventFactory {
   Optional<Doubt> ambiguity() {
     long missingArguments = indeterminateWithoutArgumentCount + withoutValue.size();
     reader.finish();
+    if (hasPartialTimes() && timesDecrease) {
+      ambiguities.addUnchecked(
+          "times that go backwards, and that some events lack; to trust the order of the file, use --member "
+              + usage.nameOf(EventMember.TIME)
+              + "=nothing");
+    }
     unrecognized
         .ambiguity(usage, someHaveTimes && hasInvocations)
         .ifPresent(ambiguities::replaceWith);
@@ -282,8 +294,10 @@ final class EventFactory {
       hasNamedProcess = true;
       return process(named, type);
     }
-    if (type == EventType.INFO && hasNamedProcess && isMarker(members)) { return Event.NEMESIS; }
-boolean isPending = lastAnonymousProcess >= 0 && pending.has(lastAnonymousProcess);
+    if (type == EventType.INFO && hasNamedProcess && isMarker(members)) {
+      return Event.NEMESIS;
+    }
+    boolean isPending = lastAnonymousProcess >= 0 && pending.has(lastAnonymousProcess);
     if (!(named instanceof Json.Null)) {
       throw new IllegalHistoryException(
           "process",
@@ -299,10 +313,15 @@ boolean isPending = lastAnonymousProcess >= 0 && pending.has(lastAnonymousProces
     return isPending ? lastAnonymousProcess : ++lastAnonymousProcess;
   }
 
-  /** Returns whether an event without a process only marks a moment, such as the start of a phase. */
-private static boolean isMarker(EventFields members) { return Stream.of(EventMember.KEY, EventMember.VALUE, EventMember.ERROR).noneMatch(members::has); }
+  /**
+   * Returns whether an event without a process only marks a moment, such as the start of a phase.
+   */
+  private static boolean isMarker(EventFields members) {
+    return Stream.of(EventMember.KEY, EventMember.VALUE, EventMember.ERROR)
+        .allMatch(each -> members.get(each) instanceof Json.Null);
+  }
 
-/**
+  /**
    * Returns the number of a process. A process that has a non-numeric name and invokes no
    * operations is treated as the nemesis.
    */
@@ -364,7 +383,12 @@ private static boolean isMarker(EventFields members) { return Stream.of(EventMem
       throw invalidMemberError("f", "a string", reported);
     }
     String f = invocation != null ? invocation.f() : null;
-    if (f == null) { f = process != Event.NEMESIS ? EventSyntax.functionOf(type, value) : members.has(EventMember.PROCESS) ? null : "marker"; }
+    if (f == null) {
+      f =
+          process != Event.NEMESIS
+              ? EventSyntax.functionOf(type, value)
+              : members.has(EventMember.PROCESS) ? null : "marker";
+    }
     if (f == null) {
       rejectNumberedFunction(members);
       throw missingMemberError("f");

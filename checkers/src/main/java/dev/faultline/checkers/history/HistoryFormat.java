@@ -1,11 +1,11 @@
 package dev.faultline.checkers.history;
 
-import java.util.function.BiPredicate;
-import java.util.Objects;
 import dev.faultline.checkers.json.Json;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -56,9 +56,10 @@ public enum HistoryFormat {
       Pattern.compile("\"(?i:client|process|input|op|f\")");
 
   /** Matches the name of a JSON or EDN member, and its value if that is a word. */
-private static final Pattern MEMBER = Pattern.compile("(?:\"([\\w-]++)\"\\s*+:|:([\\w-]++)\\s)\\s*+(?:[\":]++([\\w-]++))?");
+  private static final Pattern MEMBER =
+      Pattern.compile("(?:\"([\\w-]++)\"\\s*+:|:([\\w-]++)\\s)\\s*+(?:[\":]++([\\w-]++))?");
 
-private static final Pattern EDN_VALUE =
+  private static final Pattern EDN_VALUE =
       Pattern.compile("[;(\\[#]|\\{\\s*(:|\"[^\"]*\"\\s*[^:\\s])");
 
   /** Matches the start of JSON or EDN data, even if the data quotes log lines. */
@@ -128,26 +129,44 @@ private static final Pattern EDN_VALUE =
   }
 
   /** Also accepts other names for the type of an event, if {@code text} names a client. */
-static boolean containsClientEvent(String text) {
- return containsEvent(text) || hasClientAnd(text, (name, word) -> EventMember.TYPE.rank(name) >= 0 && EventMember.OUTCOME.rank(name) < 0 && EventMember.TYPE.accepts(Json.of(word)));
-}
+  static boolean containsClientEvent(String text) {
+    return containsEvent(text)
+        || hasClientAnd(
+            text,
+            (name, word) ->
+                EventMember.TYPE.rank(name) >= 0
+                    && EventMember.OUTCOME.rank(name) < 0
+                    && EventMember.TYPE.accepts(Json.of(word)));
+  }
 
-/** Also accepts a client with a known function, which in a log could be any request. */
-static boolean containsOperation(String text) {
- return containsClientEvent(text) || hasClientAnd(text, (unused, word) -> Synonyms.names().contains(Synonyms.canonical(word)));
-}
+  /** Also accepts a client with a known function, which in a log could be any request. */
+  static boolean containsOperation(String text) {
+    return containsClientEvent(text)
+        || hasClientAnd(
+            text, (unused, word) -> Synonyms.names().contains(Synonyms.canonical(word)));
+  }
 
-private static boolean hasClientAnd(String text, BiPredicate<String, String> isWanted) {
- boolean hasClient = false; boolean hasWanted = false;
- for (Matcher member = MEMBER.matcher(text); member.find(); ) {
-  String name = Objects.requireNonNullElse(member.group(1), member.group(2));
-  hasClient |= EventMember.PROCESS.rank(name) >= 0 && EventMember.ID.rank(name) < 0;
-  hasWanted |= member.group(3) != null && isWanted.test(name, member.group(3));
- }
- return hasClient && hasWanted;
-}
+  /** Returns whether the event {@code text} has a member with its time. */
+  static boolean containsTime(String text) {
+    return MEMBER
+        .matcher(text)
+        .results()
+        .map(member -> Objects.requireNonNullElse(member.group(1), member.group(2)))
+        .anyMatch(name -> EventMember.TIME.rank(name) >= 0 || EventMember.CALL.rank(name) >= 0);
+  }
 
-/**
+  private static boolean hasClientAnd(String text, BiPredicate<String, String> isWanted) {
+    boolean hasClient = false;
+    boolean hasWanted = false;
+    for (Matcher member = MEMBER.matcher(text); member.find(); ) {
+      String name = Objects.requireNonNullElse(member.group(1), member.group(2));
+      hasClient |= EventMember.PROCESS.rank(name) >= 0 && EventMember.ID.rank(name) < 0;
+      hasWanted |= member.group(3) != null && isWanted.test(name, member.group(3));
+    }
+    return hasClient && hasWanted;
+  }
+
+  /**
    * Returns whether the JSON or EDN {@code text} contains a client's invocation or an operation
    * record.
    */
@@ -156,6 +175,7 @@ private static boolean hasClientAnd(String text, BiPredicate<String, String> isW
             .matcher(text)
             .results()
             .anyMatch(event -> event.group("type").equalsIgnoreCase("invoke"))
-        || (OPERATION.matcher(text).find() && CLIENT_OPERATION_MEMBER.matcher(text).find()) || (!containsEvent(text) && containsOperation(text));
+        || (OPERATION.matcher(text).find() && CLIENT_OPERATION_MEMBER.matcher(text).find())
+        || (!containsEvent(text) && containsOperation(text));
   }
 }

@@ -3,13 +3,15 @@ package dev.faultline.checkers.history;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Extracts JSON or EDN events from an application's log, where each follows the prefix of a logging
- * framework. Lines without an event are replaced by blank lines.
+ * framework. Lines without an event are replaced by blank lines. Events without a time get that of
+ * their prefix.
  *
  * <pre>{@code
  * 2026-03-04 05:06:07 INFO history: {"process":1,"type":"invoke","f":"write","value":1}
@@ -22,8 +24,17 @@ final class LoggedEvents extends GeneratedTextStream {
   /** Matches the start of EDN that begins with a comment or a tag. */
   private static final Pattern EDN = Pattern.compile("\\s*[;#(]");
 
+  private static final Pattern CLOCK_TIME =
+      Pattern.compile(
+          "(?:(\\d{4}[-/]\\d\\d[-/]\\d\\d)[T ])?(\\d\\d:\\d\\d:\\d\\d([.,]\\d{1,9})?)(Z|[+-]\\d\\d:\\d\\d)?");
+
+  /** Matches a number that is the whole prefix, or too long for a process ID. */
+  private static final Pattern NUMERIC_TIME =
+      Pattern.compile("(?:^\\W*(?=[\\d.]+\\W*$)|\\b(?=\\d{10}))0*(\\d{1,19}(\\.\\d+)?)");
+
   private final Path file;
   private final LineInput lines;
+  private boolean hasOwnTimes;
 
   private LoggedEvents(Path file, InputStream text) {
     super(text);
@@ -106,7 +117,27 @@ final class LoggedEvents extends GeneratedTextStream {
           "the line has several events",
           "put each on its own line");
     }
+    hasOwnTimes = hasOwnTimes || HistoryFormat.containsTime(event);
+    String time = hasOwnTimes ? "" : timeIn(line.substring(0, start));
+    if (!time.isEmpty() && objectEnd(line + " ", start) <= line.length()) {
+      String member = event.substring(1).stripLeading().startsWith(":") ? " :time " : ",\"time\":";
+      event = event.substring(0, event.length() - 1) + member + time + "}";
+    }
     // The padding preserves columns. A truncated event is recognized only at the start of a line.
     return lines.isTerminated() ? " ".repeat(start) + event + "\n" : event;
+  }
+
+  /** Returns the time in the prefix of a line as JSON; empty if there is none. */
+  private static String timeIn(String prefix) {
+    Matcher clock = CLOCK_TIME.matcher(prefix);
+    if (clock.find()) {
+      return "\"%sT%s%s\""
+          .formatted(
+              Objects.requireNonNullElse(clock.group(1), "2001-01-01").replace('/', '-'),
+              clock.group(2).replace(',', '.'),
+              Objects.requireNonNullElse(clock.group(4), "Z"));
+    }
+    Matcher number = NUMERIC_TIME.matcher(prefix);
+    return number.find() ? number.group(1) : "";
   }
 }

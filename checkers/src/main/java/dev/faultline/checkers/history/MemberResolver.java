@@ -249,6 +249,7 @@ final class MemberResolver {
   private boolean holdsCall(String name, Map<String, Json> parts, Map<String, Json> members) {
     return name.equalsIgnoreCase("input")
         || name.equalsIgnoreCase("request")
+        || (name.matches("(?i)args|arguments|params") && parts.containsKey("value"))
         || ((matchPriority(name, EventMember.F) >= 0 || matchPriority(name, EventMember.VALUE) > 0)
             && !hasFunction(members)
             && hasFunction(parts));

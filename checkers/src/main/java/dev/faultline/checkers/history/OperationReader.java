@@ -69,6 +69,7 @@ final class OperationReader {
   private boolean writesObjects;
 
   private boolean readsScalarResults;
+  private boolean generatesScalars;
   private boolean hasWrites;
   private boolean wrapsNull;
   private boolean writesZeros;
@@ -177,7 +178,12 @@ final class OperationReader {
           case ABSENT ->
               function.role == Role.READ
                   ? absent(event, argument)
-                  : function.role == Role.MEMBERSHIP ? event.ok(FALSE) : refused(event, argument);
+                  : function.role == Role.MEMBERSHIP
+                      ? event.ok(
+                          function.ignored.contains(RESULT)
+                              ? ignoredResult(argument, function)
+                              : FALSE)
+                      : refused(event, argument);
         };
     boolean saysNothing =
         completion.type() == EventType.INFO
@@ -301,10 +307,10 @@ final class OperationReader {
   private Event withResult(
       Event event, Json argument, RecordedFunction function, EventFields fields) {
     Json found = flag(function, FOUND, fields);
+    boolean reportsMembership =
+        function.role == Role.MEMBERSHIP && !function.ignored.contains(RESULT);
     Json flag =
-        function.role == Role.MEMBERSHIP && found instanceof Json.Bool
-            ? found
-            : flag(function, SUCCESS, fields);
+        reportsMembership && found instanceof Json.Bool ? found : flag(function, SUCCESS, fields);
     function.sawTrue |= flag.equals(TRUE);
     function.sawFalse |= flag.equals(FALSE);
     function.sawNoFlag |= flag instanceof Json.Null;
@@ -320,7 +326,7 @@ final class OperationReader {
     if (function.role == Role.CONDITIONAL) {
       return conditional(event.withValue(result), argument, flag, function, fields);
     }
-    if (function.role == Role.MEMBERSHIP
+    if (reportsMembership
         && !(flag.equals(FALSE) && usage.mapping.meanings().containsValue(SUCCESS))) {
       if (hasResult || result instanceof Json.Bool || flag instanceof Json.Null) {
         return event.withValue(result);
@@ -434,7 +440,7 @@ final class OperationReader {
    */
   private Json result(Json value, Json argument, RecordedFunction function, EventFields fields) {
     if (function.ignored.contains(RESULT)) {
-      return argument;
+      return ignoredResult(argument, function);
     }
     Json separate = EventSyntax.padShortReads(fields.get(RESULT));
     Json result = value;
@@ -456,11 +462,20 @@ final class OperationReader {
       wrapsNull |= parts.containsValue(Json.NULL);
       wrappingName = parts.keySet().iterator().next();
     }
+    generatesScalars |= function.canonical.equals("generate") && !(result instanceof Json.Obj);
     if (!function.canonical.equals("read")) {
       return result;
     }
     readsScalarResults |= !isZero(separate) && !(separate instanceof Json.Obj);
     return writesObjects ? result : StructuredValues.readResult(result);
+  }
+
+  /** The model {@code map} would take a repeated argument to mean that the key was absent. */
+  private static Json ignoredResult(Json argument, RecordedFunction function) {
+    return List.of("write", "append", "delete").contains(function.canonical)
+            && !IndependentKeys.isPair(argument)
+        ? StructuredValues.IGNORED_RESULT
+        : argument;
   }
 
   private static Event absent(Event event, Json argument) {
@@ -517,7 +532,7 @@ final class OperationReader {
                       JsonWriter.toString(zero), usage.nameOf(OLD), IndependentKeys.name(zero)),
               zero.equals(EMPTY_TEXT)));
     }
-    if ((hasWrites || wrapsNull) && !writesObjects && !wrappingName.isEmpty()) {
+    if ((hasWrites || wrapsNull || generatesScalars) && !writesObjects && !wrappingName.isEmpty()) {
       ambiguities.addUnchecked(
           "the member \"%s\" of a result; use --member %s=answer if it is the value"
               .formatted(wrappingName, wrappingName));

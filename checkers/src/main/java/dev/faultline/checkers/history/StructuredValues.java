@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 /** Converts arguments and results that other programs write as objects to their plain forms. */
 public final class StructuredValues {
 
+  /** Replaces the result of an update if the user has declared it irrelevant. */
+  public static final Json IGNORED_RESULT = Json.of("(ignored)");
+
   private StructuredValues() {}
 
   /** Returns whether {@code value} is what many recorders write for a field that was never set. */
@@ -22,7 +25,9 @@ public final class StructuredValues {
 
   /** Returns whether {@code result} only says that an operation succeeded, as {@code "OK"} does. */
   public static boolean isAcknowledgment(Json result) {
-    return result.equals(Json.of(true)) || ReportedOutcome.of(result) == ReportedOutcome.OK;
+    return result.equals(Json.of(true))
+        || result.equals(IGNORED_RESULT)
+        || ReportedOutcome.of(result) == ReportedOutcome.OK;
   }
 
   /**

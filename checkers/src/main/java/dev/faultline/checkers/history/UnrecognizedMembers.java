@@ -26,7 +26,7 @@ final class UnrecognizedMembers {
   private static final int MAX_VALUES = 10_000;
   private static final Pattern ERROR_NAME = Pattern.compile("(?i)err|reason|fail|exception|detail");
   private static final Pattern TRANSACTION_ID = Pattern.compile("(?i)(txn?|transaction)_?id");
-private static final Pattern TIME_NAME =
+  private static final Pattern TIME_NAME =
       Pattern.compile("(?i:.*[_-](ms|us|ns|secs?|time|at|ts))|.*[a-z](Ms|Ns|Time|At)");
 
   /** The values of one member, in either invocations or successful completions. */
@@ -154,7 +154,9 @@ private static final Pattern TIME_NAME =
         values.distinct.stream()
             .allMatch(value -> EventMember.TIME.accepts(value) && !StructuredValues.isZero(value));
     boolean hasTimeName = TIME_NAME.matcher(name).matches() || EventMember.TIME.rank(name) >= 0;
-    return EventMember.isAnnotation(name) || (TRANSACTION_ID.matcher(name).matches() && values.distinct.size() >= Math.min(values.count, MAX_VALUES))
+    return EventMember.isAnnotation(name)
+        || (TRANSACTION_ID.matcher(name).matches()
+            && values.distinct.size() >= Math.min(values.count, MAX_VALUES))
         || (values.count == events
             && (values.distinct.size() == 1
                 || (isTime ? hasTimes && (hasTimeName || isUnique) : isUnique)));

@@ -147,6 +147,15 @@ public record KeyHistory(History history, Model<?> model, int[] invocations, Bit
     Json argument = Synonyms.argument(call.f(), call.argument());
     Call other =
         model.normalize(new Call(canonical, argument, call.result(), call.answer()), process);
-    return model.problem(other) == null ? other : normalized;
+    // If only its values are wrong, the error should say so.
+    return model.problem(other) == null
+            || (lacksFunction(model, normalized) && !lacksFunction(model, other))
+        ? other
+        : normalized;
+  }
+
+  private static boolean lacksFunction(Model<?> model, Call call) {
+    return UnsupportedCallException.unknownFunctionMessage(model.name(), call)
+        .equals(model.problem(call));
   }
 }

@@ -56,6 +56,9 @@ record MapEntry(List<String> returning) implements BuiltInModel<Json> {
 
   private boolean allowsResult(Json state, Call call) {
     Json result = call.result();
+    if (result.equals(StructuredValues.IGNORED_RESULT)) {
+      return true;
+    }
     if (call.f().equals("delete") && returning.contains(EXISTED)) {
       return (state instanceof Json.Null)
           == (result.equals(Json.of(false)) || result.equals(Json.of(0)));

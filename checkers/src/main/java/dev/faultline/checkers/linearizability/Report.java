@@ -49,7 +49,6 @@ final class Report {
 
   private final List<Finding> lostMessageFindings = new ArrayList<>();
   private int keyCount;
-  
   private @Nullable String unusedArgument;
   private @Nullable String unusedResult;
   private final Set<String> mapParameters = new TreeSet<>();
@@ -171,7 +170,6 @@ final class Report {
   synchronized void addUnused(UnusedValues values) {
     unusedArgument = unusedArgument == null ? values.unusedArgument : unusedArgument;
     unusedResult = unusedResult == null ? values.unusedResult : unusedResult;
-    
     mapParameters.addAll(values.mapParameters);
   }
 
@@ -216,7 +214,6 @@ final class Report {
             + Plurals.of(operationCount, "operation")
             + " on "
             + Plurals.of(keyCount, "key")
-            
             + (redeliveries == 0
                 ? ""
                 : "; "

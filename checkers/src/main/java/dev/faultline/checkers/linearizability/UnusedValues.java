@@ -45,8 +45,6 @@ final class UnusedValues {
   @Nullable String unusedResult;
   @Nullable String unusedArgument;
 
-  
-
   private final Map<String, Results> resultsByFunction = new LinkedHashMap<>();
   private final Set<Json> lockArguments = new HashSet<>();
 
@@ -117,11 +115,11 @@ final class UnusedValues {
     if (!isOne && StructuredValues.isAcknowledgment(result)) {
       return;
     }
-    
     results.hasOnlyFlags &= isOne || isZero(result);
     results.invocations.set(invocation, !(isOne && f.equals("delete")));
     // For a delete, false and 0 are ordinary answers.
- if (f.equals("cas") ? !isOne : (!isZero(result) || (f.equals("delete") && !(result instanceof Json.Text)))) {
+    boolean isDeleteFlag = f.equals("delete") && !(result instanceof Json.Text);
+    if (isDeleteFlag || (f.equals("cas") ? !isOne : !isZero(result))) {
       results.informative = result;
     }
   }

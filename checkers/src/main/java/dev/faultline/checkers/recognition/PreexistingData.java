@@ -15,7 +15,15 @@ final class PreexistingData {
 
   /** The models that always start empty. */
   private static final Set<String> START_EMPTY =
-      Set.of("counter", "number-register", "set", "append-kv", "queue", "unordered-queue", "stack");
+      Set.of(
+          "counter",
+          "number-register",
+          "set",
+          "append-kv",
+          "map",
+          "queue",
+          "unordered-queue",
+          "stack");
 
   /** The keys that were changed, or found empty. */
   private final Set<String> classifiedKeys = new HashSet<>();

@@ -86,7 +86,7 @@ public final class Recogniser {
           new Linearizable("mutex", "one holder, and any client may release"));
 
   private static final Json ZERO = Json.of(0);
-private static final Set<String> WRITE_FUNCTIONS = Set.of("write", "cas", "delete");
+  private static final Set<String> WRITE_FUNCTIONS = Set.of("write", "cas", "delete");
 
   private static final String[] ETCD_STEPS =
       Stream.concat(
@@ -125,10 +125,12 @@ private static final Set<String> WRITE_FUNCTIONS = Set.of("write", "cas", "delet
   private final Set<ValueForm> unwrappedReads = EnumSet.noneOf(ValueForm.class);
 
   private boolean sawSendOrPoll;
-  private boolean writesEmptyText; private boolean writesZero;
+  private boolean writesEmptyText;
+  private boolean writesZero;
   private final MicroOperationNames microOperations = new MicroOperationNames();
   private final InitialValue initial = new InitialValue();
   private final PreexistingData preexistingData = new PreexistingData();
+  private final ObjectShapes objects = new ObjectShapes();
   private final InitialBalances balances = new InitialBalances();
   private final CounterAddResults addResults = new CounterAddResults();
 
@@ -211,6 +213,9 @@ private static final Set<String> WRITE_FUNCTIONS = Set.of("write", "cas", "delet
     if (form != TRANSACTION) {
       preexistingData.observe(isResult, f, key == null ? "" : key, value);
     }
+    if (value instanceof Json.Obj(Map<String, Json> members)) {
+      objects.observe(isResult, f, members);
+    }
     sawSendOrPoll |= KafkaChecker.sendsOrPolls(f, value);
     if (isResult && f.equals("acquire") && FencingToken.extract(value) != null) {
       shape.results.add(INTEGER);
@@ -226,7 +231,8 @@ private static final Set<String> WRITE_FUNCTIONS = Set.of("write", "cas", "delet
         balances.recordRead(value);
       }
     } else if (!isResult && WRITE_FUNCTIONS.contains(f)) {
-      writesZero |= value.equals(ZERO) || Members.elements(value).lastIndexOf(ZERO) > 0; writesEmptyText |= value instanceof Json.Text(String text) && text.isEmpty();
+      writesZero |= value.equals(ZERO) || Members.elements(value).lastIndexOf(ZERO) > 0;
+      writesEmptyText |= value instanceof Json.Text(String text) && text.isEmpty();
       initial.recordWrite(key == null ? "" : key);
       writtenForms.add(f.equals("cas") ? ValueForm.ofLastElement(value) : form);
     }
@@ -250,6 +256,8 @@ private static final Set<String> WRITE_FUNCTIONS = Set.of("write", "cas", "delet
             || !readsRows()
             || returnsVersions(signatureOf("write"));
     List<Candidate> candidates = candidates();
+    isComplete &=
+        !objects.mayBeWrappers() || !candidates.stream().allMatch(Linearizable.class::isInstance);
     if (preexistingData.mayContradict(candidates)) {
       isComplete = false;
       candidates = candidates.stream().map(PreexistingData::initiallyEmpty).toList();
@@ -303,6 +311,13 @@ private static final Set<String> WRITE_FUNCTIONS = Set.of("write", "cas", "delet
     }
     if (callsOnly("read", "write", "cas", "delete")) {
       return registerCandidates();
+    }
+    if (callsOnly("read", "write", "cas", "delete", "append")
+        && !callsOnly("read", "write", "append")
+        && signatureOf("read").returnsOnly(EnumSet.of(TEXT, NULL))
+        && Stream.of("write", "append")
+            .noneMatch(f -> signatureOf(f).takesAny(EnumSet.complementOf(EnumSet.of(TEXT))))) {
+      return singleCandidate("map=cas", "a register of strings with appends");
     }
     if (callsOnly("read", "write", "cas", "delete", "add")
         && (shapes.containsKey("write") || shapes.containsKey("cas"))
@@ -435,8 +450,9 @@ private static final Set<String> WRITE_FUNCTIONS = Set.of("write", "cas", "delet
     if (!readsRows()) {
       List<Candidate> registers =
           new ArrayList<>(registerCandidates("cas-register", "reads and writes of single values"));
-      if (!writesZero && initial.values().equals(List.of(Json.NULL, ZERO))) { registers.removeFirst(); // No read returned null, and 0 can only be the initial value.
-} else if (registers.size() == 1 && initial.mayDifferPerRegister()) {
+      if (!writesZero && initial.values().equals(List.of(Json.NULL, ZERO))) {
+        registers.removeFirst(); // No read returned null, and 0 can only be the initial value.
+      } else if (registers.size() == 1 && initial.mayDifferPerRegister()) {
         registers.add(PRELOADED_REGISTER);
       }
       return registers;
