@@ -56,7 +56,8 @@ class RunIT {
 
     Ran replayed =
         runWith("--cluster=simulated", "--duration=12s", "--plan=" + kept.planJson(), "--nodes=3");
-    assertThat(replayed.status()).as(replayed.out() + replayed.err()).isZero();
+    // With another leader, the random plan may leave too few operations for a verdict.
+    assertThat(replayed.status()).as(replayed.out() + replayed.err()).isIn(0, 2);
     RunDirectory second = RunDirectory.open(directory.resolve("latest"));
     assertThat(second.planJson()).hasSameTextualContentAs(kept.planJson());
   }
