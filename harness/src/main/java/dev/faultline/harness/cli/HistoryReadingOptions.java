@@ -33,8 +33,9 @@ final class HistoryReadingOptions {
   private static final Pattern SIZE_PATTERN = Pattern.compile("(\\d{1,9})\\s*([kmg]?)i?b?");
   private static final int SHIFT_PER_SIZE_UNIT = 10;
 
-/** The meanings whose names are also outcomes, with which a value can be replaced. */
-private static final List<EventMember> OUTCOME_WORDS = List.of(EventMember.UNKNOWN, EventMember.SUCCESS, EventMember.ERROR, EventMember.FOUND);
+  /** The meanings whose names are also outcomes, with which a value can be replaced. */
+  private static final List<EventMember> OUTCOME_WORDS =
+      List.of(EventMember.UNKNOWN, EventMember.SUCCESS, EventMember.ERROR, EventMember.FOUND);
 
   /** A smaller size without a unit is rejected, because the user probably meant megabytes. */
   private static final long MIN_UNITLESS_BYTES = 1L << 20;

@@ -62,6 +62,13 @@ public record NearbyRuns(Scenario scenario, FaultPlan plan) {
     return new Candidate(build.overlaidWith(options(number)), shiftedPlan(number));
   }
 
+  /**
+   * Returns the number of the {@code n}th variation that keeps the seed and shifts the faults most.
+   */
+  public static int withLargestShift(int n) {
+    return 2 * SHIFTS.size() * n + SHIFTS.size() - 1;
+  }
+
   private Seed seed(int variationNumber) {
     return scenario.seed().fork("nearby run " + variationNumber);
   }

@@ -98,7 +98,8 @@ public record Configurations(Map<String, GivenOptions> byKey) {
    * runs of a pair use one build, so unlike the variations of a retest, they can keep the beginning
    * of the original.
    */
-  Candidate paired(Reproducer run, Conditions fault, boolean hasFault, int number) { Candidate original = candidate(run); Conditions leftOut = hasFault ? Conditions.NONE : fault;
+  Candidate paired(Reproducer run, Conditions leftOut, int number) {
+    Candidate original = candidate(run);
     if (number == 0) {
       return without(original, leftOut.names());
     }
@@ -110,10 +111,14 @@ public record Configurations(Map<String, GivenOptions> byKey) {
                     : Stream.empty())
             .min(Duration::compareTo)
             .orElse(Duration.ZERO);
-    // Other background faults give another beginning, whose luck would favor one side of every pair.
- Branch branch = new Branch(disablesBackgroundFaults(fault.names()) ? Duration.ZERO : beforeFaults, original.scenario().seed().fork("pair " + number));
-    Candidate varied = new NearbyRuns(original.scenario(), original.plan()).candidate(original.options(), 2 * number);
-return without(simulates(run) ? varied.with(SimulatorFaultOptions.BRANCH, List.of(branch)) : varied, leftOut.names());
+    Branch branch = new Branch(beforeFaults, original.scenario().seed().fork("pair " + number));
+    // A restart moves the timers of a node. With small shifts, that alone could decide every pair.
+    Candidate varied =
+        new NearbyRuns(original.scenario(), original.plan())
+            .candidate(original.options(), NearbyRuns.withLargestShift(number));
+    return without(
+        simulates(run) ? varied.with(SimulatorFaultOptions.BRANCH, List.of(branch)) : varied,
+        leftOut.names());
   }
 
   private static Candidate without(Candidate run, List<String> kinds) {
@@ -129,7 +134,7 @@ return without(simulates(run) ? varied.with(SimulatorFaultOptions.BRANCH, List.o
     Candidate smaller =
         run.withoutStepsInSameSetup(stepsOf(kinds, run.plan()))
             .with(weakened.withoutSteps(stepsOf(kinds, weakened)));
-    if (!disablesBackgroundFaults(kinds)) {
+    if (!kinds.contains(Conditions.KILL) && !kinds.contains(Conditions.POWER_LOSS)) {
       return smaller;
     }
     Set<SimulatorFault> disabled =
@@ -142,9 +147,7 @@ return without(simulates(run) ? varied.with(SimulatorFaultOptions.BRANCH, List.o
     return smaller.with(SimulatorFaultOptions.WITHOUT, List.copyOf(disabled));
   }
 
-  private static boolean disablesBackgroundFaults(List<String> leftOut) { return leftOut.contains(Conditions.KILL) || leftOut.contains(Conditions.POWER_LOSS); }
-
-private static List<String> stepsOf(List<String> kinds, FaultPlan plan) {
+  private static List<String> stepsOf(List<String> kinds, FaultPlan plan) {
     return plan.steps().stream()
         .filter(step -> !Collections.disjoint(kinds, kindsOf(step.fault())))
         .map(FaultStep::id)

@@ -17,6 +17,7 @@ import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.harness.vary.ExperimentRunner;
 import dev.faultline.harness.vary.RunOutcome;
+import dev.faultline.results.RunDirectory;
 import dev.faultline.results.campaign.Shard;
 import dev.faultline.results.series.Assessment;
 import dev.faultline.results.series.Conditions;
@@ -33,6 +34,7 @@ import dev.faultline.results.series.Retests;
 import dev.faultline.results.series.RunContext;
 import dev.faultline.results.series.Signature;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -93,31 +95,66 @@ public final class FollowUps {
    * Adds follow-ups to {@code observed} until none is left, or {@code stop} completes. Only the
    * first shard retests.
    */
-public void execute(Ledger earlier, Night night, Observations observed, Shard shard, CompletableFuture<?> stop) throws IOException, EnvironmentException {
- long maxNanos = limit.map(time -> time.toNanos() / BUDGET_PARTS).orElse(Long.MAX_VALUE);
- long share = observed.runs() / (BUDGET_PARTS - 1);
- long maxRetests = Math.max(observed.runs(), Math.min(RETESTS_OF_SMALL_SERIES, observed.runs() * BUDGET_PARTS));
- while (!stop.isDone()) {
-  long startNanos = System.nanoTime();
-  FollowUpPlan simulated = new FollowUpPlan(earlier, night, observed, configurations::simulates);
-  Optional<FollowUpPlan.Replay> replay = observed.replays() < share && replayNanos < maxNanos ? simulated.nextReplay() : Optional.empty();
-  if (replay.isPresent()) { replay(replay.get(), observed, stop); replayNanos += System.nanoTime() - startNanos; continue; }
-  if (observed.retestRuns() >= maxRetests) { return; }
-  // Real runs have no replays, so their comparisons get that budget. One that has begun may finish.
-  Predicate<Reproducer> isReal = run -> configurations.has(run) && !configurations.simulates(run);
-  int realRuns = observed.comparisonRuns(isReal);
-  Optional<FaultComparison> real = simulated.limitedTo(isReal).nextComparison().filter(each -> realRuns < share || each.steps() > 0);
-  if (real.isPresent() && replayNanos < maxNanos) { compare(real.get(), observed, stop); replayNanos += System.nanoTime() - startNanos; continue; }
-  if (retestNanos >= maxNanos) { return; }
-  int retestRuns = observed.retestRuns() - realRuns;
-  Optional<FaultComparison> comparison = simulated.nextComparison();
-  FollowUpPlan retests = retestRuns < share ? simulated.limitedTo(configurations::has) : simulated;
-  Optional<FollowUpPlan.Retest> retest = shard.number() == 1 ? retests.nextRetest() : Optional.empty();
-  // Retests add up over nights, and comparisons do not, so those get two thirds of the runs.
-  if (comparison.isPresent() && (retest.isEmpty() || 3 * observed.comparisonRuns(configurations::simulates) <= 2 * retestRuns)) { compare(comparison.get(), observed, stop); }
-  else if (retest.isPresent()) { retest(retest.get(), earlier, observed, stop); } else { return; }
-  retestNanos += System.nanoTime() - startNanos;
- } }
+  public void execute(
+      Ledger earlier, Night night, Observations observed, Shard shard, CompletableFuture<?> stop)
+      throws IOException, EnvironmentException {
+    long maxNanos = limit.map(time -> time.toNanos() / BUDGET_PARTS).orElse(Long.MAX_VALUE);
+    long share = observed.runs() / (BUDGET_PARTS - 1);
+    long maxRetests =
+        Math.max(
+            observed.runs(), Math.min(RETESTS_OF_SMALL_SERIES, observed.runs() * BUDGET_PARTS));
+    while (!stop.isDone()) {
+      long startNanos = System.nanoTime();
+      FollowUpPlan simulated =
+          new FollowUpPlan(earlier, night, observed, configurations::simulates);
+      Optional<FollowUpPlan.Replay> replay =
+          observed.replays() < share && replayNanos < maxNanos
+              ? simulated.nextReplay()
+              : Optional.empty();
+      if (replay.isPresent()) {
+        replay(replay.get(), observed, stop);
+        replayNanos += System.nanoTime() - startNanos;
+        continue;
+      }
+      if (observed.retestRuns() >= maxRetests) {
+        return;
+      }
+      // Real runs have no replays, so their comparisons get that budget. Begun ones may finish.
+      Predicate<Reproducer> isReal =
+          run -> configurations.has(run) && !configurations.simulates(run);
+      int realRuns = observed.comparisonRuns(isReal);
+      Optional<FaultComparison> real =
+          simulated
+              .limitedTo(isReal)
+              .nextComparison()
+              .filter(each -> realRuns < share || each.steps() > 0);
+      if (real.isPresent() && replayNanos < maxNanos) {
+        compare(real.get(), observed, stop);
+        replayNanos += System.nanoTime() - startNanos;
+        continue;
+      }
+      if (retestNanos >= maxNanos) {
+        return;
+      }
+      int retestRuns = observed.retestRuns() - realRuns;
+      Optional<FaultComparison> comparison = simulated.nextComparison();
+      FollowUpPlan retests =
+          retestRuns < share ? simulated.limitedTo(configurations::has) : simulated;
+      Optional<FollowUpPlan.Retest> retest =
+          shard.number() == 1 ? retests.nextRetest() : Optional.empty();
+      // Retests add up over nights, and comparisons do not, so those get two thirds of the runs.
+      if (comparison.isPresent()
+          && (retest.isEmpty()
+              || 3 * observed.comparisonRuns(configurations::simulates) <= 2 * retestRuns)) {
+        compare(comparison.get(), observed, stop);
+      } else if (retest.isPresent()) {
+        retest(retest.get(), earlier, observed, stop);
+      } else {
+        return;
+      }
+      retestNanos += System.nanoTime() - startNanos;
+    }
+  }
 
   private void replay(FollowUpPlan.Replay replay, Observations observed, CompletableFuture<?> stop)
       throws IOException, EnvironmentException {
@@ -149,12 +186,14 @@ public void execute(Ledger earlier, Night night, Observations observed, Shard sh
     boolean failsWithFault =
         pair == 0
             || executeRun(
-                    () -> configurations.paired(run, comparison.leftOut(), /* hasFault= */ true, pair), directoryFor(run), stop)
+                    () -> configurations.paired(run, Conditions.NONE, pair),
+                    directoryFor(run),
+                    stop)
                 .filter(hasHarm)
                 .isPresent();
     Optional<RunOutcome> control =
         executeRun(
-            () -> configurations.paired(run, comparison.leftOut(), /* hasFault= */ false, pair), directoryFor(run), stop);
+            () -> configurations.paired(run, comparison.leftOut(), pair), directoryFor(run), stop);
     // The known bug must have had its chance.
     boolean passes =
         control.stream()
@@ -235,17 +274,23 @@ public void execute(Ledger earlier, Night night, Observations observed, Shard sh
    */
   private Optional<RunOutcome> executeRun(Reproducer run, CompletableFuture<?> stop)
       throws IOException, EnvironmentException {
-    return executeRun(
-        () -> configurations.candidate(run),
-        directoryFor(run), stop); }
+    return executeRun(() -> configurations.candidate(run), directoryFor(run), stop);
+  }
 
   private Optional<RunOutcome> executeRun(
       Supplier<Candidate> run, Optional<Path> out, CompletableFuture<?> stop)
       throws IOException, EnvironmentException {
+    Path latest = runsDirectory.resolve(RunDirectory.LATEST);
+    Path previous = RunDirectory.resolvePointer(latest);
     try {
       return new ExperimentRunner(out, workers, stop).runOnce(run.get());
     } catch (UserError unused) {
       return Optional.empty(); // The system has lost a workload or a fault that the run had.
+    } finally {
+      // A run that passes is deleted.
+      if (!Files.exists(RunDirectory.resolvePointer(latest)) && Files.isDirectory(previous)) {
+        new RunDirectory(previous).makeLatest();
+      }
     }
   }
 
@@ -280,9 +325,11 @@ public void execute(Ledger earlier, Night night, Observations observed, Shard sh
     }
   }
 
-  private Optional<Path> directoryFor(Reproducer run) { return configurations.simulates(run) ? Optional.empty() : Optional.of(runsDirectory); }
+  private Optional<Path> directoryFor(Reproducer run) {
+    return configurations.simulates(run) ? Optional.empty() : Optional.of(runsDirectory);
+  }
 
-private String relativePath(RunReport run) {
+  private String relativePath(RunReport run) {
     return directory
         .toAbsolutePath()
         .normalize()

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -191,7 +192,16 @@ public record Campaign(
     return outcome != null
         && outcome.exitCode() == ExitCode.INVALID.status()
         && !symptoms.isEmpty()
-        && cell.context().accepted(symptoms, accepted.keySet()).keySet().containsAll(symptoms);
+        && cell.context().accepted(symptoms, accepted.keySet()).keySet().containsAll(symptoms)
+        && cell.context().accepted(symptoms, unacceptedIds()).isEmpty();
+  }
+
+  /** Returns the identifiers of the open findings, which an accepted one may seem to cover. */
+  private Set<String> unacceptedIds() {
+    return findings.stream()
+        .filter(each -> each.status().isOpen() && !accepted.containsKey(each.id()))
+        .map(SeriesFinding.Summary::id)
+        .collect(Collectors.toSet());
   }
 
   /** Returns the configurations of this shard that have had no run. */

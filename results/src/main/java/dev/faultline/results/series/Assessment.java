@@ -1,11 +1,11 @@
 package dev.faultline.results.series;
 
-import java.util.HashMap;
 import dev.faultline.results.series.Ledger.Entry;
 import dev.faultline.results.series.SeriesFinding.Status;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,7 @@ public final class Assessment {
   private static final int MAX_SAMPLES = 3;
 
   /** A build is called good only if earlier nights would miss such a bug less often than this. */
-private static final double MAX_CHANCE_OF_MISS = 0.05;
+  private static final double MAX_CHANCE_OF_MISS = 0.05;
 
   final Ledger earlier;
   final Night night;
@@ -35,9 +35,9 @@ private static final double MAX_CHANCE_OF_MISS = 0.05;
   private final List<Signature> acceptedFindings;
 
   /** For a finding that may or may not be present, the one that explains all of its failures. */
-private final Map<Signature, Signature> maskedBy = new HashMap<>();
+  private final Map<Signature, Signature> maskedBy = new HashMap<>();
 
-private final List<Entry> entries = new ArrayList<>();
+  private final List<Entry> entries = new ArrayList<>();
   private final List<SeriesFinding> findings = new ArrayList<>();
 
   /** Assesses a night. {@code accepted} has the reason for each accepted identifier. */
@@ -57,12 +57,11 @@ private final List<Entry> entries = new ArrayList<>();
     this.hidden = new HiddenFindings(earlier, night, observations);
     this.hiddenBy = hidden.shown();
     Set<Signature> known = new LinkedHashSet<>(acceptedFindings);
-    earlier
-        .unfixed()
-        .filter(each -> !hidden.isRuledOut(each))
-        .forEach(each -> known.add(each.signature()));
+    earlier.unfixed().map(Entry::signature).forEach(known::add);
+    earlier.unfixed().filter(hidden::isRuledOut).map(Entry::signature).forEach(known::remove);
     known.addAll(hiddenBy.keySet());
-    this.groups = Grouping.of(observations.failures, List.copyOf(known)); earlier.unfixed().forEach(this::mergeIfMasked);
+    this.groups = Grouping.of(observations.failures, List.copyOf(known));
+    earlier.unfixed().forEach(this::mergeIfMasked);
     groups.forEach((signature, failures) ->
         addPresent(
             signature,
@@ -137,19 +136,33 @@ private final List<Entry> entries = new ArrayList<>();
             other -> !other.equals(finding) && other.explains(finding.with(failure.original())));
   }
 
-  /** Failures do not show that a new build still has a bug, if one that needs fewer faults explains them. {@link HiddenFindings} decides for those that must fail the night on their own. */
-private void mergeIfMasked(Entry entry) {
- Signature finding = entry.signature();
- List<Failure> failures = groups.get(finding);
- if (failures == null || entry.needsOwnId() || entry.fix().badBuilds().contains(night.build())) { return; }
- groups.keySet().stream().filter(other -> other.hasSameHarm(finding) && other.needs().isWeakerThan(finding.needs())).findFirst().ifPresent(weaker -> {
-  maskedBy.put(finding, weaker);
-  groups.remove(finding);
-  groups.merge(weaker, failures, (own, added) -> Stream.concat(own.stream(), added.stream()).distinct().toList());
- });
-}
+  /**
+   * Failures do not show that a new build still has a bug, if one that needs fewer faults explains
+   * them. {@link HiddenFindings} decides for those that must fail the night on their own.
+   */
+  private void mergeIfMasked(Entry entry) {
+    Signature finding = entry.signature();
+    List<Failure> failures = groups.get(finding);
+    if (failures == null
+        || hiddenBy.containsKey(finding)
+        || (entry.needsOwnId() && !accepted.containsKey(finding.id()))
+        || entry.fix().badBuilds().contains(night.build())) {
+      return;
+    }
+    groups.keySet().stream()
+        .filter(other -> other.hasSameHarm(finding) && other.needs().isWeakerThan(finding.needs()))
+        .findFirst()
+        .ifPresent(weaker -> {
+          maskedBy.put(finding, weaker);
+          groups.remove(finding);
+          groups.merge(
+              weaker,
+              failures,
+              (own, added) -> Stream.concat(own.stream(), added.stream()).distinct().toList());
+        });
+  }
 
-private void addPresent(Signature signature, List<Failure> failures) {
+  private void addPresent(Signature signature, List<Failure> failures) {
     Optional<Entry> known =
         earlier.unfixed().filter(each -> each.signature().equals(signature)).findFirst();
     Entry entry = known.orElseGet(() -> newEntry(signature, failures));
@@ -207,7 +220,8 @@ private void addPresent(Signature signature, List<Failure> failures) {
                       "needs %s, unlike %s; "
                           .formatted(signature.needs().minus(other.needs()).describe(), other.id()))
                   .orElse("")
-              + describeBuilds(updated),
+              + describeBuilds(updated)
+              + known.map(this::describeAbsence).orElse(""),
           failures);
     }
   }
@@ -263,10 +277,22 @@ private void addPresent(Signature signature, List<Failure> failures) {
             .anyMatch(each ->
                 each.runs() > 0
                     && earlier.configurations().contains(each.reproducer().configuration()));
-    double chanceOfMiss = Math.pow(earlier.nights().size() + 1, -failures.stream().mapToInt(Failure::runs).sum());
-Night lastGood =
+    int unexplained =
+        failures.stream()
+            .filter(each ->
+                earlier
+                    .unfixed()
+                    .noneMatch(
+                        other -> other.signature().explains(signature.with(each.original()))))
+            .mapToInt(Failure::runs)
+            .sum();
+    double chanceOfMiss = Math.pow(earlier.nights().size() + 1, -unexplained);
+    Night lastGood =
         earlier.nights().reversed().stream()
-            .filter(each -> wasTested && chanceOfMiss <= MAX_CHANCE_OF_MISS && !each.build().equals(night.build()))
+            .filter(each ->
+                wasTested
+                    && chanceOfMiss <= MAX_CHANCE_OF_MISS
+                    && !each.build().equals(night.build()))
             .findFirst()
             .orElse(null);
     return new Entry(
@@ -354,8 +380,9 @@ Night lastGood =
     }
     boolean wasTested = entry.samples().stream().anyMatch(this::wasTested);
     // A failure that may be its own resets the passes.
-Retests masked = new Retests(0, Rate.NONE, 0, maskedBy.containsKey(signature));
-FixEvidence fix = entry.fix().after(night.build(), false, observations.retestsOf(signature).plus(masked));
+    Retests masked = new Retests(0, Rate.NONE, 0, maskedBy.containsKey(signature));
+    FixEvidence fix =
+        entry.fix().after(night.build(), false, observations.retestsOf(signature).plus(masked));
     Entry updated =
         new Entry(
             signature,
@@ -375,7 +402,9 @@ FixEvidence fix = entry.fix().after(night.build(), false, observations.retestsOf
           "last bad %s; %s%s"
               .formatted(
                   entry.lastBad().describeBuild(),
-                  Optional.ofNullable(maskedBy.get(signature)).map(other -> other.id() + " may be hiding it").orElseGet(() -> fix.describe(night.build())),
+                  Optional.ofNullable(maskedBy.get(signature))
+                      .map(other -> other.id() + " may be hiding it")
+                      .orElseGet(() -> fix.describe(night.build())),
                   isAccepted && fix.showsFix() ? "; remove it from accepted.yaml" : "");
       report(
           fix.showsFix() ? Status.FIXED : Status.NOT_SEEN,
@@ -392,12 +421,18 @@ FixEvidence fix = entry.fix().after(night.build(), false, observations.retestsOf
         new SeriesFinding(status, entry.signature(), acceptingId, reason, entry.rates(), failures));
   }
 
+  private String describeAbsence(Entry entry) {
+    Night previous = earlier.nights().getLast();
+    return entry.fix().badBuilds().contains(previous.build())
+        ? ""
+        : "; not seen in " + previous.describeBuild();
+  }
+
   private static String describeBuilds(Entry entry) {
     Night good = entry.lastGood();
     return (good == null
             ? "first seen in build "
             : "last good " + good.describeBuild() + ", first bad ")
-        + entry.firstBad().describeBuild()
-        ;
+        + entry.firstBad().describeBuild();
   }
 }

@@ -78,7 +78,7 @@ public record FixEvidence(List<String> badBuilds, Rate onBadBuilds, int passes, 
       return "this build has had it before";
     }
     if (!knowsOldRate()) {
-      return "too few retests failed on earlier builds to confirm a fix";
+      return "its earlier failure rate is too uncertain to confirm a fix";
     }
     return showsFix()
         ? "%d retests passed; before, %s failed".formatted(passes, onBadBuilds.describe())

@@ -30,12 +30,18 @@ public final class FollowUpPlan {
 
   public FollowUpPlan(
       Ledger earlier, Night night, Observations observations, Predicate<Reproducer> canRun) {
-    this(new Assessment(earlier, night, observations, Map.of()), canRun); }
+    this(new Assessment(earlier, night, observations, Map.of()), canRun);
+  }
 
-private FollowUpPlan(Assessment assessment, Predicate<Reproducer> canRun) { this.assessment = assessment; this.canRun = canRun; }
+  private FollowUpPlan(Assessment assessment, Predicate<Reproducer> canRun) {
+    this.assessment = assessment;
+    this.canRun = canRun;
+  }
 
-/** Returns the plan of the same night for other runs. */
-public FollowUpPlan limitedTo(Predicate<Reproducer> runs) { return new FollowUpPlan(assessment, runs); }
+  /** Returns the plan of the same night for other runs. */
+  public FollowUpPlan limitedTo(Predicate<Reproducer> runs) {
+    return new FollowUpPlan(assessment, runs);
+  }
 
   public Optional<Replay> nextReplay() {
     List<Replay> replays = new ArrayList<>();

@@ -1,8 +1,7 @@
 package dev.faultline.results.series;
 
-import com.fasterxml.jackson.annotation.OptBoolean;
-import java.util.function.Predicate;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.results.JsonFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +14,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * What the runs of one night have shown. It is stored in the night's directory. Not thread-safe.
@@ -43,8 +43,9 @@ public final class Observations {
   @JsonProperty SortedMap<String, Retests> retests = new TreeMap<>();
   @JsonProperty List<Progress> coverage = new ArrayList<>();
   @JsonProperty List<Failure> failures = new ArrayList<>();
-  
-@JsonProperty(isRequired = OptBoolean.FALSE) List<FaultComparison> comparisons = new ArrayList<>();
+
+  @JsonProperty(isRequired = OptBoolean.FALSE)
+  List<FaultComparison> comparisons = new ArrayList<>();
 
   /** Reads those of a night; none if an earlier release stored it. */
   public static Observations read(Path directory) throws IOException {
@@ -117,7 +118,11 @@ public final class Observations {
     comparisons.add(updated);
   }
 
-  public int comparisonRuns(Predicate<Reproducer> isCounted) { return comparisons.stream().filter(each -> isCounted.test(each.run())).mapToInt(FaultComparison::runs).sum();
+  public int comparisonRuns(Predicate<Reproducer> isCounted) {
+    return comparisons.stream()
+        .filter(each -> isCounted.test(each.run()))
+        .mapToInt(FaultComparison::runs)
+        .sum();
   }
 
   public List<Failure> failures() {

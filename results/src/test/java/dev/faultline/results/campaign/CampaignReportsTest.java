@@ -46,7 +46,7 @@ class CampaignReportsTest {
   @Test
   void thePageLinksToTheRunAndEscapesSystemOutput() throws IOException {
     assertThat(Files.readString(kept.html()))
-        .contains("1 new finding", "last good commit-0, first bad commit-1")
+        .contains("1 new finding", "first seen in build commit-1")
         .contains("href=\"runs/one/report.html\"")
         .contains("&lt;b&gt;process 3&lt;/b&gt;")
         .contains(BUSY)

@@ -39,7 +39,7 @@ class SeriesPageIT {
       browser.await("document.readyState == 'complete' && document.querySelector('article')");
 
       assertThat(browser.text("article"))
-          .contains("Lost or stale data", "last good commit-0, first bad commit-1", "explain");
+          .contains("Lost or stale data", "first seen in build commit-1", "explain");
       assertThat(
               browser
                   .evaluate("document.querySelector('article.accepted').checkVisibility()")

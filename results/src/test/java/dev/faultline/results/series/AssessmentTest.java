@@ -167,6 +167,8 @@ class AssessmentTest {
         .containsExactly(Status.KNOWN, Status.ACCEPTED);
     assertThat(nightWithPauses("e", /* needsPause= */ false))
         .containsExactly(Status.NOT_SEEN, Status.ACCEPTED);
+    nightWithPauses("f", /* needsPause= */ true);
+    assertThat(findings.getFirst().reason()).contains("not seen in");
   }
 
   @Test
@@ -195,23 +197,40 @@ class AssessmentTest {
   }
 
   @Test
+  void manyFailuresBlameTheirBuild() {
+    runs(0, 30, "kill");
+    endNight("a");
+    runs(5, 30, "kill", LOST);
+    endNight("b");
+    assertThat(findings.getFirst().reason()).startsWith("last good");
+  }
+
+  @Test
   void aSingleFailureDoesNotBlameItsBuild() {
     runs(0, 30, "kill");
     endNight("a");
     runs(1, 30, "kill", LOST);
     endNight("b");
 
-    assertThat(findings.getFirst().reason()).startsWith("first seen"); }
+    assertThat(findings.getFirst().reason()).startsWith("first seen");
+  }
 
-@Test void aBugThatNeedsFewerFaultsNeitherConfirmsNorFixesAFinding() {
- runs(2, 5, "kill,pause", LOST); endNight("a"); retest("a", FAILING); acceptAll();
- tonight.addRetest(findings.getFirst().signature(), PASSING.plus(PASSING));
- runs(2, 5, "kill,pause", LOST); runs(2, 5, "kill", LOST);
- assertThat(endNight("b")).containsExactly(Status.WORSE, Status.NOT_SEEN);
- assertThat(findings.getLast().reason()).contains("F-b1d2d202 may be hiding it");
- runs(2, 5, "kill,pause", LOST);
- assertThat(endNight("c")).containsExactly(Status.NOT_SEEN, Status.ACCEPTED);
-}
+  @Test
+  void aBugThatNeedsFewerFaultsNeitherConfirmsNorFixesAFinding() {
+    runs(2, 5, "kill,pause", LOST);
+    endNight("a");
+    runs(2, 5, "kill,pause", LOST);
+    retest("a", FAILING);
+    acceptAll();
+    tonight.addRetest(findings.getFirst().signature(), PASSING.plus(PASSING));
+    runs(2, 5, "kill,pause", LOST);
+    runs(2, 5, "kill", LOST);
+    assertThat(endNight("b")).containsExactly(Status.WORSE, Status.NOT_SEEN);
+    assertThat(findings.getLast().reason()).contains("F-b1d2d202 may be hiding it");
+    runs(0, 5, "kill");
+    runs(2, 5, "kill,pause", LOST);
+    assertThat(endNight("c")).containsExactly(Status.NOT_SEEN, Status.ACCEPTED);
+  }
 
   private List<Status> nightWithPauses(String build, boolean needsPause) {
     runs(2, 10, "kill", LOST);

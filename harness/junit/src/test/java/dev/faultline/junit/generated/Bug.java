@@ -13,11 +13,16 @@ import java.util.random.RandomGenerator;
  */
 record Bug(What harm, Set<Event> trigger, double chance) {
   enum Event {
-    RESTART("kill"), PAUSE("pause"), CLOCK_CHANGE("clock");
+    RESTART("kill"),
+    PAUSE("pause"),
+    CLOCK_CHANGE("clock");
 
- final String fault;
+    final String fault;
 
- Event(String fault) { this.fault = fault; } }
+    Event(String fault) {
+      this.fault = fault;
+    }
+  }
 
   static Bug choose(Event[] events, RandomGenerator random) {
     Set<Event> trigger = EnumSet.of(Behavior.pick(events, random));

@@ -1,8 +1,5 @@
 package dev.faultline.junit.generated;
 
-import java.util.function.Predicate;
-import java.util.regex.MatchResult;
-import java.util.Comparator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.cli.EmbeddedCommandLine;
@@ -13,18 +10,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
  * Seven nights of a campaign or a hunt, chosen by one seed. The store has two known bugs. A third,
- * which differs in its harm or its trigger, arrives on night 4. On night 6 it is fixed, or at times only made rarer. A known bug that hides behind the other is fixed then too. Like a user, the week reads the terminal and accepts what the known bugs cause.
+ * which differs in its harm or its trigger, arrives on night 4. On night 6 it is fixed, or at times
+ * only made rarer. A known bug that hides behind the other is fixed then too. Like a user, the week
+ * reads the terminal and accepts what the known bugs cause.
  */
 final class GeneratedWeek {
   enum Outcome {
@@ -37,22 +39,24 @@ final class GeneratedWeek {
     FALSE_ALARM,
     /** One known bug had hidden the other, and now each has its finding. */
     KNOWN_BUGS_SEPARATED,
-    RIGHTLY_FIXED, WRONGLY_FIXED,
-/** A finding of the last night has the harm and the trigger of one of its bugs. */
-FINDING_OF_A_BUG,
-FINDING_WITH_WRONG_NEEDS,
-/** Such a finding describes only the bug that has been fixed. */
-FINDING_OF_A_FIXED_BUG,
-/** A build that had the same bugs was called the last good one. */
-WRONG_LAST_GOOD }
+    RIGHTLY_FIXED,
+    WRONGLY_FIXED,
+    /** A finding of the last night has the harm and the trigger of one of its bugs. */
+    FINDING_OF_A_BUG,
+    FINDING_WITH_WRONG_NEEDS,
+    /** Such a finding describes only the bug that has been fixed. */
+    FINDING_OF_A_FIXED_BUG,
+    /** A build that had the same bugs was called the last good one. */
+    WRONG_LAST_GOOD
+  }
 
   private static final int FIRST_BAD_NIGHT = 4;
   private static final int FIX_NIGHT = 6;
   private static final Pattern TO_ACCEPT = Pattern.compile("(?m)^(?: +id +)?(F-\\p{XDigit}{8})");
   private static final Pattern FIXED = Pattern.compile("(?m)^ +fixed +(F-\\p{XDigit}{8}) (.*)");
 
-/** Matches the title of a finding on the page, if runs of the night have had it. */
-private static final Pattern PRESENT = Pattern.compile("</code>\\s*([^<]*)</h3>\\s*<p>\\d+ of");
+  /** Matches the title of a finding on the page, if runs of the night have had it. */
+  private static final Pattern PRESENT = Pattern.compile("</code>\\s*([^<]*)</h3>\\s*<p>\\d+ of");
 
   private static final List<String> SCENARIO =
       List.of(
@@ -87,8 +91,8 @@ private static final Pattern PRESENT = Pattern.compile("</code>\\s*([^<]*)</h3>\
   private final Bug added;
   private final Set<Bug> metBefore = new HashSet<>();
   private final Set<String> acceptedIds = new TreeSet<>();
-  
-private final List<Outcome> outcomes = new ArrayList<>();
+
+  private final List<Outcome> outcomes = new ArrayList<>();
   private final StringBuilder log = new StringBuilder();
 
   GeneratedWeek(long seed, Path directory) {
@@ -127,7 +131,11 @@ private final List<Outcome> outcomes = new ArrayList<>();
           build.runsWithBugs.stream().flatMap(run -> run.met().stream()).distinct().toList();
       build.runsWithBugs.clear();
       assertThat(exitCode).as("%s\n%s", this, output).isBetween(0, 2);
-      int before = outcomes.size(); judge(build, met, exitCode, output.toString()); if (night == 7) { judgeNeeds(build); }
+      int before = outcomes.size();
+      judge(build, met, exitCode, output.toString());
+      if (night == 7) {
+        judgeNeeds(build);
+      }
       log.append(
           "night %d met %s: %s\n%s"
               .formatted(night, met, outcomes.subList(before, outcomes.size()), output));
@@ -165,7 +173,10 @@ private final List<Outcome> outcomes = new ArrayList<>();
                 1,
                 Set.of(),
                 Behavior.Connections.ORDINARY));
-    List<Bug> bugs = new ArrayList<>(known); if (night >= FIX_NIGHT) { bugs.removeIf(bug -> hasHiddenBug(List.of(bug))); }
+    List<Bug> bugs = new ArrayList<>(known);
+    if (night >= FIX_NIGHT) {
+      bugs.removeIf(bug -> hasHiddenBug(List.of(bug)));
+    }
     if (night >= FIRST_BAD_NIGHT && night < FIX_NIGHT) {
       bugs.add(added);
     } else if (night >= FIX_NIGHT && !isReallyFixed) {
@@ -194,16 +205,28 @@ private final List<Outcome> outcomes = new ArrayList<>();
   }
 
   private void judge(Build build, List<Bug> met, int exitCode, String output) {
-    for (MatchResult fixed : FIXED.matcher(output).results().toList()) { String id = fixed.group(1); String title = fixed.group(2);
+    // The runs of a new finding have failed, even if an accepted identifier covers their faults.
+    if (!isHunt && output.matches("(?s).* \\d+ of \\d+ runs; needs .*")) {
+      assertThat(output).containsPattern("\\d\\s+failed");
+    }
+    for (MatchResult fixed : FIXED.matcher(output).results().toList()) {
+      String id = fixed.group(1);
+      String title = fixed.group(2);
       outcomes.add(
-          (acceptedIds.contains(id) ? build.bugs.containsAll(known) || build.bugs.stream().anyMatch(bug -> describes(title, bug)) : !known.containsAll(build.bugs))
+          (acceptedIds.contains(id)
+                  ? build.bugs.containsAll(known)
+                      || build.bugs.stream().anyMatch(bug -> describes(title, bug))
+                  : !known.containsAll(build.bugs))
               ? Outcome.WRONGLY_FIXED
               : Outcome.RIGHTLY_FIXED);
     }
     if (met.contains(added) && !metBefore.contains(added)) {
       outcomes.add(exitCode == 1 ? Outcome.NEW_BUG_FLAGGED : Outcome.NEW_BUG_MISSED);
     }
-    if (known.containsAll(build.bugs)) { if (output.contains("last good")) { outcomes.add(Outcome.WRONG_LAST_GOOD); }
+    if (known.containsAll(build.bugs)) {
+      if (output.contains("last good")) {
+        outcomes.add(Outcome.WRONG_LAST_GOOD);
+      }
       if (output.contains("unlike")
           && hasHiddenBug(met)
           && !outcomes.contains(Outcome.KNOWN_BUGS_SEPARATED)) {
@@ -221,35 +244,46 @@ private final List<Outcome> outcomes = new ArrayList<>();
     }
   }
 
+  private void judgeNeeds(Build build) throws IOException {
+    Path latest;
+    try (Stream<Path> files = Files.walk(directory.resolve("results"), 2)) {
+      latest =
+          files
+              .filter(file -> file.endsWith(isHunt ? "hunt.html" : "campaign.html"))
+              .max(Comparator.comparingLong(file -> file.toFile().lastModified()))
+              .orElseThrow();
+    }
+    for (String title : firstGroups(PRESENT, Files.readString(latest))) {
+      Predicate<Bug> isDescribed = bug -> describes(title, bug);
+      outcomes.add(
+          build.bugs.stream().anyMatch(isDescribed)
+              ? Outcome.FINDING_OF_A_BUG
+              : known.stream().anyMatch(isDescribed) || isDescribed.test(added)
+                  ? Outcome.FINDING_OF_A_FIXED_BUG
+                  : Outcome.FINDING_WITH_WRONG_NEEDS);
+      log.append("%s: %s\n".formatted(outcomes.getLast(), title));
+    }
+  }
 
+  /** The error of an exit identifies it, whatever the faults. */
+  private static boolean describes(String title, Bug bug) {
+    if (bug.harm() == Behavior.What.EXITS) {
+      return title.contains("gave up");
+    }
+    return title.startsWith(bug.harm() == Behavior.What.LOSES ? "Lost" : "Data that nobody")
+        && Stream.of(Bug.Event.values())
+            .allMatch(event -> title.contains(event.fault) == bug.trigger().contains(event));
+  }
 
-private void judgeNeeds(Build build) throws IOException {
- Path latest;
- try (Stream<Path> files = Files.walk(directory.resolve("results"), 2)) {
-  latest = files.filter(file -> file.endsWith(isHunt ? "hunt.html" : "campaign.html")).max(Comparator.comparingLong(file -> file.toFile().lastModified())).orElseThrow();
- }
- for (String title : firstGroups(PRESENT, Files.readString(latest))) {
-   Predicate<Bug> isDescribed = bug -> describes(title, bug);
-   outcomes.add(build.bugs.stream().anyMatch(isDescribed) ? Outcome.FINDING_OF_A_BUG
-     : known.stream().anyMatch(isDescribed) || isDescribed.test(added) ? Outcome.FINDING_OF_A_FIXED_BUG : Outcome.FINDING_WITH_WRONG_NEEDS);
-   log.append("%s: %s\n".formatted(outcomes.getLast(), title));
- } }
-
-/** The error of an exit identifies it, whatever the faults. */
-private static boolean describes(String title, Bug bug) {
- if (bug.harm() == Behavior.What.EXITS) { return title.contains("gave up"); }
- return title.startsWith(bug.harm() == Behavior.What.LOSES ? "Lost" : "Data that nobody")
-  && Stream.of(Bug.Event.values()).allMatch(event -> title.contains(event.fault) == bug.trigger().contains(event));
-}
-
-private boolean hasHiddenBug(List<Bug> met) {
+  private boolean hasHiddenBug(List<Bug> met) {
     return met.stream()
         .anyMatch(bug ->
             known.stream().anyMatch(other -> bug.isHiddenBy(other) && !bug.resembles(other)));
   }
 
   /** Returns whether a bug has the harm of a known one, and needs its trigger and more. */
-  boolean hasHiddenBug() { return hasHiddenBug(known) || hasHiddenBug(List.of(added));
+  boolean hasHiddenBug() {
+    return hasHiddenBug(known) || hasHiddenBug(List.of(added));
   }
 
   private static List<String> firstGroups(Pattern pattern, String output) {

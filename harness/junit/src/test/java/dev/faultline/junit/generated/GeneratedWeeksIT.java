@@ -22,7 +22,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("nightly")
 class GeneratedWeeksIT {
   private static final List<Outcome> WRONG =
-      List.of(Outcome.NEW_BUG_MISSED, Outcome.FALSE_ALARM, Outcome.WRONGLY_FIXED, Outcome.FINDING_OF_A_FIXED_BUG, Outcome.FINDING_WITH_WRONG_NEEDS, Outcome.WRONG_LAST_GOOD);
+      List.of(
+          Outcome.NEW_BUG_MISSED,
+          Outcome.FALSE_ALARM,
+          Outcome.WRONGLY_FIXED,
+          Outcome.FINDING_OF_A_FIXED_BUG,
+          Outcome.FINDING_WITH_WRONG_NEEDS,
+          Outcome.WRONG_LAST_GOOD);
 
   @Test
   void nightsReportWhatChanged(@TempDir Path directory) throws IOException {
@@ -52,7 +58,11 @@ class GeneratedWeeksIT {
         .isLessThanOrEqualTo(all.getOrDefault(Outcome.NEW_BUG_FLAGGED, 0) / 19);
     assertThat(all.getOrDefault(Outcome.FALSE_ALARM, 0))
         .isLessThanOrEqualTo(all.getOrDefault(Outcome.QUIET_NIGHT, 0) / 99);
-assertThat(all.getOrDefault(Outcome.WRONG_LAST_GOOD, 0)).isLessThanOrEqualTo(all.getOrDefault(Outcome.QUIET_NIGHT, 0) / 99);
-assertThat(all.getOrDefault(Outcome.FINDING_OF_A_FIXED_BUG, 0) + all.getOrDefault(Outcome.FINDING_WITH_WRONG_NEEDS, 0)).isLessThanOrEqualTo(all.getOrDefault(Outcome.FINDING_OF_A_BUG, 0) / 19);
+    assertThat(all.getOrDefault(Outcome.WRONG_LAST_GOOD, 0))
+        .isLessThanOrEqualTo(all.getOrDefault(Outcome.QUIET_NIGHT, 0) / 99);
+    assertThat(
+            all.getOrDefault(Outcome.FINDING_OF_A_FIXED_BUG, 0)
+                + all.getOrDefault(Outcome.FINDING_WITH_WRONG_NEEDS, 0))
+        .isLessThanOrEqualTo(all.getOrDefault(Outcome.FINDING_OF_A_BUG, 0) / 19);
   }
 }
