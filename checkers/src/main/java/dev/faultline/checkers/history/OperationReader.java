@@ -74,6 +74,9 @@ final class OperationReader {
   private boolean wrapsNull;
   private boolean writesZeros;
 
+  /** The member and the zero value that a queue or a stack has returned, if any. */
+  private String removedZero = "";
+
   /** A member of a result that stayed an object, because none of its members was recognized. */
   private String wrappingName = "";
 
@@ -354,6 +357,14 @@ final class OperationReader {
     if (function.role == Role.READ && !flag.equals(FALSE) && isZero(completion.value())) {
       storedZeros.add(completion.value());
       usage.emptyValue = completion.value();
+      if (List.of("pop", "dequeue").contains(function.canonical)
+          && !(completion.value() instanceof Json.Null)
+          && (fields.has(RESULT) || fields.has(EventMember.CALL))) {
+        removedZero =
+            usage.nameOf(fields.has(RESULT) ? RESULT : VALUE)
+                + ":"
+                + IndependentKeys.name(completion.value());
+      }
       function.sawEmptyWithTrue |= flag.equals(TRUE) && !writesZeros;
     }
     if (flag.equals(FALSE)
@@ -522,6 +533,14 @@ final class OperationReader {
       ambiguities.add(
           new Doubt(
               "objects were written, but \"" + result + "\" was read as a plain value", false));
+    }
+    if (!removedZero.isEmpty() && !writesZeros) {
+      ambiguities.add(
+          new Doubt(
+              "a zero value was removed but never added; if that means none, use --member "
+                  + removedZero
+                  + "=null",
+              false));
     }
     expectedZeros.removeAll(storedZeros);
     for (Json zero : expectedZeros) {

@@ -252,7 +252,7 @@ final class OperationRecords {
         function.role == RecordedFunction.Role.READ && !isVerbatim && (isResult || isPlaceholder)
             ? Json.NULL
             : value;
-    if (function.role == RecordedFunction.Role.WRITE
+    if ((function.role == RecordedFunction.Role.WRITE || function.name.equals("add"))
         && !members.has(EventMember.VALUE)
         && value instanceof Json.Null) {
       ambiguities.add(

@@ -9,6 +9,7 @@ import dev.faultline.checkers.automatic.AutomaticChecker;
 import dev.faultline.checkers.history.RandomOperations.Outcome;
 import dev.faultline.checkers.history.RandomOperations.Subject;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.JsonReader;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.checkers.linearizability.Models;
@@ -141,7 +142,9 @@ class GeneratedLayoutsTest {
   }
 
   private boolean repeatsAdvice(String text, String model, String answer) throws IOException {
-    Matcher advice = Pattern.compile("ignore it with --member (\\S+)=nothing").matcher(answer);
+    Matcher advice =
+        Pattern.compile("ignore it with --member (\\S+)=nothing")
+            .matcher(answer.replaceFirst("\\(otherwise.*", ""));
     return advice.find()
         && check(text, model, Map.of(advice.group(1), EventMember.IGNORED))
             .contains(advice.group());
@@ -160,7 +163,11 @@ class GeneratedLayoutsTest {
         return true;
       }
     }
-    for (Json value : List.of(Json.of("other"), Json.of(77), Json.of("ErrNoKey"))) {
+    // A refused compare-and-set changes only if it expects the present value.
+    for (Json value :
+        Members.elements(
+            JsonReader.parse(
+                "['other',77,'ErrNoKey',2,3,'v2','v3','3.100',null]".replace('\'', '"')))) {
       for (int changed = entries.size(); changed >= 0; changed--) {
         List<Json.Obj> mutant = new ArrayList<>(entries);
         (changed == entries.size() ? mutant : mutant.subList(changed, changed + 1))
