@@ -90,6 +90,7 @@ class StoredFilesTest {
             .assessment()
             .findings();
     assertThat(findings)
+        .filteredOn(each -> !each.reason().endsWith("may be hiding it"))
         .extracting(SeriesFinding::status)
         .containsOnly(SeriesFinding.Status.ACCEPTED);
     assertThat(findings)

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -201,7 +202,7 @@ public record Campaign(
     return findings.stream()
         .filter(each -> each.status().isOpen() && !accepted.containsKey(each.id()))
         .map(SeriesFinding.Summary::id)
-        .collect(Collectors.toSet());
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** Returns the configurations of this shard that have had no run. */
