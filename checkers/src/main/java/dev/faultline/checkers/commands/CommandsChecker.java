@@ -1,5 +1,6 @@
 package dev.faultline.checkers.commands;
 
+import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.Cause;
@@ -53,7 +54,18 @@ public final class CommandsChecker implements Checker {
   /** The number of output lines shown in a finding. The full output is in the logs. */
   private static final int LAST_LINES = 4;
 
-  /** The ways in which a test command can show a violation. */
+  /** Keeps a series from passing on health checks alone. Further runs would be no different. */
+public static final Property NO_WORKLOAD = Property.rare("workload", Property.MIN_CONCLUSIVE_ATTEMPTS, "only health checks were sent. Run 'faultline init' to add operations and rules, or pass --workload none to test only crashes and recovery");
+
+private final boolean expectsCommands;
+
+/** Creates a checker for which health checks suffice. */
+public CommandsChecker() { this(false); }
+
+/** Creates a checker that reports {@link #NO_WORKLOAD} if it expects commands and finds none. */
+public CommandsChecker(boolean expectsCommands) { this.expectsCommands = expectsCommands; }
+
+/** The ways in which a test command can show a violation. */
   public enum Failure implements Finding.Kind {
     /** A command exited with a code other than 0. */
     FAILED_COMMAND("Test command failed"),
@@ -148,7 +160,8 @@ public final class CommandsChecker implements Checker {
             .with("succeeded", succeeded)
             .with("histories", histories.fileCount())
             .toResult(NAME, startNanos);
-    return Property.withCause(
+    if (expectsCommands && onlyHealth && result.verdict() instanceof Verdict.Valid) { return Property.attach(result, List.of(Property.held(NAME, succeeded), NO_WORKLOAD)); }
+return Property.withCause(
         result,
         setupError != null
             ? Cause.COMMAND

@@ -1,5 +1,6 @@
 package dev.faultline.harness.hunt;
 
+import dev.faultline.checkers.commands.CommandsChecker;
 import com.google.common.hash.Hashing;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
@@ -226,7 +227,7 @@ public final class Hunt {
     HuntRecord record = hunt.record();
     while (hunt.shard().unsharded()
         && !stopSignal.isDone()
-        && record.findings().isEmpty()
+        && record.findings().isEmpty() && record.evidence().properties().stream().noneMatch(each -> each.name().equals(CommandsChecker.NO_WORKLOAD.name()))
         && record.evidenceGap(commonOptions).isPresent()
         && record.totals().lastRunNumber() - limits.runs() < MAX_EXTRA_RUNS) {
       long lastCompletedRunNumber = record.totals().lastRunNumber();

@@ -174,7 +174,7 @@ public record FaultSettings(
                           "a majority may be unavailable after a wipe or during an upgrade"))
                   .or(() ->
                       Scenario.reasonIf(
-                          scenario.workload().equals(CommandsWorkload.NAME),
+                          CommandsWorkload.runsCommands(scenario.workload()),
                           "test commands generate the load")));
 
   public static final ScenarioKey<Boolean> WIPE_ON_RESTART =

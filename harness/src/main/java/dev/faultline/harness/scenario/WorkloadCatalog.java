@@ -115,7 +115,7 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
   /** Returns whether the workload called {@code name} is built in. */
   public static boolean isBuiltIn(String name) {
     return name.equals(RulesWorkload.NAME)
-        || name.equals(CommandsWorkload.NAME)
+        || CommandsWorkload.runsCommands(name)
         || Workloads.ALL.stream().anyMatch(factory -> factory.name().equals(name));
   }
 
@@ -201,8 +201,8 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
     if (name.equals(RulesWorkload.NAME)) { // Only a system file can define it.
       return RulesWorkload.PLACEHOLDER_FACTORY;
     }
-    if (name.equals(CommandsWorkload.NAME)) { // Not in the catalog, since it has no operations.
-      return CommandsWorkload.FACTORY;
+    if (CommandsWorkload.runsCommands(name)) { // Not in the catalog, since it has no operations.
+      return name.equals(CommandsWorkload.NAME) ? CommandsWorkload.FACTORY : CommandsWorkload.NONE;
     }
     List<String> known = all.stream().map(WorkloadFactory::name).toList();
     return NearestName.matchNormalized(name, known)

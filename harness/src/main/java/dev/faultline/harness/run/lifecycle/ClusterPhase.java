@@ -1,5 +1,7 @@
 package dev.faultline.harness.run.lifecycle;
 
+import dev.faultline.harness.run.load.HealthCommandRunner;
+import dev.faultline.workloads.commands.CommandsWorkload;
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.faults.DiskLoss;
@@ -244,7 +246,7 @@ public record ClusterPhase(
             recorder,
             environment,
             listener,
-            environment.commandRunners(cluster));
+            request.workload().name().equals(CommandsWorkload.NONE.name()) ? List.of(new HealthCommandRunner(cluster.nodes(), cluster::checkHealth, List.of())) : environment.commandRunners(cluster));
     interruptions.attach(lifecycle);
     AssertionPoller assertionPoller =
         new AssertionPoller(

@@ -323,7 +323,7 @@ final class RunLifecycle {
                     || !nemesis.restarts().damagedNodes().isEmpty(),
             this::recordProperty);
     this.commands =
-        CommandsWorkload.NAME.equals(request.workload().name())
+        CommandsWorkload.runsCommands(request.workload().name())
             ? new CommandLoad(
                 commandRunners,
                 scheduler,

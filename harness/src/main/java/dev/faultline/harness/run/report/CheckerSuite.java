@@ -1,5 +1,7 @@
 package dev.faultline.harness.run.report;
 
+import dev.faultline.checkers.commands.CommandsChecker;
+import dev.faultline.workloads.commands.CommandsWorkload;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
@@ -33,7 +35,7 @@ public record CheckerSuite(
     new ScenarioSequences(scenario)
         .omitted()
         .forEach(each -> required.add("sequence " + each.label()));
-    return new CheckerSuite(checker, Checkers.generalCheckers(required), scenario.checkTime());
+    return new CheckerSuite(scenario.workload().equals(CommandsWorkload.NAME) ? new CommandsChecker(/* expectsCommands= */ true) : checker, Checkers.generalCheckers(required), scenario.checkTime());
   }
 
   /**

@@ -222,7 +222,7 @@ record OptionRule(Reason refusal, Reason warning) {
 
   static Optional<String> noClientsReason(Scenario scenario) {
     return reasonIf(
-        scenario.workload().equals(CommandsWorkload.NAME), "test commands generate the load");
+        CommandsWorkload.runsCommands(scenario.workload()), "test commands generate the load");
   }
 
   static Optional<String> noHeartbeatReason(Scenario scenario) {
