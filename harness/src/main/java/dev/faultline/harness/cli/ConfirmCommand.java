@@ -146,8 +146,7 @@ final class ConfirmCommand extends FaultlineCommand {
       String reason,
       String kind,
       @Nullable Tally oldBuild,
-      Tally newBuild,
-      @Nullable String failure) {}
+      Tally newBuild, List<String> inconclusiveReasons, @Nullable String failure) {}
 
   @Override
   public Integer call() throws IOException, EnvironmentException {
@@ -312,8 +311,7 @@ final class ConfirmCommand extends FaultlineCommand {
             rates.conclusion(),
             kind.toString(),
             rates.oldBuild().orElse(null),
-            rates.newBuild(),
-            failingRun.map(directory -> ShellCommand.portablePath(directory.path())).orElse(null)));
+            rates.newBuild(), rates.inconclusiveReasons(), failingRun.map(directory -> ShellCommand.portablePath(directory.path())).orElse(null)));
   }
 
   private static void listViolations(Tally buildTally, ResultScreen screen) {
@@ -332,7 +330,7 @@ final class ConfirmCommand extends FaultlineCommand {
     screen.text("old build", rates.oldBuild().map(Tally::describe).orElse("not available"));
     rates.oldBuild().ifPresent(old -> listViolations(old, screen));
     screen.text("new build", rates.newBuild().describe());
-    listViolations(rates.newBuild(), screen);
+    listViolations(rates.newBuild(), screen); rates.describeInconclusiveRuns().forEach(line -> screen.text("", line));
     return screen.endWith(
         failingRun.isPresent() ? "report" : "original",
         ShellCommand.portablePath(failingRun.orElse(originalRun).reportHtml()));

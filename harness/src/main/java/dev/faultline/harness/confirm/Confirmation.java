@@ -1,5 +1,6 @@
 package dev.faultline.harness.confirm;
 
+import java.time.Duration;
 import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
@@ -38,7 +39,10 @@ public final class Confirmation {
   /** The number of runs of each build after which a refuted fix is not tested further. */
   private static final int RUNS_IF_REFUTED = 10;
 
-  private final FindingKind finding;
+  /** For this long, runs continue although the evidence suffices. Fast systems thus get a stricter test. */
+private static final Duration THOROUGH_TIME = Duration.ofMinutes(2);
+
+private final FindingKind finding;
   private final NearbyRuns nearbyRuns;
   private final ExperimentRunner runner;
   private final Evidence evidence;
@@ -169,7 +173,7 @@ public final class Confirmation {
     private final Build newBuild;
     private final int maxRuns;
     private final Consumer<FailureRates> progress;
-    private volatile FailureRates rates;
+    private final long startNanos = System.nanoTime(); private volatile FailureRates rates;
 
     AlternatingBuilds(
         Optional<Build> oldBuild, Build newBuild, int maxRuns, Consumer<FailureRates> progress) {
@@ -196,7 +200,9 @@ public final class Confirmation {
       return planned;
     }
 
-    private Optional<Build> nextAfter(List<Build> planned) {
+    @Override public int remainingRuns() { return rates.isRefuted() ? 0 : Math.max(0, Math.min(maxRuns, rates.requiredPasses()) - newBuild.finishedRuns); }
+
+private Optional<Build> nextAfter(List<Build> planned) {
       ToIntFunction<Build> runs =
           build -> build.finishedRuns + Collections.frequency(planned, build);
       int limit =
@@ -205,9 +211,8 @@ public final class Confirmation {
               : maxRuns;
       // Only further runs of both builds can tell whether another violation is new.
       boolean isDisputed = oldBuild.isPresent() && rates.newViolation().isPresent();
-      return Stream.concat(
-              Stream.of(newBuild).filter(unused -> isDisputed || rates.needsNewRuns()),
-              oldBuild.stream().filter(unused -> isDisputed || rates.needsOldRuns()))
+      boolean hasSpareTime = System.nanoTime() - startNanos < THOROUGH_TIME.toNanos();
+return Stream.concat(Stream.of(newBuild), oldBuild.stream()).filter(build -> isDisputed || (build.isNewBuild ? rates.needsNewRuns() : rates.needsOldRuns()) || (hasSpareTime && (build.isNewBuild || newBuild.finishedRuns >= limit || !rates.needsNewRuns()) && rates.benefitsFromRuns(build.isNewBuild)))
           .filter(build -> runs.applyAsInt(build) < limit)
           .min(Comparator.comparingInt(runs));
     }

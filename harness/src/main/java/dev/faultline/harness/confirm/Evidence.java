@@ -1,5 +1,7 @@
 package dev.faultline.harness.confirm;
 
+import dev.faultline.results.series.FixEvidence;
+import dev.faultline.checkers.commands.CommandsChecker;
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Property;
@@ -84,7 +86,7 @@ final class Evidence {
     }
     sites.add(run.sites(), isNewBuild);
     if (isNewBuild) {
-      newEvidence = newEvidence.merge(SeriesEvidence.of(run.history(), run.results()));
+      newEvidence = newEvidence.merge(SeriesEvidence.of(run.history(), run.results().stream().filter(Evidence::concernsFix).toList()));
       if (run.verdict() instanceof Verdict.Unknown(String reason)
           && !RunProperties.of(run.results()).isReplaceable()) {
         addMisbehavior(reason);
@@ -117,7 +119,10 @@ final class Evidence {
         .reduce(verdict, Verdict::and);
   }
 
-  /** Notes a run of the new build that no number of passes makes up for. */
+  /** A finding that needed no workload needs none to show that it is fixed. */
+private static boolean concernsFix(CheckResult result) { return !Property.allIn(result).contains(CommandsChecker.NO_WORKLOAD); }
+
+/** Notes a run of the new build that no number of passes makes up for. */
   void addMisbehavior(String reason) {
     misbehavior = misbehavior.or(() -> Optional.of(reason));
   }
@@ -191,9 +196,9 @@ final class Evidence {
 
   /** Counts the runs so far. */
   FailureRates rates(boolean hasOldBuild) {
-    Tally oldTally = Tally.EMPTY;
+    Tally oldTally = Tally.EMPTY; int runsToFifthFailure = 0;
     for (ObservedRun run : oldRuns) {
-      oldTally = tallyWithRun(oldTally, run, verdict(run, step -> true));
+      oldTally = tallyWithRun(oldTally, run, verdict(run, step -> true)); if (runsToFifthFailure == 0 && oldTally.failed() == FixEvidence.MIN_OLD_FAILURES) { runsToFifthFailure = oldTally.runs(); }
     }
     Map<SitePattern, Integer> passesBySite = new LinkedHashMap<>();
     movedFailpoints()
@@ -204,7 +209,7 @@ final class Evidence {
         });
     Map<String, List<SitePattern>> successors = newSitesByStepId();
     Tally newTally = Tally.EMPTY;
-    Optional<String> lastReason = Optional.empty();
+    List<String> reasons = new ArrayList<>();
     for (ObservedRun run : newRuns) {
       Verdict verdict =
           verdict(
@@ -214,7 +219,7 @@ final class Evidence {
                       .allMatch(successors.getOrDefault(step.id(), List.of())::contains));
       newTally = tallyWithRun(newTally, run, verdict);
       if (verdict instanceof Verdict.Unknown(String reason)) {
-        lastReason = Optional.of(reason);
+        reasons.add(reason);
       } else if (verdict instanceof Verdict.Valid) {
         run.effectiveSteps().stream()
             .flatMap(step -> failpointSite(step).stream())
@@ -223,9 +228,7 @@ final class Evidence {
     }
     return new FailureRates(
         hasOldBuild ? Optional.of(oldTally) : Optional.empty(),
-        newTally,
-        passesBySite,
-        lastReason,
+        runsToFifthFailure, newTally, passesBySite, reasons,
         misbehavior.or(newEvidence::describeUnshownProperty));
   }
 

@@ -1,5 +1,7 @@
 package dev.faultline.harness.confirm;
 
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import static dev.faultline.results.series.FixEvidence.IMPROVEMENT_FACTOR;
 import static dev.faultline.results.series.FixEvidence.MIN_OLD_FAILURES;
 import static dev.faultline.results.series.FixEvidence.MIN_OLD_RUNS;
@@ -21,38 +23,47 @@ import java.util.stream.Stream;
 /**
  * Decides from the runs of two builds whether the new one fixes a finding.
  *
- * <p>A single failure of the new build refutes the fix. Without one, the fix is confirmed only if
- * the old build failed often enough to estimate its failure rate, and the new build passed enough
- * runs to show that its rate is below a tenth of that estimate. After n passes and no failure, a
- * rate above 3/n is rejected with 95 % confidence (the rule of three).
+ * <p>A single failure of the new build refutes the fix. Without one, a sequential test decides. The old build runs until its fifth failure, which takes m runs. The new build must then pass 4.11 m - 5 runs. Whatever the old failure rate is, a build that still fails a fifth as often achieves that with a probability below 5 %, and an unchanged one below 0.03 %: for small rates and a ratio r, it is (1 + 4.11 r)^-5. Further runs can only refute the fix, so the test may stop at any later time.
  *
  * @param oldBuild the runs of the build that had the finding; empty if that build is not available
+ * @param runsToFifthFailure the m above; 0 until the old build has failed five times
  * @param newBuild the runs of the changed build
  * @param passesBySite the passes of the changed build at each site to which a necessary failpoint
  *     has moved
- * @param inconclusiveReason the reason of the changed build's last inconclusive run
+ * @param inconclusiveReasons the reason of each inconclusive run of the changed build
  * @param obstacle why the changed build cannot pass even without a violation, such as an operation
  *     that it refuses
  */
 public record FailureRates(
-    Optional<Tally> oldBuild,
+    Optional<Tally> oldBuild, int runsToFifthFailure,
     Tally newBuild,
     Map<SitePattern, Integer> passesBySite,
-    Optional<String> inconclusiveReason,
+    List<String> inconclusiveReasons,
     Optional<String> obstacle) {
 
-  /** Stricter than usual, because the test is repeated after each run, and for each kind. */
+  private static final double PASSES_PER_OLD_RUN = 4.11;
+
+/** Stricter than usual, because the test is repeated after each run, and for each kind. */
   private static final double REGRESSION_SIGNIFICANCE = 0.01;
 
   /** Returns whether the old build needs more runs before its failure rate can be estimated. */
   boolean needsOldRuns() {
     return oldBuild
-        .filter(old -> old.runs() < MIN_OLD_RUNS || old.failed() < MIN_OLD_FAILURES)
+        .filter(old -> old.failed() < MIN_OLD_FAILURES)
         .isPresent();
   }
 
   /** Returns the number of runs that the new build must pass, given the old runs so far. */
-  int requiredPasses() {
+  int requiredPasses() { return runsToFifthFailure > 0 ? (int) Math.ceil(PASSES_PER_OLD_RUN * runsToFifthFailure) - MIN_OLD_FAILURES : thoroughPasses(); }
+
+/** Returns whether a build lacks runs that are not required, but can expose a partial fix. */
+boolean benefitsFromRuns(boolean isNewBuild) { return isNewBuild ? newBuild.passed() < thoroughPasses() && !hasNoPassesAfterRequiredRuns() : oldBuild.filter(old -> old.runs() < MIN_OLD_RUNS).isPresent(); }
+
+/** Returns the reasons of the inconclusive runs with their counts, disregarding the numbers in them. */
+public List<String> describeInconclusiveRuns() {
+ return inconclusiveReasons.stream().collect(Collectors.groupingBy(reason -> reason.replaceAll("[\\d.,]+", ""), TreeMap::new, Collectors.toList())).values().stream().map(similar -> similar.size() + " × inconclusive: " + similar.getFirst()).toList(); }
+
+private int thoroughPasses() {
     return FixEvidence.requiredPasses(
         oldBuild.map(old -> new Rate(old.failed(), old.runs())).orElse(Rate.NONE));
   }
@@ -72,7 +83,7 @@ public record FailureRates(
   /** Returns a site with too few passes to exclude that it fails as often as the old build. */
   private Optional<SitePattern> untestedSite() {
     return passesBySite.entrySet().stream()
-        .filter(site -> site.getValue() * IMPROVEMENT_FACTOR < requiredPasses())
+        .filter(site -> site.getValue() * IMPROVEMENT_FACTOR < thoroughPasses())
         .map(Map.Entry::getKey)
         .findFirst();
   }
@@ -125,7 +136,7 @@ public record FailureRates(
   /** Returns why a fix that is not refuted is not confirmed either; empty if it is confirmed. */
   private Optional<String> weakEvidenceReason() {
     String example =
-        inconclusiveReason.map(reason -> "; in the last inconclusive run, " + reason).orElse("");
+        inconclusiveReasons.reversed().stream().findFirst().map(reason -> "; in the last inconclusive run, " + reason).orElse("");
     if (obstacle.isPresent()) {
       return Optional.of("the finding did not recur, but with the new build, " + obstacle.get());
     }
@@ -145,8 +156,8 @@ public record FailureRates(
     }
     if (needsOldRuns()) {
       return Optional.of(
-          "the old build must run %d times and fail %d times; shrink the run first, or raise --time-limit and --runs"
-              .formatted(MIN_OLD_RUNS, MIN_OLD_FAILURES));
+          "the old build must fail %d times; shrink the run first, or raise --time-limit and --runs"
+              .formatted(MIN_OLD_FAILURES));
     }
     if (newBuild.passed() < requiredPasses()) {
       return Optional.of(

@@ -1,5 +1,6 @@
 package dev.faultline.harness.confirm;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.vary.Tally;
@@ -30,7 +31,8 @@ class FailureRatesTest {
   }
 
   private static FailureRates rates(Optional<Tally> before, Tally after) {
-    return new FailureRates(before, after, Map.of(), Optional.empty(), Optional.empty());
+    int runsToFifthFailure = before.filter(old -> old.failed() >= 5).map(old -> 5 * old.runs() / old.failed()).orElse(0);
+return new FailureRates(before, runsToFifthFailure, after, Map.of(), List.of(), Optional.empty());
   }
 
   @ParameterizedTest
@@ -38,10 +40,9 @@ class FailureRatesTest {
   void everySiteOfAMovedFailpointNeedsPasses(int passes, ExitCode code) {
     FailureRates rates =
         new FailureRates(
-            Optional.of(tally(20, 20, 0, 0)),
+            Optional.of(tally(20, 20, 0, 0)), 5,
             tally(60, 0, 0, 0),
-            Map.of(SitePattern.parse("fsync:db"), passes),
-            Optional.empty(),
+            Map.of(SitePattern.parse("fsync:db"), passes), List.of(),
             Optional.empty());
     assertThat(rates.exitCode()).isEqualTo(code);
     assertThat(rates.needsNewRuns()).isEqualTo(code == ExitCode.UNKNOWN);
@@ -50,13 +51,14 @@ class FailureRatesTest {
   @ParameterizedTest
   @CsvSource({
     "20, 14, 60, 0, 0, VALID, Fixed",
-    "20, 14, 59, 0, 0, UNKNOWN, requires 60",
-    "20, 14, 60, 0, 1, UNKNOWN, passed 59",
+    "5, 5, 16, 0, 0, VALID, less than 18.8 %",
+"5, 5, 15, 0, 0, UNKNOWN, requires 16",
+"5, 5, 16, 0, 1, UNKNOWN, passed 15",
     "20, 14, 500, 1, 0, INVALID, Not fixed",
-    "50, 5, 299, 0, 0, UNKNOWN, requires 300",
+    "50, 5, 200, 0, 0, UNKNOWN, requires 201",
     "50, 5, 300, 0, 0, VALID, less than 1.0 %",
     "900, 4, 1000, 0, 0, UNKNOWN, fail 5 times",
-    "19, 19, 60, 0, 0, UNKNOWN, run 20 times",
+    
     "0, 0, 0, 0, 0, UNKNOWN, Weak evidence"
   })
   void aFixNeedsOldFailuresAndEnoughNewPasses(
@@ -116,24 +118,21 @@ class FailureRatesTest {
         .contains(baseline + " of 10 runs fail with v1");
   }
 
-  /** The change halves the failure rate, as a change of timing might. */
-  @ParameterizedTest
-  @ValueSource(doubles = {0.02, 0.1, 0.3, 0.9})
-  void aBugThatOnlyBecameRarerIsAlmostNeverCalledFixed(double rate) {
-    RandomGenerator random = new SplittableRandom(1);
-    int confirmed = 0;
-    for (int trial = 0; trial < 1_000; trial++) {
-      FailureRates rates = rates(Optional.of(Tally.EMPTY), Tally.EMPTY);
-      int failed = 0;
-      for (int runs = 1; rates.needsOldRuns(); runs++) {
-        failed += random.nextDouble() < rate ? 1 : 0;
-        rates = rates(Optional.of(tally(runs, failed, 0, 0)), Tally.EMPTY);
-      }
-      int runs = rates.requiredPasses();
-      int stillFailed = (int) random.doubles(runs).filter(draw -> draw < rate / 2).count();
-      FailureRates both = rates(rates.oldBuild(), tally(runs, stillFailed, 0, 0));
-      confirmed += both.exitCode() == ExitCode.VALID ? 1 : 0;
-    }
-    assertThat(confirmed).isLessThan(5);
+  /** Adds up the probabilities of all ways to a confirmation, from the negative binomial distribution. */
+@ParameterizedTest @CsvSource({"0.2, 0.05", "0.5, 0.004", "1, 0.0003"})
+void aBugThatRemainsIsRarelyCalledFixed(double ratio, double maxError) {
+ for (int percent = 1; percent <= 100; percent++) {
+  double rate = percent / 100.0; double error = 0; double probability = Math.pow(rate, 5); int passes = 0;
+  for (int runs = 5; runs < 30 / rate; runs++) {
+    Optional<Tally> old = Optional.of(tally(runs, 5, 0, 0));
+    while (rates(old, tally(passes, 0, 0, 0)).needsNewRuns()) { passes++; }
+    error += probability * Math.pow(1 - ratio * rate, passes);
+    probability *= (1 - rate) * runs / (runs - 4);
   }
+  assertThat(error).as("at %d %%", percent).isLessThan(maxError);
+ } }
+
+@Test void similarReasonsOfInconclusiveRunsAreCountedTogether() {
+ List<String> reasons = List.of("fault f2 had no effect", "no write succeeded", "fault f11 had no effect");
+ assertThat(new FailureRates(Optional.empty(), 0, tally(3, 0, 0, 3), Map.of(), reasons, Optional.empty()).describeInconclusiveRuns()).containsExactly("2 × inconclusive: fault f2 had no effect", "1 × inconclusive: no write succeeded"); }
 }
