@@ -134,9 +134,7 @@ record HuntReport(
     Omissions omissions =
         commonOptions == null
             ? Omissions.NONE
-            : Omissions.of(
-                Scenario.resolve(
-                    commonOptions.withValue(ClusterSettings.CLUSTER, ClusterKind.SIMULATED)),
+            : Omissions.of(RunSetup.withFinalNodes(Scenario.resolve(commonOptions.withValue(ClusterSettings.CLUSTER, ClusterKind.SIMULATED))),
                 hunt.record().exercised().faults().keySet(),
                 ScenarioGenerator.addedFaultKinds(commonOptions));
     HuntSummary summary =

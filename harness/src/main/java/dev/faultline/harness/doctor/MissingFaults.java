@@ -1,5 +1,6 @@
 package dev.faultline.harness.doctor;
 
+import dev.faultline.harness.compose.ComposeProject;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SystemChoice;
@@ -31,6 +32,9 @@ record MissingFaults(
 
   List<Omission> list() {
     List<Omission> all = new ArrayList<>();
+List<String> spared = system.ability(ComposeProject.class).stream().flatMap(project -> project.services().keySet().stream()).filter(service -> !scenario.cluster().nodeNames().contains(service)).toList();
+if (!spared.isEmpty()) { all.add(new Omission("any fault in " + String.join(", ", spared), "list all services that keep running in --services")); }
+
     boolean isReplicated =
         system.layoutOf(scenario.cluster().nodeNames()).all().stream()
             .anyMatch(role -> role.nodes().size() > 1 && role.hasPeers());
@@ -53,7 +57,7 @@ record MissingFaults(
               "faults aimed at the leader",
               new MissingChecks(system.clientRole()).howToReport(List.of(NodeState.Field.ROLE))));
     }
-    if (system.faults().stream().noneMatch(Maintenance.class::isInstance)) {
+    if ((isReplicated || system.rules().isEmpty()) && system.faults().stream().noneMatch(Maintenance.class::isInstance)) {
       all.add(
           new Omission(
               "maintenance, such as compaction", "define the operations under 'maintenance'"));

@@ -36,9 +36,7 @@ record RoleTargets(List<FaultSpec> faults) {
   /** Returns the roles of the system that {@code space} is for. */
   static Roles rolesOf(SearchSpace space) {
     Scenario scenario =
-        RunSetup.withFinalNodes(
-            Scenario.resolve(
-                space.given().withValue(ClusterSettings.CLUSTER, ClusterKind.SIMULATED)));
+        Scenario.resolve(space.given().withValue(ClusterSettings.CLUSTER, ClusterKind.SIMULATED));
     return !scenario.system().declaresRoles()
         ? Roles.single(List.of())
         : RunSetup.querySystem(scenario, system -> system.layoutOf(scenario.cluster().nodeNames()));

@@ -110,8 +110,8 @@ record SearchSpace(
 
   private static final Duration SHORT_ELECTION_TIMEOUT = Duration.ofMillis(200);
 
-  /** Finds out what is possible for runs that have the options {@code requested} in common. */
-  static SearchSpace of(GivenOptions requested) {
+  /** Finds out what is possible for runs that have the options {@code common}. */
+ static SearchSpace of(GivenOptions common) { GivenOptions requested = withFinalNodes(common);
     Scenario scenario = Scenario.resolve(requested);
     GivenOptions systemDefaults = GivenOptions.NONE.withDefaultsOf(scenario.system());
     Map<FaultKind, List<FaultSpec>> faults = faults(scenario, systemDefaults);
@@ -157,7 +157,12 @@ record SearchSpace(
         workloads(requested, scenario, given));
   }
 
-  /**
+  /** Which faults are possible depends on the nodes, and those of a Compose file on its images. */
+private static GivenOptions withFinalNodes(GivenOptions requested) {
+ return Scenario.resolve(requested).provisionalOptions().isEmpty() ? requested : requested.withValue(ClusterSettings.SERVICES,
+   RunSetup.withFinalNodes(Scenario.resolve(withSimulatedCluster(requested))).cluster().services()); }
+
+/**
    * Returns the fault kinds that runs of the system may use: all, unless its system file lists
    * some. A store without persistence or replication would otherwise appear to be broken.
    */

@@ -54,17 +54,7 @@ public record Scenario(
 
   /** Assumes that every image is a server, which keeps as many services as possible as nodes. */
   private static final ComposeFile.Images UNINSPECTED =
-      new ComposeFile.Images() {
-        @Override
-        public boolean exposesPorts(Service service) {
-          return true;
-        }
-
-        @Override
-        public boolean hasTestCommands(Service service) {
-          return false;
-        }
-      };
+      service -> false;
 
   /** Matches a name that needs no quotes in YAML. */
   private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._+-]*");

@@ -74,17 +74,7 @@ class SystemChoiceTest {
     assertThat(scenario.cluster().services()).containsExactly("db", "load");
     Files.delete(file);
     ComposeFile.Images images =
-        new ComposeFile.Images() {
-          @Override
-          public boolean hasTestCommands(Service service) {
-            return service.name().equals("load");
-          }
-
-          @Override
-          public boolean exposesPorts(Service service) {
-            return true;
-          }
-        };
+        service -> service.name().equals("load");
     assertThat(scenario.withInspectedImages(images).cluster().services()).containsExactly("db");
   }
 

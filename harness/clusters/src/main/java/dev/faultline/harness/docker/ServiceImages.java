@@ -91,15 +91,7 @@ public final class ServiceImages implements ComposeFile.Images {
     return Optional.empty();
   }
 
-  @Override
-  public boolean exposesPorts(Service service) {
-    String image = service.image().reference();
-    return clientWithImage(service)
-        .map(engine -> engine.inspectImageCmd(image).exec().getConfig())
-        .map(ContainerConfig::getExposedPorts)
-        .filter(ports -> ports.length > 0)
-        .isPresent();
-  }
+  
 
   @Override
   public boolean hasTestCommands(Service service) {

@@ -1,5 +1,6 @@
 package dev.faultline.harness.run.setup;
 
+import dev.faultline.harness.scenario.SystemChoice;
 import static dev.faultline.harness.scenario.Checksums.IMAGE_PREFIX;
 
 import com.google.common.collect.Maps;
@@ -82,7 +83,7 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
         .flatMap(role -> role.ability(LoadedCode.class).stream())
         .flatMap(code -> code.directories().stream())
         .forEach(directory -> ProgramLibraries.addClassPathEntry(directory, files));
-    request.scenario().system().file().ifPresent(files::add);
+    request.scenario().system().file().ifPresent(files::add); if (request.scenario().system() instanceof SystemChoice.Composed composed) { files.addAll(composed.compose().composeFiles()); }
     ClientProgram.of(request.system())
         .ifPresent(client -> files.addAll(filesOf(client, cluster.nodeNames())));
     request.system().ability(ComposeProject.class).stream()

@@ -25,7 +25,7 @@ public final class ScenarioImages implements ImageResolver {
 
   private final PinnedImages pinned;
 
-  private ScenarioImages(PinnedImages pinned) {
+  public ScenarioImages(PinnedImages pinned) {
     this.pinned = pinned;
   }
 

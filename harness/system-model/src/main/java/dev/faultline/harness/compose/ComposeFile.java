@@ -23,8 +23,8 @@ import java.util.Set;
 
 /**
  * A parsed Docker Compose file: its services, and Faultline's settings under {@code x-faultline}.
- *
- * @param path the file
+ * @param path the file that {@code --system} names
+ * @param composeFiles the files that define the services
  * @param name the name of the system
  * @param services the containers by name, in file order, excluding those of inactive profiles
  * @param groups the services that these containers are replicas of
@@ -32,8 +32,7 @@ import java.util.Set;
  * @param warnings messages about settings that have no effect
  */
 public record ComposeFile(
-    Path path,
-    String name,
+    Path path, List<Path> composeFiles, String name,
     Map<String, Service> services,
     List<ServiceGroup> groups,
     YamlNode.Mapping settings,
@@ -46,7 +45,7 @@ public record ComposeFile(
   public static final String TEST_COMMANDS_DIRECTORY = "/opt/antithesis/test/v1";
 
   private static final String SERVICES_KEY = "services";
-  private static final String FAULTLINE_EXTENSION_KEY = "x-faultline";
+  
   private static final String SETUP_COMPLETE_KEY = "setup-complete";
   private static final String CLIENTS_KEY = "clients";
   private static final String ROLES_KEY = "roles";
@@ -65,17 +64,15 @@ public record ComposeFile(
      */
     boolean hasTestCommands(Service service);
 
-    /** Returns whether the service's image declares exposed ports. */
-    boolean exposesPorts(Service service);
+    
   }
 
   /**
-   * Like {@link #read}, for the parsed {@code content} of a file. Returns empty if it has no {@code
-   * services} and is therefore a Faultline system file.
+   * Like {@link #read}, for the parsed {@code content} of a file. Returns empty if it has neither {@code services} nor {@code compose}.
    */
   public static Optional<ComposeFile> readIfCompose(
       Path file, YamlNode content, List<String> variableAssignments) throws IOException {
-    return content instanceof YamlNode.Mapping keys && keys.value(SERVICES_KEY).isPresent()
+    return content instanceof YamlNode.Mapping keys && (keys.value(SERVICES_KEY).isPresent() || keys.value(ComposeSources.KEY).isPresent())
         ? Optional.of(of(file, keys, variableAssignments))
         : Optional.empty();
   }
@@ -93,8 +90,7 @@ public record ComposeFile(
     return of(file, YamlNode.read(file).mapping("a Compose file", List.of()), variableAssignments);
   }
 
-  private static ComposeFile of(
-      Path file, YamlNode.Mapping content, List<String> variableAssignments) throws IOException {
+  private static ComposeFile of(Path file, YamlNode.Mapping fileContent, List<String> variableAssignments) throws IOException { ComposeSources sources = ComposeSources.read(file, fileContent); YamlNode.Mapping content = sources.merged();
     for (YamlNode.Entry service :
         content.childMapping(SERVICES_KEY, List.of()).entries().values()) {
       if (service.value() instanceof YamlNode.Mapping keys && keys.value("program").isPresent()) {
@@ -113,15 +109,14 @@ public record ComposeFile(
                 + NearestName.hint(key.getKey(), TOP_LEVEL_KEYS));
       }
     }
-    Path directory = parentDirectory(file);
+    Path directory = parentDirectory(sources.files().getFirst());
     Warnings warnings = new Warnings();
     Variables environment = loadVariables(directory, variableAssignments, warnings);
     String project = projectName(content, directory, environment);
     Variables variables =
         new Variables(Map.of(PROJECT_VARIABLE, project), warnings)
             .withDefaults(environment.values());
-    YamlNode.Mapping settings = content.childMapping(FAULTLINE_EXTENSION_KEY, List.of());
-    NetworkReader networks =
+    YamlNode.Mapping settings = sources.interpolatedSettings(variables); NetworkReader networks =
         new NetworkReader(project, interpolatedSection(content, "networks", variables), warnings);
     MountReader volumes =
         new MountReader(directory, interpolatedSection(content, "volumes", variables), warnings);
@@ -135,10 +130,10 @@ public record ComposeFile(
             warnings);
     List<ServiceGroup> groups = new ArrayList<>();
     Map<String, Service> services =
-        services(content, new ServiceDefinitions(file, content, variables), reader, groups);
+        services(content, settings, new ServiceDefinitions(sources, variables), reader, groups);
     networks.warnOfUnusedSubnets();
     return new ComposeFile(
-        file,
+        file, sources.files(),
         project.isEmpty() ? "services" : project,
         services,
         groups,
@@ -158,8 +153,7 @@ public record ComposeFile(
 
   /** Returns the containers of the active services, and adds these services to {@code groups}. */
   private static Map<String, Service> services(
-      YamlNode.Mapping content,
-      ServiceDefinitions definitions,
+      YamlNode.Mapping content, YamlNode.Mapping settings, ServiceDefinitions definitions,
       ServiceReader reader,
       List<ServiceGroup> groups)
       throws IOException {
@@ -181,7 +175,7 @@ public record ComposeFile(
         inactive.add(name);
       }
     }
-    YamlNode.Mapping settings = content.childMapping(FAULTLINE_EXTENSION_KEY, List.of());
+    
     Set<String> clients = clients(settings, active.keySet());
     checkRoles(settings, Sets.union(active.keySet(), inactive), clients);
     Dependencies dependencies = new Dependencies(containers, inactive, reader.warnings());
@@ -197,7 +191,8 @@ public record ComposeFile(
               ServiceReader.tcpPorts(config),
               hasClients));
       Map<String, Integer> ports = portsByName(hasClients ? settings : roleKeys(settings, name));
-      for (Service service : reader.read(name, config, dependencies.of(name, config), ports)) {
+      for (Service declared : reader.read(name, config, dependencies.of(name, config), ports)) {
+Service service = declared.image().clientPort() > 0 ? declared : Database.ofQueried(settings, groups.getLast(), declared).map(database -> declared.withPort(database.defaultPort())).orElse(declared);
         if (services.put(service.name(), service) != null) {
           throw config.error(
               "'" + service.name() + "' names both a service and a replica; rename the service");

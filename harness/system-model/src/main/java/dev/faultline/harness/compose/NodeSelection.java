@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Infers which services are nodes, that is, targets of fault injection. Jobs and clients are not.
+ * Infers which services are nodes, that is, targets of fault injection. Jobs and services with test commands are not.
  * This is a guess, so the result of a run names the services that were left out.
  */
 record NodeSelection(Collection<Service> services, ComposeFile.Images images) {
 
   List<String> nodes() {
     List<Service> longRunning = without(List.copyOf(services), this::isJob);
-    List<Service> servers = without(longRunning, this::isClient);
-    return without(servers, this::hasTestCommands).stream().map(Service::name).toList();
+    
+    return without(longRunning, this::hasTestCommands).stream().map(Service::name).toList();
   }
 
   /** Removes the matching services, unless that leaves none. */
@@ -33,17 +33,7 @@ record NodeSelection(Collection<Service> services, ComposeFile.Images images) {
             .anyMatch(other -> other.startsAfter().get(service.name()) == Milestone.COMPLETED);
   }
 
-  /**
-   * A client waits for a server, has no dependents, and has no port. Waiting for a job is not
-   * enough.
-   */
-  private boolean isClient(Service service) {
-    return service.image().clientPort() == 0
-        && services.stream()
-            .anyMatch(other -> service.startsAfter().containsKey(other.name()) && !isJob(other))
-        && services.stream().noneMatch(other -> other.startsAfter().containsKey(service.name()))
-        && !images.exposesPorts(service);
-  }
+  
 
   private boolean hasTestCommands(Service service) {
     return service.mountsTestCommands() || images.hasTestCommands(service);

@@ -111,18 +111,19 @@ public record Service(
     return reference.replaceFirst("(:[^:/]*)?(@.*)?$", "");
   }
 
-  /** Returns a copy of this service that uses the image {@code reference}. */
+  Service withPort(int port) { return with(new ContainerImage(image.reference(), image.recipe(), image.entryPoint(), port, image.peerPort(), port, image.dataDirectory())); }
+
+/** Returns a copy of this service that uses the image {@code reference}. */
   Service of(String reference) {
-    ContainerImage other =
-        new ContainerImage(
-            reference,
+    return with(new ContainerImage(reference,
             image.recipe(),
             image.entryPoint(),
             image.clientPort(),
             image.peerPort(),
             image.metricsPort(),
-            image.dataDirectory());
-    return new Service(
+            image.dataDirectory())); }
+
+private Service with(ContainerImage other) { return new Service(
         name, other, mayPull, launch, settings, mounts, files, network, startsAfter, restart, role);
   }
 }

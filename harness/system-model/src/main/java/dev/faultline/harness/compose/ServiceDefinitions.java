@@ -1,5 +1,7 @@
 package dev.faultline.harness.compose;
 
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import dev.faultline.harness.TextFile;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.YamlNode.Entry;
@@ -42,24 +44,29 @@ final class ServiceDefinitions {
 
   private final Path mainFile;
   private final Variables variables;
+
+/** The {@code services} of the main file, and of those that override it. */
+private final List<Mapping> sections;
+
   private final Map<Path, Mapping> servicesByFile = new LinkedHashMap<>();
 
-  ServiceDefinitions(Path file, Mapping content, Variables variables) {
-    this.mainFile = file.toAbsolutePath().normalize();
-    this.variables = variables;
-    servicesByFile.put(mainFile, content.childMapping("services", List.of()));
-  }
+  ServiceDefinitions(ComposeSources sources, Variables variables) { this.mainFile = sources.files().getFirst().toAbsolutePath().normalize(); this.variables = variables;
+this.sections = sources.contents().stream().map(each -> each.childMapping("services", List.of())).toList(); servicesByFile.put(mainFile, sections.getFirst()); }
 
-  /** Returns the definition of the main file's service {@code name}. */
+  /** Returns the definition of the project's service {@code name}. */
   Mapping resolve(Text name) throws IOException {
-    return resolve(mainFile, name, 0);
+    Mapping service = null;
+for (Mapping section : sections) { if (section.value(name.value()).isPresent()) { service = resolve(mainFile, section, name, service, 0); } }
+return Objects.requireNonNull(service, name.value());
   }
 
   private Mapping resolve(Path file, Text name, int extendsDepth) throws IOException {
     if (extendsDepth > MAX_EXTENDS_DEPTH) {
       throw name.error(name.value() + " extends itself; remove the cycle from 'extends'");
     }
-    Mapping services = loadServicesOf(file, name);
+    return resolve(file, loadServicesOf(file, name), name, null, extendsDepth); }
+
+private Mapping resolve(Path file, Mapping services, Text name, @Nullable Mapping overridden, int extendsDepth) throws IOException {
     YamlNode rawDefinition =
         services
             .value(name.value())
@@ -80,7 +87,8 @@ final class ServiceDefinitions {
         parent == null || parent.style() == Style.NULL
             ? new Mapping(service.location(), Map.of())
             : resolveExtendedService(file, parent.value(), extendsDepth);
-    Map<String, Entry> merged = merge("", base, new Mapping(service.location(), declared));
+    if (overridden != null) { base = new Mapping(overridden.location(), merge("", overridden, base)); }
+Map<String, Entry> merged = merge("", base, new Mapping(service.location(), declared));
     merged.values().removeIf(entry -> entry.style() == Style.NULL);
     return new Mapping(service.location(), merged);
   }
@@ -176,7 +184,7 @@ final class ServiceDefinitions {
   }
 
   /** Merges two values of {@code parentKey}. Also removes every key that is tagged to be reset. */
-  private static Map<String, Entry> merge(String parentKey, Mapping base, Mapping override) {
+  static Map<String, Entry> merge(String parentKey, Mapping base, Mapping override) {
     Map<String, Entry> merged = new LinkedHashMap<>(base.entries());
     override
         .entries()

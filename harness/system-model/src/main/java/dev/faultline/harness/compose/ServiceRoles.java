@@ -72,7 +72,7 @@ final class ServiceRoles {
       RoleDescription role =
           group.hasClients()
               ? clients.clientRole()
-              : reader.readSupportingRole(ComposeFile.roleKeys(file.settings(), group.name()));
+              : reader.readSupportingRole(supportingKeys(group));
       Upgradable toAnotherTag = firstReplica(group)::hasRepositoryOf;
       roles.put(
           group.faultTargetName(), role.with(new Launcher(), role.abilities().with(toAnotherTag)));
@@ -91,7 +91,10 @@ final class ServiceRoles {
         clients.abilities().without(TlsSupport.class).with(project).with(roleQueries));
   }
 
-  private Service firstReplica(ServiceGroup group) {
+  private YamlNode.Mapping supportingKeys(ServiceGroup group) { YamlNode.Mapping keys = ComposeFile.roleKeys(file.settings(), group.name());
+ return Database.ofQueried(file.settings(), group, firstReplica(group)).map(database -> database.addTo(keys)).orElse(keys); }
+
+private Service firstReplica(ServiceGroup group) {
     return project.service(group.containers().getFirst());
   }
 
@@ -121,7 +124,7 @@ final class ServiceRoles {
         SystemFileRules.queriesOf(clientKeys, group.name(), group.containers(), role.driver());
     if (!queries.isEmpty() && firstReplica(group).image().clientPort() == 0) {
       throw clientKeys.error(
-          "a rule queries the service '%s', whose port is unknown; add 'expose' to the service"
+          "a rule queries the service '%s', whose port is unknown; add 'roles: {%<s: {ports: {client: PORT}}}'"
               .formatted(group.name()));
     }
     return queries;

@@ -41,10 +41,7 @@ public record UnpackedServiceImages(ImageResolver images) implements ComposeFile
     }
   }
 
-  @Override
-  public boolean exposesPorts(Service service) {
-    return !imageOf(service).configuration().exposedPorts().isEmpty();
-  }
+  
 
   @Override
   public boolean hasTestCommands(Service service) {

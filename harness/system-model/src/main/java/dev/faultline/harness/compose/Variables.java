@@ -1,5 +1,8 @@
 package dev.faultline.harness.compose;
 
+import java.util.function.UnaryOperator;
+import java.util.Locale;
+import java.util.function.Function;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import java.util.LinkedHashMap;
@@ -20,7 +23,8 @@ record Variables(Map<String, String> values, Warnings warnings) {
   private static final int MAX_NESTING = 100;
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
-  private static final Pattern REFERENCE_BODY =
+  private static final Pattern SETTINGS_REFERENCE = Pattern.compile("(\\$?)\\$\\{(" + NAME + ")");
+private static final Pattern REFERENCE_BODY =
       Pattern.compile("(" + NAME + ")(?:(:?[-?+])(.*))?", Pattern.DOTALL);
 
   /** Returns the union of these variables and {@code defaults}, with these taking precedence. */
@@ -31,16 +35,38 @@ record Variables(Map<String, String> values, Warnings warnings) {
   }
 
   /** Returns {@code node} with variables interpolated in all values, but not in keys. */
-  YamlNode interpolate(YamlNode node) {
-    return switch (node) {
+  YamlNode interpolate(YamlNode node) { return mapValues(node, text -> interpolate(text.value(), text.location())); }
+
+/**
+ * Interpolates Faultline's own settings. They contain shell scripts, SQL and templates, in which {@code $1}, {@code $$} and {@code ${amount}} have other meanings. A reference therefore needs braces, and a name that is set or in capitals.
+ *
+ * @param escape is applied to each inserted value
+ */
+YamlNode interpolateSettings(YamlNode node, UnaryOperator<String> escape) {
+ return mapValues(node, text -> {
+  StringBuilder result = new StringBuilder();
+  Matcher start = SETTINGS_REFERENCE.matcher(text.value());
+  int position = 0;
+  while (start.find(position)) {
+    result.append(text.value(), position, start.start());
+    String name = start.group(2);
+    int end = closingBrace(text.value(), start.start(2));
+    position = start.end();
+    if (end < 0 || !(values.containsKey(name) || name.equals(name.toUpperCase(Locale.ROOT)))) { result.append(start.group()); }
+    else if (!start.group(1).isEmpty()) { result.append(start.group().substring(1)); }
+    else { position = end + 1; result.append(escape.apply(interpolate(text.value().substring(start.start(), position), text.location()))); }
+  }
+  return result + text.value().substring(position); }); }
+
+private static YamlNode mapValues(YamlNode node, Function<YamlNode.Text, String> function) { return switch (node) {
       case YamlNode.Text text ->
-          new YamlNode.Text(text.location(), interpolate(text.value(), text.location()));
+          new YamlNode.Text(text.location(), function.apply(text));
       case YamlNode.Items(String location, List<YamlNode> items) ->
-          new YamlNode.Items(location, items.stream().map(this::interpolate).toList());
+          new YamlNode.Items(location, items.stream().map(item -> mapValues(item, function)).toList());
       case YamlNode.Mapping(String location, Map<String, YamlNode.Entry> entries) -> {
         Map<String, YamlNode.Entry> result = new LinkedHashMap<>();
         entries.forEach((key, entry) -> {
-          YamlNode value = interpolate(entry.value());
+          YamlNode value = mapValues(entry.value(), function);
           // The result of an interpolation is a string, even if it looks like a number.
           boolean isString = entry.style() == YamlNode.Style.PLAIN && !value.equals(entry.value());
           result.put(

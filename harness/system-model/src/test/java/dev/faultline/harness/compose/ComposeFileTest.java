@@ -61,7 +61,7 @@ class ComposeFileTest {
       """;
 
   /** Images in which nothing can be seen. */
-  private static final ComposeFile.Images UNSEEN = images("", "");
+  private static final ComposeFile.Images UNSEEN = images("");
 
   @TempDir Path directory;
 
@@ -109,22 +109,22 @@ class ComposeFileTest {
   }
 
   @Test
-  void nodesAreThoseThatAreNeitherClientsNorEndByThemselves() throws Exception {
-    assertThat(read(CLUSTER).nodes(UNSEEN)).containsExactly("store1", "store2");
+  void allServicesAreNodesExceptJobsAndThoseWithTestCommands() throws Exception {
+    assertThat(read(CLUSTER).nodes(UNSEEN)).containsExactly("store1", "store2", "client");
     String flat = "services: {a: {image: one}, b: {image: one}, tests: {image: two}}";
     assertThat(read(flat).nodes(UNSEEN)).containsExactly("a", "b", "tests");
-    assertThat(read(flat).nodes(images("two", ""))).containsExactly("a", "b");
+    assertThat(read(flat).nodes(images("two"))).containsExactly("a", "b");
     String follower = "services: {a: {image: one}, b: {image: one, depends_on: [a]}}";
-    assertThat(read(follower).nodes(UNSEEN)).containsExactly("a");
-    assertThat(read(follower).nodes(images("", "one"))).containsExactly("a", "b");
-    assertThat(read(follower).nodes(images("one", "one"))).containsExactly("a", "b");
+    
+    assertThat(read(follower).nodes(UNSEEN)).containsExactly("a", "b");
+    assertThat(read(follower).nodes(images("one"))).containsExactly("a", "b");
     String mounted =
         "services: {a: {image: one}, t: {image: one, volumes: [\"/x:/opt/antithesis/test/v1/t\"]}}";
     assertThat(read(mounted).nodes(UNSEEN)).containsExactly("a");
   }
 
   @Test
-  void waitingForAJobDoesNotMakeAClient() throws Exception {
+  void aServiceWhoseCompletionIsAwaitedIsAJob() throws Exception {
     String file =
         """
         services:
@@ -146,7 +146,7 @@ class ComposeFileTest {
           replica: {image: a, command: follow, depends_on: [db]}
           setup: {image: a, expose: [80]}
         """;
-    assertThat(read(file).nodes(images("", "a"))).containsExactly("db", "replica", "setup");
+    assertThat(read(file).nodes(UNSEEN)).containsExactly("db", "replica", "setup");
   }
 
   @Test
@@ -333,19 +333,7 @@ class ComposeFileTest {
         Optional.of(image));
   }
 
-  private static ComposeFile.Images images(String withCommands, String withPorts) {
-    return new ComposeFile.Images() {
-      @Override
-      public boolean hasTestCommands(Service service) {
-        return service.image().reference().equals(withCommands);
-      }
-
-      @Override
-      public boolean exposesPorts(Service service) {
-        return service.image().reference().equals(withPorts);
-      }
-    };
-  }
+private static ComposeFile.Images images(String withCommands) { return service -> service.image().reference().equals(withCommands); }
 
   @Test
   void onlyTheServicesUnderClientsGetClientsAndTheirPort() throws Exception {

@@ -256,7 +256,7 @@ public record HttpDriver(
         "");
   }
 
-  static boolean hasRequestSyntax(String text) {
+  public static boolean hasRequestSyntax(String text) {
     return REQUEST.matcher(text.strip()).matches();
   }
 

@@ -58,6 +58,7 @@ import org.jspecify.annotations.Nullable;
  * @param driver the JDBC driver that accepts {@code url}
  * @param url a node's JDBC URL; <code>{client}</code> stands for its host and port, and <code>
  *     {clients}</code> for those of all nodes
+ * @param password the password, which needs no escaping here; empty if there is none
  * @param isolation the isolation level, as a constant of {@link Connection}; null for the
  *     database's default
  * @param prepare the statements that create the tables; they may run more than once
@@ -72,7 +73,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record SqlDriver(
     Driver driver,
-    String url,
+    String url, String password,
     @Nullable Integer isolation,
     List<String> prepare,
     Map<String, Statement> statements,
@@ -196,7 +197,7 @@ public record SqlDriver(
    */
   public static SqlDriver read(YamlNode jdbc, SystemFileRules rules, ClassLoader loader) {
     List<String> known =
-        new ArrayList<>(List.of("url", "isolation", "prepare", "rolled-back", "leads", "tables"));
+        new ArrayList<>(List.of("url", "password", "isolation", "prepare", "rolled-back", "leads", "tables"));
     known.addAll(BUILT_IN_OPERATION_NAMES);
     known.addAll(SqlReplica.SYSTEM_FILE_KEYS);
     known.add(StatusDefinition.KEY);
@@ -228,7 +229,7 @@ public record SqlDriver(
         keys.list("rolled-back").stream().map(YamlNode.Text::value).toList();
     return new SqlDriver(
         driver(url, loader),
-        url.value(),
+        url.value(), keys.text("password").map(YamlNode.Text::value).orElse(""),
         isolation(keys),
         keys.list("prepare").stream().map(YamlNode.Text::value).toList(),
         statements,
@@ -270,7 +271,7 @@ public record SqlDriver(
   SqlDriver forQueries(Map<String, SystemFileRules.Command> queries) {
     return new SqlDriver(
         driver,
-        url,
+        url, password,
         isolation,
         List.of(),
         Map.of(),
@@ -459,7 +460,7 @@ public record SqlDriver(
                 allNodes.values().stream()
                     .map(NodeAddresses::text)
                     .collect(Collectors.joining(",")));
-    Connection database = driver.connect(nodeUrl, new Properties());
+    Properties properties = new Properties(); if (!password.isEmpty()) { properties.setProperty("password", password); } Connection database = driver.connect(nodeUrl, properties);
     if (database == null) {
       throw new SQLException("the JDBC driver does not accept the URL " + nodeUrl);
     }

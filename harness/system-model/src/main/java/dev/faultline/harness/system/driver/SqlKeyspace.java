@@ -69,7 +69,7 @@ record SqlKeyspace(
     return new SqlKeyspace(
         new SqlDriver(
             original.driver(),
-            original.url(),
+            original.url(), original.password(),
             original.isolation(),
             prepare,
             statements,

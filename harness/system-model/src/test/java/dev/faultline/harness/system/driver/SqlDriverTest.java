@@ -417,7 +417,7 @@ class SqlDriverTest {
     SqlDriver sql =
         new SqlDriver(
             driver,
-            URL,
+            URL, "",
             null,
             List.of(),
             Map.of(
