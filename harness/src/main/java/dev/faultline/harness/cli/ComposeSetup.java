@@ -73,7 +73,7 @@ record ComposeSetup(List<Path> files) {
         correct:
       %s
           eventually: each create.n exactly once
-          within: 5m  # The time for retries and background jobs after the last fault. It is simulated time in a hunt.
+          within: 2m  # The time for retries and background jobs after the last fault. It is simulated time in a hunt.
       """.formatted(outline.entry(), outline.port().map(port -> port + "}").orElse("8080}  # EDIT: neither the file nor the image declares its port."),
       outline.database().map(name -> "role: " + name + "  # The connection comes from this service's environment. Remove this line to ask with HTTP.\nask: select number from items")
         .orElse("ask: GET /items\nvalue: /*/number  # A JSON pointer, in which * stands for each element of an array.").indent(4).stripTrailing());

@@ -1,5 +1,6 @@
 package dev.faultline.harness.hunt;
 
+import java.util.Map;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
@@ -30,7 +31,12 @@ record CallFaults(List<FaultSpec> kinds) {
   static final List<FaultSpec> KINDS =
       Stream.of(StandardFault.values()).filter(FaultKind::isCallFault).map(FaultKind::any).toList();
 
-  /** One in this many runs with call faults has only one kind, so that no other disturbs it. */
+  static final String APPLICATION_PART = "application-call-faults";
+
+/** The factors with which the planner chooses the recipe for applications. */
+static final Map<String, Double> FORCED = Map.of(APPLICATION_PART, 1e6);
+
+/** One in this many runs with call faults has only one kind, so that no other disturbs it. */
   private static final int ONE_KIND_ONE_IN = 4;
 
   static CallFaults of(Roles roles, Predicate<FaultKind> allowed) {
@@ -46,7 +52,7 @@ record CallFaults(List<FaultSpec> kinds) {
         ? List.of()
         : List.of(
             Recipe.of("call-faults", run -> !hasRules(run), this::plan),
-            Recipe.of("application-call-faults", CallFaults::hasRules, this::plan));
+            Recipe.of(APPLICATION_PART, CallFaults::hasRules, this::plan));
   }
 
   /** The modifier that gives an application a light load, whatever its faults are. */

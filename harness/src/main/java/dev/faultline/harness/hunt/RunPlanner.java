@@ -154,13 +154,19 @@ final class RunPlanner {
           && CrashSurvey.suitsUnsyncedStartup(guidance.generator.space())) {
         ready.add(new PlannedRun(number, runSeed, Optional.empty(), CrashSurvey.FORCED));
       } else {
-        Map<String, Double> factors = position == 1 ? CrashSurvey.FORCED : scheduler.factors();
+        Map<String, Double> factors = factors(position);
         ready.add(new PlannedRun(number, runSeed, derive(position, runSeed), factors));
       }
     }
   }
 
-  private Optional<RunPlan> derive(long position, Seed runSeed) {
+  /** An application begins with call faults: a survey mostly restarts its database, which is slow. */
+private Map<String, Double> factors(long position) {
+ int survey = guidance.generator.hasApplicationCalls() ? MIN_PROGRAM_LAG : 1;
+ if (position < survey) { return CallFaults.FORCED; }
+ return position == survey ? CrashSurvey.FORCED : scheduler.factors(); }
+
+private Optional<RunPlan> derive(long position, Seed runSeed) {
     for (Mutator mutator : mutators) {
       Optional<GivenOptions> options = mutator.derivation().derive(position, runSeed);
       if (options.isPresent()) {

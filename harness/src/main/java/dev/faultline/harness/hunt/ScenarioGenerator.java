@@ -1,5 +1,6 @@
 package dev.faultline.harness.hunt;
 
+import dev.faultline.workloads.rules.RulesWorkload;
 import static dev.faultline.harness.hunt.RunDraft.specs;
 import static dev.faultline.nemeses.fault.StandardFault.KILL;
 import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
@@ -229,7 +230,10 @@ public final class ScenarioGenerator {
         .toList();
   }
 
-  Weights weights() {
+  /** Returns whether the system has rules, and calls between its roles that faults can hit. */
+boolean hasApplicationCalls() { return space.workloads().containsKey(RulesWorkload.NAME) && recipes.stream().anyMatch(recipe -> recipe.name().equals(CallFaults.APPLICATION_PART)); }
+
+Weights weights() {
     return weights;
   }
 

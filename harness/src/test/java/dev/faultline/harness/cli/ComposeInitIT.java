@@ -44,7 +44,7 @@ class ComposeInitIT {
   assertThat(file).hasContent(FILE);
   // The server acknowledges this request, and stores nothing.
   Path system = project.resolve("chaos/system.yaml");
-  Files.writeString(system, Files.readString(system).replaceFirst("'POST .*", "GET /items?{n}").replace("within: 5m", "within: 5s"));
+  Files.writeString(system, Files.readString(system).replaceFirst("'POST .*", "GET /items?{n}").replace("within: 2m", "within: 5s"));
   Ended edited = hunt(system, "--until-found");
   assertThat(edited.status()).as(edited.screen()).isEqualTo(1);
   assertThat(edited.screen()).containsIgnoringWhitespaces("Lost operation");
