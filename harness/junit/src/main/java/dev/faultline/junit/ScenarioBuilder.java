@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Configures a run with the keys of scenario files. Unset keys have the defaults that {@code
- * ./faultline run --help} lists. Not thread-safe.
+ * ./faultline run --help-all} lists. Not thread-safe.
  */
 public final class ScenarioBuilder {
 

@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * The help of one command, for {@code --help} and for the generated reference.
+ * The help of one command, for {@code --help}, {@code --help-all} and the generated reference.
  *
  * <p>It is built from the command's picocli annotations:
  *
@@ -29,19 +29,28 @@ import picocli.CommandLine.Model.PositionalParamSpec;
  */
 record CommandHelp(CommandSpec command) {
 
-  /** The options that most users of a command need, in the order in which they are shown. */
+  /**
+   * The options that {@code --help} shows, in that order. A command without an entry has so few
+   * that it shows all.
+   */
   private static final Map<String, List<String>> COMMON_OPTIONS =
       ImmutableMap.of(
           "faultline run",
               toLongOptionNames("system cluster workload faults nodes duration seed file"),
           "faultline hunt",
               toLongOptionNames(
-                  "system time-limit runs until-found workload faults deviation seed file"),
+                  "system time-limit runs until-found workload faults seed file"),
           "faultline campaign", toLongOptionNames("time-limit runs label resume out against"),
           "faultline compare",
               toLongOptionNames("systems runs fail-if-slower cluster workload faults file"),
-          "faultline check", toLongOptionNames("model keys check-time json"));
+          "faultline confirm", toLongOptionNames("program image system old-program time-limit"),
+          "faultline check", toLongOptionNames("model keys check-time json"),
+          "faultline report", toLongOptionNames("model workload format"));
 
+  private static final String HELP = "--help";
+  private static final String HELP_ALL = "--help-all";
+  private static final String ARGUMENTS_HEADING = "Arguments";
+  private static final String COMMON_HEADING = "Common options";
   private static final String EXAMPLES_HEADING = "Examples:";
   private static final int MAX_WIDTH = 100;
   private static final int MIN_WIDTH = 50;
@@ -55,10 +64,30 @@ record CommandHelp(CommandSpec command) {
 
   /** Makes {@code root} and all its subcommands print their help in this layout. */
   static void install(CommandLine root) {
+    addHelpAllOption(root);
     root.setHelpSectionKeys(List.of("all"));
     root.setHelpSectionMap(
         ImmutableMap.of(
             "all", help -> new CommandHelp(help.commandSpec()).text(helpWidthColumns())));
+  }
+
+  /** Picocli allows only one help option, so this one inserts {@code --help} after itself. */
+  private static void addHelpAllOption(CommandLine commandLine) {
+    CommandSpec command = commandLine.getCommandSpec();
+    if (command.findOption(HELP) != null) {
+      command.addOption(
+          OptionSpec.builder(HELP_ALL)
+              .description("Show the help with all options.")
+              .type(boolean.class)
+              .initialValue(false)
+              .hidden(true)
+              .preprocessor((remaining, spec, option, info) -> {
+                remaining.push(HELP);
+                return false;
+              })
+              .build());
+    }
+    commandLine.getSubcommands().values().forEach(CommandHelp::addHelpAllOption);
   }
 
   private static int helpWidthColumns() {
@@ -134,8 +163,8 @@ record CommandHelp(CommandSpec command) {
     List<String> common = COMMON_OPTIONS.getOrDefault(command.qualifiedName(), List.of());
     String ungrouped = common.isEmpty() ? "Options" : "More options";
     SequencedMap<String, List<ArgSpec>> sections = new LinkedHashMap<>();
-    sections.put("Arguments", List.copyOf(command.positionalParameters()));
-    sections.put("Common options", common.stream().<ArgSpec>map(command::findOption).toList());
+    sections.put(ARGUMENTS_HEADING, List.copyOf(command.positionalParameters()));
+    sections.put(COMMON_HEADING, common.stream().<ArgSpec>map(command::findOption).toList());
     sections.put(ungrouped, new ArrayList<>());
     for (OptionSpec option : command.options()) {
       boolean isShown =
@@ -175,13 +204,33 @@ record CommandHelp(CommandSpec command) {
       examples().forEach(example -> lines.add("  " + example));
     }
     addTable("Commands", subcommands(), width, lines);
-    sections()
-        .forEach((heading, arguments) -> {
-          Map<String, String> rows = new LinkedHashMap<>();
-          arguments.forEach(argument ->
-              rows.put(term(argument), withNonBreakingDefaultLabel(description(argument))));
-          addTable(heading, rows, MAX_TERM_WIDTH, width, lines);
-        });
+    Map<String, List<ArgSpec>> sections = sections();
+    boolean isAbridged = sections.containsKey(COMMON_HEADING) && !isAllRequested();
+    if (isAbridged) {
+      sections.keySet().retainAll(List.of(ARGUMENTS_HEADING, COMMON_HEADING));
+    }
+    sections.forEach((heading, arguments) -> {
+      Map<String, String> rows = new LinkedHashMap<>();
+      arguments.forEach(
+          argument -> rows.put(term(argument), withNonBreakingDefaultLabel(description(argument))));
+      addTable(heading, rows, MAX_TERM_WIDTH, width, lines);
+    });
+    if (isAbridged) {
+      addParagraph(
+          "Run '%s %s' for all options and details.".formatted(command.qualifiedName(), HELP_ALL),
+          width,
+          lines);
+    } else {
+      addFooter(width, lines);
+    }
+    return String.join("\n", lines) + "\n";
+  }
+
+  private boolean isAllRequested() {
+    return command.findOption(HELP_ALL).<Boolean>getValue();
+  }
+
+  private void addFooter(int width, List<String> lines) {
     for (String note : notes()) {
       if (note.startsWith(" ")) {
         lines.add(note);
@@ -190,7 +239,6 @@ record CommandHelp(CommandSpec command) {
       }
     }
     addTable("Exit codes", exitCodes(), width, lines);
-    return String.join("\n", lines) + "\n";
   }
 
   private static String withNonBreakingDefaultLabel(String description) {

@@ -86,7 +86,7 @@ final class CompareCommand extends FaultlineCommand {
       split = ",",
       paramLabel = "SYSTEMS",
       description =
-          "Two to four comma-separated systems, in the syntax below. The first is the baseline. Default: raft,etcd.")
+          "Two to four comma-separated systems, in the syntax that --help-all describes. The first is the baseline. Default: raft,etcd.")
   List<String> systems = List.of("raft", "etcd");
 
   @Option(

@@ -72,7 +72,7 @@ public final class Main {
         "  faultline hunt --deviation leader-local-read --until-found",
         "  faultline init http",
         "",
-        "Run 'faultline COMMAND --help' for the options of a command."
+        "Run 'faultline COMMAND --help' for its common options, or --help-all for all."
       })
   static final class Root extends FaultlineCommand {
 

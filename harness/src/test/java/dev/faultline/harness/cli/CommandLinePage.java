@@ -26,6 +26,9 @@ final class CommandLinePage {
   private final ReferencePage page = new ReferencePage("Command-line reference");
   private final CommandSpec root = Main.commandLine().getCommandSpec();
 
+  /** The first command that has each option, by the option's term and description. */
+  private final Map<List<String>, CommandSpec> describedUnder = new LinkedHashMap<>();
+
   private CommandLinePage() {}
 
   static ReferencePage generate() {
@@ -35,19 +38,15 @@ final class CommandLinePage {
   private ReferencePage write() {
     page.text(
         """
-        This page lists every command with its options. `faultline COMMAND --help` prints the same text.
+        This page lists every command with its options. `faultline COMMAND --help` prints examples and the common
+        options, and `--help-all` prints all options.
 
         Write an option as `--name value` or `--name=value`. A `TIME` needs a unit, as in `500ms`, `30s`, `5m` or `1h`.
         Results go to standard output, and progress and errors go to standard error. With `--json`, standard output
         contains only JSON.
         """);
     List<CommandSpec> commands = below(root).toList();
-    page.table(
-        List.of("Command", "Purpose"),
-        commands.stream()
-            .map(command ->
-                List.of(link(command), markdown(new CommandHelp(command).description().getFirst())))
-            .toList());
+    page.text(commands.stream().map(CommandLinePage::link).collect(Collectors.joining(", ")));
     exitCodes();
     commands.forEach(this::command);
     huntJson();
@@ -105,24 +104,10 @@ final class CommandLinePage {
   private void command(CommandSpec command) {
     CommandHelp help = new CommandHelp(command);
     page.heading(2, name(command));
-    page.preformatted("text", List.of(help.usage()));
+    page.text(code(help.usage()));
     page.text(markdown(String.join(" ", help.description())));
     page.preformatted("sh", help.examples());
-    help.sections()
-        .forEach((heading, arguments) -> {
-          Map<String, String> definitions = new LinkedHashMap<>();
-          arguments.stream()
-              .filter(argument ->
-                  heading.equals("Common options") || !isListedUnderRun(command, argument))
-              .forEach(argument ->
-                  definitions.put(
-                      code(CommandHelp.term(argument)),
-                      markdown(CommandHelp.description(argument))));
-          if (!definitions.isEmpty()) {
-            page.text("**" + heading + "**");
-            page.definitions(definitions);
-          }
-        });
+    options(command);
     scenarioOptions(command);
     List<String> preformatted = new ArrayList<>();
     for (String note : help.notes()) {
@@ -135,12 +120,45 @@ final class CommandLinePage {
       }
     }
     page.preformatted("text", preformatted);
-    if (!help.exitCodes().isEmpty()) {
-      Map<String, String> codes = new LinkedHashMap<>();
-      help.exitCodes().forEach((status, text) -> codes.put(code(status), markdown(text)));
-      page.text("**Exit codes**");
+    Map<String, String> codes = new LinkedHashMap<>();
+    help.exitCodes()
+        .forEach((status, text) -> {
+          // The higher codes mean the same for all commands.
+          if (Integer.parseInt(status) < ExitCode.NOT_READY.status()) {
+            codes.put(code(status), markdown(text));
+          }
+        });
+    if (!codes.isEmpty()) {
+      page.text("**Exit codes**, besides the [general ones](#exit-codes)");
       page.definitions(codes);
     }
+  }
+
+  /** Describes a command's options, and only names those that an earlier command has too. */
+  private void options(CommandSpec command) {
+    Map<String, List<String>> repeated = new LinkedHashMap<>();
+    for (var section : new CommandHelp(command).sections().entrySet()) {
+      Map<String, String> definitions = new LinkedHashMap<>();
+      for (ArgSpec argument : section.getValue()) {
+        if (isListedUnderRun(command, argument) && !section.getKey().equals("Common options")) {
+          continue;
+        }
+        String term = code(CommandHelp.term(argument));
+        String description = markdown(CommandHelp.description(argument));
+        CommandSpec first = describedUnder.putIfAbsent(List.of(term, description), command);
+        if (first == null) {
+          definitions.put(term, description);
+        } else {
+          repeated.computeIfAbsent(link(first), unused -> new ArrayList<>()).add(term);
+        }
+      }
+      if (!definitions.isEmpty()) {
+        page.text("**" + section.getKey() + "**");
+        page.definitions(definitions);
+      }
+    }
+    repeated.forEach(
+        (link, terms) -> page.text("See %s for %s.".formatted(link, String.join(", ", terms))));
   }
 
   private static boolean isListedUnderRun(CommandSpec command, ArgSpec argument) {
@@ -149,7 +167,9 @@ final class CommandLinePage {
 
   /** Refers to {@code run} for the scenario options, instead of repeating them. */
   private void scenarioOptions(CommandSpec command) {
-    if (command.options().stream().noneMatch(option -> isListedUnderRun(command, option))) {
+    // doctor accepts options that its help hides, and has a note that says which.
+    if (name(command).equals("doctor")
+        || command.options().stream().noneMatch(option -> isListedUnderRun(command, option))) {
       return;
     }
     List<String> missing =

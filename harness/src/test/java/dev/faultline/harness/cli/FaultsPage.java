@@ -84,22 +84,12 @@ final class FaultsPage {
         List.of("faultline run --faults partition,kill:leader --every 5s --fault-duration 2s"));
     page.text(
         """
-        [Upgrades](../how-to/upgrades.md), [corruption](../how-to/corruption.md), [failpoints](../how-to/failpoints.md) and
-        [faults of single calls](../how-to/call-faults.md) have their own pages.
-        [Fault behavior](fault-behavior.md) has the details of membership, disk and clock faults.
+        [Upgrades](../how-to/upgrades.md), [failpoints](../how-to/failpoints.md) and
+        [membership, disk, clock, call and corruption faults](fault-behavior.md) are described separately.
         You can also define [custom faults](../how-to/custom-faults.md). In simulation,
         [simulator faults](simulator-faults.md) occur in addition to these.
         """);
-    for (StandardFault fault : StandardFault.values()) {
-      page.heading(2, fault.label());
-      page.text(markdown(fault.description()));
-      page.table(
-          List.of("Variant", "Effect"),
-          fault.variants().stream()
-              .map(variant ->
-                  List.of(code(new FaultSpec(fault, variant)), fault.description(variant)))
-              .toList());
-    }
+    variants(page);
     page.heading(2, "Faults by cluster kind");
     page.text(
         """
@@ -132,6 +122,26 @@ final class FaultsPage {
         `clock:rate` is refused for workloads that rely on leases, because a correct system would fail them.
         """);
     return page;
+  }
+
+  /** Describes each fault, and its variants unless an earlier fault has the same. */
+  private static void variants(ReferencePage page) {
+    Map<Map<String, String>, StandardFault> describedUnder = new LinkedHashMap<>();
+    for (StandardFault fault : StandardFault.values()) {
+      Map<String, String> variants = new LinkedHashMap<>();
+      for (Variant variant : fault.variants()) {
+        variants.put(code(variant.label()), markdown(fault.description(variant)));
+      }
+      page.heading(2, fault.label());
+      StandardFault first = describedUnder.putIfAbsent(variants, fault);
+      if (first == null) {
+        page.text(markdown(fault.description()));
+        page.definitions(variants);
+      } else {
+        page.text(
+            markdown(fault.description()) + " It has the variants of " + code(first.label()) + ".");
+      }
+    }
   }
 
   /** Lists the rows of the capability table that have requirements. */

@@ -25,7 +25,7 @@ class HelpTest {
     for (CommandLine command : commands) {
       String name = command.getCommandSpec().qualifiedName();
       assertThat(command.getCommandSpec().usageMessage().description()).as(name).isNotEmpty();
-      assertThat(command.getUsageMessage()).as(name).doesNotContainPattern("<arg\\d");
+      assertThat(help(name, "--help-all")).as(name).doesNotContainPattern("<arg\\d");
       command
           .getCommandSpec()
           .args()
@@ -37,8 +37,7 @@ class HelpTest {
   @ParameterizedTest
   @MethodSource("commands")
   void fitsEightyColumnsAndHasExamplesThatParse(String name, CommandSpec command) {
-    assertThat(command.commandLine().getUsageMessage().lines())
-        .allMatch(line -> line.length() <= 80);
+    assertThat(help(name, "--help-all").lines()).allMatch(line -> line.length() <= 80);
     List<String> examples = new CommandHelp(command).examples();
     assertThat(examples).isNotEmpty();
     for (String example : examples) {
@@ -47,6 +46,27 @@ class HelpTest {
         assertThat(Main.commandLine().parseArgs(words).errors()).as(example).isEmpty();
       }
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("commands")
+  void helpIsShortAndLeadsToEveryOption(String name, CommandSpec command) {
+    String brief = help(name, "--help");
+    String full = help(name, "--help-all");
+
+    assertThat(brief.lines()).hasSizeLessThanOrEqualTo(48).allMatch(line -> line.length() <= 80);
+    assertThat(brief.contains(name + " --help-all")).isEqualTo(!brief.equals(full));
+    assertThat(command.options())
+        .filteredOn(option -> !option.hidden() && !option.usageHelp() && !option.versionHelp())
+        .allMatch(option -> full.contains("\n  " + CommandHelp.term(option)));
+  }
+
+  private static String help(String qualifiedName, String option) {
+    String[] words = (qualifiedName + " " + option).split(" ", -1);
+    var ran = CommandLineFixture.run(Stream.of(words).skip(1).toArray(String[]::new));
+    assertThat(ran.status()).as(ran.err()).isZero();
+    assertThat(ran.err()).isEmpty();
+    return ran.out();
   }
 
   static Stream<Arguments> commands() {
@@ -63,7 +83,7 @@ class HelpTest {
 
   @Test
   void showsCommonOptionsFirstAndNoAliases() {
-    assertThat(CommandLineFixture.run("run", "--help").out())
+    assertThat(CommandLineFixture.run("run", "--help-all").out())
         .containsSubsequence(
             "Examples:",
             "Common options:",
@@ -76,7 +96,7 @@ class HelpTest {
 
   @Test
   void huntShowsOnlyOptionsThatItUses() {
-    assertThat(CommandLineFixture.run("hunt", "--help").out())
+    assertThat(CommandLineFixture.run("hunt", "--help-all").out())
         .contains("--time-limit", "--baseline", "--image", "--json")
         .doesNotContain(
             "--hosts", "--ssh-config", "--endpoints", "--chaos-file", "--beside", "--cluster");

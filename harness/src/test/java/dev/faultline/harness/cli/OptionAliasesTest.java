@@ -83,7 +83,7 @@ class OptionAliasesTest {
 
       assertThat(actual).hasToString(value);
     }
-    assertThat(run(command, "--help").out()).contains(option).doesNotContain(alias);
+    assertThat(run(command, "--help-all").out()).contains(option).doesNotContain(alias);
   }
 
   @Test

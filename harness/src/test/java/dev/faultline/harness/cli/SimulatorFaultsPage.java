@@ -42,7 +42,7 @@ final class SimulatorFaultsPage {
     page.definitions(described(false));
     page.heading(2, "Optional faults");
     page.text(
-        "These require `--with`. A hunt, which runs many randomized simulations, enables them in [some of its runs](hunt-strategy.md).");
+        "These require `--with`. A hunt enables them in [some of its runs](hunt-strategy.md).");
     page.definitions(described(true));
     page.heading(2, "Former names");
     page.text("These names are still accepted, and stored results use them.");

@@ -31,7 +31,7 @@ class WorkloadPluginTest {
     String jar = jar(source);
     assertThat(run("list", "workloads", "--plugin", jar).out())
         .contains("tickets", "no seat is sold twice", "register");
-    assertThat(run("run", "--plugin", jar, "--help").out())
+    assertThat(run("run", "--plugin", jar, "--help-all").out())
         .contains("--seats N", "how many seats a show has. Default: 100.");
   }
 

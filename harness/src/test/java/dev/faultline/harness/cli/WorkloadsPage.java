@@ -10,9 +10,7 @@ import dev.faultline.workloads.WorkloadFactory;
 import dev.faultline.workloads.commands.CommandsWorkload;
 import dev.faultline.workloads.rules.RulesWorkload;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -32,25 +30,17 @@ final class WorkloadsPage {
         """);
     List<WorkloadFactory> all = new ArrayList<>(Workloads.ALL);
     all.addAll(List.of(RulesWorkload.PLACEHOLDER_FACTORY, CommandsWorkload.FACTORY));
-    for (WorkloadFactory workload : all) {
-      page.heading(2, workload.name());
-      page.text(markdown(workload.description()));
-      if (!workload.options().isEmpty()) {
-        page.text(
-            keys(workload)
-                .map(key -> code("--" + key.word()))
-                .collect(Collectors.joining(", ", "[Options](#options): ", ".")));
-      }
-    }
-    page.heading(2, "Options");
-    page.text(
-        "Each option is also a key of scenario files. Workloads that do not list an option ignore it.");
-    Map<String, String> options = new LinkedHashMap<>();
-    all.stream()
-        .flatMap(WorkloadsPage::keys)
-        .forEach(key ->
-            options.put(code("--" + key.word() + " " + key.placeholder()), markdown(key.help())));
-    page.definitions(options);
+    page.table(
+        List.of("Workload", "Description", "[Options](cli.md#run)"),
+        all.stream()
+            .map(workload ->
+                List.of(
+                    code(workload.name()),
+                    markdown(workload.description()),
+                    keys(workload)
+                        .map(key -> code("--" + key.word()))
+                        .collect(Collectors.joining(", "))))
+            .toList());
     return page;
   }
 

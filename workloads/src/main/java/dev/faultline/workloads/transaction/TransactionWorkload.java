@@ -102,7 +102,7 @@ public record TransactionWorkload(
           "consistency-model",
           "MODEL",
           ConsistencyModel.STRICT_SERIALIZABLE.word(),
-          "Consistency model that transactions must satisfy. 'check --help' lists the models.",
+          "Consistency model that transactions must satisfy. 'check --help-all' lists the models.",
           "it applies only to the append and wr workloads",
           TransactionWorkload::consistencyModel,
           ConsistencyModel::word);
