@@ -38,7 +38,7 @@ final class CampaignOutput {
       paramLabel = "N",
       description =
           "Keep the run directories of only the last N executions of this campaign in --out, and"
-              + " delete older ones. Runs that show a finding are kept.")
+              + " delete older ones. The last runs of each finding are kept.")
   @Nullable Integer keep;
 
   @Option(
