@@ -1,5 +1,6 @@
 package dev.faultline.nemeses;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -212,6 +213,11 @@ public interface Cluster {
    */
   default CompletionStage<Void> terminate(String node) {
     return failedAsUnsupported("shut " + node + " down");
+  }
+
+  /** Returns how long {@code node} may take to {@linkplain #terminate shut down}, if its system defines that. */
+  default Optional<Duration> stopGracePeriod(String node) {
+    return Optional.empty();
   }
 
   /**

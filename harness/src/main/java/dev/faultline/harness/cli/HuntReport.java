@@ -1,5 +1,6 @@
 package dev.faultline.harness.cli;
 
+import dev.faultline.harness.system.Emulation;
 import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.TextFile;
@@ -341,6 +342,7 @@ record HuntReport(
       options.keySet().removeAll(finding.options().keySet());
       options.putAll(finding.options());
       options.putIfAbsent(SimulatorFaultOptions.DISK_MODEL, DiskModel.ALL.label());
+      options.putIfAbsent(SimulatorFaultOptions.EMULATION, Emulation.LATEST.label());
       regressions.add(options, buildId(finding, options), systemNote() + finding.summary());
       addLabelled(details, "added to", regressions.path().toString());
     }

@@ -2,7 +2,7 @@ package dev.faultline.harness.hunt;
 
 import dev.faultline.harness.TextFile;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.crash.DiskModel;
+
 import dev.faultline.harness.run.setup.ProgramChecksums;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.Scenario;
@@ -94,10 +94,10 @@ public record RegressionFile(Path path) {
     return runs;
   }
 
-  /** Adds the disk crash model to a run that an earlier release has listed without it. */
-  static SequencedMap<ScenarioKey<?>, String> withDiskModel(Map<ScenarioKey<?>, String> run) {
+  /** Adds the models to a run that an earlier release has listed without them. */
+  static SequencedMap<ScenarioKey<?>, String> withModels(Map<ScenarioKey<?>, String> run) {
     SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(run);
-    options.putIfAbsent(SimulatorFaultOptions.DISK_MODEL, DiskModel.V1.label());
+    SimulatorFaultOptions.MODEL_KEYS.forEach(key -> options.putIfAbsent(key, SimulatorFaultOptions.FIRST_MODEL));
     return options;
   }
 
@@ -152,8 +152,8 @@ public record RegressionFile(Path path) {
   public void add(Map<ScenarioKey<?>, String> options, String build, String finding)
       throws IOException {
     if (read().stream()
-        .map(RegressionFile::withDiskModel)
-        .anyMatch(withDiskModel(options)::equals)) {
+        .map(RegressionFile::withModels)
+        .anyMatch(withModels(options)::equals)) {
       return;
     }
     List<String> arguments = new ArrayList<>(List.of("run"));

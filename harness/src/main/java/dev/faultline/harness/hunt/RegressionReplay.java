@@ -151,7 +151,7 @@ public final class RegressionReplay {
   private Optional<SequencedMap<ScenarioKey<?>, String>> forHuntedSystem(
       SequencedMap<ScenarioKey<?>, String> run) {
     Scenario recorded = Scenario.resolve(GivenOptions.ofOptions(run));
-    SequencedMap<ScenarioKey<?>, String> options = RegressionFile.withDiskModel(run);
+    SequencedMap<ScenarioKey<?>, String> options = RegressionFile.withModels(run);
     if (BuiltInSystems.withoutVersion(recorded.cluster().system())
         .equals(BuiltInSystems.withoutVersion(hunted.system()))) {
       options.replace(ClusterSettings.SYSTEM, hunted.system());

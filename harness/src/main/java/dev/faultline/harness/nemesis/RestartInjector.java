@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RestartInjector extends Injector {
   /** How long a node may take to shut down before it is killed. */
-  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration DEFAULT_GRACE_PERIOD = Duration.ofSeconds(5);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
@@ -109,7 +109,7 @@ final class RestartInjector extends Injector {
       killThenApplyChange();
       return;
     }
-    long deadlineNanos = context.access.loop.nowNanos() + SHUTDOWN_TIMEOUT.toNanos();
+    long deadlineNanos = context.access.loop.nowNanos() + gracePeriod().toNanos();
     context.reconciler.add(
         fault.mayCrashTargets(true),
         result ->
@@ -117,6 +117,10 @@ final class RestartInjector extends Injector {
                 () -> context.access.cluster.terminate(node),
                 ClusterAccess.ACTION_TIMEOUT,
                 (unused, unused2) -> awaitShutdownThenKill(deadlineNanos)));
+  }
+
+  private Duration gracePeriod() {
+    return context.access.cluster.stopGracePeriod(node).orElse(DEFAULT_GRACE_PERIOD);
   }
 
   private void awaitShutdownThenKill(long deadlineNanos) {
@@ -130,7 +134,7 @@ final class RestartInjector extends Injector {
             step.recordEffect(
                 Effect.PENDING,
                 "killed, because it did not shut down within "
-                    + SHUTDOWN_TIMEOUT.toSeconds()
+                    + gracePeriod().toSeconds()
                     + " s");
             killThenApplyChange();
           } else if (step.isActive()) {

@@ -417,7 +417,7 @@ public record Scenario(
         get(SimulatorFaultOptions.WITHOUT),
         get(SimulatorFaultOptions.BRANCH),
         get(SimulatorFaultOptions.ALWAYS),
-        get(SimulatorFaultOptions.DISK_MODEL),
+        get(SimulatorFaultOptions.DISK_MODEL), get(SimulatorFaultOptions.EMULATION),
         get(SimulatorFaultOptions.BREAK_SYNC));
   }
 

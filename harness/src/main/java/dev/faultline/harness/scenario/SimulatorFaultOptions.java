@@ -1,5 +1,6 @@
 package dev.faultline.harness.scenario;
 
+import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.compat.StoredNames;
 import dev.faultline.harness.crash.CrashRules;
@@ -19,7 +20,7 @@ public record SimulatorFaultOptions(
     List<SimulatorFault> disabled,
     List<Branch> branches,
     List<SimulatorFeature> forcedFeatures,
-    DiskModel diskModel,
+    DiskModel diskModel, Emulation emulation,
     Optional<BrokenSync> brokenSync) {
 
   public static final ScenarioKey<List<SimulatorFault>> WITH =
@@ -89,6 +90,13 @@ public record SimulatorFaultOptions(
               model -> model == DiskModel.ALL ? "" : model.label())
           .unusedWhen(SimulatorFaultOptions::unusedReason);
 
+  public static final ScenarioKey<Emulation> EMULATION =
+      new ScenarioKey<Emulation>("emulation", "VERSION", Emulation.LATEST.label(),
+              "Version of the emulation of Docker and TCP. Runs that earlier releases stored use v1.",
+              (given, unused) -> ScenarioKey.parseChoice(given.text(), Emulation.values(), Emulation::label),
+              version -> version == Emulation.LATEST ? "" : version.label())
+          .unusedWhen(SimulatorFaultOptions::unusedReason);
+
   public static final ScenarioKey<Optional<BrokenSync>> BREAK_SYNC =
       new ScenarioKey<Optional<BrokenSync>>(
               "break-sync",
@@ -100,7 +108,12 @@ public record SimulatorFaultOptions(
           .unusedWhen(SimulatorFaultOptions::unusedReason);
 
   static final List<ScenarioKey<?>> KEYS =
-      List.of(WITH, WITHOUT, BRANCH, ALWAYS, SIMULATED_AS, DISK_MODEL, BREAK_SYNC);
+      List.of(WITH, WITHOUT, BRANCH, ALWAYS, SIMULATED_AS, DISK_MODEL, EMULATION, BREAK_SYNC);
+
+  /** The keys that every stored simulation has. One that an earlier release stored without them used {@link #FIRST_MODEL}. */
+  public static final List<ScenarioKey<?>> MODEL_KEYS = List.of(DISK_MODEL, EMULATION);
+
+  public static final String FIRST_MODEL = "v1";
 
   /** Returns new rules for the power losses of one run. */
   public CrashRules crashRules() {

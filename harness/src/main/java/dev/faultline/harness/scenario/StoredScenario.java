@@ -2,7 +2,7 @@ package dev.faultline.harness.scenario;
 
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
-import dev.faultline.harness.crash.DiskModel;
+
 import dev.faultline.harness.image.ArchiveReference;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.results.RunDirectory;
@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Stores the scenario of a run, and adapts it to the place where the run and its project are now.
  */
 public final class StoredScenario {
-  /** Earlier releases stored no value, and had the first model. */
-  private static final ScenarioKey<DiskModel> DISK_MODEL = SimulatorFaultOptions.DISK_MODEL;
+  
 
   /** The keys whose values are paths on this machine, if they are absolute. */
   private static final List<ScenarioKey<?>> FILE_KEYS =
@@ -48,16 +47,17 @@ public final class StoredScenario {
             .append(": ''\n"); // Otherwise the system's default would apply again.
       }
     }
-    if (scenario.cluster().kind() == ClusterKind.SIMULATED
-        && scenario.storedYamlLine(DISK_MODEL).isEmpty()) {
-      yaml.append(DISK_MODEL.word() + ": " + scenario.simulatorFaults().diskModel().label() + "\n");
+    for (ScenarioKey<?> key : SimulatorFaultOptions.MODEL_KEYS) {
+      if (scenario.cluster().kind() == ClusterKind.SIMULATED && scenario.storedYamlLine(key).isEmpty()) {
+        yaml.append(key.word() + ": " + GivenOptions.NONE.valueOrDefault(key).text() + "\n");
+      }
     }
     Files.writeString(run.scenarioYaml(), yaml);
     RunOrigin.write(run, scenario.faults().plan());
   }
 
   /**
-   * Returns {@code options} with present paths and the run's disk model if {@code file} is a run's
+   * Returns {@code options} with present paths and the run's models if {@code file} is a run's
    * scenario, and otherwise unchanged.
    */
   static GivenOptions relocate(GivenOptions options, Path file) throws IOException {
@@ -88,9 +88,9 @@ public final class StoredScenario {
               text.contains("/") && !isInWorkingDirectory(Path.of(text)) ? find.apply(text) : text);
     }
     if (cluster == ClusterKind.SIMULATED) {
-      values.putIfAbsent(
-          DISK_MODEL,
-          new GivenOptions.RawValue(List.of(DiskModel.V1.label()), file + ":1", run.path()));
+      for (ScenarioKey<?> key : SimulatorFaultOptions.MODEL_KEYS) {
+        values.putIfAbsent(key, new GivenOptions.RawValue(List.of(SimulatorFaultOptions.FIRST_MODEL), file + ":1", run.path()));
+      }
       UnaryOperator<Path> findArchive =
           archive -> isInWorkingDirectory(archive) ? archive : files.find(archive).orElse(archive);
       rewriteValuesOfKeys(

@@ -1,5 +1,10 @@
 package dev.faultline.harness.docker;
 
+import java.time.Duration;
+import dev.faultline.harness.compose.HealthRecheck;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import com.github.dockerjava.api.model.HealthCheck;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.HealthState;
 import com.github.dockerjava.api.command.HealthStateLog;
@@ -46,6 +51,23 @@ record ContainerHandle(DockerClient client, String id, String node) {
         Optional.ofNullable(state.getHealth())
             .filter(health -> health.getStatus() != null && !health.getStatus().equals("none"))
             .map(ContainerHandle::toHealth));
+  }
+
+  /** Polls {@code recheck} with the container's health check, which runs on {@code executor}. */
+  boolean passesRecheck(HealthRecheck recheck, Executor executor) {
+    HealthCheck check = client.inspectContainerCmd(id).exec().getConfig().getHealthcheck();
+    return check != null && recheck.poll(Duration.ofNanos(Objects.requireNonNullElse(check.getInterval(), 0L)), () -> CompletableFuture.supplyAsync(() -> passes(check), executor));
+  }
+
+  private boolean passes(HealthCheck check) {
+    long timeoutNanos = Objects.requireNonNullElse(check.getTimeout(), 0L);
+    long startNanos = System.nanoTime();
+    try {
+      var unused = new ContainerCommand(HealthRecheck.commandLine(check.getTest())).run(client, id);
+      return timeoutNanos == 0 || System.nanoTime() - startNanos < timeoutNanos;
+    } catch (IOException unused) {
+      return false;
+    }
   }
 
   private static ContainerState.Health toHealth(HealthState health) {

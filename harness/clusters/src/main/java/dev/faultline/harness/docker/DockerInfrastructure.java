@@ -187,7 +187,7 @@ final class DockerInfrastructure implements Closeable {
           Objects.requireNonNull(addressByService.get(service.name())),
           runResourceLabels(),
           service,
-          service.hostsFile(services.values(), addressByService),
+          PodNames.of(service, services.values(), addressByService),
           ports);
     } catch (IOException e) {
       throw new CompletionException(e.getMessage(), e);

@@ -1,5 +1,9 @@
 package dev.faultline.harness.docker;
 
+import dev.faultline.harness.compose.RestartBackoff;
+import dev.faultline.harness.compose.HealthRecheck;
+import dev.faultline.harness.system.Emulation;
+import dev.faultline.harness.compose.ContainerState;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.exception.DockerException;
@@ -24,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
+
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +38,8 @@ final class NodeContainer implements ClusterNode {
 
   private static final int STOP_TIMEOUT_SECONDS = 3;
 
-  /** Longer than the nemesis waits for a shutdown before it kills the node. */
-  private static final int SHUTDOWN_TIMEOUT_SECONDS = 30;
+  /** Added to the grace period of a shutdown, so that it is the nemesis that kills the node. */
+  private static final Duration SHUTDOWN_MARGIN = Duration.ofSeconds(20);
 
   private static final Duration RESET_TIMEOUT = Duration.ofSeconds(2);
 
@@ -51,7 +55,8 @@ final class NodeContainer implements ClusterNode {
   private final Path log;
   private final ProgramOutput output;
   private final NodeDisk disk;
-  private final AtomicInteger policyRestartCount = new AtomicInteger();
+  private final RestartBackoff backoff;
+  private final HealthRecheck recheck = new HealthRecheck(System::nanoTime);
   private final CrashLoopDetector crashLoop = new CrashLoopDetector(System::nanoTime);
   private final CommandRunner commandRunner;
 
@@ -88,6 +93,7 @@ final class NodeContainer implements ClusterNode {
         new Version(Objects.requireNonNull(infrastructure.services.get(node), node), commands);
     this.installedVersion = originalVersion;
     this.log = log;
+    this.backoff = new RestartBackoff(originalVersion.service().restart(), Emulation.LATEST, System::nanoTime);
     this.output = new ProgramOutput(log.toAbsolutePath().resolveSibling(""));
     this.disk = disk;
     this.factory = new ContainerFactory(infrastructure, node, certificates, output, disk);
@@ -136,7 +142,11 @@ final class NodeContainer implements ClusterNode {
   @Override
   public boolean reportsHealth() throws IOException {
     crashLoop.check();
-    return isFinishedJob() || container.readiness().reportsHealth();
+    if (isFinishedJob()) {
+      return true;
+    }
+    ContainerState state = container.readiness();
+    return (infrastructure.cleanExits.isFaultInjected() && state.awaitsHealth() && container.passesRecheck(recheck, task -> infrastructure.schedule(Duration.ZERO, task))) || state.reportsHealth();
   }
 
   /**
@@ -145,9 +155,9 @@ final class NodeContainer implements ClusterNode {
    */
   private boolean acceptExitOrScheduleRestart(int exitCode, @Nullable ContainerIncarnation exited) {
     crashLoop.exited(exitCode);
-    if (service().restart().restarts(exitCode, policyRestartCount.get())) {
-      policyRestartCount.incrementAndGet();
-      infrastructure.schedule(service().restart().delay(), () -> restart(exited));
+    Optional<Duration> delay = backoff.exited(exitCode);
+    if (delay.isPresent()) {
+      infrastructure.schedule(delay.get(), () -> restart(exited));
       return true;
     }
     return exitCode == 0 && infrastructure.cleanExits.handleCleanExit(service());
@@ -193,6 +203,8 @@ final class NodeContainer implements ClusterNode {
       throw new IOException("cannot start " + node + ": " + e.getMessage(), e);
     }
     crashLoop.started();
+    backoff.started();
+    recheck.reset();
     incarnation = next;
     next.watchForExit();
   }
@@ -252,6 +264,11 @@ final class NodeContainer implements ClusterNode {
   }
 
   @Override
+  public Optional<Duration> stopGracePeriod() {
+    return Optional.of(service()).filter(Service::usesHostNames).map(Service::stopGracePeriod);
+  }
+
+  @Override
   public synchronized void terminate() {
     infrastructure.cleanExits.faultInjected();
     isStopRequested = true;
@@ -260,7 +277,7 @@ final class NodeContainer implements ClusterNode {
       current.markTerminating();
       ContainerHandle stopping = container;
       // Unlike a plain signal, this respects the image's STOPSIGNAL. It blocks until the exit.
-      infrastructure.schedule(Duration.ZERO, () -> stopping.stop(SHUTDOWN_TIMEOUT_SECONDS));
+      infrastructure.schedule(Duration.ZERO, () -> stopping.stop(Math.toIntExact(service().stopGracePeriod().plus(SHUTDOWN_MARGIN).toSeconds())));
     }
   }
 
@@ -322,6 +339,7 @@ final class NodeContainer implements ClusterNode {
   public void pause() throws IOException {
     infrastructure.cleanExits.faultInjected();
     container.pause();
+    recheck.reset();
   }
 
   @Override

@@ -42,7 +42,7 @@ record Pod(
     String containerId,
     String address,
     Map<Integer, Integer> publishedPorts,
-    int peerPort) {
+    int peerPort, List<String> aliases) {
 
   static final String IMAGE = "faultline/net:latest";
 
@@ -79,7 +79,6 @@ record Pod(
    * since it was found free, it retries with other ports.
    *
    * @param service the service that will run in the pod's namespace
-   * @param hosts extra entries for the node's hosts file
    * @param portAllocator allocates ports on this machine; shared by pods that start concurrently
    */
   static Pod start(
@@ -89,7 +88,7 @@ record Pod(
       String address,
       Map<String, String> labels,
       Service service,
-      List<String> hosts,
+      PodNames names,
       Ports portAllocator)
       throws IOException {
     ContainerImage image = service.image();
@@ -105,7 +104,7 @@ record Pod(
               .toList();
       String containerId = null;
       try {
-        List<String> extraHosts = new ArrayList<>(hosts);
+        List<String> extraHosts = new ArrayList<>(names.hosts());
         extraHosts.add(HARNESS_HOST_NAME + ":host-gateway");
         HostConfig host =
             HostConfig.newHostConfig()
@@ -123,13 +122,13 @@ record Pod(
                 .withHostConfig(host);
         if (service.usesHostNames()) {
           create
-              .withHostName(service.network().hostName())
+              .withAliases(names.aliases()).withHostName(service.network().hostName())
               .withDomainName(service.network().domainName());
           host.withDns(DEAD_DNS_SERVER).withSysctls(service.network().sysctls());
         }
         containerId = create.exec().getId();
         client.startContainerCmd(containerId).exec();
-        Pod pod = new Pod(client, network, containerId, address, publishedPorts, image.peerPort());
+        Pod pod = new Pod(client, network, containerId, address, publishedPorts, image.peerPort(), names.aliases());
         pod.awaitAgent(containerName);
         return pod;
       } catch (DockerException e) {
@@ -297,7 +296,7 @@ record Pod(
         .withNetworkId(network.id())
         .withContainerId(containerId)
         .withContainerNetwork(
-            new ContainerNetwork()
+            new ContainerNetwork().withAliases(aliases)
                 .withIpamConfig(new ContainerNetwork.Ipam().withIpv4Address(address)))
         .exec();
   }

@@ -1,5 +1,6 @@
 package dev.faultline.harness.docker;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
@@ -29,7 +30,6 @@ class PodTest {
         new ClusterNetwork("a-network", Subnet.of("10.200.1")),
         "a-pod",
         "10.200.1.11",
-        published,
-        2379);
+        published, 2379, List.of());
   }
 }

@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation;
 
+import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.loop.VirtualScheduler;
@@ -33,7 +34,7 @@ public record SimulationContext(
     NodeWatch watch,
     Path logDirectory,
     List<Path> inputDirectories,
-    DiskSettings disks,
+    DiskSettings disks, Emulation emulation,
     Optional<RunCertificates> certificates) {
 
   /**

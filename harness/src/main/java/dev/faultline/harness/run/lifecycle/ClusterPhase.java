@@ -132,7 +132,7 @@ public record ClusterPhase(
             environment,
             events,
             request.startStages(),
-            request.scenario().startTimeout(),
+            request.scenario().startTimeout().plus(RunLifecycle.healthInterval(request)),
             interruptions.interrupted())
         .start();
   }
@@ -300,6 +300,7 @@ public record ClusterPhase(
                 ? ProgressMonitor.maxDelay(scenario.recoveryTimeout())
                 : Duration.ZERO)
         .plus(RunLifecycle.healthInterval(request))
+        .plus(request.system().ability(ComposeProject.class).map(ComposeProject::maxShutdownTime).orElse(Duration.ZERO))
         .plus(RUN_TIMEOUT_MARGIN);
   }
 

@@ -92,7 +92,7 @@ record OptionRule(Reason refusal, Reason warning) {
           "fault-duration",
           "fault-until",
           "without",
-          "disk-model",
+          "disk-model", "emulation",
           "always");
 
   private static final List<SimulatorFault> POWER_LOSS_EFFECTS =

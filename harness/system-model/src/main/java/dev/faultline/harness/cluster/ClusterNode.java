@@ -1,5 +1,6 @@
 package dev.faultline.harness.cluster;
 
+import java.time.Duration;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.nemeses.ClockReading;
@@ -148,6 +149,11 @@ public interface ClusterNode {
    */
   default void terminate() throws IOException {
     throw new UnsupportedOperationException("this node cannot be upgraded");
+  }
+
+  /** Returns how long a shutdown may take, if the system defines that. Any thread may call this. */
+  default Optional<Duration> stopGracePeriod() {
+    return Optional.empty();
   }
 
   /** Selects the new or the original version for the next starts. The node must be down. */

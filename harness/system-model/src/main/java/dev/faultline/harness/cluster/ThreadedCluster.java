@@ -286,6 +286,11 @@ public final class ThreadedCluster implements ManagedCluster {
   }
 
   @Override
+  public Optional<Duration> stopGracePeriod(String node) {
+    return Objects.requireNonNull(nodes.get(node), node).stopGracePeriod();
+  }
+
+  @Override
   public CompletionStage<Void> terminate(String node) {
     return runOnNode(node, ClusterNode::terminate);
   }

@@ -26,6 +26,10 @@ public final class CleanExits {
     isFaultInjected = true;
   }
 
+  public synchronized boolean isFaultInjected() {
+    return isFaultInjected;
+  }
+
   /** Returns false if the exit of {@code service} is to be reported as unexpected. */
   public synchronized boolean handleCleanExit(Service service) {
     String name = service.name();

@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param services the containers by name, in file order
  * @param groups the services that these containers are replicas of
  * @param awaitsSetup the file's {@code setup-complete} key, if it has one
- * @param ignoredInSimulation the unsupported settings that a simulation may leave out
+ * @param ignoredInSimulation the settings that a simulation leaves out without a warning
  * @param warnings messages about settings in the file that have no effect
  */
 public record ComposeProject(
@@ -87,6 +87,16 @@ public record ComposeProject(
         .map(check -> check.interval().plus(check.timeout()))
         .max(Comparator.naturalOrder())
         .orElse(Duration.ZERO);
+  }
+
+  /** See {@link Service#stopGracePeriod}. */
+  public Duration stopGracePeriod(String container) {
+    return service(container).stopGracePeriod();
+  }
+
+  /** Returns how long the shutdowns of a run can take: for an upgrade, a rollback and another upgrade. */
+  public Duration maxShutdownTime() {
+    return services.values().stream().map(Service::stopGracePeriod).reduce(Duration.ZERO, Duration::plus).multipliedBy(3);
   }
 
   Service service(String container) {

@@ -53,6 +53,11 @@ public record ContainerState(
     };
   }
 
+  /** Returns whether the container runs, and has a health check that does not call it healthy. */
+  public boolean awaitsHealth() {
+    return isRunning && health.isPresent() && !health.get().isHealthy();
+  }
+
   /** Returns whether the container has a health check, and throws unless that check passes. */
   public boolean reportsHealth() throws IOException {
     if (health.isPresent() && !health.get().isHealthy()) {

@@ -67,7 +67,7 @@ record Deployment(int replicas, RestartPolicy restart, Map<String, YamlNode.Entr
     return new RestartPolicy(
         policy.text("condition").map(text -> condition(text, text.value())).orElse(Condition.ANY),
         policy.value("max_attempts").map(ComposeValues::parseInteger).orElse(0),
-        policy.value("delay").map(ComposeValues::duration).orElse(RestartPolicy.DEFAULT_DELAY));
+        policy.value("delay").map(ComposeValues::duration));
   }
 
   /** Parses a service's {@code restart} value, such as {@code on-failure:3}. */
@@ -78,7 +78,7 @@ record Deployment(int replicas, RestartPolicy restart, Map<String, YamlNode.Entr
         parts.length == 2
             ? ComposeValues.parseInteger(new YamlNode.Text(text.location(), parts[1]))
             : 0,
-        RestartPolicy.DEFAULT_DELAY);
+        Optional.empty());
   }
 
   /**

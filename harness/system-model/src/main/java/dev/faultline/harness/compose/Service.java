@@ -1,5 +1,6 @@
 package dev.faultline.harness.compose;
 
+import java.time.Duration;
 import dev.faultline.harness.cluster.ClusterNode.Milestone;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.Launch;
@@ -71,6 +72,11 @@ public record Service(
    */
   public boolean usesHostNames() {
     return !network.namesByNetwork().isEmpty();
+  }
+
+  /** Returns the time between the stop signal and SIGKILL. The default is Docker's. */
+  public Duration stopGracePeriod() {
+    return settings.get(ContainerSettings.STOP_GRACE_PERIOD).orElse(Duration.ofSeconds(10));
   }
 
   boolean mountsTestCommands() {

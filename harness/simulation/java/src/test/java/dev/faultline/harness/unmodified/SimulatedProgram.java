@@ -1,5 +1,6 @@
 package dev.faultline.harness.unmodified;
 
+import dev.faultline.harness.system.Emulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.Seed;
@@ -166,7 +167,7 @@ final class SimulatedProgram {
             NodeWatch.NONE,
             Path.of(told[2]),
             List.of(),
-            DiskSettings.standard(/* tracksWrites= */ false),
+            DiskSettings.standard(/* tracksWrites= */ false), Emulation.LATEST,
             Optional.empty());
     Simulator simulator =
         new JavaSimulator(

@@ -1,5 +1,6 @@
 package dev.faultline.harness.linux;
 
+import dev.faultline.harness.system.Emulation;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -67,7 +68,7 @@ final class ContainerFixture implements AutoCloseable {
             watch,
             scratch,
             List.of(),
-            DiskSettings.standard(/* tracksWrites= */ true),
+            DiskSettings.standard(/* tracksWrites= */ true), Emulation.LATEST,
             Optional.empty());
     SimulatedNetwork links =
         new SimulatedNetwork(scheduler, context.randomStream("network"), SimulatorFaultRates.CALM);

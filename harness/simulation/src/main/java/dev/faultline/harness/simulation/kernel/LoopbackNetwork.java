@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation.kernel;
 
+import java.util.function.UnaryOperator;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.simulation.SimulatedNetwork;
 import dev.faultline.harness.simulation.Tracer;
@@ -40,6 +41,10 @@ public final class LoopbackNetwork {
   private final Map<String, Host> hosts = new LinkedHashMap<>();
   private final Map<String, NameTable> nameTables = new LinkedHashMap<>();
   private final Map<String, NameServer> nameServers = new LinkedHashMap<>();
+  private UnaryOperator<List<InetAddress>> addressSelection = all -> all;
+  private @Nullable InetAddress gateway;
+  private List<String> hostsBehindGateway = List.of();
+  private boolean timesOutZeroWindows;
 
   /**
    * Creates a network with no sockets.
@@ -89,6 +94,15 @@ public final class LoopbackNetwork {
 
   public HalfOpenConnections halfOpenConnections() {
     return halfOpenConnections;
+  }
+
+  /** Makes {@link TcpTimeouts} apply TCP_USER_TIMEOUT to a peer that does not read. */
+  public void enableZeroWindowTimeouts() {
+    timesOutZeroWindows = true;
+  }
+
+  boolean timesOutZeroWindows() {
+    return timesOutZeroWindows;
   }
 
   public SocketPaths unixPaths() {
@@ -150,10 +164,34 @@ public final class LoopbackNetwork {
   /** Returns whether {@code address} is a loopback or wildcard address, or that of a host. */
   public boolean isReachable(InetAddress address) {
     destinationListener.accept(address);
-    return address.isAnyLocalAddress() || address.isLoopbackAddress() || hostAt(address) != null;
+    return address.isAnyLocalAddress() || address.isLoopbackAddress() || hostAt(address) != null || isGateway(address);
+  }
+
+  /**
+   * Makes programs without a host reach {@code containers} from {@code address}, as they would through
+   * Docker's bridge. Servers often trust connections from the loopback address.
+   */
+  public void setGateway(InetAddress address, List<String> containers) {
+    gateway = address;
+    hostsBehindGateway = containers;
+  }
+
+  boolean isGateway(InetAddress address) {
+    return address.equals(gateway);
+  }
+
+  /** Returns the gateway if {@code destination} is behind it, and otherwise null. */
+  @Nullable InetAddress gatewayTo(InetAddress destination) {
+    Host host = hostAt(destination);
+    return host != null && hostsBehindGateway.contains(host.name()) ? gateway : null;
   }
 
   // Names.
+
+  /** Sets which addresses of a name the name servers return, in which order. Call it before they start. */
+  public void setAddressSelection(UnaryOperator<List<InetAddress>> selection) {
+    addressSelection = selection;
+  }
 
   /** Sets the names that the container of {@code node} resolves from its next start on. */
   public void setNames(String node, NameTable names) {
@@ -170,7 +208,7 @@ public final class LoopbackNetwork {
 
   /** Answers the queries that {@code node} sends to {@link NameServer#ADDRESS} from now on. */
   public void startNameServer(String node) {
-    nameServers.put(node, new NameServer(names(node)));
+    nameServers.put(node, new NameServer(names(node), addressSelection));
   }
 
   /** Returns the name server that {@code sender} reaches at {@code address}, or null. */

@@ -1,5 +1,8 @@
 package dev.faultline.harness.simulation.kernel;
 
+import java.util.function.UnaryOperator;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.LinkedListMultimap;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.common.base.Splitter;
@@ -52,24 +55,27 @@ public final class NameServer {
 
   private record Question(String name, short type, int endOffset) {}
 
-  /** The data of the records, by lower-case name and type. */
-  private final Map<String, Map<Short, List<byte[]>>> records = new LinkedHashMap<>();
+  private final ListMultimap<String, InetAddress> addressesByName = LinkedListMultimap.create();
+  private final Map<String, String> namesByReverseName = new LinkedHashMap<>();
+  private final UnaryOperator<List<InetAddress>> selection;
 
-  NameServer(NameTable names) {
+  /** Creates a server whose answers have the addresses that {@code selection} picks from those of a name. */
+  NameServer(NameTable names, UnaryOperator<List<InetAddress>> selection) {
+    this.selection = selection;
     for (Map.Entry<String, InetAddress> each : new LinkedHashSet<>(names.dns().entries())) {
-      add(each.getKey(), TYPE_A, each.getValue().getAddress());
-      String reverseName = reverseName(each.getValue());
-      if (!records.containsKey(reverseName)) {
-        add(reverseName, TYPE_PTR, encodeName(each.getKey()));
-      }
+      addressesByName.put(each.getKey().toLowerCase(Locale.ROOT), each.getValue());
+      namesByReverseName.putIfAbsent(reverseName(each.getValue()), each.getKey());
     }
   }
 
-  private void add(String name, short type, byte[] data) {
-    records
-        .computeIfAbsent(name.toLowerCase(Locale.ROOT), unused -> new LinkedHashMap<>())
-        .computeIfAbsent(type, unused -> new ArrayList<>())
-        .add(data);
+  /** Returns the data of the records of a lower-case name, by their type. */
+  private Map<Short, List<byte[]>> recordsOf(String name) {
+    String host = namesByReverseName.get(name);
+    if (host != null) {
+      return Map.of(TYPE_PTR, List.of(encodeName(host)));
+    }
+    List<byte[]> addresses = selection.apply(addressesByName.get(name)).stream().map(InetAddress::getAddress).toList();
+    return addresses.isEmpty() ? Map.of() : Map.of(TYPE_A, addresses);
   }
 
   /**
@@ -83,7 +89,7 @@ public final class NameServer {
     if (question == null) {
       return null;
     }
-    Map<Short, List<byte[]>> byType = records.getOrDefault(question.name, Map.of());
+    Map<Short, List<byte[]>> byType = recordsOf(question.name);
     int flags = QR | RA | (query.getShort(FLAGS) & RD) | (byType.isEmpty() ? NXDOMAIN : 0);
     ByteBuffer response = ByteBuffer.allocate(MAX_MESSAGE_BYTES);
     response.putShort(query.getShort(0)).putShort((short) flags).putShort((short) 1);

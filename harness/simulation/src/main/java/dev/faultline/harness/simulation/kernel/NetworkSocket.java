@@ -206,7 +206,7 @@ public abstract class NetworkSocket extends Descriptor {
   }
 
   boolean canBindTo(InetAddress address) {
-    return address.isLoopbackAddress() || (host != null && host.address().equals(address));
+    return address.isLoopbackAddress() || (host == null ? network.isGateway(address) : host.address().equals(address));
   }
 
   /** Reserves a port in the protocol's port table. Returns the port or a negative errno. */
@@ -243,7 +243,11 @@ public abstract class NetworkSocket extends Descriptor {
             && !destination.isLoopbackAddress()
             && !destination.isAnyLocalAddress()
             && (!destination.isMulticastAddress() || hasPrivateLoopback());
-    return host != null && usesHostAddress ? host.address() : loopbackOfSameFamily(destination);
+    if (host == null) {
+      InetAddress gateway = network.gatewayTo(destination);
+      return gateway == null ? loopbackOfSameFamily(destination) : gateway;
+    }
+    return usesHostAddress ? host.address() : loopbackOfSameFamily(destination);
   }
 
   /** Returns the loopback address of the same family as {@code host}. */

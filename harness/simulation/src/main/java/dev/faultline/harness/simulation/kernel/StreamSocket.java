@@ -92,7 +92,7 @@ public final class StreamSocket extends NetworkSocket {
 
   private Scheduler.@Nullable Timer connectTimer;
 
-  /** Null unless the socket is connected to another node, with {@link HalfOpenConnections}. */
+  /** Null unless the socket is connected, with {@link HalfOpenConnections}. */
   private @Nullable TcpTimeouts timeouts;
 
   private boolean hasForgottenConnection;
@@ -359,7 +359,7 @@ public final class StreamSocket extends NetworkSocket {
 
   // Data transfer.
 
-  private int sendWindow() {
+  int sendWindow() {
     return peer == null ? 0 : peer.windowBytes - peer.unread;
   }
 
@@ -440,6 +440,9 @@ public final class StreamSocket extends NetworkSocket {
     }
     to.unread += count;
     outgoing.send(count, arrival);
+    if (timeouts != null) {
+      timeouts.onWrite();
+    }
     return count;
   }
 
@@ -505,7 +508,7 @@ public final class StreamSocket extends NetworkSocket {
   // Timeouts and half-open connections.
 
   private void startTimeouts() {
-    if (network.halfOpenConnections().isEnabled() && link() != null) {
+    if (network.halfOpenConnections().isEnabled() && (link() != null || network.timesOutZeroWindows())) {
       timeouts = new TcpTimeouts(this, outgoing);
       timeouts.reschedule();
     }

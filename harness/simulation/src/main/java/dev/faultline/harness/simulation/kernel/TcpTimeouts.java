@@ -30,6 +30,7 @@ final class TcpTimeouts {
   private long lastActivityNanos;
   private long lastProbeNanos;
   private int unansweredProbes;
+  private long lastWriteNanos;
 
   TcpTimeouts(StreamSocket socket, TcpFlow outgoing) {
     this.socket = socket;
@@ -45,6 +46,19 @@ final class TcpTimeouts {
       unansweredProbes = 0;
       reschedule();
     }
+  }
+
+  /** Notes a write, which may have used up the peer's window. */
+  void onWrite() {
+    lastWriteNanos = network.nowNanos();
+    if (awaitsWindow()) {
+      reschedule();
+    }
+  }
+
+  /** Without TCP_USER_TIMEOUT, a zero window can last for as long as the peer answers probes. */
+  private boolean awaitsWindow() {
+    return network.timesOutZeroWindows() && userTimeoutNanos() > 0 && socket.sendWindow() <= 0;
   }
 
   /** Sets the timer anew, after a change of the socket's options, state or undelivered segments. */
@@ -66,6 +80,9 @@ final class TcpTimeouts {
       long timeoutNanos = userTimeoutNanos() > 0 ? userTimeoutNanos() : DEFAULT_USER_TIMEOUT_NANOS;
       return OptionalLong.of(outgoing.retransmittingSinceNanos() + timeoutNanos);
     }
+    if (awaitsWindow()) {
+      return OptionalLong.of(lastWriteNanos + userTimeoutNanos());
+    }
     if (socket.getOption(SOL_SOCKET, SO_KEEPALIVE) == 0) {
       return OptionalLong.empty();
     }
@@ -78,7 +95,7 @@ final class TcpTimeouts {
   private void onTimer() {
     timer = null;
     if (deadlineNanos().orElse(Long.MAX_VALUE) <= network.nowNanos()) {
-      if (outgoing.isRetransmitting() || hasKeepaliveExpired()) {
+      if (outgoing.isRetransmitting() || awaitsWindow() || hasKeepaliveExpired()) {
         socket.timeOut();
       } else if (socket.sendKeepaliveProbe()) {
         onActivity();

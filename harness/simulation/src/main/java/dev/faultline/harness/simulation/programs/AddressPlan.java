@@ -28,7 +28,7 @@ record AddressPlan(
     SystemDescription system,
     SystemOptions options,
     List<String> nodes,
-    Map<String, InetAddress> hostAddresses) {
+    Map<String, InetAddress> hostAddresses, InetAddress gateway) {
 
   /** The first of the blocks of ports, one per node, at the loopback address. */
   private static final int FIRST_PORT = 20_000;
@@ -37,6 +37,9 @@ record AddressPlan(
 
   /** The ports that every node has. Additional ones follow them in its block. */
   private static final int COMMON_PORTS = 3;
+
+  /** The last address in the network of the hosts. */
+  private static final InetAddress DEFAULT_GATEWAY = Host.address(0xfffe);
 
   /** Returns the plan for {@code nodes} or, for a Compose file, for all its containers. */
   static AddressPlan of(SystemDescription system, SystemOptions options, List<String> nodes)
@@ -50,7 +53,7 @@ record AddressPlan(
             ? Maps.transformValues(
                 subnet.get().assignAddresses(services.values()), InetAddresses::forString)
             : Maps.toMap(all, node -> Host.address(all.indexOf(node) + 1));
-    return new AddressPlan(system, options, all, addresses);
+    return new AddressPlan(system, options, all, addresses, subnet.map(Subnet::gateway).<InetAddress>map(InetAddresses::fromInteger).orElse(DEFAULT_GATEWAY));
   }
 
   /** Adds the nodes that have hosts of their own to {@code network}. */

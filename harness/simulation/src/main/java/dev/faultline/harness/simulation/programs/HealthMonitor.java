@@ -1,5 +1,8 @@
 package dev.faultline.harness.simulation.programs;
 
+import java.util.concurrent.CompletableFuture;
+import dev.faultline.harness.compose.HealthRecheck;
+import java.util.concurrent.CompletionStage;
 import com.google.common.collect.Comparators;
 import dev.faultline.harness.compose.ContainerState.Health;
 import dev.faultline.harness.image.ImageConfiguration.HealthCommand;
@@ -35,6 +38,7 @@ final class HealthMonitor {
   private final Scheduler scheduler;
   private final Container container;
   private final long startedNanos;
+  private final HealthRecheck recheck;
   private Health health = new Health(Health.STARTING, "");
   private int consecutiveFailures;
 
@@ -48,6 +52,7 @@ final class HealthMonitor {
     this.check = check;
     this.scheduler = scheduler;
     this.container = container;
+    this.recheck = new HealthRecheck(scheduler::nowNanos);
     this.startedNanos = scheduler.nowNanos();
     this.timer = scheduleCheck();
   }
@@ -89,6 +94,7 @@ final class HealthMonitor {
 
   /** Stops the checks. Docker reports a stopped or paused container as unhealthy. */
   void suspend() {
+    recheck.reset();
     cancelCheck();
     health = new Health(Health.UNHEALTHY, health.output());
   }
@@ -115,14 +121,33 @@ final class HealthMonitor {
     return scheduler.after(delay.toNanos(), this::runCheck);
   }
 
+  private ContainerCommand execute() throws IOException {
+    return container.execute(Launch.of(HealthRecheck.commandLine(check.test())));
+  }
+
+  /** See {@link HealthRecheck#poll}. The result does not change {@link #health}. */
+  boolean passesRecheck() {
+    return recheck.poll(check.interval(), this::runRecheck);
+  }
+
+  private CompletionStage<Boolean> runRecheck() {
+    try {
+      ContainerCommand command = execute();
+      Scheduler.Timer timeout = scheduler.after(check.timeout().toNanos(), command::cancel);
+      return command.onExit().thenApply(result -> {
+        timeout.cancel();
+        return result.exitCode() == 0;
+      });
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
   private void runCheck() {
     boolean countsFailure = !isInStartPeriod();
-    List<String> words = new ArrayList<>(check.test());
-    if (words.removeFirst().equals("CMD-SHELL")) {
-      words.addAll(0, List.of("/bin/sh", "-c"));
-    }
+    
     try {
-      ContainerCommand command = container.execute(Launch.of(words));
+      ContainerCommand command = execute();
       running = command;
       timer =
           scheduler.after(

@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation.programs;
 
+import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.NodeExit;
@@ -51,7 +52,7 @@ public record IsolatedSimulation(
             NodeWatch.NONE,
             logDirectory,
             inputs,
-            DiskSettings.standard(/* tracksWrites= */ false),
+            DiskSettings.standard(/* tracksWrites= */ false), Emulation.LATEST,
             Optional.empty());
     SimulatedNetwork links =
         new SimulatedNetwork(scheduler, context.randomStream("network"), noFaults);

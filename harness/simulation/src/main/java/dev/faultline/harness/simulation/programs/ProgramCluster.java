@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation.programs;
 
+import dev.faultline.harness.system.Emulation;
 import com.google.common.collect.Maps;
 import com.google.common.io.Closer;
 import dev.faultline.harness.EnvironmentException;
@@ -148,6 +149,10 @@ public final class ProgramCluster extends VirtualCluster {
     try {
       AddressPlan plan = AddressPlan.of(system, options, names);
       plan.addHostsTo(clientHost.network());
+      if (simulation.emulation() != Emulation.V1) {
+        clientHost.network().setGateway(plan.gateway(), plan.nodes().stream().filter(provisioner::runsInContainer).toList());
+        clientHost.network().enableZeroWindowTimeouts();
+      }
       if (simulation.faultRates().rate(SimulatorFault.HALF_OPEN_CONNECTIONS) > 0) {
         clientHost.network().halfOpenConnections().enable(names);
       }
@@ -214,6 +219,9 @@ public final class ProgramCluster extends VirtualCluster {
             compose.services(options), nodes(), simulation, provisioner, this::start);
     for (ProgramNode program : programs.values()) {
       project.add(program, clientHost.network());
+    }
+    if (simulation.emulation() != Emulation.V1) {
+      clientHost.network().setAddressSelection(project::shuffleRunning);
     }
   }
 
@@ -320,6 +328,11 @@ public final class ProgramCluster extends VirtualCluster {
   @Override
   public void prepareUpgrade(Upgrade next) {
     provisioner.prepareUpgrade(next);
+  }
+
+  @Override
+  public Optional<Duration> stopGracePeriod(String name) {
+    return simulation.emulation() == Emulation.V1 ? Optional.empty() : system.ability(ComposeProject.class).map(compose -> compose.stopGracePeriod(name));
   }
 
   @Override

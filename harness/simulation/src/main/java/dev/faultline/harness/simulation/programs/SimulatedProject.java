@@ -1,5 +1,8 @@
 package dev.faultline.harness.simulation.programs;
 
+import java.util.random.RandomGenerator;
+import java.util.Collections;
+import dev.faultline.harness.system.Emulation;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.io.MoreFiles;
@@ -42,6 +45,9 @@ final class SimulatedProject implements StartOrder.Nodes {
   private final Function<String, CompletionStage<Void>> starter;
   private final Map<String, SimulatedService> services = new LinkedHashMap<>();
   private final List<CommandRunner> commandRunners = new ArrayList<>();
+  private final Map<InetAddress, ProgramNode> nodesByAddress = new LinkedHashMap<>();
+  private final Emulation emulation;
+  private final RandomGenerator addressOrder;
   private boolean isClosed;
 
   /**
@@ -61,6 +67,8 @@ final class SimulatedProject implements StartOrder.Nodes {
     this.provisioner = provisioner;
     this.cleanExits = new CleanExits(nodes, context.events());
     this.starter = starter;
+    this.emulation = context.emulation();
+    this.addressOrder = context.randomStream("name server");
   }
 
   /**
@@ -71,7 +79,8 @@ final class SimulatedProject implements StartOrder.Nodes {
     String name = node.addresses().node();
     Service definition = Objects.requireNonNull(definitions.get(name), name);
     SimulatedService service =
-        new SimulatedService(definition, node, scheduler, cleanExits, () -> start(name));
+        new SimulatedService(definition, node, scheduler, cleanExits, emulation, () -> start(name));
+    nodesByAddress.put(node.addresses().client().getAddress(), node);
     services.put(name, service);
     node.setSupervisor(service);
     network.setNames(name, namesSeenBy(definition, network));
@@ -81,6 +90,14 @@ final class SimulatedProject implements StartOrder.Nodes {
     List<TestCommand> commands =
         new UnpackedServiceImages(unused -> node.container().image()).testCommands(definition);
     commandRunners.add(new ServiceCommands(service, commands, output));
+  }
+
+  /** Leaves out containers that are not running and shuffles the rest, as Docker's name server does. */
+  List<InetAddress> shuffleRunning(List<InetAddress> addresses) {
+    List<InetAddress> running = new ArrayList<>(addresses);
+    running.removeAll(Maps.filterValues(nodesByAddress, node -> !node.isAlive()).keySet());
+    Collections.shuffle(running, addressOrder);
+    return running;
   }
 
   private NameTable namesSeenBy(Service service, LoopbackNetwork network) {

@@ -1,5 +1,9 @@
 package dev.faultline.harness.simulation.programs;
 
+import dev.faultline.harness.compose.RestartBackoff;
+import java.time.Duration;
+import dev.faultline.harness.system.Emulation;
+import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.harness.compose.CleanExits;
 import dev.faultline.harness.compose.ContainerSettings;
 import dev.faultline.harness.compose.ContainerState;
@@ -22,12 +26,14 @@ final class SimulatedService implements NodeSupervisor {
   private final CleanExits cleanExits;
   private final Runnable restart;
   private final CrashLoopDetector crashLoop;
+  private final RestartBackoff backoff;
+  private final Emulation emulation;
 
   /** Null before the first start, or without a health check. */
   private @Nullable HealthMonitor monitor;
 
   private Scheduler.@Nullable Timer pendingRestart;
-  private int policyRestartCount;
+  
   private int stopCount;
   private int exitCode;
 
@@ -36,7 +42,9 @@ final class SimulatedService implements NodeSupervisor {
       ProgramNode node,
       Scheduler scheduler,
       CleanExits cleanExits,
-      Runnable restart) {
+      Emulation emulation, Runnable restart) {
+    this.emulation = emulation;
+    this.backoff = new RestartBackoff(service.restart(), emulation, scheduler::nowNanos);
     this.service = service;
     this.node = node;
     this.scheduler = scheduler;
@@ -70,7 +78,8 @@ final class SimulatedService implements NodeSupervisor {
   /** See {@link ContainerState#reportsHealth}. */
   boolean reportsHealth() throws IOException {
     crashLoop.check();
-    return state().reportsHealth();
+    boolean mayRecheck = emulation != Emulation.V1 && cleanExits.isFaultInjected() && node.condition() == NodeCondition.RUNNING && state().awaitsHealth();
+    return (mayRecheck && monitor != null && monitor.passesRecheck()) || state().reportsHealth();
   }
 
   @Override
@@ -81,6 +90,7 @@ final class SimulatedService implements NodeSupervisor {
   @Override
   public void started() {
     crashLoop.started();
+    backoff.started();
     cancelRestart();
     monitor =
         HealthMonitor.combine(
@@ -116,9 +126,9 @@ final class SimulatedService implements NodeSupervisor {
   public boolean acceptExit(int code) {
     exitCode = code;
     crashLoop.exited(code);
-    if (service.restart().restarts(code, policyRestartCount)) {
-      policyRestartCount++;
-      pendingRestart = scheduler.after(service.restart().delay().toNanos(), restart);
+    Optional<Duration> delay = backoff.exited(code);
+    if (delay.isPresent()) {
+      pendingRestart = scheduler.after(delay.get().toNanos(), restart);
       return true;
     }
     return code == 0 && cleanExits.handleCleanExit(service);

@@ -188,4 +188,17 @@ class HalfOpenConnectionsTest {
     caller.write(ByteBuffer.allocate(1));
     assertTimesOutAfter(925);
   }
+
+  @Test
+  void theUserTimeoutEndsAZeroWindowUnlessThePeerReads() {
+    network.enableZeroWindowTimeouts();
+    caller.setOption(IPPROTO_TCP, TCP_USER_TIMEOUT, 4_000);
+    caller.write(ByteBuffer.allocate(1 << 20));
+    assertThat(readAfter(3, accepted)).isPositive();
+    assertThat(readAfter(60, caller)).isEqualTo(-Errno.EAGAIN);
+
+    caller.write(ByteBuffer.allocate(1 << 20));
+
+    assertTimesOutAfter(4);
+  }
 }

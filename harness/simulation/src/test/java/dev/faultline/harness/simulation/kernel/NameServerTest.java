@@ -21,7 +21,7 @@ class NameServerTest {
     for (int i = 1; i <= count; i++) {
       names.put("db", Host.address(i));
     }
-    return new NameServer(new NameTable(names.build(), ImmutableListMultimap.of()));
+    return new NameServer(new NameTable(names.build(), ImmutableListMultimap.of()), all -> all);
   }
 
   private static String ask(int replicas, String question) {

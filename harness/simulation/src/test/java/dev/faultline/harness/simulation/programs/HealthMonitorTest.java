@@ -120,4 +120,20 @@ class HealthMonitorTest {
     return Optional.of(
         new HealthCommand(List.of(test), ofSeconds(intervalSeconds), ZERO, ZERO, ZERO, 0));
   }
+
+  @Test
+  void aRecheckAnswersBeforeARareCheckIsDue() {
+    HealthMonitor monitor = new HealthMonitor(HealthMonitor.combine(check(90, "CMD", "ping"), Optional.empty()).orElseThrow(), scheduler, this::execute);
+    assertThat(monitor.passesRecheck()).isFalse();
+    assertThat(statusAt(2, monitor)).isEqualTo("starting");
+    assertThat(monitor.passesRecheck()).isTrue();
+
+    monitor.suspend(); // This also discards the check that has just begun.
+    monitor.resume();
+    exitCode = 1;
+    for (int second = 4; second < 8; second++) {
+      assertThat(statusAt(second, monitor)).isEqualTo("unhealthy");
+      assertThat(monitor.passesRecheck()).isFalse();
+    }
+  }
 }

@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation.programs;
 
+import dev.faultline.harness.system.Emulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.Seed;
@@ -66,7 +67,7 @@ class ProgramClusterTest {
             NodeWatch.NONE,
             directory,
             List.of(),
-            DiskSettings.standard(/* tracksWrites= */ false),
+            DiskSettings.standard(/* tracksWrites= */ false), Emulation.LATEST,
             Optional.empty());
     cluster =
         new ProgramCluster(
