@@ -1,6 +1,7 @@
 package dev.faultline.harness.hunt;
 
 import dev.faultline.checkers.commands.CommandsChecker;
+import dev.faultline.harness.compose.SimulationLimits;
 import com.google.common.hash.Hashing;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
@@ -251,7 +252,10 @@ public final class Hunt {
             .request()
             .system()
             .ability(ComposeProject.class)
-            .ifPresent(project -> warnings.addAll(project.warnings()));
+            .ifPresent(project -> {
+              warnings.addAll(project.warnings());
+              SimulationLimits.check(project).ifPresent(warnings::add);
+            });
       }
     } while (!ignored.isEmpty() && number <= OPTION_SAMPLES);
     warnings.addAll(ignored.check());

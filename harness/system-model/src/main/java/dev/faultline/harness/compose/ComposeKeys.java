@@ -21,7 +21,7 @@ final class ComposeKeys {
           "environment",
           "env_file",
           "depends_on",
-          "networks",
+          "networks", "network_mode",
           "hostname",
           "domainname",
           "container_name",
@@ -67,7 +67,7 @@ final class ComposeKeys {
         "dns", "services resolve only each other's names; add other names with 'extra_hosts'");
     REJECTED.put("ipc", "services cannot share an IPC namespace; remove the key");
     REJECTED.put("mac_address", "each run assigns its own addresses; remove the key");
-    REJECTED.put("network_mode", "network faults require the run's own network; remove the key");
+
     REJECTED.put("pid", "services cannot share a PID namespace; remove the key");
     REJECTED.put("post_start", "run the command from the entry point, or as a first_ test command");
     REJECTED.put("volumes_from", "mount a named volume in both services instead");

@@ -61,6 +61,7 @@ final class NetworkReader {
    * @param replica its number, starting at 1
    */
   ServiceNetwork read(String service, String container, int replica, YamlNode.Mapping config) {
+    config.text("network_mode").ifPresent(this::checkMode);
     Optional<String> hostName = config.text("hostname").map(YamlNode.Text::value);
     Optional<String> domainName = config.text("domainname").map(YamlNode.Text::value);
     Set<String> commonNames = new LinkedHashSet<>(List.of(service));
@@ -104,6 +105,14 @@ final class NetworkReader {
         extraHosts(config),
         sysctls,
         address);
+  }
+
+  /** The run's bridge can stand in for Docker's default one, but not for a shared namespace. */
+  private void checkMode(YamlNode.Text mode) {
+    if (!List.of("bridge", "default").contains(mode.value())) {
+      throw mode.error("'network_mode' is not supported with '%s', because network faults need an address for each service. Remove the key, and connect to other services by name instead of localhost".formatted(mode.value()));
+    }
+    warnings.ignore(mode.location(), "network_mode");
   }
 
   /** Validates and returns a service's settings for one of its networks. */

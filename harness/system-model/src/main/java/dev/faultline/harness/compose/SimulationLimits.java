@@ -1,8 +1,11 @@
 package dev.faultline.harness.compose;
 
+import java.util.Set;
+import java.util.LinkedHashSet;
+import java.nio.file.Path;
 import com.google.common.net.InetAddresses;
 import dev.faultline.harness.UserError;
-import java.util.LinkedHashMap;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,15 +13,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds the settings of a Compose file that the simulator cannot apply. Each is refused, unless a
- * run is possible without it and the file lists it under {@value #IGNORE_KEY}.
+ * Finds the settings of a Compose file that the simulator cannot apply. One without which a run is impossible is refused. The others get a warning, unless the file lists them under {@value #IGNORE_KEY}.
  */
 public final class SimulationLimits {
   static final String IGNORE_KEY = "ignore-in-simulation";
 
   /**
-   * The container settings that work in simulation. A key that is added later is refused until it
-   * is listed here.
+   * The container settings that work in simulation. A key that is added later gets a warning until it is listed here.
    */
   private static final List<ContainerSettings.Key<?>> SUPPORTED =
       List.of(
@@ -67,12 +68,14 @@ public final class SimulationLimits {
   private static final Pattern USABLE_NAME =
       Pattern.compile("(?!(harness|commands|volumes\\.d|.*\\.(output|program))$)\\w[\\w.-]*");
 
-  private record Unsupported(String location, String description) {}
+  
 
   private final ComposeProject project;
 
-  /** The first use of each {@link #IGNORABLE} setting. */
-  private final Map<String, Unsupported> found = new LinkedHashMap<>();
+  /** Describes the {@link #IGNORABLE} settings that the file uses without listing them. */
+  private final Set<String> found = new LinkedHashSet<>();
+
+  private final Set<String> volumesWithSeveralWriters = new LinkedHashSet<>();
 
   private SimulationLimits(ComposeProject project) {
     this.project = project;
@@ -87,16 +90,10 @@ public final class SimulationLimits {
   public static Optional<String> check(ComposeProject project) {
     SimulationLimits limits = new SimulationLimits(project);
     project.services().values().forEach(limits::checkService);
-    String names = String.join(", ", limits.found.keySet());
-    limits.found.forEach((name, setting) -> {
-      if (!project.ignoredInSimulation().contains(name)) {
-        throw new UserError(
-            setting.location(),
-            "the simulator does not support %s. Use --cluster docker, or add '%s: [%s]' to the top-level 'x-faultline'"
-                .formatted(setting.description(), IGNORE_KEY, names));
-      }
-    });
-    return names.isEmpty() ? Optional.empty() : Optional.of("the simulator ignores " + names);
+    if (!limits.volumesWithSeveralWriters.isEmpty()) {
+      limits.add(SHARED_VOLUME_FAULTS, "disk faults on mounts with several writers (%s)".formatted(String.join(", ", limits.volumesWithSeveralWriters)));
+    }
+    return limits.found.isEmpty() ? Optional.empty() : Optional.of("the simulator does not apply " + String.join(", ", limits.found));
   }
 
   private void checkService(Service service) {
@@ -107,16 +104,16 @@ public final class SimulationLimits {
     }
     for (ContainerSettings.Key<?> key : UNSUPPORTED) {
       if (settings.get(key).filter(value -> !value.equals(false)).isPresent()) {
-        addKey(service, key.name());
+        addKey( key.name());
       }
     }
     if (!settings.get(ContainerSettings.SECURITY_OPT).orElse(List.of()).stream()
         .allMatch(SUPPORTED_SECURITY_OPTION.asMatchPredicate())) {
-      addKey(service, ContainerSettings.SECURITY_OPT.name());
+      addKey( ContainerSettings.SECURITY_OPT.name());
     }
     if (!settings.get(ContainerSettings.TMPFS).orElse(Map.of()).values().stream()
         .allMatch(String::isEmpty)) {
-      add(TMPFS_OPTIONS, service, "tmpfs", "the options of a tmpfs");
+      add(TMPFS_OPTIONS, "the options of a tmpfs");
     }
     checkNetwork(service);
     service.mounts().forEach(mount -> checkMount(service, mount));
@@ -124,12 +121,12 @@ public final class SimulationLimits {
 
   private void checkNetwork(Service service) {
     if (!service.network().domainName().isEmpty()) {
-      addKey(service, DOMAIN_NAME);
+      addKey( DOMAIN_NAME);
     }
     for (String entry : service.network().extraHosts()) {
       String address = entry.substring(entry.indexOf(':') + 1);
       if (address.equals(HOST_GATEWAY)) {
-        add(HOST_GATEWAY, service, "extra_hosts", "connections to 'host-gateway'");
+        add(HOST_GATEWAY, "'host-gateway'");
       } else if (!InetAddresses.isInetAddress(address)) {
         throw new UserError(
             service.settings().locationOf("extra_hosts"), "'" + address + "' is not an IP address");
@@ -142,25 +139,10 @@ public final class SimulationLimits {
       case ANONYMOUS_VOLUME -> {}
       case TMPFS -> {
         if (mount.readOnly() || !mount.options().equals(ServiceMount.Options.NONE)) {
-          add(TMPFS_OPTIONS, service, "volumes", "the options of a tmpfs");
+          add(TMPFS_OPTIONS, "the options of a tmpfs");
         }
       }
-      case VOLUME -> checkNamedVolume(service, mount);
-      case HOST_PATH, BOUND_VOLUME -> {
-        // Each mount gets a separate copy, in which it would miss the other's writes.
-        if (!mount.readOnly()
-            && project.services().values().stream()
-                    .flatMap(each -> each.mounts().stream())
-                    .filter(mount::overlaps)
-                    .count()
-                > 1) {
-          throw refusal(
-              service,
-              "volumes",
-              "several mounts that share the writable path " + mount.source(),
-              "Mount it with ':ro', replace it with a named volume");
-        }
-      }
+      case VOLUME, HOST_PATH, BOUND_VOLUME -> checkVolume(service, mount);
       case EXTERNAL_VOLUME ->
           throw refusal(
               service,
@@ -169,31 +151,28 @@ public final class SimulationLimits {
               "Mount a directory instead");
       case HOST_RESOURCE ->
           throw refusal(
-              service, "volumes", "access to the host's " + mount.source(), "Remove the mount");
+              service, "volumes", "access to the host's " + mount.source(), "Remove the mount, put the service in an inactive profile");
     }
   }
 
-  private void checkNamedVolume(Service service, ServiceMount mount) {
+  private void checkVolume(Service service, ServiceMount mount) {
     if (!mount.options().subpath().isEmpty()) {
       throw refusal(service, "volumes", "'subpath'", "Mount a whole volume");
     }
-    List<String> writers = new SharedVolumes(project.services()).lastWriters(mount.source());
-    if (writers.size() > 1) {
-      add(
-          SHARED_VOLUME_FAULTS,
-          service,
-          "volumes",
-          "disk faults on the volume '%s', which has several writers (%s)"
-              .formatted(mount.source(), String.join(", ", writers)));
+    List<String> writers = new SharedVolumes(project.services()).lastWriters(mount);
+    if (!mount.readOnly() && writers.size() > 1) {
+      volumesWithSeveralWriters.add(mount.isHostData() ? String.valueOf(Path.of(mount.source()).getFileName()) : mount.source());
     }
   }
 
-  private void addKey(Service service, String key) {
-    add(key, service, key, "'" + key + "'");
+  private void addKey(String key) {
+    add(key, "'" + key + "'");
   }
 
-  private void add(String name, Service service, String key, String description) {
-    found.putIfAbsent(name, new Unsupported(service.settings().locationOf(key), description));
+  private void add(String name, String description) {
+    if (!project.ignoredInSimulation().contains(name)) {
+      found.add(description);
+    }
   }
 
   private static UserError refusal(Service service, String key, String description, String remedy) {

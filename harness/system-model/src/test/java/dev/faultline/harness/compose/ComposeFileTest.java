@@ -220,7 +220,7 @@ class ComposeFileTest {
       delimiter = '|',
       quoteCharacter = '"',
       value = {
-        "{image: a, network_mode: host} | 1:26: 'network_mode' is not supported",
+        "{image: a, network_mode: host} | 1:40: 'network_mode' is not supported",
         "{image: a, comand: run} | 1:26: unsupported service key 'comand'",
         "{command: run} | 'image' is missing",
         "{image: a, volumes: ['data:/data']} | the volume 'data' is not declared",

@@ -47,16 +47,14 @@ class SimulationLimitsTest {
           extra_hosts: ['out:host-gateway']        | host-gateway
           tmpfs: ['/run:size=1m']                  | tmpfs-options
           scale: 2, volumes: ['data:/data']        | shared-volume-faults
+          scale: 2, volumes: ['./xy:/data']        | shared-volume-faults
           """)
-  void aSettingIsRefusedUntilTheFileAllowsIgnoringIt(String setting, String names)
+  void aHarmlessSettingGetsAWarningUnlessTheFileListsIt(String setting, String names)
       throws IOException {
     String services = "a: {image: a, " + setting + "}";
 
-    assertThatThrownBy(() -> SimulationLimits.check(read(services, "")))
-        .isInstanceOf(UserError.class)
-        .hasMessageContainingAll("compose.yaml:1:", "ignore-in-simulation: [" + names + "]");
-    assertThat(SimulationLimits.check(read(services, names)))
-        .contains("the simulator ignores " + names);
+    assertThat(SimulationLimits.check(read(services, "")).orElseThrow()).startsWith("the simulator does not apply ");
+    assertThat(SimulationLimits.check(read(services, names))).isEmpty();
   }
 
   @ParameterizedTest
@@ -67,7 +65,6 @@ class SimulationLimitsTest {
           """
           a: {image: a, volumes: ['mine:/data']}               | external volume 'mine'
           a: {image: a, volumes: ['/:/host:ro']}               | the host's /
-          a: {image: a, volumes: ['./x:/x', './x/y:/y:ro']}    | share the writable path
           a: {image: a, extra_hosts: ['out:nowhere']}          | not an IP address
           harness: {image: a}                                  | name 'harness'
           ../a: {image: a}                                     | name '../a'
@@ -78,6 +75,18 @@ class SimulationLimitsTest {
     assertThatThrownBy(() -> SimulationLimits.check(read(services, all)))
         .isInstanceOf(UserError.class)
         .hasMessageContainingAll("compose.yaml:1:", message);
+  }
+
+  @Test
+  void nestedBindsShareOneCopyOnTheDiskOfTheirOnlyWriter() throws IOException {
+    ComposeProject project = read("a: {image: a, volumes: ['./x/y/z:/z', './x/y:/y', './x/c:/c:ro']}, b: {image: a, network_mode: bridge, volumes: ['./x:/x:ro']}", "");
+    SharedVolumes volumes = new SharedVolumes(project.services());
+    Service writer = project.service("a");
+
+    assertThat(SimulationLimits.check(project)).isEmpty();
+    assertThat(writer.mounts()).map(volumes::isShared).containsExactly(true, true, false);
+    assertThat(writer.mounts()).map(volumes::rootOf).containsOnly(directory.toRealPath().resolve("x"));
+    assertThat(writer.mounts()).map(mount -> volumes.hasDiskFaults(mount, writer)).containsExactly(false, true, false);
   }
 
   @Test
@@ -97,7 +106,7 @@ class SimulationLimitsTest {
             "");
 
     assertThat(SimulationLimits.check(project)).isEmpty();
-    assertThat(new SharedVolumes(project.services()).lastWriters("data")).containsExactly("db");
+    assertThat(new SharedVolumes(project.services()).lastWriters(project.service("db").mounts().getFirst())).containsExactly("db");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation.programs;
 
+import org.jspecify.annotations.Nullable;
 import java.nio.file.Path;
 
 /** A directory or file that is mounted on top of a {@link NodeContainer}'s image. */
@@ -35,8 +36,19 @@ public sealed interface ContainerMount {
    *     write to it while this one is up, because a power loss could undo those writes too
    */
   record SharedVolume(
-      String target, String name, boolean isReadOnly, boolean copiesImage, boolean hasDiskFaults)
-      implements ContainerMount {}
+      String target, String name, boolean isReadOnly, boolean copiesImage, boolean hasDiskFaults, @Nullable HostFiles hostFiles) implements ContainerMount {
+    public SharedVolume(String target, String name, boolean isReadOnly, boolean copiesImage, boolean hasDiskFaults) {
+      this(target, name, isReadOnly, copiesImage, hasDiskFaults, null);
+    }
+  }
+
+  /**
+   * The origin of a {@link SharedVolume} that stands for overlapping bind mounts.
+   *
+   * @param root the file or directory of the host that the volume starts as a copy of
+   * @param subpath the relative path of the part that is mounted; may be empty
+   */
+  record HostFiles(Path root, Path subpath) {}
 
   /**
    * A copy of a file or directory of the host, which is never changed itself. A source that does

@@ -79,7 +79,7 @@ record ServiceContainers(Map<String, Service> services, ImageResolver images) {
     List<ContainerMount> mounts = new ArrayList<>();
     mounts.add(new ContainerMount.Output(RoleContainers.OUTPUT_MOUNT_POINT));
     for (ServiceMount mount : service.mounts()) {
-      mounts.add(convert(mount, service.name(), isErased));
+      mounts.add(convert(mount, service, isErased));
     }
     service
         .settings()
@@ -96,15 +96,16 @@ record ServiceContainers(Map<String, Service> services, ImageResolver images) {
     return mounts;
   }
 
-  private ContainerMount convert(ServiceMount mount, String container, boolean isErased)
-      throws IOException {
+  private ContainerMount convert(ServiceMount mount, Service service, boolean isErased) throws IOException {
+    SharedVolumes volumes = new SharedVolumes(services);
+    if (volumes.isShared(mount) && (!isErased || mount.readOnly())) {
+      return shared(mount, service, volumes);
+    }
     return switch (mount.kind()) {
       case TMPFS ->
           new ContainerMount.Tmpfs(
               mount.target(), !mount.options().equals(ServiceMount.Options.NONE));
-      case ANONYMOUS_VOLUME -> privateVolume(mount);
-      case VOLUME ->
-          isErased && !mount.readOnly() ? privateVolume(mount) : namedVolume(mount, container);
+      case ANONYMOUS_VOLUME, VOLUME -> privateVolume(mount);
       case HOST_PATH -> bind(mount);
       case BOUND_VOLUME -> hasFiles(Path.of(mount.source())) ? bind(mount) : privateVolume(mount);
       case EXTERNAL_VOLUME, HOST_RESOURCE ->
@@ -112,14 +113,15 @@ record ServiceContainers(Map<String, Service> services, ImageResolver images) {
     };
   }
 
-  private ContainerMount namedVolume(ServiceMount mount, String container) {
-    SharedVolumes volumes = new SharedVolumes(services);
-    if (!volumes.isShared(mount.source())) {
-      return privateVolume(mount);
+  private static ContainerMount shared(ServiceMount mount, Service service, SharedVolumes volumes) throws IOException {
+    boolean hasDiskFaults = volumes.hasDiskFaults(mount, service);
+    if (!mount.isHostData()) {
+      return new ContainerMount.SharedVolume(mount.target(), mount.source(), mount.readOnly(), !mount.options().noCopy(), hasDiskFaults);
     }
-    boolean hasDiskFaults = volumes.lastWriters(mount.source()).equals(List.of(container));
-    return new ContainerMount.SharedVolume(
-        mount.target(), mount.source(), mount.readOnly(), !mount.options().noCopy(), hasDiskFaults);
+    Path source = Path.of(mount.source());
+    Path root = volumes.rootOf(mount);
+    boolean copiesImage = mount.kind() == ServiceMount.Kind.BOUND_VOLUME && !mount.options().noCopy() && !hasFiles(source);
+    return new ContainerMount.SharedVolume(mount.target(), volumes.copyName(mount), mount.readOnly(), copiesImage, hasDiskFaults, new ContainerMount.HostFiles(root, root.relativize(source)));
   }
 
   private static ContainerMount privateVolume(ServiceMount mount) {

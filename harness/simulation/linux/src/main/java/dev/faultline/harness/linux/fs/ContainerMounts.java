@@ -148,6 +148,7 @@ final class ContainerMounts {
     Entry mount = find(path, entries);
     ContainerMount request = mount == null ? null : requests.get(mount.target);
     return request instanceof ContainerMount.Bind
+        || (request instanceof ContainerMount.SharedVolume shared && shared.hostFiles() != null)
         || request instanceof ContainerMount.Data
         || request instanceof ContainerMount.Output;
   }
@@ -230,8 +231,8 @@ final class ContainerMounts {
               storage.volume(target, volume.copiesImage() ? original : null);
           case ContainerMount.SharedVolume volume -> {
             Path shared =
-                storage.sharedVolume(target, volume.name(), volume.copiesImage() ? original : null);
-            if (volume.hasDiskFaults() && !volume.isReadOnly()) {
+                storage.sharedVolume(target, volume, volume.copiesImage() ? original : null);
+            if (volume.hasDiskFaults() && !volume.isReadOnly() && Files.isDirectory(shared)) {
               sharedDiskMounts.add(
                   new DiskMount(ROOT.relativize(target), shared, shared, newSource()));
             }

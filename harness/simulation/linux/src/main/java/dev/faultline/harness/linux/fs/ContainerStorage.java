@@ -158,9 +158,18 @@ public final class ContainerStorage {
   }
 
   /** Returns a volume of the cluster. If it is empty, it becomes a copy of {@code original}. */
-  Path sharedVolume(Path target, String name, @Nullable Path original) throws IOException {
-    Path volume = RootedPaths.resolve(data.resolveSibling("volumes.d"), name);
-    sharedVolumes.put(target, volume);
+  Path sharedVolume(Path target, ContainerMount.SharedVolume mount, @Nullable Path original) throws IOException {
+    Path volume = RootedPaths.resolve(data.resolveSibling("volumes.d"), mount.name());
+    ContainerMount.HostFiles hostFiles = mount.hostFiles();
+    if (hostFiles != null) {
+      if (Files.notExists(volume, NOFOLLOW_LINKS)) {
+        copyOfHostFiles(hostFiles.root(), volume);
+      }
+      volume = RootedPaths.resolve(volume, hostFiles.subpath().toString());
+    }
+    if (hostFiles == null || !mount.isReadOnly()) { // A read-only bind is no data, and may be a secret.
+      sharedVolumes.put(target, volume);
+    }
     fillIfEmpty(volume, original);
     return volume;
   }
@@ -168,7 +177,13 @@ public final class ContainerStorage {
   /** Copies each shared volume to its path in the container, below {@code root}. */
   public void copySharedVolumes(Path root) throws IOException {
     for (Map.Entry<Path, Path> volume : sharedVolumes.entrySet()) {
-      SparseCopy.copyTree(volume.getValue(), RootedPaths.resolve(root, volume.getKey().toString()));
+      Path copy = RootedPaths.resolve(root, volume.getKey().toString());
+      Path source = volume.getValue();
+      // Through an outer mount, a container may have removed the source or made it a link.
+      if (Files.exists(source) && source.toRealPath().equals(source)) {
+        Files.createDirectories(copy.resolveSibling(""));
+        SparseCopy.copyTree(source, copy);
+      }
     }
   }
 
