@@ -236,10 +236,17 @@ private static boolean concernsFix(CheckResult result) { return !Property.allIn(
     return tally.plus(run.kinds().stream().anyMatch(finding::resembles), verdict, run.kinds());
   }
 
-  /** Returns the run's verdict, or UNKNOWN if it is VALID but lacks a part of every trigger. */
+  /**
+ * Returns the ids of the steps that took effect, or that another stands in for. Timing decides whether a call fault finds its call, and which one that is. Any of the same kind on the same link is therefore as good.
+ */
+static List<String> coveredSteps(FaultPlan plan, List<FaultStep> effective) {
+ return plan.steps().stream().filter(step -> effective.stream().anyMatch(other -> other.id().equals(step.id())
+   || (step.fault().kind().isCallFault() && step.fault().kind().equals(other.fault().kind()) && step.fault().target().equals(other.fault().target())))).map(FaultStep::id).toList(); }
+
+/** Returns the run's verdict, or UNKNOWN if it is VALID but lacks a part of every trigger. */
   private Verdict verdict(ObservedRun run, Predicate<FaultStep> targetsExpectedSite) {
     List<String> effective =
-        run.effectiveSteps().stream().filter(targetsExpectedSite).map(FaultStep::id).toList();
+        coveredSteps(plan, run.effectiveSteps().stream().filter(targetsExpectedSite).toList());
     List<String> missing =
         triggers.stream()
             .map(trigger -> trigger.stream().filter(id -> !effective.contains(id)).toList())

@@ -31,4 +31,16 @@ class EvidenceTest {
 
     assertThat(verdict instanceof Verdict.Valid).isEqualTo(isPass);
   }
+
+@Test void onlyACallFaultOfTheSameKindAndLinkStandsInForAnother() {
+FaultPlan plan = new PlanJson().read("""
+  {"version": 1, "steps": [
+    {"id": "a", "at": "1s", "for": "1s", "fault": "lost-reply:app-db", "exchange": 1},
+    {"id": "b", "at": "2s", "for": "1s", "fault": "kill:all"},
+    {"id": "c", "at": "4s", "for": "1s", "fault": "lost-reply:app-db", "exchange": 2},
+    {"id": "d", "at": "5s", "for": "1s", "fault": "lost-reply:worker-db", "exchange": 1},
+    {"id": "e", "at": "6s", "for": "1s", "fault": "failed-call:app-db", "exchange": 1},
+    {"id": "f", "at": "7s", "for": "1s", "fault": "kill:all"}]}
+  """, "plan");
+assertThat(Evidence.coveredSteps(plan, plan.steps().subList(0, 2))).containsExactly("a", "b", "c"); }
 }
