@@ -20,6 +20,7 @@
         <include>CONTRIBUTING.md</include>
         <include>LICENSE</include>
         <include>README.md</include>
+        <include>THIRD-PARTY-NOTICES.txt</include> <!-- Written by .ci/release. -->
         <include>checkers/src/main/java/**/package-info.java</include>
         <include>docker/README.md</include>
         <include>docker/compose.yaml</include>
