@@ -1,9 +1,9 @@
 # Sourced by ./mvnw, ./faultline and other scripts to find a suitable Java, regardless of which `java` is on the PATH.
 #
 #   jdk_find NAME MIN [java]   Exports JAVA_HOME. Keeps its value if that is a JDK of version MIN or later. Otherwise
-#                              picks the newest JDK in the usual installation directories, or else the one on the PATH.
+#                              picks the best JDK in the usual installation directories, or else the one on the PATH.
 #                              With `java`, a JRE is accepted too. NAME is the prefix of the error message.
-#                              Sets jdk_newest to the version, as jdk_version prints it.
+#                              Sets jdk_chosen to the version, as jdk_version prints it.
 #   jdk_flags                  Prints the flags common to all Faultline JVMs, if the JVM in JAVA_HOME supports them.
 
 # Maven stores its downloads in the home directory, but cron and systemd may leave HOME unset.
@@ -45,7 +45,8 @@ jdk_read_version() {
   done <"$1/release"
 }
 
-# jdk_consider DIRECTORY: selects the directory if it holds the newest suitable Java seen so far.
+# jdk_consider DIRECTORY: selects the directory if it holds the best suitable Java seen so far. That is the newest,
+# except that 25 beats later versions, which the Java simulator does not support.
 jdk_consider() {
   [ -n "$1" ] || return 0
   jdk_read_version "$1"
@@ -54,10 +55,12 @@ jdk_consider() {
     '') return 0 ;;
     2500000[0-2]) jdk_unfit=" (not 25.0.0 to 25.0.2, which corrupt memory: JDK-8377811)" ;; # The GC may move pinned objects.
     *)
+      jdk_rank=$((jdk_here / 1000000 == 25 ? jdk_here + 1000000000 : jdk_here))
       if [ "$jdk_here" -lt "$jdk_least" ]; then
         jdk_unfit=${jdk_unfit:-" ($1 is Java $((jdk_here / 1000000)))"}
-      elif [ "$jdk_here" -gt "$jdk_newest" ]; then
-        jdk_newest=$jdk_here
+      elif [ "$jdk_rank" -gt "$jdk_best_rank" ]; then
+        jdk_best_rank=$jdk_rank
+        jdk_chosen=$jdk_here
         jdk_home=$1
       fi
       ;;
@@ -87,10 +90,11 @@ jdk_install_command() (
 jdk_find() {
   jdk_least=$(($2 * 1000000))
   jdk_program=${3:-javac}
-  jdk_newest=0
+  jdk_best_rank=0
   jdk_home=
   jdk_unfit=
   jdk_consider "${JAVA_HOME:-}"
+  jdk_objection=${jdk_unfit:-" (${JAVA_HOME:-} lacks bin/$jdk_program or the file 'release')"}
   if [ -z "$jdk_home" ]; then
     for jdk_dir in "${JAVA_HOME_25_X64:-}" "${JAVA_HOME_25_ARM64:-}" "${JAVA_HOME_21_X64:-}" "${JAVA_HOME_21_ARM64:-}" \
       /usr/lib/jvm/* /opt/java/* /opt/jdk* "$HOME"/.sdkman/candidates/java/* "$HOME"/.jdks/* \
@@ -109,8 +113,35 @@ jdk_find() {
     printf 'Set JAVA_HOME to one, or install one:\n  %s\n' "$(jdk_install_command "$2")" >&2
     return 1
   fi
+  if [ "${JAVA_HOME:-$jdk_home}" != "$jdk_home" ]; then
+    echo "$1: ignoring JAVA_HOME, which must be Java $2 or later$jdk_objection; using $jdk_home" >&2
+  fi
   JAVA_HOME=$jdk_home
   export JAVA_HOME
+}
+
+# jdk_read_memory [ROOT]: sets jdk_memory_mb to the machine's memory, or to the lowest limit of the enclosing cgroups
+# (version 1 or 2). It is empty on systems other than Linux.
+jdk_read_memory() {
+  jdk_memory_mb=
+  [ -r "${1:-}/proc/meminfo" ] && [ -r "${1:-}/proc/self/cgroup" ] || return 0
+  read -r _ jdk_amount _ <"${1:-}/proc/meminfo" || return 0
+  jdk_memory_mb=$((jdk_amount / 1024))
+  while IFS=: read -r _ jdk_controller jdk_group; do
+    case $jdk_controller in
+      '') jdk_file=memory.max ;;
+      memory) jdk_file=memory.limit_in_bytes ;;
+      *) continue ;;
+    esac
+    jdk_group=/$jdk_group/
+    while [ -n "$jdk_group" ]; do
+      jdk_group=${jdk_group%/*}
+      read -r jdk_amount 2>/dev/null <"${1:-}/sys/fs/cgroup/$jdk_controller$jdk_group/$jdk_file" || continue
+      if [ "$jdk_amount" != max ] && [ $((jdk_amount >> 20)) -lt "$jdk_memory_mb" ]; then
+        jdk_memory_mb=$((jdk_amount >> 20))
+      fi
+    done
+  done <"${1:-}/proc/self/cgroup"
 }
 
 jdk_flags() {

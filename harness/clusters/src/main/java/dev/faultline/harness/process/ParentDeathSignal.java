@@ -1,5 +1,9 @@
 package dev.faultline.harness.process;
 
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import dev.faultline.harness.ExternalCommand;
+import java.io.IOException;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.machine.Program;
 import java.nio.file.Path;
@@ -27,7 +31,11 @@ public final class ParentDeathSignal {
    */
   private static final String SIGNAL_VARIABLE = "FAULTLINE_PARENT_DEATH_SIGNAL";
 
-  private ParentDeathSignal() {}
+  private static final Duration HELP_TIMEOUT = Duration.ofSeconds(30);
+
+private static @Nullable String setprivHelp;
+
+private ParentDeathSignal() {}
 
   /**
    * Returns {@code launch} wrapped so that it receives SIGKILL when its parent dies, or unchanged
@@ -61,7 +69,7 @@ public final class ParentDeathSignal {
 
   private static List<String> withParentDeathSignal(String signal, List<String> command) {
     Optional<Path> setpriv = SETPRIV.onPath();
-    if (setpriv.isEmpty()) {
+    if (setpriv.isEmpty() || !supportsSignal(setpriv.get())) {
       return command;
     }
     List<String> argv =
@@ -69,4 +77,12 @@ public final class ParentDeathSignal {
     argv.addAll(command);
     return argv;
   }
+
+/** BusyBox has a program of the same name without this option. */
+private static synchronized boolean supportsSignal(Path setpriv) {
+ try {
+  if (setprivHelp == null) { setprivHelp = new ExternalCommand(List.of(setpriv.toString(), "--help"), HELP_TIMEOUT).run().output(); }
+  return setprivHelp.contains("--pdeathsig");
+ } catch (IOException unused) { return false; }
+}
 }
