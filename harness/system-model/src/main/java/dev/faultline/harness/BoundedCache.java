@@ -1,5 +1,6 @@
 package dev.faultline.harness;
 
+import com.google.common.hash.Hashing;
 import com.google.common.base.Preconditions;
 import com.google.common.io.MoreFiles;
 import com.google.common.math.LongMath;
@@ -40,11 +41,12 @@ import org.jspecify.annotations.Nullable;
  * is killed. Byte 0 admits one {@link Update} at a time. Each key has another byte, which its users
  * lock shared, and which must be locked exclusively to delete the entry.
  *
- * @param directory the parent of the entries, each of which is named by a hexadecimal checksum
+ * @param directory the parent of the entries
+ * @param keyPattern matches the names of the entries; other files are left alone
  */
-public record BoundedCache(Path directory, long maxBytes) {
+public record BoundedCache(Path directory, long maxBytes, Pattern keyPattern) {
   private static final int BLOCK_BYTES = 4096;
-  private static final Pattern KEY = Pattern.compile("[0-9a-f]{32,64}");
+  private static final Pattern CHECKSUM = Pattern.compile("[0-9a-f]{32,64}");
   private static final int POSITION_DIGITS = 15;
   private static final long UPDATE_POSITION = 0;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -55,7 +57,10 @@ public record BoundedCache(Path directory, long maxBytes) {
   /** The shared locks of this process, by entry. */
   private static final Map<Path, FileLock> ACQUIRED = new HashMap<>();
 
-  /** Tests whether an entry still has all of its files. */
+  /** Creates a cache whose keys are hexadecimal checksums. */
+public BoundedCache(Path directory, long maxBytes) { this(directory, maxBytes, CHECKSUM); }
+
+/** Tests whether an entry still has all of its files. */
   @FunctionalInterface
   public interface Validator {
     boolean isIntact(Path entry) throws IOException;
@@ -68,7 +73,7 @@ public record BoundedCache(Path directory, long maxBytes) {
    * @param validator is not asked about an entry that this process has already acquired
    */
   public Optional<Path> acquire(String key, Validator validator) throws IOException {
-    Preconditions.checkArgument(KEY.matcher(key).matches(), "invalid key: %s", key);
+    Preconditions.checkArgument(keyPattern.matcher(key).matches(), "invalid key: %s", key);
     if (!Files.isDirectory(directory.resolve(key))) {
       return Optional.empty();
     }
@@ -96,14 +101,30 @@ public record BoundedCache(Path directory, long maxBytes) {
     }
   }
 
-  /** Returns the keys of the present entries. */
+  /** Returns whether the entry exists, and acquires it, unless the cache is read-only. */
+public boolean tryUse(String key) {
+ try { return acquire(key, unused -> true).isPresent(); }
+ catch (IOException unused) { return Files.isDirectory(directory.resolve(key)); }
+}
+
+/** Moves {@code content} into the cache unless the entry exists, and acquires the entry. */
+public void addIfAbsent(String key, Path content) throws IOException {
+ try (Update update = beginUpdate(() -> {})) {
+  if (!tryUse(key)) { update.add(key, content); }
+ } catch (IOException unused) {
+  // Locking or eviction is impossible, as in a cache that is shared with another user.
+  if (!Files.isDirectory(directory.resolve(key))) { Files.move(content, directory.resolve(key), StandardCopyOption.ATOMIC_MOVE); }
+ }
+}
+
+/** Returns the keys of the present entries. */
   public List<String> keys() throws IOException {
     if (!Files.isDirectory(directory)) {
       return List.of();
     }
     return MoreFiles.listFiles(directory).stream()
         .map(entry -> String.valueOf(entry.getFileName()))
-        .filter(KEY.asMatchPredicate())
+        .filter(keyPattern.asMatchPredicate())
         .toList();
   }
 
@@ -217,7 +238,8 @@ public record BoundedCache(Path directory, long maxBytes) {
   }
 
   private static long positionOf(String key) {
-    return UPDATE_POSITION + 1 + Long.parseLong(key.substring(0, POSITION_DIGITS), 16);
+    String checksum = CHECKSUM.matcher(key).matches() ? key : Hashing.sha256().hashUnencodedChars(key).toString();
+return UPDATE_POSITION + 1 + Long.parseLong(checksum.substring(0, POSITION_DIGITS), 16);
   }
 
   /** Returns null if this or another process holds a conflicting lock. */

@@ -28,7 +28,10 @@ public record CompiledSource(Path directory, String mainClass) {
 
   private static final Pattern PACKAGE = Pattern.compile("(?m)^package\\s+([\\w.]+)\\s*;");
 
-  /** Thrown when compilation fails. The message is the compiler's output. */
+  private static final Pattern CACHE_KEY = Pattern.compile("[0-9a-f-]{36}");
+private static final long MAX_CACHE_BYTES = 64L << 20;
+
+/** Thrown when compilation fails. The message is the compiler's output. */
   public static final class DoesNotCompileException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -56,11 +59,10 @@ public record CompiledSource(Path directory, String mainClass) {
     Matcher packageDeclaration = PACKAGE.matcher(Files.readString(source));
     String packagePrefix = packageDeclaration.find() ? packageDeclaration.group(1) + "." : "";
     String simpleName = source.getFileName().toString().replaceFirst("\\.java$", "");
-    Path cacheEntry = cache.resolve(cacheKey(source, classPathFingerprint + extraOptions));
+    BoundedCache entries = new BoundedCache(cache, MAX_CACHE_BYTES, CACHE_KEY);
+String key = cacheKey(source, classPathFingerprint + extraOptions);
     return new CompiledSource(
-        Files.isDirectory(cacheEntry)
-            ? cacheEntry
-            : compile(source, classPath, cacheEntry, extraOptions),
+        entries.tryUse(key) ? cache.resolve(key) : compile(source, classPath, entries, key, extraOptions),
         packagePrefix + simpleName);
   }
 
@@ -86,11 +88,11 @@ public record CompiledSource(Path directory, String mainClass) {
   }
 
   /**
-   * Compiles the source and returns the output directory: {@code cacheEntry}, or else a temporary
+   * Compiles the source and returns the output directory: the cache entry, or else a temporary
    * directory that is deleted when this JVM exits.
    */
   private static Path compile(
-      Path source, String classPath, Path cacheEntry, List<String> extraOptions)
+      Path source, String classPath, BoundedCache cache, String key, List<String> extraOptions)
       throws IOException, DoesNotCompileException {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     if (compiler == null) {
@@ -99,7 +101,7 @@ public record CompiledSource(Path directory, String mainClass) {
               + System.getProperty("java.home")
               + " has no compiler; set JAVA_HOME to a full JDK, or compile the source yourself");
     }
-    Path workDirectory = createWorkDirectory(directoryOf(cacheEntry));
+    Path workDirectory = createWorkDirectory(cache.directory());
     StringWriter diagnostics = new StringWriter();
     List<String> options = new ArrayList<>(extraOptions);
     options.addAll(
@@ -122,8 +124,9 @@ public record CompiledSource(Path directory, String mainClass) {
       FileTree.deleteOnExit(workDirectory); // No effect if the move below succeeds.
     }
     try {
-      return Files.move(workDirectory, cacheEntry, StandardCopyOption.ATOMIC_MOVE);
-    } catch (IOException unused) { // Another run cached them first, or the cache is unavailable.
+      cache.addIfAbsent(key, workDirectory);
+return cache.directory().resolve(key);
+    } catch (IOException unused) { // The cache is unavailable.
       return workDirectory;
     }
   }
@@ -143,9 +146,8 @@ public record CompiledSource(Path directory, String mainClass) {
       all.append(entry);
       if (Files.exists(Path.of(entry))) {
         try (Stream<Path> files = Files.walk(Path.of(entry))) { // For a JAR, yields just that file.
-          files
-              .sorted()
-              .map(Path::toFile)
+          // Each use of a cache entry changes the time of its directory.
+files.filter(Files::isRegularFile).sorted().map(Path::toFile)
               .forEach(file ->
                   all.append(file).append(' ').append(file.length()).append(file.lastModified()));
         }

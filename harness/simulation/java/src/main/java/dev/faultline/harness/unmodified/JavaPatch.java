@@ -1,5 +1,7 @@
 package dev.faultline.harness.unmodified;
 
+import java.util.regex.Pattern;
+import dev.faultline.harness.BoundedCache;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.unmodified.hooks.Classes;
 import dev.faultline.harness.unmodified.hooks.FileHooks;
@@ -100,7 +102,10 @@ final class JavaPatch {
           SocketHooks.class,
           Threads.class);
 
-  private static final String JDK_ACCESSOR_CLASS = Type.getInternalName(Jdk.class);
+  private static final Pattern CACHE_KEY = Pattern.compile("java-\\d.*-[0-9a-f]{1,8}");
+private static final long MAX_CACHE_BYTES = 64L << 20;
+
+private static final String JDK_ACCESSOR_CLASS = Type.getInternalName(Jdk.class);
 
   /**
    * The name of the hosts file in the patch directory. It is the nodes' only source of host names.
@@ -134,20 +139,18 @@ final class JavaPatch {
    * @throws UnsupportedJdkException if this JDK lacks a member that must be patched
    */
   static Path getOrCreate(Path cache) throws IOException, UnsupportedJdkException {
-    Path folder = cache.resolve("java-" + Runtime.version() + "-" + Long.toHexString(checksum()));
-    if (Files.isDirectory(folder)) {
+    String key = "java-" + Runtime.version() + "-" + Long.toHexString(checksum());
+Path folder = cache.resolve(key);
+BoundedCache patches = new BoundedCache(cache, MAX_CACHE_BYTES, CACHE_KEY);
+if (patches.tryUse(key)) {
       return folder;
     }
     Files.createDirectories(cache);
     Path staging = Files.createTempDirectory(cache, "java-");
     try {
       new JavaPatch(staging).writePatch();
-      Files.move(staging, folder, StandardCopyOption.ATOMIC_MOVE);
-    } catch (FileSystemException e) {
-      if (!Files.isDirectory(folder)) { // Otherwise another JVM has created it first.
-        throw e;
-      }
-    } finally {
+      patches.addIfAbsent(key, staging);
+} finally {
       FileTree.delete(staging);
     }
     return folder;

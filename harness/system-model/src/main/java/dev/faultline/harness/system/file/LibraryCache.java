@@ -1,5 +1,7 @@
 package dev.faultline.harness.system.file;
 
+import dev.faultline.harness.BoundedCache;
+import java.util.regex.Pattern;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
@@ -9,7 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -26,7 +28,10 @@ import java.util.Set;
 final class LibraryCache {
 
   private static final String BUILD_INFIX = "_build_";
-  private static final Duration MAX_SUPERSEDED_AGE = Duration.ofDays(7);
+  private static final long MAX_CACHE_BYTES = 2L << 30;
+
+/** Matches all but the indexes, the lock file and temporary directories. */
+private static final Pattern ENTRY_NAME = Pattern.compile("(?!\\.(lock|staging|fetching-\\d+)$).*(?<!\\.index)");
 
   interface Resolver {
     /** Copies the libraries to the new directory {@code jars}, and returns their origins. */
@@ -38,7 +43,8 @@ final class LibraryCache {
   /** Returns the directory in {@code cache} with the current jars of the libraries {@code name}. */
   synchronized Path get(Path cache, String name, Resolver resolver) throws IOException {
     Path index = cache.resolve(name + ".index");
-    Optional<Path> current = readIfCurrent(index);
+    BoundedCache entries = new BoundedCache(cache, MAX_CACHE_BYTES, ENTRY_NAME);
+Optional<Path> current = readIfCurrent(index).filter(entries::tryUse).map(cache::resolve);
     if (current.isPresent()) {
       return current.get();
     }
@@ -50,28 +56,21 @@ final class LibraryCache {
       String checksum = checksum(jars);
       // A simulated program can see the path, so releases have the same one on every machine.
       Path target = cache.resolve(name);
-      if (hasSnapshot(lines) || (Files.exists(target) && !checksum(target).equals(checksum))) {
+      if (hasSnapshot(lines) || (entries.tryUse(name) && !checksum(target).equals(checksum))) {
         target = cache.resolve(name + BUILD_INFIX + checksum);
       }
-      try {
-        Files.move(jars, target, StandardCopyOption.ATOMIC_MOVE);
-      } catch (IOException e) {
-        if (!Files.isDirectory(target)) { // Otherwise it is there already.
-          throw e;
-        }
-      }
+      entries.addIfAbsent(String.valueOf(target.getFileName()), jars);
       lines.addFirst(String.valueOf(target.getFileName()));
       Files.move(Files.write(work.resolve("index"), lines), index, StandardCopyOption.ATOMIC_MOVE);
       resolved.add(index);
-      Files.setLastModifiedTime(target, Files.getLastModifiedTime(index));
-      deleteOldBuilds(cache, name, target.toFile().lastModified());
+      
       return target;
     } finally {
       FileTree.deleteOnExit(work);
     }
   }
 
-  private Optional<Path> readIfCurrent(Path index) throws IOException {
+  private Optional<String> readIfCurrent(Path index) throws IOException {
     List<String> lines = Files.exists(index) ? Files.readAllLines(index) : List.of();
     if (lines.isEmpty() || (hasSnapshot(lines) && !resolved.contains(index))) {
       return Optional.empty();
@@ -82,7 +81,7 @@ final class LibraryCache {
         return Optional.empty();
       }
     }
-    return Optional.of(index.resolveSibling(lines.getFirst())).filter(Files::isDirectory);
+    return Optional.of(lines.getFirst());
   }
 
   private static boolean hasSnapshot(List<String> stamps) {
@@ -108,12 +107,5 @@ final class LibraryCache {
     return all.hash().toString().substring(0, 16);
   }
 
-  private static void deleteOldBuilds(Path cache, String name, long nowMillis) throws IOException {
-    for (Path build : MoreFiles.listFiles(cache)) {
-      if (String.valueOf(build.getFileName()).startsWith(name + BUILD_INFIX)
-          && nowMillis - build.toFile().lastModified() > MAX_SUPERSEDED_AGE.toMillis()) {
-        FileTree.delete(build);
-      }
-    }
-  }
+
 }
