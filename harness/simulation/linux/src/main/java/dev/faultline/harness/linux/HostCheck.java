@@ -1,5 +1,7 @@
 package dev.faultline.harness.linux;
 
+import java.util.ArrayList;
+import dev.faultline.harness.simulation.programs.ScratchFolder;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.linux.fs.Confinement;
@@ -25,7 +27,7 @@ final class HostCheck {
   /** The result of the first successful check. A hunt asks before each run. */
   private static @Nullable Confinement confinement;
 
-  private static boolean canRunContainers;
+  private static @Nullable Path containerScratchParent;
 
   /** An experiment that needs a tracer thread and an empty directory. */
   private interface Probe {
@@ -54,15 +56,13 @@ final class HostCheck {
   }
 
   /**
-   * Checks that programs can run inside images.
+   * Checks that programs can run inside images, and returns a directory that can hold their writable layers. An overlay cannot, nor can a tmpfs before Linux 6.6.
    *
    * @throws EnvironmentException if the host forbids user namespaces, or cannot mount an overlay in
    *     one
    */
-  static synchronized void requireContainers() throws EnvironmentException {
-    if (canRunContainers) {
-      return;
-    }
+  static synchronized Path requireContainers() throws EnvironmentException {
+    if (containerScratchParent != null) { return containerScratchParent; }
     if (require() != Confinement.NAMESPACES) {
       throw new EnvironmentException(
           "simulating an image requires user namespaces, which this machine does not allow",
@@ -71,13 +71,16 @@ final class HostCheck {
               + " with --security-opt seccomp=unconfined --security-opt apparmor=unconfined."
               + " Or use --cluster docker.");
     }
-    IOException failure = attempt(HostCheck::mountOverlay);
-    if (failure != null) {
-      throw new EnvironmentException(
-          "cannot mount the writable layer of a simulated image: " + failure.getMessage(),
-          "Use Linux 6.6 or later with the module 'overlay' loaded, or use --cluster docker.");
-    }
-    canRunContainers = true;
+    List<String> failures = new ArrayList<>();
+try {
+ for (Path parent : ScratchFolder.possibleParents()) {
+  IOException failure = attempt(parent, HostCheck::mountOverlay);
+  if (failure == null) { containerScratchParent = parent; return parent; }
+  failures.add("in " + parent + ", " + failure.getMessage());
+ }
+} catch (IOException e) { failures.add(e.toString()); }
+throw new EnvironmentException("cannot mount the writable layer of a simulated image: " + String.join("; ", failures),
+"Start a container with --shm-size 2g, or before Linux 6.6 with --volume /var/tmp." + " Elsewhere, load the module 'overlay', and provide 1 GB on ext4 or XFS in /tmp or" + " /var/tmp. Or use --cluster docker.");
   }
 
   private static void mountOverlay(Path scratch) throws IOException {
@@ -116,14 +119,16 @@ final class HostCheck {
 
   /** Runs a program under a confinement. Returns why that failed, or null if it worked. */
   static @Nullable IOException tryConfinement(Confinement candidate) {
-    return attempt(scratch -> runBinTrueConfined(candidate, scratch));
+    Path shmDirectory = Path.of("/dev/shm"); // Runs use it too, so /tmp need not be writable.
+Path parent = Files.isWritable(shmDirectory) ? shmDirectory : Path.of(System.getProperty("java.io.tmpdir"));
+return attempt(parent, scratch -> runBinTrueConfined(candidate, scratch));
   }
 
-  private static @Nullable IOException attempt(Probe probe) {
+  private static @Nullable IOException attempt(Path parent, Probe probe) {
     try (TracerThread tracer = new TracerThread(() -> 0)) {
       tracer.run(() -> {
         try {
-          runInScratchDirectory(probe);
+          runInScratchDirectory(parent, probe);
         } catch (IOException e) {
           throw new UncheckedIOException(e);
         }
@@ -134,12 +139,8 @@ final class HostCheck {
     }
   }
 
-  private static void runInScratchDirectory(Probe probe) throws IOException {
-    Path shmDirectory = Path.of("/dev/shm"); // Runs use it too, so /tmp need not be writable.
-    Path scratch =
-        Files.isWritable(shmDirectory)
-            ? Files.createTempDirectory(shmDirectory, "faultline-check")
-            : Files.createTempDirectory("faultline-check");
+  private static void runInScratchDirectory(Path parent, Probe probe) throws IOException {
+    Path scratch = Files.createTempDirectory(parent, "faultline-check");
     try {
       probe.run(scratch);
     } finally {

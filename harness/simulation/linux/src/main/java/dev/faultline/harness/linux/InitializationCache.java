@@ -86,7 +86,7 @@ final class InitializationCache {
   private static Entry execute(NodeMachine.Setup setup, @Nullable Host host)
       throws EnvironmentException, IOException {
     if (scratch == null) {
-      scratch = ScratchFolder.openForManyRuns();
+      scratch = ScratchFolder.openForManyRuns(HostCheck.requireContainers());
     }
     ScratchFolder folder = scratch;
     if (ENTRIES.size() == MAX_ENTRIES) {

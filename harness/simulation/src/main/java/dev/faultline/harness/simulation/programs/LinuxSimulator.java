@@ -73,7 +73,7 @@ public record LinuxSimulator(
             platform(),
             context,
             host,
-            ScratchFolder.open(context.seed(), scratchSlot));
+            openScratchFolder(context.seed()));
     cluster.prepare(
         nodes,
         setup ->
@@ -92,4 +92,9 @@ public record LinuxSimulator(
       throws EnvironmentException {
     clients.runUntil(scheduler, isDone);
   }
+
+private ScratchFolder openScratchFolder(Seed seed) throws EnvironmentException, IOException {
+ boolean hasImages = system.exampleLayout().nodes().stream().anyMatch(node -> system.simulatedImageOf(node, options).isPresent());
+ return hasImages ? ScratchFolder.open(NodePrograms.require().containerScratchParent(), seed, scratchSlot) : ScratchFolder.open(seed, scratchSlot);
+}
 }

@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation.programs;
 
+import java.nio.file.Path;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
@@ -77,6 +78,9 @@ public interface NodePrograms {
    * @throws EnvironmentException if it cannot; the exception suggests a remedy
    */
   void checkContainers() throws EnvironmentException;
+
+/** Returns the directory in which the {@link ScratchFolder} of containers must be. */
+Path containerScratchParent() throws EnvironmentException;
 
   /**
    * Creates the machine factory for a cluster. It holds no resources until a program starts.

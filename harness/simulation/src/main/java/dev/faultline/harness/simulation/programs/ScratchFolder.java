@@ -1,5 +1,7 @@
 package dev.faultline.harness.simulation.programs;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.Seed;
@@ -137,12 +139,11 @@ public final class ScratchFolder implements AutoCloseable {
    * Opens a directory whose real path is derived from {@code seed}, so that it is the same in every
    * run, even alongside other simulations.
    */
-  static synchronized ScratchFolder open(Seed seed, int slot) throws IOException {
-    if (!hasDeletedLeftovers) {
-      sweep(parentDirectory());
-      hasDeletedLeftovers = true;
-    }
-    Path base = parentDirectory();
+  static ScratchFolder open(Seed seed, int slot) throws IOException { return open(parentDirectory(), seed, slot); }
+
+/** Opens the directory of {@code seed} in {@code base}, one of the {@link #possibleParents}. */
+static synchronized ScratchFolder open(Path base, Seed seed, int slot) throws IOException {
+if (!hasDeletedLeftovers) { sweepAbandoned(); hasDeletedLeftovers = true; }
     int first = numberOf(seed, slot);
     LockedFolder parent = lockFirstFree(number -> seedFolder(base, number), first);
     latestParent = base;
@@ -157,12 +158,22 @@ public final class ScratchFolder implements AutoCloseable {
 
   /** Deletes the files of Linux programs whose simulating JVM was killed. */
   public static void sweepAbandoned() throws IOException {
-    sweep(parentDirectory());
-  }
+    for (Path parent : possibleParents()) { sweep(parent); } }
+
+/** Returns the usual parent directory, followed by those that can replace it if its file system is unsuitable. These have ample space, because a disk that is full only briefly goes unnoticed. */
+public static List<Path> possibleParents() throws IOException {
+ Set<Path> parents = new LinkedHashSet<>(List.of(parentDirectory()));
+ for (Path other : List.of(Path.of(System.getProperty("java.io.tmpdir")), Path.of("/var/tmp"))) {
+  if (Files.isReadable(other) && Files.isWritable(other) && other.toFile().getUsableSpace() >= PREFERRED_FREE_BYTES) { parents.add(other); }
+ }
+ return List.copyOf(parents);
+}
 
   /** Opens a directory that can outlive a run, because it does not occupy the path of a seed. */
-  public static synchronized ScratchFolder openForManyRuns() throws IOException {
-    Path base = parentDirectory();
+  public static ScratchFolder openForManyRuns() throws IOException { return openForManyRuns(parentDirectory()); }
+
+/** Opens such a directory in {@code base}, one of the {@link #possibleParents}. */
+public static synchronized ScratchFolder openForManyRuns(Path base) throws IOException {
     LockedFolder parent =
         lockFirstFree(
             number -> seedFolder(base, number), FIRST_SEED_FOLDER_NUMBER + 2 * SEED_FOLDER_COUNT);
@@ -209,7 +220,7 @@ public final class ScratchFolder implements AutoCloseable {
         boolean isInMemory = latestParent.equals(DEV_SHM);
         throw new EnvironmentException(
             "the files of the simulated nodes have filled "
-                + (isInMemory ? DEV_SHM : System.getProperty("java.io.tmpdir")),
+                + latestParent,
             isInMemory
                 ? "Enlarge it, for example with 'docker run --shm-size=2g'."
                 : "Free some space, or make " + DEV_SHM + " larger than 1 GB.");
