@@ -19,7 +19,7 @@ record JournalStore(SimulatedMachine machine) implements RaftStore {
 
   /** A journal entry: one update to the persistent state. */
   private interface Change {
-    void in(StoredState state);
+    void applyTo(StoredState state);
   }
 
   /**
@@ -28,7 +28,7 @@ record JournalStore(SimulatedMachine machine) implements RaftStore {
    */
   Optional<RestoredRaftState> restored() {
     StoredState state = new StoredState();
-    machine.journal().entries().forEach(entry -> ((Change) entry).in(state));
+    machine.journal().entries().forEach(entry -> ((Change) entry).applyTo(state));
     return state.restored();
   }
 
