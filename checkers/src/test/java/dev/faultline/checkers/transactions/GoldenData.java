@@ -1,5 +1,6 @@
 package dev.faultline.checkers.transactions;
 
+import java.util.Objects;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.faultline.checkers.json.Json;
@@ -51,7 +52,8 @@ public final class GoldenData {
   /** Returns a file or directory of third-party data. Skips the test if it is missing. */
   public static Path thirdParty(String name) {
     String named = System.getProperty("faultline.data", System.getenv("FAULTLINE_DATA"));
-    Path directory = named != null ? Path.of(named) : Path.of("..", "..", "shared", "data");
+    assumeTrue(named != null, "third-party data is missing: set FAULTLINE_DATA");
+Path directory = Path.of(Objects.requireNonNull(named));
     assumeTrue(Files.isReadable(directory.resolve(name)), "third-party data is missing: " + name);
     return directory.resolve(name);
   }
