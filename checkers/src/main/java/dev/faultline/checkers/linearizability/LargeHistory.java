@@ -1,5 +1,6 @@
 package dev.faultline.checkers.linearizability;
 
+import dev.faultline.checkers.history.Doubt;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
@@ -184,7 +185,9 @@ public final class LargeHistory {
               uncheckedEventCount));
     }
     CheckResult result = scan.observations.require(report.result());
-    return scan.doubt == null ? result : result.doubted(scan.doubt);
+    // The verdict becomes UNKNOWN if another interpretation of the file could change it.
+Doubt ambiguity = scan.doubt;
+return ambiguity == null ? result : result.doubted(ambiguity);
   }
 
   /**

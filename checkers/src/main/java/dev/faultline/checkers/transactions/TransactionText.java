@@ -32,7 +32,7 @@ record TransactionText(Transactions transactions) {
   String clientAndTimes(int transactionIndex) {
     Transaction t = transactions.get(transactionIndex);
     String client = "client " + t.process() + ", #" + t.invocation();
-    if (!transactions.hasTimes()) {
+    if (!transactions.hasDisplayableTimes()) {
       return client;
     }
     return client

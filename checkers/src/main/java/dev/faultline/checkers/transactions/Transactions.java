@@ -106,7 +106,7 @@ final class Transactions {
   /** Whether the events may have had another order, as when the file lacks invocations. */
   boolean hasUncertainOrder;
 
-  private boolean hasTimes;
+  private boolean hasDisplayableTimes;
 
   Transactions(Workload workload) {
     this.workload = workload;
@@ -117,7 +117,7 @@ final class Transactions {
   /** Adds a transaction. The micro-operations added next belong to it. */
   void begin(Transaction transaction) {
     all.add(transaction);
-    hasTimes |= transaction.completionNanos() >= TimeUnit.MILLISECONDS.toNanos(1);
+    hasDisplayableTimes |= transaction.completionNanos() >= TimeUnit.MILLISECONDS.toNanos(1);
     firstOperations.add(keyByOperation.size());
   }
 
@@ -377,9 +377,9 @@ final class Transactions {
     return operation < revisions.length ? revisions[operation] : 0;
   }
 
-  /** Returns whether any time would not be displayed as 0, as those of a logical clock are. */
-  boolean hasTimes() {
-    return hasTimes;
+  /** Returns whether a transaction completed at 1 ms or later. Smaller times, such as the ticks of a logical clock, would all be displayed as 0. */
+  boolean hasDisplayableTimes() {
+    return hasDisplayableTimes;
   }
 
   boolean hasRevisions() {

@@ -111,7 +111,7 @@ class ObjectAnomaliesTest {
     }
 
     @Test
-    void showsBesideWhatBothFindTwoReadersDifferentHalves() {
+    void reportsALongForkWhenBothReadsShareAnElement() {
       script.did(0, "add", "9").invoke(0, "add", "1").invoke(1, "add", "2");
       script.invoke(2, "read", "null").invoke(3, "read", "null").ok(2, "[9,1]").ok(3, "[9,2]");
       Sentences.check(ObjectAnomaly.LONG_FORK, violation("set", script));

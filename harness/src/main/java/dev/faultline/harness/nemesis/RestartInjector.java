@@ -111,7 +111,7 @@ final class RestartInjector extends Injector {
     }
     long deadlineNanos = context.access.loop.nowNanos() + gracePeriod().toNanos();
     context.reconciler.add(
-        fault.mayCrashTargets(true),
+        fault.withMayCrashTargets(true),
         result ->
             context.access.call(
                 () -> context.access.cluster.terminate(node),

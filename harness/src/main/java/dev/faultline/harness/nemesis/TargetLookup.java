@@ -110,7 +110,7 @@ final class TargetLookup {
     ActiveFault fault =
         step.selectedFault()
             .resolve(definition.id(), context.access.roles, leader == null ? null : leader.node())
-            .mayCrashTargets(offer.filter(OfferedFault::mayCrashNodes).isPresent());
+            .withMayCrashTargets(offer.filter(OfferedFault::mayCrashNodes).isPresent());
     String leaderDetail =
         leader == null
             ? ""

@@ -40,7 +40,7 @@ public record ActiveFault(
   }
 
   /** Returns a copy that records whether the fault may make its targets exit. */
-  public ActiveFault mayCrashTargets(boolean mayCrash) {
+  public ActiveFault withMayCrashTargets(boolean mayCrash) {
     return new ActiveFault(id, fault, targets, links, mayCrash);
   }
 

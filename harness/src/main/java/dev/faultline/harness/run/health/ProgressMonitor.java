@@ -52,7 +52,7 @@ public final class ProgressMonitor {
    */
   private static final Duration BACKGROUND_FAULT_TIME = Duration.ofSeconds(15);
 
-  /** At first, every node is at position 0, like a witness. */
+  /** How long to wait before a node at log position 0 may count as a witness, which stores no data. Every node starts at that position. */
   private static final Duration WITNESS_TIME = Duration.ofSeconds(5);
 
   /** The run that is monitored. */
@@ -80,7 +80,7 @@ public final class ProgressMonitor {
       Duration recoveryTimeout,
       boolean checksCatchUp) {}
 
-  /** How long a write and a lagging node have been awaited; 0 for a wait that is still ordinary. */
+  /** How long a write and a lagging node have been awaited; 0 until the wait exceeds the usual time of an election. */
   private record Waits(long stallNanos, long lagNanos) {
     static final Waits NONE = new Waits(0, 0);
   }
@@ -174,7 +174,7 @@ public final class ProgressMonitor {
     }
   }
 
-  /** Returns whether a fault that began now could keep the check from ever taking effect. */
+  /** Returns whether the check still waits for its first successful probe, or for the nodes to agree on the membership. A fault injected now could prevent both. */
   public boolean awaitsPreconditions() {
     return isStarted && !(hasProbeSucceeded && membership.isReached());
   }
@@ -200,14 +200,14 @@ public final class ProgressMonitor {
     host.setFillerSuspended(false);
   }
 
-  /** Takes a poll of the nodes' statuses into account. */
+  /** Records the nodes' latest statuses. */
   public void observe(ClusterView view) {
     statuses = view.statuses();
     Positions.of(statuses).withoutWitnesses(members).reportTo(judge, scheduler.nowNanos());
     membership.observe(view);
   }
 
-  /** Takes a write into account; {@code outcome} is null if it had none in time. */
+  /** Records the outcome of a write, which is null if the write timed out. */
   public void writeFinished(String node, @Nullable Outcome outcome) {
     if (outcome != null) {
       driverStalls.observe(node, /* isReadOnly= */ false, outcome);

@@ -22,8 +22,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Detects coverage points in one incarnation of a Raft node: situations that some bug requires, and
- * that not every run produces. The node's {@link RaftLogModel} supplies the state of its log before
+ * Detects coverage points between the start of a Raft node and its next crash. A coverage point is a rare protocol event that can trigger a bug, such as a split vote. The node's {@link RaftLogModel} supplies the state of its log before
  * each step.
  */
 final class RaftCoveragePoints {
@@ -56,7 +55,7 @@ final class RaftCoveragePoints {
     SNAPSHOT_LATE("a snapshot came when its follower had caught up"),
     OVERWRITTEN_AFTER_SNAPSHOT("entries that followed a snapshot were overwritten");
 
-    /** The description shown to users. */
+    /** The description shown to users. It also identifies the point in stored hunts. */
     final String text;
 
     Point(String text) {
