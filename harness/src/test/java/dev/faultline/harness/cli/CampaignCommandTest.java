@@ -372,7 +372,7 @@ class CampaignCommandTest {
 
   private StoredCampaign campaign(String out, String... options) throws IOException {
     Ran ran = start(out, options);
-    assertThat(ran.status()).as(ran.err()).isIn(0, 2); // So short a run may prove nothing.
+    assertThat(ran.status()).as(ran.out() + ran.err()).isZero();
     return CampaignDirectory.open(directory.resolve(out));
   }
 

@@ -28,7 +28,7 @@ class RunEventsTest {
   private String events(String seed) throws Exception {
     Path file = directory.resolve("events.txt");
     Ran ran = simulated("simulated", seed, file);
-    assertThat(ran.status()).as("so short a run may prove nothing").isIn(0, 2);
+    assertThat(ran.status()).as("the run is too short for its faults").isEqualTo(2);
     return Files.readString(file);
   }
 

@@ -97,7 +97,7 @@ class ShrinkCommandTest {
             "--seed=1",
             "--progress=none",
             "--out=" + directory);
-    assertThat(valid.status()).as(valid.out()).isNotEqualTo(1);
+    assertThat(valid.status()).as(valid.out()).isZero();
     Ran shrunk = run("shrink", "latest", "--out", directory.toString());
     assertThat(shrunk.status()).isEqualTo(254);
     assertThat(shrunk.err()).contains("only an INVALID run can be minimized");
