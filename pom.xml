@@ -93,6 +93,7 @@
     <testcontainers.version>2.0.5</testcontainers.version>
     <toxiproxy-java.version>2.1.11</toxiproxy-java.version>
     <vertx.version>5.1.2</vertx.version>
+    <zstd-jni.version>1.5.7-9</zstd-jni.version>
 
     <!-- Tests with processes, containers and sockets wait for conditions, and a busy machine can still hold them up for too
          long. One that fails is run once more, and the build names it as a flake. Modules without such tests, and the
@@ -290,6 +291,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>${zstd-jni.version}</version>
       </dependency>
       <dependency>
         <groupId>net.java.dev.jna</groupId>

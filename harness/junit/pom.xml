@@ -70,7 +70,11 @@
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
-    <!-- The published POM keeps only direct dependencies, and these two are not bundled. -->
+    <!-- The published POM keeps only direct dependencies, and these three are not bundled. -->
+    <dependency>
+      <groupId>com.github.luben</groupId>
+      <artifactId>zstd-jni</artifactId>
+    </dependency>
     <dependency>
       <groupId>net.java.dev.jna</groupId>
       <artifactId>jna</artifactId>
@@ -155,6 +159,7 @@
                   <exclude>ch.qos.logback</exclude>
                   <exclude>org.slf4j</exclude>
                   <exclude>net.java.dev.jna</exclude>
+                  <exclude>com.github.luben</exclude>
                   <exclude>org.testcontainers</exclude>
                   <exclude>com.github.docker-java</exclude>
                   <exclude>org.rnorth.duct-tape</exclude>

@@ -1,5 +1,6 @@
 package dev.faultline.harness.oci;
 
+import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import com.google.common.hash.Hashing;
 import dev.faultline.harness.image.RootedPaths;
 import java.io.BufferedInputStream;
@@ -99,7 +100,8 @@ final class ImageArchive implements Closeable {
 
   static boolean isCompressed(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
-      return readMagic(in).startsWith(GZIP_MAGIC);
+      String magic = readMagic(in);
+ return magic.startsWith(GZIP_MAGIC) || magic.equals(ZSTD_MAGIC);
     }
   }
 
@@ -110,9 +112,11 @@ final class ImageArchive implements Closeable {
     String magic = readMagic(in);
     in.reset();
     if (magic.equals(ZSTD_MAGIC)) {
-      throw new InvalidImageException(
-          "its layers are compressed with zstd, which is not supported",
-          "Build or copy the image with gzip compression.");
+      try {
+ return new ZstdInputStreamNoFinalizer(in);
+ } catch (LinkageError e) {
+ throw new InvalidImageException("the zstd library cannot be loaded: " + e.getMessage(), "Allow programs to run from the temporary directory, or save the image with gzip compression.");
+ }
     }
     return magic.startsWith(GZIP_MAGIC)
         ? new CompressorStreamFactory(true)

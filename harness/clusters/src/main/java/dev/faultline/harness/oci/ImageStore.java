@@ -104,7 +104,7 @@ public record ImageStore(
           .orElseThrow(() ->
               new InvalidImageException(
                   "the archive has no image of that name",
-                  "Use the name that was given to 'docker save', or none if it saved one image."));
+                  "Use the name that was given to 'docker save', or none if it saved one image. Only an OCI archive records a registry's digests."));
     }
     for (Path file : archives) {
       try {

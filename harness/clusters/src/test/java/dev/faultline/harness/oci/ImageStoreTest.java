@@ -1,5 +1,6 @@
 package dev.faultline.harness.oci;
 
+import com.github.luben.zstd.Zstd;
 import static dev.faultline.harness.oci.TestTar.digest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -221,7 +222,7 @@ class ImageStoreTest {
     assertRefused(new TestTar().file("manifest.json", "[{").toBytes(), "not valid JSON");
     assertRefused(edited.getBytes(UTF_8), ".json does not match its checksum");
     assertRefused(saved(configuration, layer("2")), "layer 1 of 1 does not match its checksum");
-    assertRefused(saved(configuration, HexFormat.of().parseHex("28b52ffd")), "zstd");
+    assertRefused(saved(configuration, HexFormat.of().parseHex("28b52ffd")), "truncated");
     assertRefused(saved(configuration("arm64", layer("1")), layer("1")), "it is for linux/arm64");
     assertRefused(saved(configuration("amd64", large), gzip(large)), ImageStore.SIZE_VARIABLE);
     assertRefused(gzip(large), ImageStore.SIZE_VARIABLE);
@@ -243,4 +244,38 @@ class ImageStoreTest {
     Files.delete(root.resolve("version"));
     assertThat(cached.isIntact()).isFalse();
   }
+
+@Test
+ void zstdLayersMayEndWithSkippableFrames() throws Exception {
+   ByteArrayOutputStream chunked = new ByteArrayOutputStream();
+   chunked.writeBytes(Zstd.compress(layer("1")));
+   chunked.writeBytes(HexFormat.of().parseHex("502a4d180100000000"));
+   byte[] archive = saved(configuration("amd64", layer("1")), chunked.toByteArray());
+
+   assertThat(load(write(Zstd.compress(archive))).root().resolve("version")).hasContent("1");
+ }
+
+ @Test
+ void anArchiveFromAnotherPlatformIsSearchedByVariantAndDigest() throws Exception {
+   TestTar archive = new TestTar();
+   List<String> manifests = new ArrayList<>();
+   for (String variant : List.of("v8", "v3", "")) {
+     byte[] layer = layer("level " + variant);
+     String layerDigest = blob(archive, layer);
+     String configuration = blob(archive, json("{'os': 'linux', 'architecture': '%s', 'variant': '%s', 'rootfs': {'diff_ids': ['%s']}}", manifests.isEmpty() ? "arm64" : "amd64", variant, layerDigest));
+     if (manifests.isEmpty()) {
+       archive.file("manifest.json", json("[{'Config': 'blobs/%s', 'RepoTags': ['app:1'], 'Layers': ['blobs/%s']}]", configuration.replace(':', '/'), layerDigest.replace(':', '/')));
+     }
+     manifests.add(blob(archive, json("{'config': {'digest': '%s'}, 'layers': [{'digest': '%s'}]}", configuration, layerDigest)));
+   }
+   String index = blob(archive, json("{'manifests': [{'digest': '%s'}, {'digest': '%s'}, {'digest': '%s'}]}", manifests.toArray()));
+   archive.file("index.json", json("{'manifests': [{'digest': '%s', 'annotations': {'io.containerd.image.name': 'app:1'}}]}", index));
+   String file = write(archive.toBytes());
+
+   for (String name : List.of("", ":app:1", ":app:1@" + index, ":app@" + index)) {
+     assertThat(load(file + name).root().resolve("version")).hasContent("level ");
+   }
+   assertThat(load(file + ":app@" + manifests.get(1)).root().resolve("version")).hasContent("level v3");
+   assertThatThrownBy(() -> load(file + ":app:1@" + digest(new byte[0]))).hasMessageContaining("no image of that name");
+ }
 }

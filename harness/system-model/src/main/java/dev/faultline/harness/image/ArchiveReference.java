@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  */
 public record ArchiveReference(Path file, Optional<String> image) {
   private static final Pattern SYNTAX =
-      Pattern.compile("((?:[./].*?|[^:]+)\\.(?:tar|tar\\.gz|tgz))(?::(.+))?");
+      Pattern.compile("((?:[./].*?|[^:]+)\\.(?:tar|tar\\.gz|tgz|tar\\.zst))(?::(.+))?");
 
   /** Parses {@code reference}; empty if it is the name of an image in the engine. */
   public static Optional<ArchiveReference> parse(String reference) {
