@@ -72,16 +72,21 @@ record Reply(Map<String, Json> fields) {
 
   /** Returns the error code; empty after a success, or if the program has defined the code. */
   Optional<ErrorCode> code() {
-    return isError() ? ErrorCode.of(integer(field("code"))) : Optional.empty();
+    return isError() ? ErrorCode.of(codeNumber()) : Optional.empty();
   }
 
-  boolean hasCode(ErrorCode expected) {
+  /** Maelstrom's Go library omits the code 0, a timeout, as it does any zero value. */
+ private long codeNumber() {
+   return integer(fields.getOrDefault("code", Json.of(0)));
+ }
+
+ boolean hasCode(ErrorCode expected) {
     return code().equals(Optional.of(expected));
   }
 
   /** Returns the error of an error reply. */
   OperationError error() {
-    String label = code().map(ErrorCode::label).orElse("error-" + integer(field("code")));
+    String label = code().map(ErrorCode::label).orElse("error-" + codeNumber());
     return new OperationError(
         label,
         fields.get("text") instanceof Json.Text(String text)

@@ -137,7 +137,7 @@ class ProgramClientTest {
         "{'body':{'type':'write_ok'}}",
         "{'body':{'type':'write_ok','in_reply_to':1}}",
         "{'body':{'type':'read_ok','in_reply_to':2}}",
-        "{'body':{'type':'error','in_reply_to':2}}",
+        "{'body':{'type':'error','code':'x','in_reply_to':2}}",
         "{'body':{'type':'error','code':10,'in_reply_to':2}}"
       })
   void protocolViolationQuotesTheLineAndProvesNothing(String line) {
@@ -210,4 +210,13 @@ class ProgramClientTest {
     @Override
     public void close() {}
   }
+
+@Test
+ void anErrorWithoutACodeIsATimeout() {
+   CompletableFuture<Outcome> outcome = write();
+   processes.getFirst().reply("'type':'error'");
+
+   assertThat(outcome.resultNow()).isInstanceOf(Outcome.Info.class).asString().contains("timeout");
+   assertThat(pool.fatalError().toCompletableFuture()).isNotDone();
+ }
 }
