@@ -25,7 +25,7 @@ final class RequestExcerpts {
 
   // The clients' credentials are unknown here, so they are recognized by their context.
   private static final String CREDENTIAL_NAME =
-      "(?i)(?:sess(?:ion)?(?:_?id)?|token|passw(?:or)?d|secret|api[_-]?key|authorization|cookie)s?";
+      "(?i)" + CredentialNames.IN_TRAFFIC;
 
   /** A value in a key, path, query, header or JSON object. The first group precedes it. */
   private static final Pattern NAMED_CREDENTIAL =

@@ -1,5 +1,6 @@
 package dev.faultline.harness.explain;
 
+import dev.faultline.nemeses.CredentialNames;
 import dev.faultline.harness.ByteText;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -24,9 +25,9 @@ final class Secrets {
   private static final Pattern WORD = Pattern.compile("[\\w.~+/%-]++");
 
   private static final Pattern HEADER =
-      Pattern.compile("(?i)\\n(?:authorization|cookie|[\\w-]*(?:api-?key|token)): *(?:\\w+ )?(.*)");
+      Pattern.compile("(?i)\\n[\\w-]*" + CredentialNames.CONFIGURED + "(?<!set-cookie): *(?:\\w+ )?(.*)");
 
-  private static final String FIELD_NAME = "(?:password|passwd|secret|token|api[_-]?key)";
+
 
   /**
    * A credential in JSON, a form or a query string. The first group precedes its value. A token
@@ -35,7 +36,7 @@ final class Secrets {
   private static final Pattern FIELD =
       Pattern.compile(
           "(?i)(?!token=\\d{1,5}(?![^&\\s]))("
-              + FIELD_NAME
+              + CredentialNames.CONFIGURED
               + "(?:\" *: *\"|=))((?<=\")(?:[^\"\\\\]|\\\\++.)*+|[^&\\s]*+)");
 
   /** On a connection, the next message follows a body without a separator. */

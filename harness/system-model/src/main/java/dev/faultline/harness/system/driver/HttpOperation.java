@@ -1,5 +1,7 @@
 package dev.faultline.harness.system.driver;
 
+import java.util.Objects;
+import dev.faultline.nemeses.CredentialNames;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import dev.faultline.checkers.history.OperationError;
@@ -128,8 +130,11 @@ final class HttpOperation {
 
   private void prepareHeaders() {
     headers = driver.headersOf(request(), template(arguments));
+ if (wasRedirected() && !session.trusts(uri)) { // RFC 9110, section 15.4.
+   headers.keySet().removeIf(CredentialNames::mayBeCredential);
+ }
     if (keepsState()) {
-      session.cookies().addTo(headers);
+      session.cookies().addTo(headers, Objects.requireNonNullElse(uri.getRawPath(), ""));
       if (HttpTemplate.isForm(request().body())) {
         headers.keySet().removeIf(HttpDriver.CONTENT_TYPE::equalsIgnoreCase);
         headers.put(HttpDriver.CONTENT_TYPE, "application/x-www-form-urlencoded");

@@ -1,5 +1,6 @@
 package dev.faultline.harness.system.driver;
 
+import dev.faultline.nemeses.CredentialNames;
 import com.google.common.base.Splitter;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -10,8 +11,7 @@ final class HttpRedaction {
   /** Shorter values are no credentials, and would match unrelated parts of a message. */
   private static final int MIN_SECRET_LENGTH = 6;
 
-  private static final Pattern CREDENTIAL_HEADER =
-      Pattern.compile("(?i)auth|cookie|credential|key|passw|secret|session|signature|token");
+
 
   /** An authentication scheme such as {@code Bearer}, or the name of a cookie. */
   private static final Pattern LABEL = Pattern.compile("^[\\w.-]+(?: +|=(?=[^=]))");
@@ -34,7 +34,7 @@ final class HttpRedaction {
   static String redactHeaders(String message, Map<String, String> headers) {
     String redacted = message;
     for (Map.Entry<String, String> header : headers.entrySet()) {
-      if (CREDENTIAL_HEADER.matcher(header.getKey()).find()) {
+      if (CredentialNames.mayBeCredential(header.getKey())) {
         for (String part : Splitter.on(';').trimResults().split(header.getValue())) {
           redacted = redact(redacted, header.getKey(), part);
           redacted = redact(redacted, header.getKey(), LABEL.matcher(part).replaceFirst(""));

@@ -19,7 +19,7 @@ import java.util.Optional;
 final class NodeLogins {
 
   /** The captured values and the cookies of a session. */
-  record Credentials(Map<String, CapturedValue> variables, Map<String, String> cookies) {}
+  record Credentials(Map<String, CapturedValue> variables, Map<CookieJar.Key, String> cookies) {}
 
   enum Result {
     SUCCEEDED,

@@ -57,7 +57,7 @@ class CookieOracleTest {
 
   private void compareAndSetCookie(HttpExchange exchange) throws IOException {
     Map<String, String> headers = new LinkedHashMap<>();
-    jar.addTo(headers);
+    jar.addTo(headers, exchange.getRequestURI().getRawPath());
     String actual = headers.getOrDefault("Cookie", "");
     String expected = Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Cookie"), "");
     if (!byName(actual).equals(byName(expected))) {
