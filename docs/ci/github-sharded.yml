@@ -1,6 +1,8 @@
 # GitHub Actions: like github.yml, but four machines each run one shard of the campaign, and a fifth merges the results.
 # Faultline is built from source. Set the repository variable FAULTLINE_REPOSITORY to the OWNER/NAME of a copy of it on
 # GitHub. Optionally, FAULTLINE_REF pins a commit, and the secret FAULTLINE_TOKEN gives access to a private copy.
+# Secrets are masked. Data directories and packet captures cannot be, so they are uploaded only if the environment has
+# FAULTLINE_UPLOAD_UNMASKED=true.
 name: faultline
 
 on:
@@ -36,7 +38,7 @@ jobs:
           ref: ${{ vars.FAULTLINE_REF }}
           token: ${{ secrets.FAULTLINE_TOKEN || github.token }}
           path: .faultline
-      - uses: actions/cache/restore@v4 # Its series-state tells the shards what to retest, and where to continue.
+      - uses: actions/cache/restore@v5 # Its series-state tells the shards what to retest, and where to continue.
         with:
           path: faultline-results
           key: faultline-results-${{ github.run_id }}-${{ github.run_attempt }}
@@ -60,13 +62,13 @@ jobs:
           ref: ${{ vars.FAULTLINE_REF }}
           token: ${{ secrets.FAULTLINE_TOKEN || github.token }}
           path: .faultline
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           pattern: shard-*
           path: shards
       # Earlier campaigns determine which findings are new. GitHub keeps 10 GB of caches per repository, and each night
       # adds one, so --keep-size leaves room for several.
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         with:
           path: faultline-results
           key: faultline-results-${{ github.run_id }}-${{ github.run_attempt }}
@@ -76,12 +78,15 @@ jobs:
         with:
           command: campaign merge shards/* --keep 14 --keep-size 2GB
       - name: Publish the JUnit XML
-        uses: mikepenz/action-junit-report@v5
+        uses: mikepenz/action-junit-report@v6
         if: ${{ !cancelled() && steps.faultline.outputs.results != '' }}
         with:
           report_paths: ${{ steps.faultline.outputs.results }}/junit.xml
-      - uses: actions/cache/save@v4
+      - id: masked # The workflows of pull requests can read the cache.
         if: ${{ !cancelled() && steps.faultline.outputs.results != '' }}
+        run: .faultline/docs/ci/remove-unmasked faultline-results
+      - uses: actions/cache/save@v5
+        if: ${{ !cancelled() && steps.masked.outcome == 'success' }}
         with:
           path: faultline-results
           key: faultline-results-${{ github.run_id }}-${{ github.run_attempt }}

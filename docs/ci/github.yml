@@ -1,6 +1,8 @@
 # GitHub Actions: builds your system at this commit and runs chaos/nightly.yaml against it every night.
 # Faultline is built from source. Set the repository variable FAULTLINE_REPOSITORY to the OWNER/NAME of a copy of it on
 # GitHub. Optionally, FAULTLINE_REF pins a commit, and the secret FAULTLINE_TOKEN gives access to a private copy.
+# Secrets are masked. Data directories and packet captures cannot be, so they are uploaded only if the environment has
+# FAULTLINE_UPLOAD_UNMASKED=true.
 name: faultline
 
 on:
@@ -34,7 +36,7 @@ jobs:
           path: .faultline
       # Earlier campaigns determine which findings are new. GitHub keeps 10 GB of caches per repository, and each night
       # adds one, so --keep-size leaves room for several.
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         with:
           path: faultline-results
           key: faultline-results-${{ github.run_id }}-${{ github.run_attempt }}
@@ -44,12 +46,15 @@ jobs:
         with:
           command: campaign chaos/nightly.yaml --label ${{ github.sha }} --keep 14 --keep-size 2GB
       - name: Publish the JUnit XML
-        uses: mikepenz/action-junit-report@v5
+        uses: mikepenz/action-junit-report@v6
         if: ${{ !cancelled() && steps.faultline.outputs.results != '' }}
         with:
           report_paths: ${{ steps.faultline.outputs.results }}/junit.xml
-      - uses: actions/cache/save@v4
+      - id: masked # The workflows of pull requests can read the cache.
         if: ${{ !cancelled() && steps.faultline.outputs.results != '' }}
+        run: .faultline/docs/ci/remove-unmasked faultline-results
+      - uses: actions/cache/save@v5
+        if: ${{ !cancelled() && steps.masked.outcome == 'success' }}
         with:
           path: faultline-results
           key: faultline-results-${{ github.run_id }}-${{ github.run_attempt }}

@@ -2,6 +2,8 @@
 # chaos/nightly.yaml. A last job merges the results.
 # Faultline is built from source. Set the CI/CD variable FAULTLINE_REPOSITORY to the Git URL of a copy of it.
 # Optionally, FAULTLINE_REF pins a commit.
+# Secrets are masked. Data directories and packet captures cannot be, so they are uploaded only if the environment has
+# FAULTLINE_UPLOAD_UNMASKED=true.
 #
 # A hunt or simulated run of a Linux program needs system calls that Docker's default seccomp profile forbids. A job
 # cannot change that, so add these lines to the runner's config.toml:
@@ -13,7 +15,7 @@
 stages: [shards, merge]
 
 .faultline:
-  image: maven:3-eclipse-temurin-25 # Any image with Git and JDK 25.0.3 or later. chaos/build.sh installs the rest.
+  image: maven:3-eclipse-temurin-25 # Any image with Git and JDK 25 (25.0.3+). chaos/build.sh installs the rest.
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_PIPELINE_SOURCE == "web"
   before_script:
@@ -24,18 +26,22 @@ faultline-shard:
   extends: .faultline
   stage: shards
   parallel: 4
-  timeout: 5h
+  timeout: 3h # The limit of GitLab's hosted runners.
   cache: # Its series-state tells the shards what to retest, and where to continue.
     key: faultline-results
     paths: [faultline-results/]
     policy: pull
   script:
     - chaos/build.sh
-    - mkdir -p faultline-results
-    # Exit codes 1 and 2 are verdicts, which the merge reports.
+    - mkdir -p faultline-results shards
+    - code=0
     - >
       /tmp/faultline/faultline campaign chaos/nightly.yaml --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL"
-      --label "$CI_COMMIT_SHORT_SHA" --against faultline-results --out "shards/$CI_NODE_INDEX" || [ $? -le 2 ]
+      --label "$CI_COMMIT_SHORT_SHA" --against faultline-results --out faultline-shard || code=$?
+    # Only what has passed this step is in the artifact's path.
+    - /tmp/faultline/docs/ci/remove-unmasked faultline-shard
+    - if [ -d faultline-shard ]; then mv faultline-shard "shards/$CI_NODE_INDEX"; fi
+    - test "$code" -le 2 # Exit codes 1 and 2 are verdicts, which the merge reports.
   artifacts:
     when: always
     paths: ["shards/*/2*"] # Without `latest`, a symbolic link.

@@ -11,6 +11,8 @@
 #   faultline campaign merge shards/* --out faultline-results --keep 14 --keep-size 20GB && code=0 || code=$?
 #   [ "$code" -gt 2 ] || rm -r shards
 #   exit "$code"
+#
+# The volume keeps files in which secrets cannot be masked. Run docs/ci/remove-unmasked before you publish a directory.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -35,7 +37,7 @@ spec:
               mountPath: /results
       containers:
         - name: faultline
-          image: maven:3-eclipse-temurin-25 # Any image with Git, JDK 25.0.3 or later, and your build tools.
+          image: maven:3-eclipse-temurin-25 # Any image with Git, JDK 25 (25.0.3+), and your build tools.
           securityContext:
             runAsNonRoot: true
             runAsUser: 1000
@@ -63,6 +65,7 @@ spec:
                 --out "/results/shards/$JOB_COMPLETION_INDEX" || [ $? -le 2 ]
           resources:
             requests: {cpu: "2", memory: 4Gi} # Nodes that share a processor time out more often.
+            limits: {cpu: "2", memory: 4Gi} # Faultline derives its number of workers from these.
           volumeMounts:
             - name: results
               mountPath: /results

@@ -1,5 +1,5 @@
 name: Faultline
-description: Runs a Faultline command, adds its summary to the job's page, and uploads its reports.
+description: Runs a Faultline command, adds its summary to the job's page, and uploads its masked reports.
 
 inputs:
   command:
@@ -28,18 +28,34 @@ outputs:
 runs:
   using: composite
   steps:
-    - uses: actions/setup-java@v5
+    - id: before
+      shell: bash
+      run: |
+        echo "java-home=${JAVA_HOME:-}" >>"$GITHUB_OUTPUT"
+        java=$(command -v java) || exit 0
+        echo "java-bin=$(dirname "$(readlink -f "$java")")" >>"$GITHUB_OUTPUT"
+    - id: java
+      uses: actions/setup-java@v5
       with:
         distribution: temurin
         java-version: "25"
         check-latest: true
+        settings-path: ${{ runner.temp }}/faultline-maven # Leaves the job's settings.xml and toolchains.xml alone.
+    - name: Restore the job's default JDK
+      shell: bash
+      env:
+        PREVIOUS_HOME: ${{ steps.before.outputs.java-home }}
+        PREVIOUS_BIN: ${{ steps.before.outputs.java-bin }}
+      run: |
+        echo "JAVA_HOME=$PREVIOUS_HOME" >>"$GITHUB_ENV"
+        [ -z "$PREVIOUS_BIN" ] || echo "$PREVIOUS_BIN" >>"$GITHUB_PATH"
     # Faultline is built from the checkout that contains this action. Its dependencies are cached.
     # Restoring them would overwrite the jars that an earlier step has installed, so that case goes without the cache.
     - id: maven
       shell: bash
       run: |
         [ -d ~/.m2/repository ] || echo "empty=true" >>"$GITHUB_OUTPUT"
-    - uses: actions/cache@v4
+    - uses: actions/cache@v5
       if: ${{ steps.maven.outputs.empty == 'true' }}
       with:
         path: |
@@ -58,13 +74,14 @@ runs:
     - id: run
       shell: bash
       env:
+        JAVA_HOME: ${{ steps.java.outputs.path }}
         COMMAND: ${{ inputs.command }}
         OUT: ${{ inputs.out }}
         FAIL_ON_VERDICT: ${{ inputs.fail-on-verdict }}
-      run: bash "$GITHUB_ACTION_PATH/run.sh" "$GITHUB_ACTION_PATH/../../../faultline"
-    - uses: actions/upload-artifact@v4
+      run: PATH=$JAVA_HOME/bin:$PATH bash "$GITHUB_ACTION_PATH/run.sh" "$GITHUB_ACTION_PATH/../../../faultline"
+    - uses: actions/upload-artifact@v6
       if: ${{ !cancelled() && steps.run.outputs.upload != '' }}
       with:
         name: ${{ inputs.artifact }}
         path: ${{ steps.run.outputs.upload }}
-        include-hidden-files: true # Nodes may have such data files.
+        include-hidden-files: true # Nodes may have such files.

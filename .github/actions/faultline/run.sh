@@ -2,25 +2,33 @@
 # The main step of action.yml. Usage: run.sh LAUNCHER, with COMMAND, OUT and FAIL_ON_VERDICT in the environment.
 set -euo pipefail
 
+earlier=$(printf '%s\n' "$OUT"/2*)
 code=0
 # shellcheck disable=SC2086 # COMMAND is split into words, and wildcards in it are expanded.
 "$1" $COMMAND --out "$OUT" || code=$?
 echo "exit-code=$code" >>"$GITHUB_OUTPUT"
 
-# Without a verdict, the directory may hold only the cached results of an earlier night. Do not publish those.
-[ "$code" -le 2 ] || exit "$code"
-
-results=$OUT
-# A hunt's results are hunt.json and all runs beside it. Its 'latest' is only one of them.
-read -r name _ <<<"${COMMAND//$'\n'/ }"
-[ "$name" = hunt ] || [ ! -d "$OUT/latest" ] || results=$OUT/latest
-results=$(cd "$results" && pwd -P)
-echo "results=$results" >>"$GITHUB_OUTPUT"
+upload=$(mktemp -d "${RUNNER_TEMP:-/tmp}/faultline-artifact.XXXXXX")
+if [ "$code" -le 2 ]; then
+  results=$OUT
+  # A hunt's results are hunt.json and all runs beside it. Its 'latest' is only one of them.
+  read -r name _ <<<"${COMMAND//$'\n'/ }"
+  [ "$name" = hunt ] || [ ! -d "$OUT/latest" ] || results=$OUT/latest
+  results=$(cd "$results" && pwd -P)
+  echo "results=$results" >>"$GITHUB_OUTPUT"
+  cp -R "$results/." "$upload"
+  [ ! -f "$results/summary.md" ] || cat "$results/summary.md" >>"$GITHUB_STEP_SUMMARY"
+else
+  # Without a verdict, publish the logs of this command, but not the cached results of earlier nights.
+  for directory in "$OUT"/2*; do
+    [ ! -d "$directory" ] || grep -qxF -- "$directory" <<<"$earlier" || cp -R "$directory" "$upload"
+  done
+  [ -n "$(ls -A "$upload")" ] || exit "$code"
+fi
+sh "$(dirname "$0")/../../../docs/ci/remove-unmasked" "$upload"
 
 # upload-artifact follows symbolic links, and rejects the whole upload if one name has a character that NTFS forbids.
-# Nodes choose the names of their data files, so upload a copy in which those characters are percent-encoded.
-upload=$(mktemp -d "${RUNNER_TEMP:-/tmp}/faultline-artifact.XXXXXX")
-cp -R "$results/." "$upload"
+# Nodes choose the names of their files, so those characters are percent-encoded.
 find "$upload" ! -type f ! -type d -delete
 find "$upload" -depth -name $'*[":<>|*?\r\n]*' -print0 | while IFS= read -r -d '' path; do
   file=${path##*/}
@@ -32,8 +40,5 @@ find "$upload" -depth -name $'*[":<>|*?\r\n]*' -print0 | while IFS= read -r -d '
 done
 echo "upload=$upload" >>"$GITHUB_OUTPUT"
 
-if [ -f "$results/summary.md" ]; then
-  cat "$results/summary.md" >>"$GITHUB_STEP_SUMMARY"
-fi
-
+[ "$code" -le 2 ] || exit "$code"
 [ "$FAIL_ON_VERDICT" = false ] || exit "$code"

@@ -60,6 +60,7 @@ class CiRecipesIT {
   @Tag("scheduled")
   void gitHubMergesAHuntWithoutTheSystem() throws Exception {
     buildTheStore("-DMAX_REQUESTS=20");
+ shell(worker, 0, "touch upload-unmasked ../merger/upload-unmasked");
     uploadShards("\nhunt --system kv.yaml --seed 1 --runs 1 --recovery 1s");
     FileTree.delete(worker.directory());
 
@@ -98,7 +99,8 @@ class CiRecipesIT {
     }
     transfer(lines(recipe.at("/faultline-shard/artifacts/paths")));
 
-    shell(merger, 1, lines(recipe.at("/faultline-merge/script")));
+    assertThat(names(merger.directory())).doesNotContain("data");
+shell(merger, 1, lines(recipe.at("/faultline-merge/script")));
 
     assertPublished(
         merger.directory().resolve(lines(recipe.at("/faultline-merge/artifacts/paths"))));
@@ -190,6 +192,7 @@ class CiRecipesIT {
   private static String actionStep(String command, boolean failOnVerdict) {
     return """
     rm -f output
+    [ ! -e upload-unmasked ] || export FAULTLINE_UPLOAD_UNMASKED=true
     export RUNNER_TEMP="$PWD" GITHUB_OUTPUT=output GITHUB_STEP_SUMMARY=summary OUT=out
     COMMAND='%s' FAIL_ON_VERDICT=%s bash '%s/.github/actions/faultline/run.sh' ./faultline
     """
@@ -212,7 +215,7 @@ class CiRecipesIT {
   }
 
   private static String recipe(String name) throws IOException {
-    return Files.readString(ROOT.resolve("docs/ci").resolve(name)).replace("/tmp/faultline/", "./");
+    return Files.readString(ROOT.resolve("docs/ci").resolve(name)).replace("/tmp/faultline/docs", ROOT + "/docs").replace("/tmp/faultline/", "./");
   }
 
   private static String lines(JsonNode list) {
