@@ -1,5 +1,7 @@
 package dev.faultline.results;
 
+import dev.faultline.results.text.SecretMask;
+import dev.faultline.checkers.About;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
@@ -76,7 +78,8 @@ public record FindingKind(
   /** Also accepts a kind that an earlier release stored, and translates it to the current one. */
   public FindingKind {
     Objects.requireNonNull(checker, "checker");
-    violation = LegacyKinds.currentKind(checker, violation);
+    violation = NameChecksum.sealIfSecret(LegacyKinds.currentKind(checker, violation));
+ legacyViolation = NameChecksum.sealIfSecret(legacyViolation);
   }
 
   public FindingKind(String checker, String violation) {
@@ -126,6 +129,9 @@ public record FindingKind(
 
   private static FindingKind of(CheckResult result, Finding finding) {
     String subject = finding.about().which();
+ if (NameChecksum.isSealed(subject)) {
+   return new FindingKind(result.checker(), finding.kind() + ": " + subject, finding.about().formerly());
+ }
     if (isLoggedBug(result.checker(), finding.kind())) {
       return new FindingKind(result.checker(), finding.kind() + ": " + subject);
     }
@@ -140,7 +146,19 @@ public record FindingKind(
         result.checker(), kind, MessageMask.apply(keepsSymptom ? former + ": " + subject : former));
   }
 
-  /**
+  /** Returns {@code finding} in a form whose kind stays the same when its text is masked. */
+ static Finding sealed(CheckResult result, Finding finding) {
+   About about = finding.about();
+   if (finding.severity() != Finding.Severity.VIOLATION || finding.kind().isEmpty() || about.which().isEmpty()
+       || Stream.of(about.which(), about.formerly()).allMatch(text -> SecretMask.OUTPUT.mask(text).equals(text))) {
+     return finding;
+   }
+   FindingKind kind = of(result, finding);
+   String subject = new FindingKind(kind.checker, NameChecksum.seal(kind.violation)).detail();
+   return finding.with(about.withWhich(subject).withFormerly(kind.legacyViolation));
+ }
+
+ /**
    * Normalizes a finding's subject, but preserves names that users chose. A rule's name follows its
    * condition in parentheses; only the condition is normalized.
    */
@@ -162,7 +180,7 @@ public record FindingKind(
    */
   public boolean matches(FindingKind other) {
     return checker.equals(other.checker)
-        && (violation.equals(other.violation)
+        && (NameChecksum.areSame(violation, other.violation)
             || wasStoredAs(other)
             || other.wasStoredAs(this)
             || (hasExitCause(ExitCause.LAST_LINE) && other.hasExitCause(ExitCause.LAST_LINE)));
@@ -299,7 +317,7 @@ public record FindingKind(
         hasExitCause(ExitCause.INVARIANT)
             ? Optional.of(LogsChecker.INVARIANT_VIOLATED)
             : KindTitles.of(anomaly());
-    return title.map(name -> detail().isEmpty() ? name : name + ": " + detail()).orElse(violation);
+    return NameChecksum.withoutSeal(title.map(name -> detail().isEmpty() ? name : name + ": " + detail()).orElse(violation));
   }
 
   /** Returns the checker's name for people; see {@link CheckResult#displayName}. */
@@ -311,12 +329,12 @@ public record FindingKind(
   public boolean equals(Object other) {
     return other instanceof FindingKind kind
         && checker.equals(kind.checker)
-        && violation.equals(kind.violation);
+        && NameChecksum.areSame(violation, kind.violation);
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(checker, violation);
+    return Objects.hash(checker, NameChecksum.of(violation));
   }
 
   /** Returns the stored form: {@code linearizable: stale-read}. */

@@ -1,5 +1,6 @@
 package dev.faultline.results;
 
+import dev.faultline.results.text.SecretMask;
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.OutcomeCounts;
@@ -74,7 +75,7 @@ public record FinishedRun(
     if (!summary.properties().isEmpty()) {
       document.table(PropertyText.COLUMNS, PropertyText.rows(summary.properties()));
     }
-    return document + ControlCharacters.escape(story());
+    return document + ControlCharacters.escape(SecretMask.OUTPUT.mask(story()));
   }
 
   /**

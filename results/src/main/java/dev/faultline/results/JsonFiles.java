@@ -1,5 +1,6 @@
 package dev.faultline.results;
 
+import dev.faultline.results.text.SecretMask;
 import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -233,9 +234,9 @@ public final class JsonFiles {
 
   private JsonFiles() {}
 
-  /** Returns {@code value} as the content of a JSON file. */
+  /** Returns {@code value} as the content of a JSON file, with secrets masked. */
   public static String toJson(Object value) {
-    return STRICT.writeValueAsString(value) + "\n";
+    return SecretMask.OUTPUT.maskJson(STRICT.writeValueAsString(value)) + "\n";
   }
 
   /**

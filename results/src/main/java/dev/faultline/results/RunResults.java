@@ -63,7 +63,7 @@ public record RunResults(
           Math.round(result.elapsedNanos() / 1e6),
           result.peakBytes(),
           result.details(),
-          result.findings());
+          result.findings().stream().map(finding -> FindingKind.sealed(result, finding)).toList());
     }
   }
 

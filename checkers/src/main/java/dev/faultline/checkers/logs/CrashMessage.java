@@ -482,7 +482,7 @@ public final class CrashMessage {
    * Masks the parts that vary between runs, and limits the length. Also avoids ", but ", which
    * marks the violation of an invariant.
    */
-  private static String normalize(String message) {
+  public static String normalize(String message) {
     String text =
         VARIABLE_PARTS.matcher(message).replaceAll("#").replace(", but ", " but ").strip();
     return text.substring(0, Math.min(text.length(), MAX_MESSAGE_LENGTH));

@@ -1,5 +1,6 @@
 package dev.faultline.junit;
 
+import dev.faultline.results.text.SecretMask;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
@@ -41,6 +42,6 @@ final class CheckText {
         .skip(1)
         .limit(MAX_FINDINGS - 1)
         .forEach(finding -> lines.addAll(ScreenText.wrap("  also     ", finding.claim())));
-    return ControlCharacters.escape(String.join("\n", lines));
+    return SecretMask.OUTPUT.mask(ControlCharacters.escape(String.join("\n", lines)));
   }
 }

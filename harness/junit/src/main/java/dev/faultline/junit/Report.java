@@ -1,5 +1,6 @@
 package dev.faultline.junit;
 
+import dev.faultline.results.text.SecretMask;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
@@ -76,7 +77,7 @@ public final class Report {
 
   /** Returns the final summary of the run, as the command line prints it. */
   public String text() {
-    return ControlCharacters.escape(run().screen(ScreenStyle.STORED)).stripTrailing();
+    return ControlCharacters.escape(SecretMask.OUTPUT.mask(run().screen(ScreenStyle.STORED))).stripTrailing();
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.faultline.harness.cli;
 
+import dev.faultline.results.text.SecretMask;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.results.ExitCode;
@@ -77,7 +78,7 @@ public final class EmbeddedHunt {
         verdict,
         summary.hunt().record().totals().runs(),
         first.map(HuntSummary.Finding::directory).map(Path::of),
-        ControlCharacters.escape(output.toString()).strip());
+        SecretMask.OUTPUT.mask(ControlCharacters.escape(output.toString())).strip());
   }
 
   /** Ends the hunt early. May be called from any thread. */

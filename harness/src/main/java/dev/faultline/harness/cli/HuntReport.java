@@ -1,6 +1,7 @@
 package dev.faultline.harness.cli;
 
 import dev.faultline.harness.system.Emulation;
+import dev.faultline.results.text.SecretMask;
 import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.TextFile;
@@ -309,7 +310,7 @@ record HuntReport(
     if (lines.isEmpty()) {
       Files.deleteIfExists(otherRunsFile()); // Left over from an earlier hunt.
     } else {
-      Files.write(otherRunsFile(), lines);
+      Files.write(otherRunsFile(), lines.stream().map(SecretMask.OUTPUT::mask).toList());
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.faultline.harness.cli;
 
+import dev.faultline.results.text.SecretMask;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.run.HarnessLogging;
 import dev.faultline.harness.run.report.RunMetadata;
@@ -138,7 +139,10 @@ public final class Main {
 
   /** Runs a command line. Control characters in its output are escaped. */
   static int execute(PrintWriter rawOut, PrintWriter rawErr, String... args) {
-    boolean colour = RunOutput.isTerminal() && new RunOutput(rawErr).style().colour();
+    if (!isCheck(args)) {
+ List.of(args).forEach(SecretMask.OUTPUT::exempt);
+ }
+ boolean colour = RunOutput.isTerminal() && new RunOutput(rawErr).style().colour();
     PrintWriter out = new TerminalWriter(rawOut, colour);
     PrintWriter err = new TerminalWriter(rawErr, colour);
     int status;
@@ -257,7 +261,7 @@ public final class Main {
 
   /** Prints an error message, wrapped at word boundaries because the terminal would split words. */
   private static void printError(String text, PrintWriter err) {
-    ("faultline: " + text)
+    SecretMask.OUTPUT.mask("faultline: " + text)
         .lines()
         .flatMap(line -> ScreenText.fold(line, RunOutput.columns()).stream())
         .forEach(err::println);

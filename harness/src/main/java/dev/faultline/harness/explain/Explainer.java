@@ -1,5 +1,6 @@
 package dev.faultline.harness.explain;
 
+import dev.faultline.results.text.SecretMask;
 import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
@@ -182,7 +183,7 @@ public final class Explainer {
             logs.select(diagnosis.nodes(), violation.finding().is(LogsChecker.LogAnomaly.EXITED)),
             diagnosis.likelyCause(logs));
     JsonFiles.write(files.explanation(), explanation);
-    Files.writeString(files.text(), ControlCharacters.escape(ExplanationText.of(explanation)));
+    Files.writeString(files.text(), ControlCharacters.escape(SecretMask.OUTPUT.mask(ExplanationText.of(explanation))));
     RunPage.write(report.directory().reportHtml(), report.toFinishedRun());
     return explanation;
   }

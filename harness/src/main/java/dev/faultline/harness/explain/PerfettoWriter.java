@@ -1,5 +1,7 @@
 package dev.faultline.harness.explain;
 
+import dev.faultline.results.text.SecretMask;
+import java.nio.file.Files;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.history.EventType;
@@ -51,6 +53,7 @@ final class PerfettoWriter {
       writer.writeDiskEvents(disk, violation.history());
       out.writeEndArray().writeEndObject();
     }
+ Files.writeString(file, SecretMask.OUTPUT.maskJson(Files.readString(file)));
   }
 
   private void writeFaults(Violation violation) {

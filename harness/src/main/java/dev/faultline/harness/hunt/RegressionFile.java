@@ -1,5 +1,6 @@
 package dev.faultline.harness.hunt;
 
+import dev.faultline.results.text.SecretMask;
 import dev.faultline.harness.TextFile;
 import dev.faultline.harness.UserError;
 
@@ -166,6 +167,6 @@ public record RegressionFile(Path path) {
             + "\n";
     String existingText = Files.exists(path) ? TextFile.read(path) : "";
     String prefix = existingText.isEmpty() ? HEADER : existingText.endsWith("\n") ? "" : "\n";
-    Files.writeString(path, prefix + line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    Files.writeString(path, prefix + SecretMask.OUTPUT.mask(line), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 }

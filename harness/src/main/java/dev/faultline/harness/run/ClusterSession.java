@@ -1,5 +1,6 @@
 package dev.faultline.harness.run;
 
+import dev.faultline.results.MaskedEvidence;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.faultline.checkers.Cause;
@@ -177,7 +178,8 @@ public final class ClusterSession implements Closeable {
       environment = null;
       if (directory != null) {
         files.deleteData(directory);
-      }
+ new MaskedEvidence(directory).finish();
+ }
       directory = null;
     }
   }

@@ -1,5 +1,6 @@
 package dev.faultline.harness.run;
 
+import dev.faultline.results.MaskedEvidence;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Maps;
 import dev.faultline.harness.EnvironmentException;
@@ -284,5 +285,6 @@ public final class InteractiveCluster implements AutoCloseable {
       cluster.close();
     }
     files.deleteData(directory);
-  }
+ new MaskedEvidence(directory).finish();
+ }
 }

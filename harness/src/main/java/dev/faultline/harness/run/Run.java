@@ -1,5 +1,6 @@
 package dev.faultline.harness.run;
 
+import dev.faultline.results.MaskedEvidence;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryFormatException;
@@ -118,6 +119,7 @@ public final class Run {
       SitesFile.write(directory, environment.callSites());
       StallsFile.write(directory, environment.threadStalls(run.history()));
     } catch (EnvironmentException e) {
+ new MaskedEvidence(directory).finish();
       data.copyTo(directory, listener); // The configuration files may explain a failed start.
       if (isSimulated()) {
         var unused = files.trimData(directory);

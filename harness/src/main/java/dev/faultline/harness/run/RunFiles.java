@@ -1,5 +1,6 @@
 package dev.faultline.harness.run;
 
+import dev.faultline.results.MaskedEvidence;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.io.MoreFiles;
 import dev.faultline.harness.EnvironmentException;
@@ -79,7 +80,8 @@ public record RunFiles(RunRequest request, RunListener listener) {
     try {
       RunDirectory directory =
           RunDirectory.prepare(request.runsDirectory(), request.scenario().name(), started);
-      StoredScenario.write(request.scenario(), directory);
+      new MaskedEvidence(directory).begin();
+StoredScenario.write(request.scenario(), directory);
       Files.writeString(directory.planJson(), new PlanJson().write(request.plan()));
 
       return directory;

@@ -1,5 +1,6 @@
 package dev.faultline.harness.run;
 
+import dev.faultline.results.MaskedEvidence;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.run.events.RunListener;
@@ -81,7 +82,8 @@ final class RunStore {
       if (request.simulator().isPresent()) {
         HostInputs.of(request, run.cluster().hostFiles()).write(directory);
       }
-      report.store();
+      new MaskedEvidence(directory).finish();
+ report.store();
     } catch (IOException e) {
       report =
           report.withVerdict(

@@ -1,5 +1,6 @@
 package dev.faultline.harness.run;
 
+import dev.faultline.results.MaskedEvidence;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.logs.LogsChecker;
 import dev.faultline.harness.EnvironmentException;
@@ -63,7 +64,10 @@ final class StorableRun {
       throws EnvironmentException, IOException {
     try (SimulatedData data = new SimulatedData()) {
       return execute(cancellation, shouldStore, beforeDeletion, data);
-    }
+    } catch (EnvironmentException e) {
+ new MaskedEvidence(directory).finish();
+ throw e;
+ }
   }
 
   private Optional<SimulatedRun> execute(

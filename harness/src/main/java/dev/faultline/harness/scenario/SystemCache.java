@@ -1,5 +1,6 @@
 package dev.faultline.harness.scenario;
 
+import dev.faultline.results.text.SecretMask;
 import dev.faultline.harness.system.model.SystemDescription;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
@@ -45,6 +46,7 @@ public final class SystemCache {
   /** Resolves {@code --system}. A Compose file is read again if its variables have changed. */
   synchronized SystemChoice choose(GivenOptions options) {
     Optional<String> arguments = options.text(ClusterSettings.ARGUMENTS);
+ arguments.ifPresent(SecretMask.OUTPUT::exempt);
     if (resolvedSystem == null
         || resolvedSystem instanceof SystemChoice.Unreadable
         || (resolvedSystem instanceof SystemChoice.Composed

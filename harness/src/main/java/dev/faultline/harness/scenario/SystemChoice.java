@@ -1,5 +1,6 @@
 package dev.faultline.harness.scenario;
 
+import dev.faultline.results.text.SecretMask;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.compose.ComposeFile;
@@ -107,19 +108,25 @@ public sealed interface SystemChoice {
   record Unreadable(Path path, IOException cause) implements UserFile {}
 
   /**
-   * Resolves a value of {@code --system}.
+   * Resolves a value of {@code --system}, and masks its secrets in all further output.
    *
    * @param options supplies the variables of a Compose file, through {@code --arguments}
    * @throws UserError if the file is not valid YAML, or is an invalid Compose file
    */
   static SystemChoice of(String system, GivenOptions options) {
-    if (SystemFile.isFilePath(system)) {
+    // Runs are replayed from their stored options.
+ options.options().values().forEach(value -> value.parts().forEach(SecretMask.OUTPUT::exempt));
+ SystemSecrets.maskEnvironment(System.getenv(), SecretMask.OUTPUT);
+ if (SystemFile.isFilePath(system)) {
       Path path = Path.of(system);
       try {
         YamlNode content = YamlNode.read(path);
-        return ComposeFile.readIfCompose(path, content, ClusterSettings.ARGUMENTS.read(options))
+        List<String> arguments = ClusterSettings.ARGUMENTS.read(options);
+ SystemChoice choice = ComposeFile.readIfCompose(path, content, arguments)
             .<SystemChoice>map(Composed::new)
             .orElseGet(() -> new DefinitionFile(new SystemFile(path, content)));
+ SystemSecrets.maskFile(choice, content, arguments, SecretMask.OUTPUT);
+ return choice;
       } catch (IOException e) {
         return new Unreadable(path, e);
       }

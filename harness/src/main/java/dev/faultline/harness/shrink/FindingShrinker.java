@@ -1,5 +1,6 @@
 package dev.faultline.harness.shrink;
 
+import dev.faultline.results.text.SecretMask;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.replay.Divergence;
@@ -153,7 +154,7 @@ public final class FindingShrinker {
     static MinimizedFinding of(RunReport report, List<StoryStep> steps) throws IOException {
       MinimizedFinding minimized = new MinimizedFinding(report, steps);
       String text = String.join("\n", minimized.story(ScreenText.WIDTH)) + "\n";
-      Files.writeString(report.directory().story(), text);
+      Files.writeString(report.directory().story(), SecretMask.OUTPUT.mask(text));
       report.store();
       return minimized;
     }

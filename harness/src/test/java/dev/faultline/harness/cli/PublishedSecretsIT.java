@@ -123,7 +123,12 @@ class PublishedSecretsIT {
   void seriesPublishNoSecret() throws Exception {
     action(1, "hunt --system compose.yaml --seed 1 --runs 2 --faults kill --threads 2");
     shell(0, "rm -r out");
-    action(1, "campaign nightly.yaml");
+    Path campaign = action(1, "campaign nightly.yaml");
+ shell(0, "'" + ROOT + "/docs/ci/remove-unmasked' out");
+ searchFiles(directory.resolve("out")); // The recipes cache this.
+ if (SEED == 1) { // The identifier that this finding had before secrets were masked.
+   assertThat(campaign.resolve("summary.md")).content().contains("F-18f5cda3");
+ }
 
     assertThat(leaks).isEmpty();
   }
@@ -140,7 +145,19 @@ class PublishedSecretsIT {
     assertThat(leaks).isEmpty();
   }
 
-  private static List<FindingKind> kindsIn(Path run) throws IOException {
+  @Test
+ @Tag("scheduled")
+ void aFailedStartPublishesItsMaskedLog() throws Exception {
+   shell(0, "echo REFUSE=1 >>.env; mkdir -p out/2020-earlier");
+
+   Path upload = action(4, "run --system compose.yaml --seed 1");
+
+   assertThat(upload).isDirectoryRecursivelyContaining("glob:**node.log");
+   assertThat(upload.resolve("2020-earlier")).doesNotExist();
+   assertThat(leaks).isEmpty();
+ }
+
+ private static List<FindingKind> kindsIn(Path run) throws IOException {
     return FindingKind.allIn(FinishedRun.read(new RunDirectory(run)).orElseThrow().results());
   }
 

@@ -1,5 +1,6 @@
 package dev.faultline.results.page;
 
+import dev.faultline.results.text.SecretMask;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
@@ -144,7 +145,7 @@ final class OperationColumns implements PageFile.Columns {
                 ? REDUCED_VALUE_LENGTH
                 : MAX_VALUE_LENGTH);
     for (int i : invocationIndexByRow) {
-      out.write(text.value(i).replace('\n', ' ').getBytes(StandardCharsets.UTF_8));
+      out.write(SecretMask.OUTPUT.mask(text.value(i)).replace('\n', ' ').getBytes(StandardCharsets.UTF_8));
       out.write('\n');
     }
   }

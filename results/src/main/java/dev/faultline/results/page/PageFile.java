@@ -1,5 +1,6 @@
 package dev.faultline.results.page;
 
+import dev.faultline.results.text.SecretMask;
 import dev.faultline.results.text.MarkupWriter;
 import dev.faultline.results.text.ResourceText;
 import java.io.BufferedOutputStream;
@@ -85,7 +86,7 @@ record PageFile(
       case "HASH" -> writeText(hash(concatenatedScripts()), out);
       case "SCRIPT" -> writeText(concatenatedScripts(), out);
       case "STORY" ->
-          writeCompressed(json -> json.write(new JsonMapper().writeValueAsBytes(model)), out);
+          writeCompressed(json -> writeText(SecretMask.OUTPUT.maskJson(new String(new JsonMapper().writeValueAsBytes(model), StandardCharsets.UTF_8)), json), out);
       case "COLUMNS" -> writeCompressed(columns, out);
       default -> throw new IllegalStateException("page.html has an unknown gap: " + placeholder);
     }

@@ -1,5 +1,6 @@
 package dev.faultline.results.series;
 
+import dev.faultline.results.NameChecksum;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.eventual.EventualAnomaly;
 import dev.faultline.checkers.kafka.LogAnomaly;
@@ -76,10 +77,13 @@ public record Harm(String key, String title, boolean namesCause) {
           .flatMap(List::stream)
           .toList();
 
-  /** A short hexadecimal number looks like a word, so the kind of a crash may still contain one. */
-  private static final Pattern HEXADECIMAL = Pattern.compile("(?<![\\w#])[a-f#]+(?![\\w#])");
+  
 
-  private static List<String> words(Finding.Kind... kinds) {
+  public Harm {
+ key = NameChecksum.sealIfSecret(key);
+}
+
+private static List<String> words(Finding.Kind... kinds) {
     return Stream.of(kinds).map(Finding.Kind::word).toList();
   }
 
@@ -120,8 +124,8 @@ public record Harm(String key, String title, boolean namesCause) {
       return new Harm(symptom.shortName(), symptom.title(), true);
     }
     boolean namesCause = kind.hasSymptom() || kind.appliesToAllWorkloads();
-    return new Harm(
-        namesCause ? HEXADECIMAL.matcher(kind.toString()).replaceAll("#") : kind.toString(),
+    String key = NameChecksum.prepend(kind.checker() + ": ", kind.violation());
+ return new Harm(namesCause ? NameChecksum.withoutHexadecimal(key) : key,
         kind.title(),
         namesCause);
   }
@@ -140,11 +144,11 @@ public record Harm(String key, String title, boolean namesCause) {
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof Harm harm && key.equals(harm.key);
+    return other instanceof Harm harm && NameChecksum.areSame(key, harm.key);
   }
 
   @Override
   public int hashCode() {
-    return key.hashCode();
+    return NameChecksum.of(key).crc();
   }
 }

@@ -1,5 +1,6 @@
 package dev.faultline.results.series;
 
+import dev.faultline.results.NameChecksum;
 import dev.faultline.results.FindingKind;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -109,8 +110,7 @@ public record Identity(String system, String workload, FindingKind kind) {
   }
 
   static String identifier(String... parts) {
-    CRC32 sum = new CRC32();
-    sum.update(String.join("\n", parts).getBytes(StandardCharsets.UTF_8));
-    return "F-" + HexFormat.of().toHexDigits((int) sum.getValue());
+    NameChecksum sum = Stream.of(parts).map(NameChecksum::of).reduce((first, next) -> first.followedBy(NameChecksum.of("\n")).followedBy(next)).orElseThrow();
+ return "F-" + HexFormat.of().toHexDigits(sum.crc());
   }
 }

@@ -33,7 +33,7 @@ public final class MarkdownDocument {
 
   /** Adds {@code lines} as a code block, with a fence that they cannot close. */
   public void code(String lines) {
-    String escaped = ControlCharacters.escape(lines);
+    String escaped = ControlCharacters.escape(SecretMask.OUTPUT.mask(lines));
     String fence = escaped.contains("```") ? "~~~~~~" : "```";
     while (escaped.contains(fence)) {
       fence += "~";
@@ -52,7 +52,7 @@ public final class MarkdownDocument {
    * cell.
    */
   public static String escape(String text) {
-    return ControlCharacters.escape(text.replaceAll("\\s+", " "))
+    return ControlCharacters.escape(SecretMask.OUTPUT.mask(text).replaceAll("\\s+", " "))
         .replaceAll("([\\\\`*_{}\\[\\]<>#|~])", "\\\\$1");
   }
 

@@ -102,8 +102,12 @@ public class MarkupWriter {
     return finishStartTag() + "\n";
   }
 
-  /** Escapes {@code text} for use as element content or an attribute value. */
+  /** Masks and escapes {@code text} for use as element content or an attribute value. */
   public static String escaped(String text) {
+ return withEntities(SecretMask.OUTPUT.mask(text));
+}
+
+static String withEntities(String text) {
     return ILLEGAL
         .matcher(text)
         .replaceAll(found -> String.format(Locale.ROOT, "\\\\u%04x", found.group().codePointAt(0)))

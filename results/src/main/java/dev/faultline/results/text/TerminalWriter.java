@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /**
  * Standard output or standard error of a command, with {@linkplain ControlCharacters control
- * characters} escaped.
+ * characters} escaped and secrets masked.
  *
  * <p>Only Faultline's own escape sequences pass: verdict words as {@link
  * ScreenStyle#colourVerdicts} colours them, and the sequence that erases live progress when {@link
@@ -90,7 +90,7 @@ public final class TerminalWriter extends PrintWriter {
 
   @Override
   public void write(String source, int offset, int length) {
-    String text = source.substring(offset, offset + length);
+    String text = SecretMask.OUTPUT.mask(source.substring(offset, offset + length));
     StringBuilder safe = new StringBuilder();
     int position = 0;
     Matcher word = COLOURED_WORD.matcher(text);

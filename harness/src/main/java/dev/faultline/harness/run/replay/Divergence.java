@@ -1,5 +1,6 @@
 package dev.faultline.harness.run.replay;
 
+import dev.faultline.results.text.SecretMask;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Maps;
 import dev.faultline.checkers.faults.Phase;
@@ -66,8 +67,12 @@ public record Divergence(int index, @Nullable Event stored, @Nullable Event repl
         && stored.f().equals(replayed.f())
         && Objects.equals(stored.key(), replayed.key())
         && Objects.equals(stored.node(), replayed.node())
-        && valueWithoutNemesisText(stored).equals(valueWithoutNemesisText(replayed));
-  }
+        && isSameValue(valueWithoutNemesisText(stored), valueWithoutNemesisText(replayed));
+}
+
+private static boolean isSameValue(Json stored, Json replayed) {
+ return stored.equals(replayed) || SecretMask.isMaskedForm(JsonWriter.toString(stored), JsonWriter.toString(replayed));
+}
 
   private static Json valueWithoutNemesisText(Event event) {
     if (!event.isNemesis() || !(event.value() instanceof Json.Obj value)) {

@@ -1,5 +1,6 @@
 package dev.faultline.harness.run.report;
 
+import dev.faultline.results.MaskedEvidence;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.RunProperties;
@@ -73,7 +74,8 @@ public final class Reanalysis {
           CheckerSuite.of(guarantee.checker(), scenario)
               .check(new Recording(history, directory.logs()), ExecutionCheck.read(directory));
     }
-    Verdict verdict = RunProperties.of(results).verdict();
+    results = new MaskedEvidence(directory).withOriginalResults(results, warnings);
+Verdict verdict = RunProperties.of(results).verdict();
     return SimulationWarnings.restore(
         new RunReport(
             readMetadata(directory, scenario),

@@ -1,5 +1,6 @@
 package dev.faultline.harness.run.setup;
 
+import dev.faultline.nemeses.CredentialNames;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
@@ -40,7 +41,7 @@ public final class IgnoredOptions {
 
   private final Map<Occurrence, Problem> ignored = new LinkedHashMap<>();
   private final Set<Occurrence> used = new HashSet<>();
-  private final Set<String> misspellings = new LinkedHashSet<>();
+  private final Set<String> argumentWarnings = new LinkedHashSet<>();
 
   /** Checks the options of a single run; see {@link #check()}. */
   public static List<String> check(GivenOptions given, RunRequest run) {
@@ -55,7 +56,7 @@ public final class IgnoredOptions {
    * @throws UserError if such an option asks for something to be tested
    */
   public List<String> check() {
-    List<String> warnings = new ArrayList<>(misspellings);
+    List<String> warnings = new ArrayList<>(argumentWarnings);
     ignored.forEach((option, problem) -> {
       String name = option.key().word();
       if (problem.isError()) {
@@ -115,9 +116,14 @@ public final class IgnoredOptions {
 
   private void addOptions(
       GivenOptions given, RunRequest run, Predicate<ScenarioKey<?>> isOverridden) {
-    misspellings.addAll(
+    argumentWarnings.addAll(
         MisspelledArguments.warnings(
             run.scenario().system(), run.scenario().cluster().options().arguments()));
+ run.scenario().cluster().options().arguments().stream()
+   .filter(word -> word.contains("=")).map(word -> word.substring(0, word.indexOf('=')))
+   .filter(name -> name.matches("[A-Z\\d_]+|(?i).*passw.*") && CredentialNames.isCredential(name))
+   .map(name -> "--arguments: '" + name + "' is stored and printed unmasked, because replays need it; pass a real secret in the environment")
+   .forEach(argumentWarnings::add);
 
     for (ScenarioKey<?> key : given.chosenKeys()) {
       Occurrence option = new Occurrence(key, given.filePosition(key));

@@ -233,7 +233,7 @@ Service service = declared.image().clientPort() > 0 ? declared : Database.ofQuer
     return Optional.ofNullable(file.toAbsolutePath().normalize().getParent()).orElse(Path.of("/"));
   }
 
-  private static Variables loadVariables(
+  static Variables loadVariables(
       Path directory, List<String> variableAssignments, Warnings warnings) throws IOException {
     Map<String, String> overrides = new LinkedHashMap<>();
     for (String argument : variableAssignments) {

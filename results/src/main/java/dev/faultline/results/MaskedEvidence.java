@@ -1,0 +1,143 @@
+package dev.faultline.results;
+
+import dev.faultline.checkers.CheckResult;
+import java.util.List;
+import java.util.function.Consumer;
+import dev.faultline.results.text.SecretMask;
+import java.nio.charset.Charset;
+import java.nio.file.StandardCopyOption;
+import java.nio.charset.StandardCharsets;
+import java.util.function.UnaryOperator;
+import java.io.BufferedInputStream;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.io.IOException;
+import java.nio.file.Files;
+import dev.faultline.checkers.commands.CommandsChecker;
+import java.io.ByteArrayOutputStream;
+import java.util.stream.Stream;
+import java.nio.file.LinkOption;
+import java.util.ArrayList;
+import java.io.UncheckedIOException;
+import java.io.OutputStream;
+import dev.faultline.checkers.assertions.AssertionsChecker;
+
+/**
+ * Masks the history and the logs of a run once they have been checked.
+ *
+ * <p>Until then the run has the file {@code unmasked}. If Faultline is killed, that tells {@code
+ * docs/ci/remove-unmasked} not to publish them. The file {@code masked} shows that something was replaced.
+ */
+public record MaskedEvidence(RunDirectory run) {
+  private static final int CHUNK_BYTES = 1 << 20;
+
+  /** A file other than a log is binary, and is left alone, if it has a zero among this many first bytes. */
+  private static final int HEAD_BYTES = 4096;
+
+  /** The checkers that interpret the text which nodes have logged or returned. */
+  private static final List<String> TEXT_CHECKERS = List.of("logs", "rules", AssertionsChecker.NAME, CommandsChecker.NAME);
+
+  private Path unmaskedMarker() {
+    return run.path().resolve("unmasked");
+  }
+
+  private Path maskedMarker() {
+    return run.path().resolve("masked");
+  }
+
+  /** Must be called before the nodes start. */
+  public void begin() throws IOException {
+    if (SecretMask.OUTPUT.isActive()) {
+      Files.writeString(unmaskedMarker(), "The logs and the history may contain secrets.\n");
+    }
+  }
+
+  /** Masks the files. If that fails, the run stays marked as unmasked. */
+  public void finish() {
+    if (!Files.exists(unmaskedMarker())) {
+      return;
+    }
+    try (Stream<Path> logs = Files.walk(run.logs())) {
+      if (Files.exists(run.historyNdjson())) {
+        rewrite(run.historyNdjson(), StandardCharsets.UTF_8, SecretMask.OUTPUT.numberingJsonMask());
+      }
+      for (Path file : logs.toList()) {
+        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && isText(file)) {
+          rewrite(file, StandardCharsets.ISO_8859_1, SecretMask.OUTPUT::mask);
+        }
+      }
+      Files.delete(unmaskedMarker());
+    } catch (IOException | UncheckedIOException unused) {
+      // A full disk, or a file of a container's user, must not hide the verdict.
+    }
+  }
+
+  private static boolean isText(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return file.toString().endsWith(".log") || !new String(in.readNBytes(HEAD_BYTES), StandardCharsets.ISO_8859_1).contains("\0");
+    }
+  }
+
+  private void rewrite(Path file, Charset charset, UnaryOperator<String> mask) throws IOException {
+    Path copy = run.path().resolve(".masked.tmp");
+    try {
+      boolean hasChanged = false;
+      try (InputStream in = new BufferedInputStream(Files.newInputStream(file)); OutputStream out = Files.newOutputStream(copy)) {
+        for (String lines = readLines(in, charset); !lines.isEmpty(); lines = readLines(in, charset)) {
+          String masked = mask.apply(lines);
+          hasChanged |= !masked.equals(lines);
+          out.write(masked.getBytes(charset));
+        }
+      }
+      if (hasChanged) {
+        Files.writeString(maskedMarker(), "Secrets in the logs or the history were masked after the check.\n");
+        Files.move(copy, file, StandardCopyOption.ATOMIC_MOVE);
+      }
+    } finally {
+      Files.deleteIfExists(copy);
+    }
+  }
+
+  /** Reads a chunk, and the rest of its last line unless that would exhaust the heap. */
+  private static String readLines(InputStream in, Charset charset) throws IOException {
+    ByteArrayOutputStream lines = new ByteArrayOutputStream();
+    lines.writeBytes(in.readNBytes(CHUNK_BYTES));
+    for (int next = in.read(); next >= 0; next = in.read()) {
+      lines.write(next);
+      if (next == '\n') {
+        break;
+      }
+      if (lines.size() > 32 * CHUNK_BYTES) {
+        throw new IOException("a line is too long to be masked");
+      }
+    }
+    return lines.toString(charset);
+  }
+
+  /**
+   * Returns the results of checking the run again, except that those which depend on masked text are the stored ones.
+   *
+   * @param notes receives a message if the masked files alone would give another verdict
+   */
+  public List<CheckResult> withOriginalResults(List<CheckResult> rechecked, Consumer<String> notes) throws IOException {
+    if (!Files.exists(maskedMarker()) || !Files.exists(run.resultsJson())) {
+      return rechecked;
+    }
+    List<CheckResult> results = new ArrayList<>(rechecked);
+    for (RunResults.Check stored : RunResults.read(run.resultsJson()).checks()) {
+      int index = rechecked.stream().map(CheckResult::checker).toList().indexOf(stored.checker());
+      if (index < 0) {
+        continue;
+      }
+      boolean agrees = rechecked.get(index).verdict().word().equals(stored.verdict());
+      boolean quotesSecret = stored.findings().stream().anyMatch(finding -> NameChecksum.isSealed(finding.about().which()));
+      if (TEXT_CHECKERS.contains(stored.checker()) || (agrees && quotesSecret)) {
+        results.set(index, stored.result());
+        if (!agrees) {
+          notes.accept("secrets in this run were masked, so the stored result of '" + stored.checker() + "' is kept");
+        }
+      }
+    }
+    return results;
+  }
+}
