@@ -107,7 +107,14 @@ public final class SecretMask {
     return replace(text, unused -> PLACEHOLDER);
   }
 
-  /** Masks each string in a JSON text, which stays valid. */
+  /** Masks consecutive lines together, because a secret may be wrapped across them. */
+ public List<String> maskLines(List<String> lines) {
+   String text = String.join("\n", lines);
+   String masked = mask(text);
+   return masked.equals(text) ? lines : masked.lines().toList();
+ }
+
+ /** Masks each string in a JSON text, which stays valid. */
   public String maskJson(String json) {
     return replaceInJson(json, numberedPlaceholders(), unused -> PLACEHOLDER);
   }

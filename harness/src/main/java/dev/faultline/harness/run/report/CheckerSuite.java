@@ -2,6 +2,7 @@ package dev.faultline.harness.run.report;
 
 import dev.faultline.checkers.commands.CommandsChecker;
 import dev.faultline.workloads.commands.CommandsWorkload;
+import dev.faultline.results.text.SecretMask;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
@@ -58,11 +59,16 @@ public record CheckerSuite(
                         result.checker().equals(ReplicaChecker.NAME)
                             ? withSymptoms(result, recording)
                             : result))
-            .filter(result -> !AssertionsChecker.isEmpty(result))
+            .filter(result -> !AssertionsChecker.isEmpty(result)).map(CheckerSuite::withMaskedLines)
             .toList();
     return execution.complete(
         withCauseBeforeRecovery(results, recording.history()), recording.history());
   }
+
+ private static CheckResult withMaskedLines(CheckResult result) {
+   List<Finding> findings = result.findings().stream().map(finding -> finding.withLines(SecretMask.OUTPUT.maskLines(finding.lines()))).toList();
+   return new CheckResult(result.checker(), result.verdict(), result.summary(), findings, result.details(), result.elapsedNanos(), result.peakBytes());
+ }
 
   /**
    * Moves a violation in the nodes' sampled states ahead of a later failure to recover, which it
