@@ -93,7 +93,7 @@ public final class SecretMask {
     return Stream.of(secret, url, url.replace("+", "%20"), json.substring(1, json.length() - 1),
         MarkupWriter.withEntities(secret), secret.replace("'", "''"),
         new String(bytes, StandardCharsets.ISO_8859_1), // Logs are masked as bytes.
-        inCrash, MessageMask.apply(inCrash), MessageMask.apply(secret),
+        inCrash, MessageMask.apply(inCrash), MessageMask.apply(secret), CrashMessage.mask(url), CrashMessage.mask(base64From(bytes, 0)),
         base64From(bytes, 0), base64From(bytes, 1), base64From(bytes, 2));
   }
 
