@@ -1,0 +1,142 @@
+package dev.faultline.harness.cli;
+
+import java.util.ArrayList;
+import java.io.IOException;
+import dev.faultline.checkers.json.JsonWriter;
+import java.util.regex.Pattern;
+import static org.assertj.core.api.Assertions.assertThat;
+import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.faults.FaultWindow;
+import dev.faultline.checkers.faults.FaultWindows;
+import com.google.common.io.MoreFiles;
+import dev.faultline.checkers.history.HistoryReader;
+import dev.faultline.results.explain.LikelyCause;
+import java.nio.file.Files;
+import dev.faultline.checkers.json.Members;
+import java.util.Collections;
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
+import java.time.Instant;
+import dev.faultline.harness.run.events.NemesisEvents;
+import org.junit.jupiter.api.Test;
+import java.util.random.RandomGenerator;
+import java.util.List;
+import dev.faultline.checkers.json.Json;
+import java.util.Objects;
+import org.junit.jupiter.api.Tag;
+import dev.faultline.results.RunDirectory;
+import java.time.Duration;
+import java.util.SplittableRandom;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import dev.faultline.harness.cli.CommandLineFixture.Ran;
+import dev.faultline.results.explain.Explanation;
+import java.util.regex.MatchResult;
+
+/**
+ * Compares explanations with an application's own record of the operations that it damaged. For a larger
+ * sample, set {@code explain.seed} and {@code explain.count}.
+ */
+@Tag("nightly")
+class GeneratedExplanationsIT {
+  private static final int MAX_ATTEMPTS = 12;
+  private static final Pattern AUDIT = Pattern.compile("audit_(\\d+)_(\\d+)_(\\d+)");
+  private static final Pattern EXCEPTION = Pattern.compile("\\w+Error: row \\d+\\.");
+
+  /** A debit can reach the database shortly after its sender was killed. */
+  private static final Duration IN_FLIGHT = Duration.ofMillis(20);
+
+  private enum Score {
+    /** It shows a damaged operation, and states that the fault which damaged it is the cause. */
+    RIGHT,
+    /** It is not right, but whatever is wrong is labelled as a guess. */
+    GUESS,
+    WRONG
+  }
+
+  /** A damaged payment, with the id of the fault that hit its credit. */
+  private record Truth(long number, long row, String fault) {
+    boolean isFault(String description) {
+      return description.contains("(" + fault + ")");
+    }
+  }
+
+  @TempDir Path directory;
+
+  @Test
+  void nineOfTenAreRightAndNoneIsConfidentlyWrong() throws Exception {
+    assumeTrue(Runtime.version().feature() >= 25, "the simulator requires Java 25");
+    assumeTrue(System.getProperty("os.name").equals("Linux") && System.getProperty("os.arch").equals("amd64"),
+        "the simulator requires Linux on x86-64");
+    Path program = directory.resolve("ledger");
+    assertThat(new ProcessBuilder("cc", "-g", "-pthread", "-o", program.toString(), "src/test/resources/explain/ledger.c").start().waitFor()).isZero();
+    int first = Integer.getInteger("explain.seed", 2);
+    int count = Integer.getInteger("explain.count", 4);
+
+    List<Score> scores = new ArrayList<>();
+    for (int seed = first; seed < first + count; seed++) {
+      GeneratedLedger ledger = GeneratedLedger.of(seed);
+      scores.add(explain(ledger, failingRun(ledger, program)));
+    }
+
+    assertThat(scores).doesNotContain(Score.WRONG);
+    assertThat(10 * Collections.frequency(scores, Score.RIGHT)).as("%s", scores).isGreaterThanOrEqualTo(9 * count);
+  }
+
+  private Path failingRun(GeneratedLedger ledger, Path program) throws IOException {
+    Path system = Files.writeString(directory.resolve("ledger.yaml"), ledger.systemFile(program));
+    RandomGenerator random = new SplittableRandom(ledger.seed());
+    for (int attempt = 1; ; attempt++) {
+      Ran ran = CommandLineFixture.run("run", "--system=" + system, "--cluster=simulated", "--plan=" + ledger.plan(random),
+          "--seed=" + random.nextInt(1, 1_000_000), "--duration=2200ms", "--rate=25", "--without=power-loss", "--progress=none", "--out=" + directory);
+      if (ran.status() == 1) {
+        return RunDirectory.resolvePointer(directory.resolve("latest"));
+      }
+      assertThat(attempt).as(ran.out() + ran.err()).isLessThan(MAX_ATTEMPTS);
+    }
+  }
+
+  private static Score explain(GeneratedLedger ledger, Path run) throws IOException {
+    Ran ran = CommandLineFixture.run("explain", run.toString(), "--no-shrink", "--time-limit=" + System.getProperty("explain.time", "4m"));
+    assertThat(ran.status()).as(ran.err()).isOne();
+    Explanation explanation = Explanation.read(run.resolve("explain.json"));
+    LikelyCause cause = Objects.requireNonNull(explanation.likelyCause());
+    History history = HistoryReader.read(run.resolve("history.ndjson"));
+    List<Truth> truths = truths(run, history);
+    Json number = Members.member(history.value(history.indexOf(Objects.requireNonNull(cause.operation()))), "n");
+    List<Truth> shown = truths.stream().filter(each -> JsonWriter.toString(number).equals("" + each.number)).toList();
+    // Every damaged payment is part of a wrong sum, whereas any other finding is about one payment.
+    List<Truth> relevant = ledger.damage().hasSumRule ? truths : shown;
+    List<String> claims = cause.faults().stream().filter(each -> !each.startsWith("guess")).toList();
+
+    boolean isWrong = (shown.isEmpty() && !cause.inferred())
+        || claims.stream().anyMatch(claim -> relevant.stream().noneMatch(each -> each.isFault(claim)))
+        || explanation.causes().stream().anyMatch(tested -> tested.conclusion().equals("unnecessary")
+            && relevant.stream().allMatch(each -> each.isFault(tested.fault())));
+    boolean isRight = shown.stream().anyMatch(each -> claims.stream().anyMatch(each::isFault));
+    Score score = isWrong ? Score.WRONG : isRight ? Score.RIGHT : Score.GUESS;
+    String exception = EXCEPTION.matcher(ran.out()).results().map(MatchResult::group).findFirst().orElse("");
+    boolean isOwnException = relevant.stream().anyMatch(each -> exception.equals("CreditError: row " + each.row + "."));
+    System.out.printf("%s, first exception %s: %s%n%s", score, exception.isEmpty() ? "none" : isOwnException ? "right" : "unrelated",
+        ledger, score == Score.RIGHT ? "" : truths + "\n" + ran.out());
+    return score;
+  }
+
+  private static List<Truth> truths(Path run, History history) throws IOException {
+    StringBuilder log = new StringBuilder();
+    for (Path file : MoreFiles.listFiles(run.resolve("logs/db1"))) {
+      log.append(Files.readString(file));
+    }
+    Instant start = NemesisEvents.clockIn(history).orElseThrow().wallAt(0);
+    List<Truth> truths = new ArrayList<>();
+    for (MatchResult audit : AUDIT.matcher(log).results().toList()) {
+      Instant debited = Instant.ofEpochMilli(Long.parseLong(audit.group(3), 8));
+      FaultWindows.of(history).windows().stream()
+          .filter(each -> each.id().startsWith("risk") && each.effect() == FaultWindow.Effect.EFFECTIVE)
+          .filter(each -> start.plusNanos(each.startNanos()).plus(IN_FLIGHT).isAfter(debited))
+          .findFirst()
+          .ifPresent(fault -> truths.add(new Truth(Long.parseLong(audit.group(1), 8), Long.parseLong(audit.group(2), 8), fault.id())));
+    }
+    assertThat(truths).isNotEmpty();
+    return truths.stream().distinct().toList();
+  }
+}
