@@ -1,11 +1,9 @@
 package dev.faultline.harness.explain.wire;
 
-import dev.faultline.harness.ByteText;
 import java.nio.BufferUnderflowException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,8 +22,7 @@ final class PostgresRequestDecoder extends WireDecoder {
   /** A parameter such as {@code $1}, or a string literal, which cannot contain one. */
   private static final Pattern PARAMETER = Pattern.compile("'[^']*+'|\\$([1-9]\\d{0,4})");
 
-  private static final Pattern VERB =
-      Pattern.compile("(?s)(?:[\\s(]|/\\*.*?\\*/|--[^\\n]*+)*+(\\w*)");
+
 
   private record Statement(String sql, List<Integer> parameterTypes) {}
 
@@ -84,13 +81,13 @@ final class PostgresRequestDecoder extends WireDecoder {
   private boolean decodeRequest(PostgresFrame frame) {
     switch (frame.type()) {
       case 'Q' -> { // Query
-        addStatement(frame, frame.readString());
+        addStatement(frame.end(), exchange, frame.readString());
         exchange++;
       }
       case 'P' -> parse(frame);
       case 'B' -> bind(frame);
       case 'E' -> { // Execute
-        addStatement(frame, sqlByPortal.getOrDefault(frame.readString(), "EXECUTE"));
+        addStatement(frame.end(), exchange, sqlByPortal.getOrDefault(frame.readString(), "EXECUTE"));
         hasExecutedSinceSync = true;
       }
       case 'S' -> { // Sync
@@ -150,14 +147,5 @@ final class PostgresRequestDecoder extends WireDecoder {
             }));
   }
 
-  private void addStatement(PostgresFrame frame, String sql) {
-    Matcher verb = VERB.matcher(ByteText.shorten(sql));
-    String type = verb.lookingAt() ? verb.group(1).toUpperCase(Locale.ROOT) : "";
-    // Connection pools test their connections with empty statements.
-    addMessageUpTo(
-        frame.end(),
-        exchange,
-        type.isEmpty() ? "EmptyQuery" : type,
-        sql.isBlank() ? "(empty statement)" : sql);
-  }
+
 }

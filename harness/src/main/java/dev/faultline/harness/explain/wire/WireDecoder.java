@@ -1,5 +1,8 @@
 package dev.faultline.harness.explain.wire;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import java.util.Locale;
 import com.google.common.base.CharMatcher;
 import dev.faultline.harness.ByteText;
 import java.util.ArrayList;
@@ -12,8 +15,7 @@ import java.util.Optional;
  */
 public abstract sealed class WireDecoder
     permits Http1Decoder,
-        Http2Decoder,
-        PostgresReplyDecoder,
+        Http2Decoder, MysqlReplyDecoder, MysqlRequestDecoder, PostgresReplyDecoder,
         PostgresRequestDecoder,
         RespDecoder,
         StreamDecoder {
@@ -33,6 +35,8 @@ public abstract sealed class WireDecoder
    *     database session
    */
   public record Connection(Direction fromClient, Direction fromServer, boolean isStateless) {}
+
+  private static final Pattern SQL_VERB = Pattern.compile("(?s)(?:[\\s(]|/\\*.*?\\*/|--[^\\n]*+)*+(\\w*)");
 
   final byte[] data;
   final MessageDecoders decoders;
@@ -71,6 +75,11 @@ public abstract sealed class WireDecoder
 
   private static Optional<Connection> decodeDatabaseSession(
       byte[] fromClient, byte[] fromServer, MessageDecoders decoders) {
+    if (MysqlReplyDecoder.hasGreeting(fromServer)) {
+      MysqlReplyDecoder server = new MysqlReplyDecoder(fromServer, MysqlRequestDecoder.isReadable(fromClient), decoders);
+      Direction replies = server.decodeAll();
+      return Optional.of(new Connection(new MysqlRequestDecoder(fromClient, server, decoders).decodeAll(), replies, false));
+    }
     PostgresRequestDecoder postgres = new PostgresRequestDecoder(fromClient, decoders);
     Direction statements = postgres.decodeAll();
     if (statements.decodedBytes > 0) {
@@ -107,5 +116,13 @@ public abstract sealed class WireDecoder
     int sizeBytes = endOffset - (messages.isEmpty() ? 0 : messages.getLast().end());
     String line = CharMatcher.whitespace().trimAndCollapseFrom(text, ' ');
     messages.add(new WireMessage(endOffset, sizeBytes, exchangeId, type, ByteText.shorten(line)));
+  }
+
+  /** Adds an SQL statement, whose type is its first word. */
+  final void addStatement(int endOffset, int exchangeId, String sql) {
+    Matcher verb = SQL_VERB.matcher(ByteText.shorten(sql));
+    String type = verb.lookingAt() ? verb.group(1).toUpperCase(Locale.ROOT) : "";
+    // Connection pools test their connections with empty statements.
+    addMessageUpTo(endOffset, exchangeId, type.isEmpty() ? "EmptyQuery" : type, sql.isBlank() ? "(empty statement)" : sql);
   }
 }
