@@ -2,6 +2,8 @@ package dev.faultline.harness.cli;
 
 import dev.faultline.harness.system.Emulation;
 import dev.faultline.results.text.SecretMask;
+import dev.faultline.harness.scenario.LoadSettings;
+import dev.faultline.workloads.rules.RulesWorkload;
 import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.TextFile;
@@ -344,6 +346,10 @@ record HuntReport(
       options.putAll(finding.options());
       options.putIfAbsent(SimulatorFaultOptions.DISK_MODEL, DiskModel.ALL.label());
       options.putIfAbsent(SimulatorFaultOptions.EMULATION, Emulation.LATEST.label());
+      Scenario scenario = Scenario.resolve(GivenOptions.ofOptions(options));
+      if (scenario.workload().equals(RulesWorkload.NAME)) {
+        options.put(LoadSettings.UNIQUE_FROM, Integer.toString(scenario.load().firstUnique()));
+      }
       regressions.add(options, buildId(finding, options), systemNote() + finding.summary());
       addLabelled(details, "added to", regressions.path().toString());
     }

@@ -1,5 +1,7 @@
 package dev.faultline.harness.hunt;
 
+import dev.faultline.harness.scenario.LoadSettings;
+import dev.faultline.workloads.rules.RulesWorkload;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.confirm.NearbyRuns;
@@ -152,6 +154,9 @@ public final class RegressionReplay {
       SequencedMap<ScenarioKey<?>, String> run) {
     Scenario recorded = Scenario.resolve(GivenOptions.ofOptions(run));
     SequencedMap<ScenarioKey<?>, String> options = RegressionFile.withModels(run);
+    if (recorded.workload().equals(RulesWorkload.NAME)) {
+      options.putIfAbsent(LoadSettings.UNIQUE_FROM, "1"); // Earlier releases listed no value.
+    }
     if (BuiltInSystems.withoutVersion(recorded.cluster().system())
         .equals(BuiltInSystems.withoutVersion(hunted.system()))) {
       options.replace(ClusterSettings.SYSTEM, hunted.system());

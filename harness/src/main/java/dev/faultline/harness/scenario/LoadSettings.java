@@ -12,6 +12,7 @@ import java.util.Optional;
  *
  * @param skippedOperations the types of operation, by their name in the history, that clients do
  *     not send
+ * @param firstUnique the first value of a system file's {@code unique} arguments
  * @param commands the directory of test commands that replace the clients, if any
  */
 public record LoadSettings(
@@ -21,6 +22,7 @@ public record LoadSettings(
     Duration duration,
     Duration timeout,
     List<String> skippedOperations,
+    int firstUnique,
     Optional<Path> commands) {
 
   private static final int MAX_CLIENTS = 1_000;
@@ -69,6 +71,15 @@ public record LoadSettings(
           names ->
               names.isEmpty() ? "" : names.stream().map(ScenarioKey::quoted).toList().toString());
 
+  /** Fits a 32-bit column, and resembles no row id, port, count or Unix time. */
+  private static final int FIRST_UNIQUE = 700_000_001;
+
+  public static final ScenarioKey<Integer> UNIQUE_FROM =
+      new ScenarioKey<>("unique-from", "N", Integer.toString(FIRST_UNIQUE),
+          "First value of the unique arguments of a system file's operations. Runs that earlier releases stored use 1.",
+          (given, unused) -> parseFirstUnique(given.text()),
+          first -> first == FIRST_UNIQUE ? "" : first.toString());
+
   public static final ScenarioKey<Optional<Path>> COMMANDS =
       new ScenarioKey<>(
           "commands",
@@ -79,7 +90,14 @@ public record LoadSettings(
           folder -> folder.map(path -> ScenarioKey.quoted(path.toString())).orElse(""));
 
   static final List<ScenarioKey<?>> KEYS =
-      List.of(CONCURRENCY, CLIENTS, RATE, DURATION, TIMEOUT, SKIP_OPERATIONS, COMMANDS);
+      List.of(CONCURRENCY, CLIENTS, RATE, DURATION, TIMEOUT, SKIP_OPERATIONS, UNIQUE_FROM, COMMANDS);
+
+  private static int parseFirstUnique(String text) {
+    if (!text.matches("([1-9]\\d{0,8})?")) {
+      throw new IllegalArgumentException("'" + text + "' is not a number between 1 and 999999999");
+    }
+    return text.isEmpty() ? FIRST_UNIQUE : Integer.parseInt(text);
+  }
 
   private static int parseConcurrency(String text, int nodes) {
     boolean perNode = text.endsWith("n");

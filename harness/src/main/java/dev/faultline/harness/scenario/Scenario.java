@@ -370,6 +370,7 @@ public record Scenario(
         get(LoadSettings.DURATION),
         get(LoadSettings.TIMEOUT),
         get(LoadSettings.SKIP_OPERATIONS),
+        get(LoadSettings.UNIQUE_FROM),
         get(LoadSettings.COMMANDS));
   }
 

@@ -1,5 +1,6 @@
 package dev.faultline.harness.scenario;
 
+import dev.faultline.workloads.rules.RulesWorkload;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
 
@@ -52,6 +53,9 @@ public final class StoredScenario {
         yaml.append(key.word() + ": " + GivenOptions.NONE.valueOrDefault(key).text() + "\n");
       }
     }
+    if (scenario.workload().equals(RulesWorkload.NAME) && scenario.storedYamlLine(LoadSettings.UNIQUE_FROM).isEmpty()) {
+      yaml.append(LoadSettings.UNIQUE_FROM.word() + ": " + scenario.load().firstUnique() + "\n");
+    }
     Files.writeString(run.scenarioYaml(), yaml);
     RunOrigin.write(run, scenario.faults().plan());
   }
@@ -79,6 +83,10 @@ public final class StoredScenario {
     String originalPlan = RunOrigin.read(run).map(RunOrigin::planFile).orElse(null);
     rewriteValuesOfKeys(
         values, List.of(FaultSettings.PLAN), text -> text.equals(originalPlan) ? plan : text);
+    if (Workloads.WORKLOAD.read(options).equals(RulesWorkload.NAME)) {
+      // Earlier releases stored no value, and counted from 1.
+      values.putIfAbsent(LoadSettings.UNIQUE_FROM, new GivenOptions.RawValue(List.of("1"), file + ":1", run.path()));
+    }
     ClusterKind cluster = ClusterSettings.CLUSTER.read(options);
     if (cluster == ClusterKind.PROCESS || cluster == ClusterKind.SIMULATED) {
       rewriteValuesOfKeys(

@@ -37,10 +37,10 @@ import java.util.stream.Stream;
  * @param changes the modifying operations, which are chosen with equal probability
  * @param rules the rules; at least one if there are any changes
  * @param nodesByRole the nodes of the roles that the rules name; each gets the final queries
+ * @param firstUnique the smallest value of a {@linkplain Argument#UNIQUE unique argument}
  */
 public record RulesWorkload(
-    List<ChangeType> changes, List<Rule> rules, Map<String, List<String>> nodesByRole)
-    implements Workload {
+    List<ChangeType> changes, List<Rule> rules, Map<String, List<String>> nodesByRole, int firstUnique) implements Workload {
 
   /** The workload's name. It is the default workload for a system whose file defines rules. */
   public static final String NAME = RulesChecker.NAME;
@@ -133,12 +133,17 @@ public record RulesWorkload(
 
   /** Creates a workload that does not know the nodes of any role yet. */
   public RulesWorkload(List<ChangeType> changes, List<Rule> rules) {
-    this(changes, rules, Map.of());
+    this(changes, rules, Map.of(), 1);
   }
 
   /** Returns a copy that sends the final queries of a role's rules to each of the given nodes. */
   public RulesWorkload withNodesByRole(Map<String, List<String>> nodes) {
-    return new RulesWorkload(changes, rules, nodes);
+    return new RulesWorkload(changes, rules, nodes, firstUnique);
+  }
+
+  /** Returns a copy whose unique arguments count from {@code first}. */
+  public RulesWorkload withFirstUnique(int first) {
+    return new RulesWorkload(changes, rules, nodesByRole, first);
   }
 
   @Override
@@ -176,7 +181,7 @@ public record RulesWorkload(
     List<Generator> parts = new ArrayList<>();
     List<Integer> weights = new ArrayList<>();
     for (ChangeType change : changes) {
-      parts.add(new Changes(change, parts.size() + 1, changes.size()));
+      parts.add(new Changes(change, (long) firstUnique + parts.size(), changes.size()));
       weights.add(CHANGES_PER_QUERY * Math.max(1, continuousRules.size()));
     }
     for (Rule rule : continuousRules) {

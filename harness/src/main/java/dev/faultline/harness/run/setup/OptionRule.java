@@ -1,5 +1,6 @@
 package dev.faultline.harness.run.setup;
 
+import dev.faultline.workloads.rules.RulesWorkload;
 import com.google.common.base.Preconditions;
 import com.google.common.collect.Maps;
 import dev.faultline.harness.TextFile;
@@ -134,6 +135,7 @@ record OptionRule(Reason refusal, Reason warning) {
       case "heartbeat" ->
           warning(run -> alreadyRunningReason(run).or(() -> noHeartbeatReason(run.scenario())));
       case "concurrency", "clients", "rate" -> warning(run -> noClientsReason(run.scenario()));
+      case "unique-from" -> warning(run -> reasonIf(!(run.workload() instanceof RulesWorkload), "it applies only to the rules workload"));
       case "faults" ->
           new OptionRule(
               run ->

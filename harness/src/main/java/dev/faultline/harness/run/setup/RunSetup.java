@@ -149,7 +149,7 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
     if (upgrade.isPresent()) {
       plan = upgrades.plan(plan, upgrade.get(), cluster.supported(links));
     }
-    Workload workload = workload(chosen.workload(), system);
+    Workload workload = workload(chosen.workload(), system, scenario.load().firstUnique());
 
     requireSkippedOperationsExist(workload, scenario.load().skippedOperations());
     rejectClockRateFaults(workload, plan.requiredCapabilities(scenario.cluster().nodes()));
@@ -200,12 +200,12 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
    * Returns the rules workload defined by the system file if that was chosen, and otherwise {@code
    * chosen}.
    */
-  private static Workload workload(Workload chosen, SystemDescription system) {
+  private static Workload workload(Workload chosen, SystemDescription system, int firstUnique) {
     if (!(chosen instanceof RulesWorkload)) {
       return chosen;
     }
     return system
-        .rules()
+        .rules().map(each -> each instanceof RulesWorkload rules ? rules.withFirstUnique(firstUnique) : each)
         .orElseThrow(() ->
             new UserError(
                 "workload",
