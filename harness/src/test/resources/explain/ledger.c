@@ -17,7 +17,7 @@
 #include <unistd.h>
 
 enum { SIZE = 8192, MAX_ROWS = 500, MAX_FDS = 1024 };
-static struct { long number, cents, debited_ms; int taken, credits; } rows[MAX_ROWS];
+static struct { long number, cents, debited_us; int taken, credits; } rows[MAX_ROWS];
 static int row_count, retries, queued, opaque;
 static char *role, *next, *cache;
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
@@ -67,10 +67,16 @@ static long insist(const char *verb, long a, long b, char *body) {
   return atol(body);
 }
 
+static long now_us(void) {
+  struct timespec now;
+  clock_gettime(CLOCK_REALTIME, &now);
+  return now.tv_sec * 1000000 + now.tv_nsec / 1000;
+}
+
 static int settle(long row) {
   char body[SIZE];
   if (!call(cache, "touch", row, 0, body)) log_exception("CacheError", row);
-  insist("debit", row, 0, body);
+  while (!call(next, "debit", row, now_us(), body)) log_exception("RetriedError", row);
   while (!call(next, "credit", row, 0, body)) {
     log_exception("CreditError", row);
     if (!retries) return 0;
@@ -83,20 +89,18 @@ static void audit(int wants_sum, char *body) {
   long sum = 0;
   char *end = body + sprintf(body, "[0");
   for (int i = 1; i <= row_count; i++) {
-    if (!rows[i].debited_ms) continue;
+    if (!rows[i].debited_us) continue;
     sum += (rows[i].credits - 1) * rows[i].cents;
     for (int k = 0; k < rows[i].credits; k++) end += sprintf(end, ",%ld", rows[i].number);
-    if (rows[i].credits != 1) fprintf(stderr, "audit_%lo_%o_%lo\n", rows[i].number, i, rows[i].debited_ms);
+    if (rows[i].credits != 1) fprintf(stderr, "audit_%lo_%o_%lo\n", rows[i].number, i, rows[i].debited_us);
   }
   strcpy(end, "]");
   if (wants_sum) sprintf(body, "%ld", sum);
 }
 
 static void store(const char *verb, long a, long b, char *body) {
-  struct timespec now;
   int row = 1;
   pthread_mutex_lock(&lock);
-  clock_gettime(CLOCK_REALTIME, &now);
   if (is(verb, "insert")) {
     while (row <= row_count && rows[row].number != a) row++;
     if (row > row_count) rows[++row_count].number = a;
@@ -107,7 +111,7 @@ static void store(const char *verb, long a, long b, char *body) {
     sprintf(body, "%d", row <= row_count ? row : 0);
   } else if (is(verb, "debit")) {
     rows[a].taken = 1;
-    rows[a].debited_ms = now.tv_sec * 1000 + now.tv_nsec / 1000000;
+    rows[a].debited_us = b;
   } else if (is(verb, "credit")) {
     rows[a].credits++;
   } else if (is(verb, "sum") || is(verb, "list")) {

@@ -46,8 +46,8 @@ final class ExplainCommand extends FaultlineCommand {
   @Option(
       names = "--time-limit",
       paramLabel = "TIME",
-      description = "When to stop and report what is known. Default: 3m.")
-  String timeLimit = "3m";
+      description = "When to stop and report what is known. Default: 4m.")
+  String timeLimit = "4m";
 
   @Option(names = "--no-shrink", description = "Explain the run as it is, without minimizing it.")
   boolean noShrink;

@@ -1,5 +1,8 @@
 package dev.faultline.harness.explain;
 
+import dev.faultline.checkers.history.EventType;
+import java.util.Map;
+import java.util.ArrayList;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
@@ -9,8 +12,6 @@ import dev.faultline.harness.shrink.Violation;
 import dev.faultline.results.OperationText;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -83,21 +84,20 @@ record DamagedOperation(Violation violation, int invocation) {
     return node == null ? List.of() : List.of(node);
   }
 
-  /**
-   * Returns a test of whether a text contains the unique argument by which a rule identifies it.
-   */
-  Predicate<String> mention() {
-    if (!isCertain()) {
-      return text -> false;
+  /** Returns the identifiers among its arguments and captured values that no other operation was given. */
+  Identifiers identifiers() {
+    History history = violation.history();
+    List<String> values = new ArrayList<>(Identifiers.in(JsonWriter.toString(history.value(Math.max(invocation, history.counterpart(invocation))))).values());
+    for (int event = 0; event < history.size(); event++) {
+      if (event != invocation && history.type(event) == EventType.INVOKE) {
+        values.removeIf(JsonWriter.toString(history.value(event))::contains);
+      }
     }
-    return violation.finding().about().values().values().stream()
-        .map(value -> value instanceof Json.Text(String text) ? text : JsonWriter.toString(value))
-        .map(value ->
-            Pattern.compile(
-                    "(?:(?<![\\w.$-])|(?<=\\\\n))(?<!HTTP )"
-                        + Pattern.quote(value)
-                        + "(?![\\w-]|\\.\\d| rows?\\b| bytes?\\b)")
-                .asPredicate())
-        .reduce(text -> false, Predicate::or);
+    return new Identifiers(values);
+  }
+
+  boolean hasArgument(String number) {
+    return violation.history().value(invocation) instanceof Json.Obj(Map<String, Json> arguments)
+        && arguments.values().stream().map(JsonWriter::toString).anyMatch(number::equals);
   }
 }

@@ -1,5 +1,8 @@
 package dev.faultline.harness.explain;
 
+import dev.faultline.harness.system.StoryStep;
+import java.util.stream.Stream;
+import java.util.Comparator;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.harness.shrink.FindingMatcher;
 import dev.faultline.harness.shrink.Violation;
@@ -15,16 +18,23 @@ import java.util.Optional;
  * Weighs the history, the replay and the experiments, to choose what an explanation shows first.
  */
 final class Diagnosis {
+  /** The label of a fault that replays have not confirmed. */
+  static final String GUESS = "guess";
+
   private static final int MAX_MESSAGES = 12;
 
   private final Violation violation;
   private final Optional<TraceAnalysis> trace;
   private final Optional<Experiments> experiments;
+  private final Optional<CauseSearch> search;
+  private final Optional<DecisiveFault> decisive;
   private final Optional<OperationPath> path;
   private final Optional<DamagedOperation> damaged;
 
   /** Creates a diagnosis. A run that was not replayed has no trace and no experiments. */
-  Diagnosis(Violation violation, Optional<TraceAnalysis> trace, Optional<Experiments> experiments) {
+  Diagnosis(Violation violation, Optional<TraceAnalysis> trace, Optional<CauseSearch> search, Optional<Experiments> experiments) {
+    this.search = search;
+    this.decisive = search.flatMap(CauseSearch::result);
     this.violation = violation;
     this.trace = trace;
     this.experiments = experiments;
@@ -51,7 +61,9 @@ final class Diagnosis {
    * calls show the damage.
    */
   Optional<SuspectedLoss> decisiveLoss() {
-    List<SuspectedLoss> losses = trace.map(TraceAnalysis::losses).orElse(List.of());
+    List<SuspectedLoss> losses = trace.map(TraceAnalysis::losses).orElse(List.of()).stream()
+        .filter(loss -> decisive.isEmpty() || loss.powerLoss().nanos() >= decisive.get().fault().nanos())
+        .filter(loss -> decisive.isEmpty() || decisive.get().fault().nodes().contains(loss.powerLoss().node())).toList();
     boolean callsShowDamage = path.filter(each -> !each.observations().isEmpty()).isPresent();
     return experiments
         .flatMap(results -> losses.stream().filter(results::confirms).findFirst())
@@ -76,30 +88,50 @@ final class Diagnosis {
           .ifPresent(observations::addAll);
     }
     loss.map(SuspectedLoss::describe).ifPresent(observations::add);
+    Identifiers identifiers = path.map(OperationPath::identifiers).or(() -> damaged.map(DamagedOperation::identifiers)).orElseGet(() -> new Identifiers(List.of()));
     return new LikelyCause(
         operation.orElse(null),
         damaged.filter(each -> !each.isCertain()).isPresent(),
         observations,
         faults(),
         path.map(each -> each.mostImportant(MAX_MESSAGES)).orElse(List.of()),
-        damaged.map(each -> logs.about(each, nodes())).orElse(List.of()));
+        damaged.map(each -> logs.about(each, identifiers, nodes())).orElse(List.of()),
+        logs.exceptionAbout(identifiers, decisive.map(DecisiveFault::exceptions).orElse(List.of())).orElse(null));
   }
 
   /**
-   * Returns the faults that the experiments confirm, and then the others that met the damaged
+   * Returns the faults that the experiments confirm, and then as guesses the others that met the damaged
    * operation.
    */
   private List<String> faults() {
+    if (decisive.isPresent()) {
+      return List.of(decisive.get().describe());
+    }
+    // The experiments count any violation of the same kind, so they do not show what did one particular damage.
     Map<String, String> conclusions = new LinkedHashMap<>();
     experiments.stream()
         .flatMap(each -> each.causes().stream())
         .filter(Explanation.Cause::matters)
-        .forEach(cause -> conclusions.put(cause.fault(), cause.conclusion() + ": "));
+        .forEach(cause -> conclusions.put(cause.fault(), search.isPresent() ? GUESS : cause.conclusion()));
     List<FaultWindow> met = trace.map(TraceAnalysis::callFaults).orElse(List.of());
     if (met.isEmpty() && conclusions.isEmpty() && damaged.isPresent()) {
       met = FindingMatcher.faultsBefore(violation).filter(damaged.get()::overlaps).toList();
     }
-    met.forEach(fault -> conclusions.putIfAbsent(SuspectedFault.describe(fault), ""));
-    return conclusions.entrySet().stream().map(each -> each.getValue() + each.getKey()).toList();
+    met.stream().filter(fault -> search.isEmpty() || !search.get().hasRuledOut(fault)).forEach(fault -> conclusions.putIfAbsent(SuspectedFault.describe(fault), GUESS));
+    return conclusions.entrySet().stream().map(each -> each.getValue() + ": " + each.getKey()).toList();
+  }
+
+  /** Returns the faults that were tested. A decisive fault is the only one. */
+  List<Explanation.Cause> causes() {
+    return decisive.map(each -> List.of(each.comparison())).or(() -> experiments.map(Experiments::causes)).orElse(List.of());
+  }
+
+  /** Returns {@code story} with the decisive fault, which a long story may have left out. */
+  List<Explanation.Step> complete(List<StoryStep> story) {
+    Stream<Explanation.Step> missing = decisive.stream().map(DecisiveFault::fault)
+        .filter(fault -> story.stream().noneMatch(step -> step.nanos() == fault.inPlaceNanos()))
+        .map(fault -> new Explanation.Step(fault.inPlaceNanos(), "fault: " + fault.description()));
+    return Stream.concat(missing, story.stream().map(step -> new Explanation.Step(step.nanos(), step.text())))
+        .sorted(Comparator.comparingLong(Explanation.Step::nanos)).toList();
   }
 }

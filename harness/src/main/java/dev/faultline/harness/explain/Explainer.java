@@ -1,6 +1,8 @@
 package dev.faultline.harness.explain;
 
 import dev.faultline.results.text.SecretMask;
+import dev.faultline.harness.vary.Experiment;
+import java.util.function.IntSupplier;
 import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
@@ -53,7 +55,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,10 +66,14 @@ public final class Explainer {
   /** The part of the time limit that minimizing may use. */
   private static final double SHRINK_SHARE = 0.4;
 
+  /** A run is slow if the time limit allows fewer replays. All of them then go to the search for the cause. */
+  private static final int MANY_REPLAYS = 30;
+
   private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final int MAX_VALUE_LENGTH = 200;
 
   private final Consumer<String> progress;
+  private final Duration timeLimit;
   private final TimeLimit shrinkLimit;
   private final Workers workers;
 
@@ -86,6 +91,7 @@ public final class Explainer {
    */
   public Explainer(Duration timeLimit, Workers workers, Consumer<String> progress) {
     this.workers = workers;
+    this.timeLimit = timeLimit;
     this.progress = progress;
     this.shrinkLimit = new TimeLimit(Duration.ofNanos((long) (timeLimit.toNanos() * SHRINK_SHARE)));
     var unused = stopSignal.completeOnTimeout(true, timeLimit.toNanos(), TimeUnit.NANOSECONDS);
@@ -101,8 +107,7 @@ public final class Explainer {
    * Explains {@code stored}.
    *
    * @param shrinkInto the directory in which to store a minimized run, which is then explained
-   *     instead; null to explain the run as it is. Real and already minimized runs are never
-   *     minimized.
+   *     instead; null to explain the run as it is. Real and already minimized runs are never minimized, nor is a slow run that violates a rule.
    */
   public Explanation explain(StoredFinding stored, @Nullable Path shrinkInto)
       throws IOException, EnvironmentException {
@@ -111,7 +116,8 @@ public final class Explainer {
       stored.changedPrograms().ifPresent(notes::add);
     }
     boolean isMinimized = Files.exists(stored.report().directory().story());
-    if (shrinkInto != null && stored.isSimulated() && !isMinimized) {
+    boolean isSlow = Damage.of(stored.matcher().original()).isPresent() && Duration.ofNanos(stored.report().summary().durationNanos()).multipliedBy(MANY_REPLAYS).compareTo(timeLimit) > 0;
+    if (shrinkInto != null && stored.isSimulated() && !isMinimized && !isSlow) {
       finding = shrink(stored, shrinkInto);
     }
     RunReport report = withShrinkWarnings(finding.report());
@@ -140,18 +146,26 @@ public final class Explainer {
       FileTree.delete(replayLogs);
     }
     Optional<TraceAnalysis> trace = Optional.empty();
+    Optional<CauseSearch> search = Optional.empty();
     Optional<Experiments> experiments = Optional.empty();
     List<Explanation.Stack> callTrees = List.of();
     List<String> exported = new ArrayList<>();
     if (replay.isPresent()) {
       trace = Optional.of(export(replay.get(), files, report, clock, exported, logs));
-      callTrees = recordCallTrees(replay.get(), trace.get());
-      experiments = Optional.of(runExperiments(replay.get(), trace.get(), matcher, logs));
+      search = searchCause(replay.get(), trace.get(), logs, isSlow);
+      Optional<DecisiveFault> decisive = search.flatMap(CauseSearch::result);
+      if (decisive.isPresent()) {
+        trace = Optional.of(trace.get().with(decisive.get()));
+      }
+      callTrees = isSlow ? List.of() : recordCallTrees(replay.get(), trace.get());
+      if (search.isEmpty() || (decisive.isEmpty() && !stopSignal.isDone())) {
+        experiments = Optional.of(runExperiments(replay.get(), trace.get(), matcher, logs));
+      }
     }
 
     List<Explanation.BranchPoint> points =
         experiments.map(Experiments::branchPoints).orElse(List.of());
-    Diagnosis diagnosis = new Diagnosis(violation, trace, experiments);
+    Diagnosis diagnosis = new Diagnosis(violation, trace, search, experiments);
     List<Integer> damaged =
         diagnosis.damagedOperation().stream().map(DamagedOperation::invocation).toList();
     // Only in-process nodes add their own events to the story of a replay.
@@ -171,10 +185,10 @@ public final class Explainer {
             violation.finding().claim(),
             violation.nanos(),
             notes,
-            story.stream().map(step -> new Explanation.Step(step.nanos(), step.text())).toList(),
+            diagnosis.complete(story),
             explainEvidenceOperations(
                 violation, diagnosis.damagedOperation(), trace, report.hasClientProgram()),
-            experiments.map(Experiments::causes).orElse(List.of()),
+            diagnosis.causes(),
             points,
             Onset.describe(points),
             trace.isEmpty()
@@ -318,41 +332,60 @@ public final class Explainer {
     }
   }
 
+  /** Searches for the fault that broke a rule. Returns empty for other violations. */
+  private Optional<CauseSearch> searchCause(Replay replay, TraceAnalysis trace, LogAnalysis logs, boolean isSlow) throws IOException {
+    Optional<Damage> damage = Damage.of(replay.violation());
+    if (damage.isEmpty()) {
+      return Optional.empty();
+    }
+    progress.accept("replaying with fewer faults, to find the one that did the damage");
+    if (isSlow) {
+      workers.expect(Integer.MAX_VALUE); // Otherwise they would first measure two runs on one core.
+    }
+    CauseSearch search = new CauseSearch(replay.withoutLateFaults(), damage.get(), trace.path(), logs, this::reportRuns);
+    execute(search, search::runs);
+    return Optional.of(search);
+  }
+
+  private void reportRuns(int runs) {
+    report("  " + NumberText.count(runs, "run"));
+  }
+
   private Experiments runExperiments(
       Replay replay, TraceAnalysis trace, FindingMatcher matcher, LogAnalysis logs)
       throws IOException {
     progress.accept("removing faults one at a time, and branching from several times");
     lastProgressNanos = System.nanoTime();
     Replay trimmed = replay.withoutLateFaults();
-    IntConsumer onRun = runs -> report("  " + NumberText.count(runs, "run"));
+    
     Experiments experiments =
-        new Experiments(trimmed, matcher, SuspectedFault.allIn(trimmed, trace), logs, true, onRun);
+        new Experiments(trimmed, matcher, SuspectedFault.allIn(trimmed, trace), logs, true, this::reportRuns);
     if (experiments.hasNoSuspects()) {
       notes.add("No fault precedes the violation, so none is necessary.");
     }
-    execute(experiments);
+    execute(experiments, experiments::runs);
     if (experiments.dependsOnScratchDirectory()) {
       progress.accept("the run depends on the path of its data; starting again, one run at a time");
       logs.clearRuns();
       experiments =
           new Experiments(
-              trimmed, matcher, SuspectedFault.allIn(trimmed, trace), logs, false, onRun);
-      execute(experiments);
+              trimmed, matcher, SuspectedFault.allIn(trimmed, trace), logs, false, this::reportRuns);
+      execute(experiments, experiments::runs);
     }
     return experiments;
   }
 
-  private void execute(Experiments experiments) throws IOException {
+  private void execute(Experiment<?> experiments, IntSupplier runs) throws IOException {
     try {
       if (!new ExperimentRunner(Optional.empty(), workers, stopSignal).run(experiments)) {
         notes.add(
-            "The experiments were cut short after %s. For narrower intervals, raise --time-limit."
-                .formatted(NumberText.count(experiments.runs(), "run")));
+            "The experiments were cut short after %s. For firmer conclusions, raise --time-limit."
+                .formatted(NumberText.count(runs.getAsInt(), "run")));
       }
     } catch (EnvironmentException e) {
       notes.add(
           "The experiments ended after %s: %s"
-              .formatted(NumberText.count(experiments.runs(), "run"), e.getMessage()));
+              .formatted(NumberText.count(runs.getAsInt(), "run"), e.getMessage()));
     }
   }
 

@@ -30,12 +30,13 @@ final class LibraryCode {
   private static final Pattern INTERPRETER =
       Pattern.compile(".*/(lib)?(python|node|ruby|perl|php|beam|jvm)[\\d.-]*(smp|so[.\\d]*)?");
 
-  /** A library's frame as Java, Node.js or Python logs it. */
+  /** A library's frame as Java, Node.js, Python or Ruby logs it. */
   private static final Pattern LOGGED_FRAME =
       Pattern.compile(
           "\\s+at (\\S*/)?"
               + JAVA_PACKAGES
-              + "|\\s+at .*(\\$\\$|/node_modules/|faultline\\.harness\\.unmodified\\.|\\bnode:)|\\s+File \".*/(lib/python[\\d.]*|site-packages)/");
+              + "|\\s+at .*(\\$\\$|/node_modules/|faultline\\.harness\\.unmodified\\.|\\bnode:)|\\s+File \".*/(lib/python[\\d.]*|site-packages)/"
+              + "|\\s*(from )?(\\S*/(gems|lib/ruby|s?bin)/|<internal:)\\S*:\\d+:in [`'][^']*'$");
 
   private LibraryCode() {}
 

@@ -162,17 +162,38 @@ final class LogAnalysis {
    * Returns what {@code callers} logged during an operation, and what they logged later about its
    * unique argument. Stack traces keep only the application's frames.
    */
-  List<LogLine> about(DamagedOperation operation, List<String> callers) {
-    Predicate<String> mention = operation.mention();
+  List<LogLine> about(DamagedOperation operation, Identifiers identifiers, List<String> callers) {
     return LibraryCode.removeFrames(lines).stream()
         .filter(line -> callers.contains(line.node()) && !line.text().isBlank())
         .filter(line ->
             line.nanos() == null || line.nanos() >= operation.startNanos() - TOLERANCE_NANOS)
         .filter(line ->
             (line.nanos() != null && line.nanos() <= operation.endNanos() + TOLERANCE_NANOS)
-                || mention.test(line.text()))
+                || identifiers.occurIn(line.text()))
         .limit(MAX_OPERATION_LINES)
         .toList();
+  }
+
+  /** Returns the exceptions in the logs of a variation of the run. */
+  List<LoggedException> exceptionsIn(Path directory) throws IOException {
+    return exceptionsAmong(readLinesAroundViolation(directory));
+  }
+
+  private List<LoggedException> exceptionsAmong(List<LogLine> log) {
+    return nodes.stream().flatMap(node -> LoggedException.allIn(log.stream().filter(line -> line.node().equals(node)).toList()).stream()).toList();
+  }
+
+  /**
+   * Returns an exception of any node that names the damaged operation, or is one of those that the decisive fault
+   * {@code caused}. One with frames of the application is preferred.
+   */
+  Optional<Panic> exceptionAbout(Identifiers identifiers, List<LoggedException> caused) {
+    List<Panic> effects = caused.stream().map(LoggedException::toReported).toList();
+    Predicate<LoggedException> isEffect = each -> effects.contains(each.toReported());
+    Predicate<LoggedException> namesOperation = each -> identifiers.occurIn(each.context() + " " + each.message());
+    return exceptionsAmong(lines).stream().filter(isEffect.or(namesOperation))
+        .max(Comparator.comparing(namesOperation::test).thenComparing(isEffect::test).thenComparing(each -> !each.frames().isEmpty()))
+        .map(LoggedException::toReported);
   }
 
   private List<LogLine> linesOf(String node) {

@@ -1,5 +1,6 @@
 package dev.faultline.harness.explain;
 
+import java.nio.charset.StandardCharsets;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.harness.ByteText;
@@ -110,6 +111,13 @@ final class MessageLog {
   List<StackFrame> stack(Message message) {
     SocketCalls calls = item(message).socketCalls;
     return calls == null ? List.of() : calls.write.stack();
+  }
+
+  /** Returns the text of {@code message}, and the bytes of its last write if that text is cut off. Never show it: it can contain secrets. */
+  String searchableText(Message message) {
+    SocketCalls calls = item(message).socketCalls;
+    return message.text().contains("…") && calls != null && calls.write.event() instanceof TraceEvent.SegmentSent sent
+        ? message.text() + " " + new String(sent.data(), StandardCharsets.ISO_8859_1) : message.text();
   }
 
   Item item(Message message) {

@@ -1,5 +1,7 @@
 package dev.faultline.harness.explain;
 
+import java.util.Set;
+import dev.faultline.checkers.json.JsonWriter;
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.SetMultimap;
 import dev.faultline.checkers.history.EventType;
@@ -88,6 +90,9 @@ final class OperationLinker {
   /** The earliest exchange so far of each invocation that may be a sequence of requests. */
   private final Map<Integer, Exchange> sequenceStarts = new TreeMap<>();
 
+  /** The invocations without a key, by the {@link Identifiers} among their arguments. */
+  private final SetMultimap<String, Integer> invocationsByIdentifier = MultimapBuilder.treeKeys().treeSetValues().build();
+
   private final Integer[] operationByMessage;
 
   /** Prepares to link {@code items}, which must be sorted by the time at which they were sent. */
@@ -123,6 +128,13 @@ final class OperationLinker {
   Integer[] link() {
     if (exchanges.isEmpty()) {
       return operationByMessage;
+    }
+    for (int i = 0; i < history.size(); i++) {
+      if (history.type(i) == EventType.INVOKE && history.key(i) == null) {
+        for (String identifier : Identifiers.in(JsonWriter.toString(history.value(i))).values()) {
+          invocationsByIdentifier.put(identifier, i);
+        }
+      }
     }
     List<Integer> withoutFirstRequest = new ArrayList<>();
     for (int i = 0; i < history.size(); i++) {
@@ -212,6 +224,7 @@ final class OperationLinker {
     List<Exchange> all =
         unassignedDuring(invocation).stream()
             .filter(exchange -> allowsAnyNode || exchange.request.to().equals(node))
+            .filter(exchange -> !namesAnotherOperation(exchange, invocation))
             .toList();
     Predicate<Exchange> mentionsKey = mentionsKey(invocation);
     List<Integer> connections =
@@ -224,6 +237,11 @@ final class OperationLinker {
                     : connections.contains(exchange.connection))
             .toList();
     return mentioning.isEmpty() ? all : mentioning;
+  }
+
+  private boolean namesAnotherOperation(Exchange exchange, int invocation) {
+    List<Set<Integer>> owners = Identifiers.in(exchange.request.text()).values().stream().map(invocationsByIdentifier::get).toList();
+    return owners.stream().anyMatch(each -> each.size() == 1) && owners.stream().noneMatch(each -> each.contains(invocation));
   }
 
   private List<Exchange> unassignedDuring(int invocation) {

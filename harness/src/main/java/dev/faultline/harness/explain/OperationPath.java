@@ -7,16 +7,17 @@ import java.util.stream.Stream;
 
 /**
  * The way of a damaged operation through the nodes.
+ * @param identifiers its own, and those that the application generated for it
  *
  * @param messages its requests, the calls that they caused, and the replies, in order. They include
- *     background work that mentions its unique argument, and delayed calls that it overtook.
+ *     background work that mentions its identifiers, and delayed calls that it overtook.
  * @param faultedCalls the call faults that hit those messages
  * @param decisiveCalls the requests between nodes that explain the most: those that were hit, and
  *     then the writes, the latest first
  * @param observations sentences about how it differs from successful operations
  */
 record OperationPath(
-    DamagedOperation operation,
+    DamagedOperation operation, Identifiers identifiers,
     List<Message> messages,
     List<FaultedCall> faultedCalls,
     List<Message> decisiveCalls,
@@ -43,5 +44,10 @@ record OperationPath(
         .distinct()
         .limit(max)
         .toList();
+  }
+
+  /** Returns when the operation and its background work ended. */
+  long endNanos() {
+    return messages.stream().mapToLong(Message::sentNanos).reduce(operation.endNanos(), Math::max);
   }
 }

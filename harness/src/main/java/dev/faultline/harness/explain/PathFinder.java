@@ -1,5 +1,8 @@
 package dev.faultline.harness.explain;
 
+import java.util.stream.Collectors;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
 import dev.faultline.checkers.history.EventType;
@@ -12,15 +15,22 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Chooses the damaged operation of a replay, and follows it through the nodes. */
 final class PathFinder {
-  /** A small number also occurs by chance, so only its first few mentions are followed. */
-  private static final int MAX_MENTIONS = 6;
+  /** A job can be polled or retried without end, so only its first mentions are followed. */
+  private static final int MAX_MENTIONS = 12;
+
+  // The weights of the signs that an operation broke a rule which names none.
+  private static final int MATCHES_AMOUNT = 4;
+  private static final int WAS_HIT = 3;
+  private static final int HAS_UNUSUAL_WRITES = 3;
+  private static final int WAS_OPEN = 2;
 
   private final MessageLog log;
+  private final Optional<TimedFault> cause;
+  private final Optional<String> amount;
   private final List<Message> messages;
   private final RequestTracker tracker;
   private final List<FaultedCall> faultedCalls;
@@ -28,12 +38,14 @@ final class PathFinder {
   private final ListMultimap<Integer, Message> requestsByOperation =
       MultimapBuilder.treeKeys().arrayListValues().build();
 
-  private PathFinder(Violation violation, MessageLog log) {
+  private PathFinder(Violation violation, MessageLog log, Optional<DecisiveFault> decisive) {
+    this.cause = decisive.map(DecisiveFault::fault);
+    this.amount = decisive.map(DecisiveFault::damage).or(() -> Damage.of(violation)).flatMap(Damage::amount);
     long endNanos = violation.nanos();
     this.log = log;
     this.messages = log.messages().stream().filter(each -> each.sentNanos() <= endNanos).toList();
     this.tracker = new RequestTracker(log.messages().stream().map(log::item).toList());
-    this.faultedCalls = FaultedCall.allIn(violation, log);
+    this.faultedCalls = FaultedCall.allIn(violation, log).stream().filter(call -> cause.isEmpty() || cause.get().is(call.fault())).toList();
     History history = violation.history();
     List<Message> successful = new ArrayList<>();
     for (Message each : log.messages()) {
@@ -54,18 +66,30 @@ final class PathFinder {
    * Returns the path of the most suspicious {@linkplain DamagedOperation#candidates candidate}, if
    * any.
    */
-  static Optional<OperationPath> find(Violation violation, MessageLog log) {
+  static Optional<OperationPath> find(Violation violation, MessageLog log, Optional<DecisiveFault> decisive) {
     List<DamagedOperation> candidates = DamagedOperation.candidates(violation);
     if (candidates.isEmpty()) {
       return Optional.empty();
     }
-    PathFinder finder = new PathFinder(violation, log);
+    PathFinder finder = new PathFinder(violation, log, decisive);
     return candidates.stream()
-        .min(
-            Comparator.<DamagedOperation, Boolean>comparing(
-                    each -> finder.differences(each).isEmpty())
-                .thenComparing(each -> !finder.wasHit(each)))
-        .map(finder::follow);
+        .max(Comparator.comparingInt(finder::suspicion).thenComparingLong(each -> -finder.nanosFromCause(each))).map(finder::follow);
+  }
+
+  private int suspicion(DamagedOperation operation) {
+    if (cause.isPresent() && operation.startNanos() > cause.get().endNanos()) {
+      return -1;
+    }
+    boolean wasOpen = cause.filter(fault -> operation.startNanos() <= fault.nanos() && fault.nanos() <= operation.endNanos()
+        && tracker.hasReached(requestsByOperation.get(operation.position()), fault.nodes())).isPresent();
+    // Whatever went wrong with an operation that ended before the cause did no damage.
+    boolean isUnusual = (cause.isEmpty() || cause.get().nanos() <= operation.endNanos()) && !differences(operation).isEmpty();
+    return (amount.filter(operation::hasArgument).isPresent() ? MATCHES_AMOUNT : 0)
+        + (wasHit(operation) ? WAS_HIT : 0) + (isUnusual ? HAS_UNUSUAL_WRITES : 0) + (wasOpen ? WAS_OPEN : 0);
+  }
+
+  private long nanosFromCause(DamagedOperation operation) {
+    return cause.map(fault -> Math.abs(fault.nanos() - operation.startNanos())).orElse(0L);
   }
 
   private List<String> differences(DamagedOperation operation) {
@@ -82,7 +106,8 @@ final class PathFinder {
   private OperationPath follow(DamagedOperation operation) {
     List<Message> own =
         messages.stream().filter(each -> tracker.belongsTo(each, operation.position())).toList();
-    List<Message> background = backgroundMentions(operation);
+    Identifiers identifiers = identifiers(operation, own);
+    List<Message> background = backgroundMentions(operation, identifiers);
     NavigableSet<Message> path = new TreeSet<>(Comparator.comparingInt(Message::id));
     path.addAll(own);
     path.addAll(background);
@@ -106,7 +131,7 @@ final class PathFinder {
     }
     List<FaultedCall> hits =
         faultedCalls.stream()
-            .filter(call -> path.contains(tracker.requestOf(call.message())))
+            .filter(call -> cause.isPresent() || path.contains(tracker.requestOf(call.message())))
             .toList();
     hits.forEach(call -> path.add(call.message()));
     List<Message> decisive =
@@ -119,18 +144,34 @@ final class PathFinder {
                             && (UsualWrites.isWrite(each) || background.contains(each))))
             .distinct()
             .toList();
-    return new OperationPath(operation, List.copyOf(path), hits, decisive, observations);
+    return new OperationPath(operation, identifiers, List.copyOf(path), hits, decisive, observations);
+  }
+
+  /**
+   * Adds the ids that the application generated for an operation, such as that of a job. They occur in its {@code own}
+   * messages, and neither earlier nor in the calls of other operations. Mere numbers could be timestamps.
+   */
+  private Identifiers identifiers(DamagedOperation operation, List<Message> own) {
+    Set<String> values = own.stream().flatMap(each -> Identifiers.in(log.searchableText(each)).values().stream())
+        .filter(value -> !value.matches("\\d+")).collect(Collectors.toCollection(LinkedHashSet::new));
+    for (Message each : messages) {
+      if (each.sentNanos() < operation.startNanos()
+          || (log.item(each).isRequest() && tracker.originOf(each).isPresent() && !own.contains(each))) {
+        values.removeIf(log.searchableText(each)::contains);
+      }
+    }
+    values.addAll(operation.identifiers().values());
+    return new Identifiers(List.copyOf(values));
   }
 
   /**
    * Returns the messages that no request caused, but that mention the operation, as those of a
    * queue do.
    */
-  private List<Message> backgroundMentions(DamagedOperation operation) {
-    Predicate<String> mention = operation.mention();
+  private List<Message> backgroundMentions(DamagedOperation operation, Identifiers identifiers) {
     return messages.stream()
         .filter(each -> each.connectsNodes() && each.sentNanos() >= operation.startNanos())
-        .filter(each -> tracker.originOf(each).isEmpty() && mention.test(each.text()))
+        .filter(each -> tracker.originOf(each).isEmpty() && identifiers.occurIn(log.searchableText(each)))
         .limit(MAX_MENTIONS)
         .toList();
   }

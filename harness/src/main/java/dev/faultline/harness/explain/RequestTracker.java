@@ -1,5 +1,7 @@
 package dev.faultline.harness.explain;
 
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
 import dev.faultline.results.explain.Message;
@@ -20,6 +22,8 @@ import java.util.Set;
  *
  * <ol>
  *   <li>A reply has the origin of the request that it answers.
+ *   <li>A call that repeats the text or an {@linkplain Identifiers identifier} of a request that its node is
+ *       handling has the origin of that request. That follows it through a proxy.
  *   <li>Any other message has the origin of the last message that its thread read, unless that
  *       thread has replied since, or the client has its response.
  * </ol>
@@ -28,6 +32,9 @@ import java.util.Set;
  * The origin is missing or wrong if a program hands the work to another thread.
  */
 final class RequestTracker {
+  /** Bounds the requests of a node that are never answered. */
+  private static final int MAX_OPEN_REQUESTS = 100;
+
   private record SocketCall(Capture.Entry entry, MessageLog.Item item, boolean isRead) {}
 
   // These maps and sets use the ids of messages.
@@ -40,6 +47,9 @@ final class RequestTracker {
   private final Map<Long, Message> lastRequestByExchange = new LinkedHashMap<>();
   private final Map<Integer, Message> lastRequestByConnection = new LinkedHashMap<>();
   private final IdentityHashMap<Object, Message> originByThread = new IdentityHashMap<>();
+
+  /** The requests with an origin that each node has read but not answered. */
+  private final ListMultimap<String, Message> openRequests = MultimapBuilder.treeKeys().arrayListValues().build();
 
   RequestTracker(List<MessageLog.Item> items) {
     List<SocketCall> calls = new ArrayList<>();
@@ -66,6 +76,13 @@ final class RequestTracker {
   }
 
   private void onRead(MessageLog.Item item, Object thread) {
+    if (item.isRequest() && origins.containsKey(item.message().id())) {
+      List<Message> open = openRequests.get(item.message().to());
+      open.add(item.message());
+      if (open.size() > MAX_OPEN_REQUESTS) {
+        open.removeFirst();
+      }
+    }
     boolean isGreeting = !lastRequestByConnection.containsKey(item.connection());
     if (!isGreeting) {
       originByThread.compute(thread, (unused, previous) -> origins.get(item.message().id()));
@@ -76,7 +93,7 @@ final class RequestTracker {
     Message request = item.message();
     Message earlierPart = lastRequestByExchange.put(item.exchange(), request);
     lastRequestByConnection.put(item.connection(), request);
-    Message origin = originByThread.get(thread);
+    Message origin = originByThread.compute(thread, (unused, ofThread) -> originOfCall(request, ofThread));
     if (request.from().equals(Message.CLIENT)) {
       origins.put(
           request.id(),
@@ -85,6 +102,14 @@ final class RequestTracker {
       origins.put(request.id(), origin);
       callsByOrigin.put(origin.id(), request);
     }
+  }
+
+  private @Nullable Message originOfCall(Message call, @Nullable Message ofThread) {
+    Identifiers identifiers = Identifiers.in(call.text());
+    List<Message> matching = openRequests.get(call.from()).stream()
+        .filter(open -> open.text().equals(call.text()) || identifiers.occurIn(open.text()))
+        .flatMap(open -> originOf(open).stream()).toList();
+    return matching.isEmpty() || matching.contains(ofThread) ? ofThread : matching.getLast();
   }
 
   private void onReply(MessageLog.Item item, Object thread) {
@@ -98,6 +123,7 @@ final class RequestTracker {
       return;
     }
     requestsByReply.put(reply.id(), request);
+    openRequests.remove(reply.from(), request);
     Message origin = origins.get(request.id());
     if (origin != null && (item.isPaired() || !answeredOrigins.contains(origin.id()))) {
       origins.put(reply.id(), origin);
@@ -125,5 +151,11 @@ final class RequestTracker {
   /** Returns the requests between nodes that a client's request caused, in order. */
   List<Message> callsFor(Message clientRequest) {
     return callsByOrigin.get(clientRequest.id());
+  }
+
+  /** Returns whether one of some clients' requests, or a call for one, was sent to each of {@code nodes}. */
+  boolean hasReached(List<Message> clientRequests, List<String> nodes) {
+    return clientRequests.stream().flatMap(each -> Stream.concat(Stream.of(each), callsFor(each).stream()))
+        .map(Message::to).toList().containsAll(nodes);
   }
 }

@@ -163,7 +163,7 @@ record SuspectedFault(String description, Branches without) {
             fault.id());
   }
 
-  private static String describe(InjectedFault fault, long runClockNanos) {
+  static String describe(InjectedFault fault, long runClockNanos) {
     String duration = NumberText.duration(fault.durationNanos());
     String link =
         MessageLog.displayName(fault.node()) + " to " + MessageLog.displayName(fault.subject());

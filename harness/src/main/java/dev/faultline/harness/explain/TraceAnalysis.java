@@ -48,6 +48,7 @@ final class TraceAnalysis {
   private final MessageLog log;
   private final DiskLog disk;
   private final SourceLines sourceLines;
+  private final String errorText;
 
   /** The messages that were sent before the violation. */
   private final List<Message> messages;
@@ -73,7 +74,12 @@ final class TraceAnalysis {
       DiskLog disk,
       SourceLines sourceLines,
       String errorText) {
-    this.path = PathFinder.find(violation, log);
+    this(violation, log, disk, sourceLines, errorText, Optional.empty());
+  }
+
+  private TraceAnalysis(Violation violation, MessageLog log, DiskLog disk, SourceLines sourceLines, String errorText, Optional<DecisiveFault> decisive) {
+    this.errorText = errorText;
+    this.path = PathFinder.find(violation, log, decisive);
     this.invocations =
         shownOperations(violation, path.map(OperationPath::operation)).stream()
             .filter(
@@ -109,6 +115,11 @@ final class TraceAnalysis {
         .distinct()
         .limit(MAX_OPERATIONS)
         .toList();
+  }
+
+  /** Analyzes the replay again, now that it is known which fault did the damage. */
+  TraceAnalysis with(DecisiveFault decisive) {
+    return new TraceAnalysis(violation, log, disk, sourceLines, errorText, Optional.of(decisive));
   }
 
   Optional<OperationPath> path() {

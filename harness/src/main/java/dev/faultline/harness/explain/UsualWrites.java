@@ -23,7 +23,7 @@ final class UsualWrites {
   /** The types of SQL statements, Redis commands and HTTP requests that change no data. */
   private static final Pattern READ_ONLY =
       Pattern.compile(
-          "|Startup|Sync|EmptyQuery|SELECT|SHOW|BEGIN|START|ROLLBACK|HEAD|OPTIONS|PING|AUTH|HELLO|CLIENT|INFO"
+          "|Startup|Prepare|Command|Sync|EmptyQuery|SELECT|SHOW|BEGIN|START|ROLLBACK|HEAD|OPTIONS|PING|AUTH|HELLO|CLIENT|INFO"
               + "|MULTI|(UN)?WATCH|H?M?GET(ALL)?|H?EXISTS|P?TTL|.RANGE|.LEN|.CARD|SMEMBERS|SISMEMBER|ZSCORE|.?SCAN");
 
   private static final List<String> COMMITS = List.of("COMMIT", "EXEC");
@@ -68,11 +68,15 @@ final class UsualWrites {
         .collect(Collectors.joining(" "));
   }
 
-  private List<String> deliveredWrites(Message request) {
-    return tracker.callsFor(request).stream()
-        .filter(call -> isWrite(call) && call.arrivedNanos() != null)
-        .map(UsualWrites::shape)
-        .toList();
+private List<String> deliveredWrites(Message request) {
+    return writes(request).filter(call -> call.arrivedNanos() != null).map(UsualWrites::shape).toList();
+  }
+
+  /** Returns the writes for a request. A proxy's first copy of the request is none. */
+  private Stream<Message> writes(Message request) {
+    List<Message> calls = tracker.callsFor(request);
+    boolean isForwarded = !calls.isEmpty() && calls.getFirst().text().equals(request.text());
+    return calls.stream().skip(isForwarded ? 1 : 0).filter(UsualWrites::isWrite);
   }
 
   /**
@@ -91,15 +95,16 @@ final class UsualWrites {
     List<String> repeated = surplus(actual, usual).stream().filter(usual::contains).toList();
     List<String> missing = surplus(usual, actual);
     List<String> done = actual.stream().filter(usual::contains).distinct().toList();
+    String sender = writes(request).map(Message::from).findFirst().orElse(request.to());
     if (!repeated.isEmpty() && hasCommit(repeated) == hasCommit(usual)) {
       return Optional.of(
-          "%s repeated %s for one request.".formatted(request.to(), quote(repeated)));
+          "%s repeated %s for one request.".formatted(sender, quote(repeated)));
     }
     return missing.isEmpty() || done.isEmpty() || hasCommit(done) != hasCommit(usual)
         ? Optional.empty()
         : Optional.of(
             "%s delivered %s but, unlike in most successful requests, not %s."
-                .formatted(request.to(), quote(done), quote(missing)));
+                .formatted(sender, quote(done), (done.containsAll(missing) ? "another " : "") + quote(missing)));
   }
 
   private static List<String> surplus(List<String> writes, List<String> others) {

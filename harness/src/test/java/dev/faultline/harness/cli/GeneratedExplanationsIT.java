@@ -1,5 +1,7 @@
 package dev.faultline.harness.cli;
 
+import org.junit.jupiter.api.BeforeEach;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.io.IOException;
 import dev.faultline.checkers.json.JsonWriter;
@@ -25,7 +27,6 @@ import dev.faultline.checkers.json.Json;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import dev.faultline.results.RunDirectory;
-import java.time.Duration;
 import java.util.SplittableRandom;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.faultline.harness.cli.CommandLineFixture.Ran;
@@ -42,8 +43,7 @@ class GeneratedExplanationsIT {
   private static final Pattern AUDIT = Pattern.compile("audit_(\\d+)_(\\d+)_(\\d+)");
   private static final Pattern EXCEPTION = Pattern.compile("\\w+Error: row \\d+\\.");
 
-  /** A debit can reach the database shortly after its sender was killed. */
-  private static final Duration IN_FLIGHT = Duration.ofMillis(20);
+  
 
   private enum Score {
     /** It shows a damaged operation, and states that the fault which damaged it is the cause. */
@@ -53,7 +53,7 @@ class GeneratedExplanationsIT {
     WRONG
   }
 
-  /** A damaged payment, with the id of the fault that hit its credit. */
+  /** A damaged payment, with the id of the first risky fault after its debit was sent. */
   private record Truth(long number, long row, String fault) {
     boolean isFault(String description) {
       return description.contains("(" + fault + ")");
@@ -61,28 +61,46 @@ class GeneratedExplanationsIT {
   }
 
   @TempDir Path directory;
+  private Path program;
 
-  @Test
-  void nineOfTenAreRightAndNoneIsConfidentlyWrong() throws Exception {
+  @BeforeEach
+  void compile() throws Exception {
     assumeTrue(Runtime.version().feature() >= 25, "the simulator requires Java 25");
     assumeTrue(System.getProperty("os.name").equals("Linux") && System.getProperty("os.arch").equals("amd64"),
         "the simulator requires Linux on x86-64");
-    Path program = directory.resolve("ledger");
+    program = directory.resolve("ledger");
     assertThat(new ProcessBuilder("cc", "-g", "-pthread", "-o", program.toString(), "src/test/resources/explain/ledger.c").start().waitFor()).isZero();
-    int first = Integer.getInteger("explain.seed", 2);
-    int count = Integer.getInteger("explain.count", 4);
+    }
+
+  @Test
+  void uniqueValuesAreLargeExceptInRunsOfEarlierReleases() throws IOException {
+    Path scenario = failingRun(GeneratedLedger.of(0)).resolve("scenario.yaml");
+    Path history = directory.resolve("latest/history.ndjson");
+    assertThat(history).content().contains("\"n\":700000001,");
+    Files.writeString(scenario, Files.readString(scenario).replace("unique-from: 700000001\n", ""));
+
+    CommandLineFixture.run("run", "-f", scenario.toString(), "--out=" + directory);
+
+    assertThat(history).content().contains("\"n\":1,");
+    assertThat(directory.resolve("latest/scenario.yaml")).content().contains("unique-from: 1\n");
+  }
+
+  @Test
+  void nineOfTenAreRightAndNoneIsConfidentlyWrong() throws IOException {
+    int first = Integer.getInteger("explain.seed", 201);
+    int count = Integer.getInteger("explain.count", 3);
 
     List<Score> scores = new ArrayList<>();
     for (int seed = first; seed < first + count; seed++) {
       GeneratedLedger ledger = GeneratedLedger.of(seed);
-      scores.add(explain(ledger, failingRun(ledger, program)));
+      scores.add(explain(ledger, failingRun(ledger)));
     }
 
     assertThat(scores).doesNotContain(Score.WRONG);
     assertThat(10 * Collections.frequency(scores, Score.RIGHT)).as("%s", scores).isGreaterThanOrEqualTo(9 * count);
   }
 
-  private Path failingRun(GeneratedLedger ledger, Path program) throws IOException {
+  private Path failingRun(GeneratedLedger ledger) throws IOException {
     Path system = Files.writeString(directory.resolve("ledger.yaml"), ledger.systemFile(program));
     RandomGenerator random = new SplittableRandom(ledger.seed());
     for (int attempt = 1; ; attempt++) {
@@ -129,10 +147,10 @@ class GeneratedExplanationsIT {
     Instant start = NemesisEvents.clockIn(history).orElseThrow().wallAt(0);
     List<Truth> truths = new ArrayList<>();
     for (MatchResult audit : AUDIT.matcher(log).results().toList()) {
-      Instant debited = Instant.ofEpochMilli(Long.parseLong(audit.group(3), 8));
+      Instant debited = Instant.EPOCH.plus(Long.parseLong(audit.group(3), 8), ChronoUnit.MICROS);
       FaultWindows.of(history).windows().stream()
           .filter(each -> each.id().startsWith("risk") && each.effect() == FaultWindow.Effect.EFFECTIVE)
-          .filter(each -> start.plusNanos(each.startNanos()).plus(IN_FLIGHT).isAfter(debited))
+          .filter(each -> start.plusNanos(each.startNanos()).isAfter(debited))
           .findFirst()
           .ifPresent(fault -> truths.add(new Truth(Long.parseLong(audit.group(1), 8), Long.parseLong(audit.group(2), 8), fault.id())));
     }

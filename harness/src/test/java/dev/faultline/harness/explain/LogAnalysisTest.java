@@ -98,4 +98,35 @@ class LogAnalysisTest {
         .startsWith("java.lang.IllegalStateException: entry 7 is missing");
     assertThat(analysis.select(N1, false).panics()).isEmpty();
   }
+
+  @Test
+  void anExceptionIsShownOnlyIfItNamesTheOperationOrIsGoneWithoutTheFault() throws IOException {
+    String python = """
+        job 700000082 failed
+        Traceback (most recent call last):
+          File "/app/tasks.py", line 9, in confirm
+        billiard.einfo.ExceptionWithTraceback:
+        \"""
+        Traceback (most recent call last):
+          File "/app/tasks.py", line 3, in run
+            confirm()
+          File "/app/tasks.py", line 9, in confirm
+          File "/usr/lib/python3/dist-packages/django/query.py", line 1, in get
+        DoesNotExist: no row 48
+        """;
+    String ruby = """
+        Sequel::DatabaseDisconnectError - Lost connection:
+        \t/usr/share/rubygems-integration/all/gems/sequel-5/lib/sequel.rb:1:in `query'
+        \t/usr/lib/ruby/vendor_ruby/sequel/dataset.rb:2:in `update'
+        \t/app/config.ru:10:in `move'
+        """;
+    LogAnalysis analysis = analysis(python + ruby);
+    List<LoggedException> caused = LoggedException.surplus(analysis.exceptionsIn(logs(python + ruby)), analysis.exceptionsIn(logs(python)));
+
+    assertThat(analysis.exceptionAbout(Identifiers.in("n=48"), List.of())).isEmpty();
+    assertThat(analysis.exceptionAbout(Identifiers.in("n=700000082"), List.of()).orElseThrow().lines())
+        .containsExactly("DoesNotExist: no row 48", "File \"/app/tasks.py\", line 9, in confirm", "File \"/app/tasks.py\", line 3, in run");
+    assertThat(analysis.exceptionAbout(Identifiers.in(""), caused).orElseThrow().lines())
+        .containsExactly("Sequel::DatabaseDisconnectError - Lost connection:", "/app/config.ru:10:in `move'");
+  }
 }

@@ -89,17 +89,17 @@ public record Explanation(
       @JsonProperty(value = StoredNames.WITHOUT_FAULT, required = true) FailureRate withoutFault,
       int otherViolations) {
 
+    private static final int MIN_FAILURES_TO_DISMISS = 3;
+
     /**
-     * Draws the conclusion. One failure without the fault proves that it is not necessary. Calling
-     * it necessary takes significantly more failures with it than without it.
+     * Draws the conclusion. Calling a fault necessary takes significantly more failures with it than without it. Calling it
+     * unnecessary takes several failures without it, because in one run another fault may take its place.
      */
     public static Cause of(
         String fault, FailureRate withFault, FailureRate withoutFault, int otherViolations) {
       boolean isSignificant = withFault.pValueOfExceeding(withoutFault) <= FailureRate.SIGNIFICANCE;
       String conclusion =
-          withoutFault.failures() > 0
-              ? (isSignificant ? "contributes" : "unnecessary")
-              : (isSignificant ? "necessary" : "uncertain");
+          isSignificant ? (withoutFault.failures() > 0 ? "contributes" : "necessary") : (withoutFault.failures() >= MIN_FAILURES_TO_DISMISS ? "unnecessary" : "uncertain");
       return new Cause(fault, conclusion, withFault, withoutFault, otherViolations);
     }
 

@@ -81,14 +81,19 @@ public final class ExplanationScreen {
   }
 
   private void addSections(LikelyCause cause) {
+    Explanation.Panic exception = cause.exception();
+    if (exception != null) {
+      List<String> lines = new ArrayList<>(exception.lines());
+      lines.set(0, exception.node() + ": " + lines.getFirst());
+      addText("exception", 2, lines);
+    }
     addText(
-        cause.inferred() ? "suspect" : "operation",
+        "operation",
         1,
         explanation.operations().stream()
             .filter(each -> Objects.equals(cause.operation(), each.index()))
             .map(each ->
-                "#%d at %s s, %s"
-                    .formatted(each.index(), NumberText.seconds(each.startNanos()), each.summary()))
+                "%s#%d at %s s, %s".formatted(cause.inferred() ? "guess: " : "", each.index(), NumberText.seconds(each.startNanos()), each.summary()))
             .toList());
     addText(
         "observed",
@@ -96,7 +101,7 @@ public final class ExplanationScreen {
         cause.observations().isEmpty()
             ? List.of()
             : List.of(String.join(" ", cause.observations())));
-    addText("faults", 1, cause.faults());
+    addText("faults", 2, cause.faults());
     if (cause.faults().isEmpty() && cause.messages().isEmpty()) {
       addLastSteps();
     }
@@ -115,7 +120,9 @@ public final class ExplanationScreen {
     if (trace != null && !trace.stacks().isEmpty()) {
       addCode(trace.stacks().getFirst());
     }
-    addLog(cause);
+    if (exception == null) {
+      addLog(cause);
+    }
     addText("more", 1, List.of("explain.txt, next to the report"));
   }
 
@@ -137,7 +144,8 @@ public final class ExplanationScreen {
 
   private void addLog(LikelyCause cause) {
     Explanation.Logs logs = explanation.logs();
-    if (cause.logLines().isEmpty() && !logs.panics().isEmpty()) {
+    // If the operation was followed, a stack trace that is not its exception is probably unrelated.
+    if (cause.logLines().isEmpty() && cause.messages().isEmpty() && !logs.panics().isEmpty()) {
       Explanation.Panic panic = logs.panics().getFirst();
       addRows("log", 2, panic.node() + " logged a panic or an uncaught exception", panic.lines());
       return;

@@ -112,10 +112,15 @@ public final class ExplanationText {
   private void addLikelyCauseSection(LikelyCause cause) {
     List<String> facts =
         Stream.concat(cause.observations().stream(), cause.faults().stream()).toList();
-    if (!facts.isEmpty() || !cause.logLines().isEmpty()) {
+    Panic exception = cause.exception();
+    if (exception != null || !facts.isEmpty() || !cause.logLines().isEmpty()) {
       addHeading(
           "Likely cause"
-              + (cause.operation() == null ? "" : " (operation #" + cause.operation() + ")"));
+              + (cause.operation() == null ? "" : " (operation #" + cause.operation() + (cause.inferred() ? ", a guess)" : ")")));
+      if (exception != null) {
+        lines.add("  " + exception.node() + " logged an exception:");
+        exception.lines().forEach(line -> addExcerpt("    ", line));
+      }
       facts.forEach(fact -> addParagraph("  ", fact));
       cause.logLines().forEach(line -> addLogLine(line, ""));
     }

@@ -41,10 +41,11 @@ const stackView = ({ frames, applicationFrames }) => applicationFrames.length > 
   : $("pre", {}, frames.join("\n"));
 
 function likelyCauseSection({ likelyCause, operations, trace }) {
-  const { inferred, observations, faults, messages, logLines } = likelyCause;
+  const { inferred, observations, faults, messages, logLines, exception } = likelyCause;
   const operation = operations.find(each => each.index === likelyCause.operation), stack = trace?.stacks[0];
   return observations.length + faults.length + messages.length + logLines.length > 0 && section("likely-cause", "Likely cause",
-    inferred ? "The finding names no single operation. This is the most suspicious one." : "",
+    inferred ? "The finding names no single operation. This one is a guess." : "",
+    exception && $("pre", {}, `${exception.node}: ${exception.lines.join("\n  ")}`),
     operation && $("p", {}, $("a", { href: `#op=${operation.index}`, onclick: () => choice.choose(ops.rowAt(operation.index)) }, `#${operation.index} ${operation.summary}`)),
     observations.length > 0 && $("p", { class: "claim" }, observations.join(" ")),
     faults.length > 0 && $("ul", {}, faults.map(fault => $("li", {}, fault))),

@@ -49,7 +49,8 @@ class FailureRateTest {
     "0, 0, 0, 1, uncertain",
     "1, 20, 0, 10, uncertain",
     "10, 10, 2, 20, contributes",
-    "1, 1, 1, 1, unnecessary"
+    "1, 1, 1, 1, uncertain",
+    "3, 3, 3, 3, unnecessary"
   })
   void aFaultIsNecessaryOnlyWithSignificantEvidence(
       int failuresWith, int runsWith, int failuresWithout, int runsWithout, String conclusion) {
