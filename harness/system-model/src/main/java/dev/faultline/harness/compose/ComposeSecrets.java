@@ -23,10 +23,11 @@ public record ComposeSecrets(Map<String, String> variables, List<String> content
 
   /** Reads them for {@code file}, which was loaded with {@code variableAssignments}. */
   public static ComposeSecrets read(Path file, YamlNode content, List<String> variableAssignments) throws IOException {
-    Path directory = file.toAbsolutePath().resolveSibling("");
+    ComposeSources sources = ComposeSources.read(file, content.mapping("a Compose file", List.of()));
+Path directory = sources.files().getFirst().toAbsolutePath().resolveSibling("");
     Variables variables = ComposeFile.loadVariables(directory, variableAssignments, new Warnings());
     List<String> contents = new ArrayList<>();
-    for (YamlNode.Entry secret : ComposeFile.section(content.mapping("a Compose file", List.of()), "secrets").entries().values()) {
+    for (YamlNode.Entry secret : ComposeFile.section(sources.merged(), "secrets").entries().values()) {
       try {
         YamlNode.Mapping definition = variables.interpolate(secret.value()).mapping("a secret", List.of());
         definition.text("environment").map(name -> variables.values().get(name.value())).ifPresent(contents::add);

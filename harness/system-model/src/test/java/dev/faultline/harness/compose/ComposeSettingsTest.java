@@ -1,5 +1,6 @@
 package dev.faultline.harness.compose;
 
+import dev.faultline.harness.YamlNode;
 import org.junit.jupiter.params.ParameterizedTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,4 +61,11 @@ class ComposeSettingsTest {
   assertThat(Database.of(service).orElseThrow().url()).contains(url);
   assertThat(Database.of(service).orElseThrow().password()).isEqualTo(password);
  }
+
+@Test void theSecretsOfTheNamedFilesAreFound() throws IOException {
+Files.writeString(project.resolve("secret.txt"), "made-up");
+Path file = read("services: {a: {image: a}}", "secrets: {s: {file: secret.txt}}", "").path();
+ComposeSecrets secrets = ComposeSecrets.read(file, YamlNode.read(file), List.of());
+assertThat(secrets.contents()).containsExactly("made-up");
+assertThat(secrets.variables()).containsEntry("lower", "c"); }
 }
