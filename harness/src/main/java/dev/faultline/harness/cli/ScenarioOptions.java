@@ -77,7 +77,7 @@ final class ScenarioOptions {
       Stream.of(
               HostSettings.KEYS,
               ChaosSettings.KEYS,
-              List.<ScenarioKey<?>>of(ClusterSettings.CLUSTER, ClusterSettings.SERVICES))
+              List.<ScenarioKey<?>>of(ClusterSettings.CLUSTER))
           .flatMap(List::stream)
           .toList();
 
