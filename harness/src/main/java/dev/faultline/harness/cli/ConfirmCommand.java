@@ -156,7 +156,10 @@ final class ConfirmCommand extends FaultlineCommand {
     Duration limit = parseOption("--time-limit", timeLimit, HumanDuration::parse);
     StoredFinding finding =
         StoredFinding.read(run.toString().equals(RunDirectory.LATEST) ? out.resolve(run) : run);
-    RunDirectory originalRun = finding.report().directory();
+    RunOutput output = new RunOutput(err());
+Optional<Path> minimized = finding.findMinimized(out);
+if (minimized.isPresent()) { output.note("using the minimized run " + ShellCommand.portablePath(minimized.get())); finding = StoredFinding.read(minimized.get()); }
+RunDirectory originalRun = finding.report().directory();
     boolean lackedSystemFile = StoredScenario.lacksSystemFile(finding.candidate().options());
     if (lackedSystemFile) {
       // The checksums will show whether this file also describes the old build.
@@ -173,7 +176,7 @@ final class ConfirmCommand extends FaultlineCommand {
         recorded.withNewSystemCache().overlaidWith(GivenOptions.ofOptions(changes));
 
     NearbyRuns nearby = new NearbyRuns(finding.scenario(), finding.candidate().plan());
-    RunOutput output = new RunOutput(err());
+    
     Optional<GivenOptions> oldOptions = oldBuild(recorded, nearby, originalRun, output);
     output.printLine("confirming a fix for: " + finding.report().summary().reason());
     if (changes.containsKey(UpgradeSettings.UPGRADE_TO)) {

@@ -105,7 +105,8 @@ public final class FindingShrinker {
     for (String warning : warnings(smallest)) {
       report = report.withWarning(WARNING_SOURCE, warning);
     }
-    return Optional.of(MinimizedFinding.of(report, stored.story()));
+    if (matcher.caveats(smallest.violation()).isEmpty()) { original.markAsOriginOf(report.directory()); }
+return Optional.of(MinimizedFinding.of(report, stored.story()));
   }
 
   private List<String> warnings(Reproduction smallest) {

@@ -1,5 +1,8 @@
 package dev.faultline.harness.confirm;
 
+import dev.faultline.nemeses.plan.PlanJson;
+import dev.faultline.nemeses.plan.FaultPlan;
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Cause;
