@@ -215,7 +215,10 @@ public interface Cluster {
     return failedAsUnsupported("shut " + node + " down");
   }
 
-  /** Returns how long {@code node} may take to {@linkplain #terminate shut down}, if its system defines that. */
+  /**
+   * Returns how long {@code node} may take to {@linkplain #terminate shut down}, if its system
+   * defines that.
+   */
   default Optional<Duration> stopGracePeriod(String node) {
     return Optional.empty();
   }

@@ -24,8 +24,7 @@ final class RequestExcerpts {
   private static final String REDACTED = "{secret}";
 
   // The clients' credentials are unknown here, so they are recognized by their context.
-  private static final String CREDENTIAL_NAME =
-      "(?i)" + CredentialNames.IN_TRAFFIC;
+  private static final String CREDENTIAL_NAME = "(?i)" + CredentialNames.IN_TRAFFIC;
 
   /** A value in a key, path, query, header or JSON object. The first group precedes it. */
   private static final Pattern NAMED_CREDENTIAL =

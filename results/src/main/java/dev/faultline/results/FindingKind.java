@@ -1,12 +1,11 @@
 package dev.faultline.results;
 
-import dev.faultline.results.text.SecretMask;
-import dev.faultline.checkers.About;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
+import dev.faultline.checkers.About;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Property;
@@ -21,6 +20,7 @@ import dev.faultline.results.compat.LegacyKinds;
 import dev.faultline.results.compat.LegacyReasons;
 import dev.faultline.results.compat.MessageMask;
 import dev.faultline.results.compat.StoredNames;
+import dev.faultline.results.text.SecretMask;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -79,7 +79,7 @@ public record FindingKind(
   public FindingKind {
     Objects.requireNonNull(checker, "checker");
     violation = NameChecksum.sealIfSecret(LegacyKinds.currentKind(checker, violation));
- legacyViolation = NameChecksum.sealIfSecret(legacyViolation);
+    legacyViolation = NameChecksum.sealIfSecret(legacyViolation);
   }
 
   public FindingKind(String checker, String violation) {
@@ -129,9 +129,10 @@ public record FindingKind(
 
   private static FindingKind of(CheckResult result, Finding finding) {
     String subject = finding.about().which();
- if (NameChecksum.isSealed(subject)) {
-   return new FindingKind(result.checker(), finding.kind() + ": " + subject, finding.about().formerly());
- }
+    if (NameChecksum.isSealed(subject)) {
+      return new FindingKind(
+          result.checker(), finding.kind() + ": " + subject, finding.about().formerly());
+    }
     if (isLoggedBug(result.checker(), finding.kind())) {
       return new FindingKind(result.checker(), finding.kind() + ": " + subject);
     }
@@ -147,18 +148,21 @@ public record FindingKind(
   }
 
   /** Returns {@code finding} in a form whose kind stays the same when its text is masked. */
- static Finding sealed(CheckResult result, Finding finding) {
-   About about = finding.about();
-   if (finding.severity() != Finding.Severity.VIOLATION || finding.kind().isEmpty() || about.which().isEmpty()
-       || Stream.of(about.which(), about.formerly()).allMatch(text -> SecretMask.OUTPUT.mask(text).equals(text))) {
-     return finding;
-   }
-   FindingKind kind = of(result, finding);
-   String subject = new FindingKind(kind.checker, NameChecksum.seal(kind.violation)).detail();
-   return finding.with(about.withWhich(subject).withFormerly(kind.legacyViolation));
- }
+  static Finding sealed(CheckResult result, Finding finding) {
+    About about = finding.about();
+    if (finding.severity() != Finding.Severity.VIOLATION
+        || finding.kind().isEmpty()
+        || about.which().isEmpty()
+        || Stream.of(about.which(), about.formerly())
+            .allMatch(text -> SecretMask.OUTPUT.mask(text).equals(text))) {
+      return finding;
+    }
+    FindingKind kind = of(result, finding);
+    String subject = new FindingKind(kind.checker, NameChecksum.seal(kind.violation)).detail();
+    return finding.with(about.withWhich(subject).withFormerly(kind.legacyViolation));
+  }
 
- /**
+  /**
    * Normalizes a finding's subject, but preserves names that users chose. A rule's name follows its
    * condition in parentheses; only the condition is normalized.
    */
@@ -317,7 +321,8 @@ public record FindingKind(
         hasExitCause(ExitCause.INVARIANT)
             ? Optional.of(LogsChecker.INVARIANT_VIOLATED)
             : KindTitles.of(anomaly());
-    return NameChecksum.withoutSeal(title.map(name -> detail().isEmpty() ? name : name + ": " + detail()).orElse(violation));
+    return NameChecksum.withoutSeal(
+        title.map(name -> detail().isEmpty() ? name : name + ": " + detail()).orElse(violation));
   }
 
   /** Returns the checker's name for people; see {@link CheckResult#displayName}. */

@@ -1,6 +1,5 @@
 package dev.faultline.results;
 
-import dev.faultline.results.text.SecretMask;
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.OutcomeCounts;
@@ -21,6 +20,7 @@ import dev.faultline.results.text.FullDisk;
 import dev.faultline.results.text.MarkdownDocument;
 import dev.faultline.results.text.ScreenStyle;
 import dev.faultline.results.text.ScreenText;
+import dev.faultline.results.text.SecretMask;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

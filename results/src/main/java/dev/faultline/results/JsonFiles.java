@@ -1,6 +1,5 @@
 package dev.faultline.results;
 
-import dev.faultline.results.text.SecretMask;
 import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -16,6 +15,7 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonReader;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.results.text.ControlCharacters;
+import dev.faultline.results.text.SecretMask;
 import java.io.IOException;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;

@@ -1,41 +1,46 @@
 package dev.faultline.results;
 
 import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.assertions.AssertionsChecker;
+import dev.faultline.checkers.commands.CommandsChecker;
+import dev.faultline.results.text.SecretMask;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import dev.faultline.results.text.SecretMask;
-import java.nio.charset.Charset;
-import java.nio.file.StandardCopyOption;
-import java.nio.charset.StandardCharsets;
 import java.util.function.UnaryOperator;
-import java.io.BufferedInputStream;
-import java.io.InputStream;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.nio.file.Files;
-import dev.faultline.checkers.commands.CommandsChecker;
-import java.io.ByteArrayOutputStream;
 import java.util.stream.Stream;
-import java.nio.file.LinkOption;
-import java.util.ArrayList;
-import java.io.UncheckedIOException;
-import java.io.OutputStream;
-import dev.faultline.checkers.assertions.AssertionsChecker;
 
 /**
  * Masks the history and the logs of a run once they have been checked.
  *
  * <p>Until then the run has the file {@code unmasked}. If Faultline is killed, that tells {@code
- * docs/ci/remove-unmasked} not to publish them. The file {@code masked} shows that something was replaced.
+ * docs/ci/remove-unmasked} not to publish them. The file {@code masked} shows that something was
+ * replaced.
  */
 public record MaskedEvidence(RunDirectory run) {
   private static final int CHUNK_BYTES = 1 << 20;
 
-  /** A file other than a log is binary, and is left alone, if it has a zero among this many first bytes. */
+  /**
+   * A file other than a log is binary, and is left alone, if it has a zero among this many first
+   * bytes.
+   */
   private static final int HEAD_BYTES = 4096;
 
   /** The checkers that interpret the text which nodes have logged or returned. */
-  private static final List<String> TEXT_CHECKERS = List.of("logs", "rules", AssertionsChecker.NAME, CommandsChecker.NAME);
+  private static final List<String> TEXT_CHECKERS =
+      List.of("logs", "rules", AssertionsChecker.NAME, CommandsChecker.NAME);
 
   private Path unmaskedMarker() {
     return run.path().resolve("unmasked");
@@ -74,7 +79,8 @@ public record MaskedEvidence(RunDirectory run) {
 
   private static boolean isText(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
-      return file.toString().endsWith(".log") || !new String(in.readNBytes(HEAD_BYTES), StandardCharsets.ISO_8859_1).contains("\0");
+      return file.toString().endsWith(".log")
+          || !new String(in.readNBytes(HEAD_BYTES), StandardCharsets.ISO_8859_1).contains("\0");
     }
   }
 
@@ -82,15 +88,19 @@ public record MaskedEvidence(RunDirectory run) {
     Path copy = run.path().resolve(".masked.tmp");
     try {
       boolean hasChanged = false;
-      try (InputStream in = new BufferedInputStream(Files.newInputStream(file)); OutputStream out = Files.newOutputStream(copy)) {
-        for (String lines = readLines(in, charset); !lines.isEmpty(); lines = readLines(in, charset)) {
+      try (InputStream in = new BufferedInputStream(Files.newInputStream(file));
+          OutputStream out = Files.newOutputStream(copy)) {
+        for (String lines = readLines(in, charset);
+            !lines.isEmpty();
+            lines = readLines(in, charset)) {
           String masked = mask.apply(lines);
           hasChanged |= !masked.equals(lines);
           out.write(masked.getBytes(charset));
         }
       }
       if (hasChanged) {
-        Files.writeString(maskedMarker(), "Secrets in the logs or the history were masked after the check.\n");
+        Files.writeString(
+            maskedMarker(), "Secrets in the logs or the history were masked after the check.\n");
         Files.move(copy, file, StandardCopyOption.ATOMIC_MOVE);
       }
     } finally {
@@ -115,11 +125,13 @@ public record MaskedEvidence(RunDirectory run) {
   }
 
   /**
-   * Returns the results of checking the run again, except that those which depend on masked text are the stored ones.
+   * Returns the results of checking the run again, except that those which depend on masked text
+   * are the stored ones.
    *
    * @param notes receives a message if the masked files alone would give another verdict
    */
-  public List<CheckResult> withOriginalResults(List<CheckResult> rechecked, Consumer<String> notes) throws IOException {
+  public List<CheckResult> withOriginalResults(List<CheckResult> rechecked, Consumer<String> notes)
+      throws IOException {
     if (!Files.exists(maskedMarker()) || !Files.exists(run.resultsJson())) {
       return rechecked;
     }
@@ -130,11 +142,16 @@ public record MaskedEvidence(RunDirectory run) {
         continue;
       }
       boolean agrees = rechecked.get(index).verdict().word().equals(stored.verdict());
-      boolean quotesSecret = stored.findings().stream().anyMatch(finding -> NameChecksum.isSealed(finding.about().which()));
+      boolean quotesSecret =
+          stored.findings().stream()
+              .anyMatch(finding -> NameChecksum.isSealed(finding.about().which()));
       if (TEXT_CHECKERS.contains(stored.checker()) || (agrees && quotesSecret)) {
         results.set(index, stored.result());
         if (!agrees) {
-          notes.accept("secrets in this run were masked, so the stored result of '" + stored.checker() + "' is kept");
+          notes.accept(
+              "secrets in this run were masked, so the stored result of '"
+                  + stored.checker()
+                  + "' is kept");
         }
       }
     }

@@ -1,34 +1,37 @@
 package dev.faultline.results;
 
+import dev.faultline.results.text.SecretMask;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.HexFormat;
-import dev.faultline.results.text.SecretMask;
 import java.util.regex.Pattern;
-import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32;
 
 /**
  * The CRC-32 and the length of a name that feeds identifiers, such as the kind of a finding.
  *
- * <p>A name that quotes a secret is <em>sealed</em>: it is masked, and ends with the checksum of the original. Its
- * identifiers then stay the same, also on a machine that does not know the secret.
+ * <p>A name that quotes a secret is <em>sealed</em>: it is masked, and ends with the checksum of
+ * the original. Its identifiers then stay the same, also on a machine that does not know the
+ * secret.
  */
 public record NameChecksum(int crc, int sizeBytes) {
   private static final int POLYNOMIAL = 0xEDB88320;
-  private static final Pattern SEAL = Pattern.compile(" \\{crc (\\p{XDigit}{8})/(\\d{1,6}) (\\p{XDigit}{8})/(\\d{1,6})}$");
+  private static final Pattern SEAL =
+      Pattern.compile(" \\{crc (\\p{XDigit}{8})/(\\d{1,6}) (\\p{XDigit}{8})/(\\d{1,6})}$");
 
   /** A short hexadecimal number looks like a word, so the kind of a crash may still contain one. */
   private static final Pattern HEXADECIMAL = Pattern.compile("(?<![\\w#])[a-f#]+(?![\\w#])");
 
   /** Returns the checksum of {@code name}, or of its original if it is sealed. */
   public static NameChecksum of(String name) {
-    return fromSeal(name, 1).orElseGet(() -> {
-      byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
-      CRC32 sum = new CRC32();
-      sum.update(bytes);
-      return new NameChecksum((int) sum.getValue(), bytes.length);
-    });
+    return fromSeal(name, 1)
+        .orElseGet(() -> {
+          byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
+          CRC32 sum = new CRC32();
+          sum.update(bytes);
+          return new NameChecksum((int) sum.getValue(), bytes.length);
+        });
   }
 
   /** A seal also has the checksum that the original has {@link #withoutHexadecimal}. */
@@ -37,8 +40,13 @@ public record NameChecksum(int crc, int sizeBytes) {
   }
 
   private static Optional<NameChecksum> fromSeal(String name, int group) {
-    return SEAL.matcher(name).results().findFirst()
-        .map(seal -> new NameChecksum(HexFormat.fromHexDigits(seal.group(group)), Integer.parseInt(seal.group(group + 1))));
+    return SEAL.matcher(name)
+        .results()
+        .findFirst()
+        .map(seal ->
+            new NameChecksum(
+                HexFormat.fromHexDigits(seal.group(group)),
+                Integer.parseInt(seal.group(group + 1))));
   }
 
   /** Returns the checksum of the concatenation, as zlib's {@code crc32_combine} does. */
@@ -60,7 +68,14 @@ public record NameChecksum(int crc, int sizeBytes) {
   }
 
   private static String withSeal(String text, NameChecksum exact, NameChecksum generalized) {
-    return String.format(Locale.ROOT, "%s {crc %08x/%d %08x/%d}", text, exact.crc, exact.sizeBytes, generalized.crc, generalized.sizeBytes);
+    return String.format(
+        Locale.ROOT,
+        "%s {crc %08x/%d %08x/%d}",
+        text,
+        exact.crc,
+        exact.sizeBytes,
+        generalized.crc,
+        generalized.sizeBytes);
   }
 
   static boolean isSealed(String name) {
@@ -73,13 +88,16 @@ public record NameChecksum(int crc, int sizeBytes) {
 
   /** Returns whether two names had the same original. */
   public static boolean areSame(String one, String other) {
-    return isSealed(one) || isSealed(other) ? of(one).equals(of(other)) : one.equals(other);
+    return (isSealed(one) || isSealed(other)) ? of(one).equals(of(other)) : one.equals(other);
   }
 
   /** Puts {@code prefix}, which must end with a space, before a name that may be sealed. */
   public static String prepend(String prefix, String name) {
     return isSealed(name)
-        ? withSeal(prefix + withoutSeal(name), of(prefix).followedBy(of(name)), ofGeneralized(prefix).followedBy(ofGeneralized(name)))
+        ? withSeal(
+            prefix + withoutSeal(name),
+            of(prefix).followedBy(of(name)),
+            ofGeneralized(prefix).followedBy(ofGeneralized(name)))
         : prefix + name;
   }
 

@@ -1,6 +1,5 @@
 package dev.faultline.checkers.commands;
 
-import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.Cause;
@@ -12,6 +11,7 @@ import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Property;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Times;
+import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.AssertionsChecker;
 import dev.faultline.checkers.compat.StoredLabels;
 import dev.faultline.checkers.history.EventType;
@@ -55,17 +55,25 @@ public final class CommandsChecker implements Checker {
   private static final int LAST_LINES = 4;
 
   /** Keeps a series from passing on health checks alone. Further runs would be no different. */
-public static final Property NO_WORKLOAD = Property.rare("workload", Property.MIN_CONCLUSIVE_ATTEMPTS, "only health checks were sent. Run 'faultline init' to add operations and rules, or pass --workload none to test only crashes and recovery");
+  public static final Property NO_WORKLOAD =
+      Property.rare(
+          "workload",
+          Property.MIN_CONCLUSIVE_ATTEMPTS,
+          "only health checks were sent. Run 'faultline init' to add operations and rules, or pass --workload none to test only crashes and recovery");
 
-private final boolean expectsCommands;
+  private final boolean expectsCommands;
 
-/** Creates a checker for which health checks suffice. */
-public CommandsChecker() { this(false); }
+  /** Creates a checker for which health checks suffice. */
+  public CommandsChecker() {
+    this(false);
+  }
 
-/** Creates a checker that reports {@link #NO_WORKLOAD} if it expects commands and finds none. */
-public CommandsChecker(boolean expectsCommands) { this.expectsCommands = expectsCommands; }
+  /** Creates a checker that reports {@link #NO_WORKLOAD} if it expects commands and finds none. */
+  public CommandsChecker(boolean expectsCommands) {
+    this.expectsCommands = expectsCommands;
+  }
 
-/** The ways in which a test command can show a violation. */
+  /** The ways in which a test command can show a violation. */
   public enum Failure implements Finding.Kind {
     /** A command exited with a code other than 0. */
     FAILED_COMMAND("Test command failed"),
@@ -160,8 +168,10 @@ public CommandsChecker(boolean expectsCommands) { this.expectsCommands = expects
             .with("succeeded", succeeded)
             .with("histories", histories.fileCount())
             .toResult(NAME, startNanos);
-    if (expectsCommands && onlyHealth && result.verdict() instanceof Verdict.Valid) { return Property.attach(result, List.of(Property.held(NAME, succeeded), NO_WORKLOAD)); }
-return Property.withCause(
+    if (expectsCommands && onlyHealth && result.verdict() instanceof Verdict.Valid) {
+      return Property.attach(result, List.of(Property.held(NAME, succeeded), NO_WORKLOAD));
+    }
+    return Property.withCause(
         result,
         setupError != null
             ? Cause.COMMAND

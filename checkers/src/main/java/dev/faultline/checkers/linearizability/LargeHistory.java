@@ -1,10 +1,10 @@
 package dev.faultline.checkers.linearizability;
 
-import dev.faultline.checkers.history.Doubt;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Times;
+import dev.faultline.checkers.history.Doubt;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryBuilder;
@@ -186,8 +186,8 @@ public final class LargeHistory {
     }
     CheckResult result = scan.observations.require(report.result());
     // The verdict becomes UNKNOWN if another interpretation of the file could change it.
-Doubt ambiguity = scan.doubt;
-return ambiguity == null ? result : result.doubted(ambiguity);
+    Doubt ambiguity = scan.doubt;
+    return ambiguity == null ? result : result.doubted(ambiguity);
   }
 
   /**

@@ -377,7 +377,10 @@ final class Transactions {
     return operation < revisions.length ? revisions[operation] : 0;
   }
 
-  /** Returns whether a transaction completed at 1 ms or later. Smaller times, such as the ticks of a logical clock, would all be displayed as 0. */
+  /**
+   * Returns whether a transaction completed at 1 ms or later. Smaller times, such as the ticks of a
+   * logical clock, would all be displayed as 0.
+   */
   boolean hasDisplayableTimes() {
     return hasDisplayableTimes;
   }

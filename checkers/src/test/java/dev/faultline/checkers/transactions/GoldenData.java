@@ -1,6 +1,5 @@
 package dev.faultline.checkers.transactions;
 
-import java.util.Objects;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.faultline.checkers.json.Json;
@@ -12,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.zip.GZIPInputStream;
 
 /**
@@ -53,7 +53,7 @@ public final class GoldenData {
   public static Path thirdParty(String name) {
     String named = System.getProperty("faultline.data", System.getenv("FAULTLINE_DATA"));
     assumeTrue(named != null, "third-party data is missing: set FAULTLINE_DATA");
-Path directory = Path.of(Objects.requireNonNull(named));
+    Path directory = Path.of(Objects.requireNonNull(named));
     assumeTrue(Files.isReadable(directory.resolve(name)), "third-party data is missing: " + name);
     return directory.resolve(name);
   }

@@ -1,6 +1,5 @@
 package dev.faultline.junit;
 
-import dev.faultline.results.text.SecretMask;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
@@ -8,6 +7,7 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.results.FindingEvidence;
 import dev.faultline.results.text.ControlCharacters;
 import dev.faultline.results.text.ScreenText;
+import dev.faultline.results.text.SecretMask;
 import java.util.ArrayList;
 import java.util.List;
 

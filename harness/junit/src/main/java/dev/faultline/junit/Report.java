@@ -1,12 +1,12 @@
 package dev.faultline.junit;
 
-import dev.faultline.results.text.SecretMask;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
 import dev.faultline.results.text.ControlCharacters;
 import dev.faultline.results.text.ScreenStyle;
+import dev.faultline.results.text.SecretMask;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -77,7 +77,8 @@ public final class Report {
 
   /** Returns the final summary of the run, as the command line prints it. */
   public String text() {
-    return ControlCharacters.escape(SecretMask.OUTPUT.mask(run().screen(ScreenStyle.STORED))).stripTrailing();
+    return ControlCharacters.escape(SecretMask.OUTPUT.mask(run().screen(ScreenStyle.STORED)))
+        .stripTrailing();
   }
 
   /**

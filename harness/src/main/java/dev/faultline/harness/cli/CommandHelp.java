@@ -38,8 +38,7 @@ record CommandHelp(CommandSpec command) {
           "faultline run",
               toLongOptionNames("system cluster workload faults nodes duration seed file"),
           "faultline hunt",
-              toLongOptionNames(
-                  "system time-limit runs until-found workload faults seed file"),
+              toLongOptionNames("system time-limit runs until-found workload faults seed file"),
           "faultline campaign", toLongOptionNames("time-limit runs label resume out against"),
           "faultline compare",
               toLongOptionNames("systems runs fail-if-slower cluster workload faults file"),

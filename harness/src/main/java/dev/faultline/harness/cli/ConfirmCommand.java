@@ -146,7 +146,9 @@ final class ConfirmCommand extends FaultlineCommand {
       String reason,
       String kind,
       @Nullable Tally oldBuild,
-      Tally newBuild, List<String> inconclusiveReasons, @Nullable String failure) {}
+      Tally newBuild,
+      List<String> inconclusiveReasons,
+      @Nullable String failure) {}
 
   @Override
   public Integer call() throws IOException, EnvironmentException {
@@ -157,9 +159,12 @@ final class ConfirmCommand extends FaultlineCommand {
     StoredFinding finding =
         StoredFinding.read(run.toString().equals(RunDirectory.LATEST) ? out.resolve(run) : run);
     RunOutput output = new RunOutput(err());
-Optional<Path> minimized = finding.findMinimized(out);
-if (minimized.isPresent()) { output.note("using the minimized run " + ShellCommand.portablePath(minimized.get())); finding = StoredFinding.read(minimized.get()); }
-RunDirectory originalRun = finding.report().directory();
+    Optional<Path> minimized = finding.findMinimized(out);
+    if (minimized.isPresent()) {
+      output.note("using the minimized run " + ShellCommand.portablePath(minimized.get()));
+      finding = StoredFinding.read(minimized.get());
+    }
+    RunDirectory originalRun = finding.report().directory();
     boolean lackedSystemFile = StoredScenario.lacksSystemFile(finding.candidate().options());
     if (lackedSystemFile) {
       // The checksums will show whether this file also describes the old build.
@@ -176,7 +181,7 @@ RunDirectory originalRun = finding.report().directory();
         recorded.withNewSystemCache().overlaidWith(GivenOptions.ofOptions(changes));
 
     NearbyRuns nearby = new NearbyRuns(finding.scenario(), finding.candidate().plan());
-    
+
     Optional<GivenOptions> oldOptions = oldBuild(recorded, nearby, originalRun, output);
     output.printLine("confirming a fix for: " + finding.report().summary().reason());
     if (changes.containsKey(UpgradeSettings.UPGRADE_TO)) {
@@ -314,7 +319,9 @@ RunDirectory originalRun = finding.report().directory();
             rates.conclusion(),
             kind.toString(),
             rates.oldBuild().orElse(null),
-            rates.newBuild(), rates.inconclusiveReasons(), failingRun.map(directory -> ShellCommand.portablePath(directory.path())).orElse(null)));
+            rates.newBuild(),
+            rates.inconclusiveReasons(),
+            failingRun.map(directory -> ShellCommand.portablePath(directory.path())).orElse(null)));
   }
 
   private static void listViolations(Tally buildTally, ResultScreen screen) {
@@ -333,7 +340,8 @@ RunDirectory originalRun = finding.report().directory();
     screen.text("old build", rates.oldBuild().map(Tally::describe).orElse("not available"));
     rates.oldBuild().ifPresent(old -> listViolations(old, screen));
     screen.text("new build", rates.newBuild().describe());
-    listViolations(rates.newBuild(), screen); rates.describeInconclusiveRuns().forEach(line -> screen.text("", line));
+    listViolations(rates.newBuild(), screen);
+    rates.describeInconclusiveRuns().forEach(line -> screen.text("", line));
     return screen.endWith(
         failingRun.isPresent() ? "report" : "original",
         ShellCommand.portablePath(failingRun.orElse(originalRun).reportHtml()));

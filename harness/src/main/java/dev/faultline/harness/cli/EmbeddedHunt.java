@@ -1,10 +1,10 @@
 package dev.faultline.harness.cli;
 
-import dev.faultline.results.text.SecretMask;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.text.ControlCharacters;
+import dev.faultline.results.text.SecretMask;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,9 +1,5 @@
 package dev.faultline.harness.cli;
 
-import dev.faultline.harness.system.Emulation;
-import dev.faultline.results.text.SecretMask;
-import dev.faultline.harness.scenario.LoadSettings;
-import dev.faultline.workloads.rules.RulesWorkload;
 import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.TextFile;
@@ -24,6 +20,7 @@ import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.run.setup.SystemNames;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
@@ -31,6 +28,7 @@ import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.series.FollowUps;
 import dev.faultline.harness.series.HuntNight;
 import dev.faultline.harness.simulation.Simulator;
+import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.system.model.DetectionRates;
 import dev.faultline.harness.system.model.MeasuredDetection;
 import dev.faultline.results.ExitCode;
@@ -43,7 +41,9 @@ import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ResultScreen;
 import dev.faultline.results.text.ScreenStyle;
 import dev.faultline.results.text.ScreenText;
+import dev.faultline.results.text.SecretMask;
 import dev.faultline.results.text.ShellCommand;
+import dev.faultline.workloads.rules.RulesWorkload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -138,7 +138,10 @@ record HuntReport(
     Omissions omissions =
         commonOptions == null
             ? Omissions.NONE
-            : Omissions.of(RunSetup.withFinalNodes(Scenario.resolve(commonOptions.withValue(ClusterSettings.CLUSTER, ClusterKind.SIMULATED))),
+            : Omissions.of(
+                RunSetup.withFinalNodes(
+                    Scenario.resolve(
+                        commonOptions.withValue(ClusterSettings.CLUSTER, ClusterKind.SIMULATED))),
                 hunt.record().exercised().faults().keySet(),
                 ScenarioGenerator.addedFaultKinds(commonOptions));
     HuntSummary summary =

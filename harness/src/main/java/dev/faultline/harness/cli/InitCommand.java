@@ -1,13 +1,11 @@
 package dev.faultline.harness.cli;
 
-import dev.faultline.harness.run.setup.ScenarioImages;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
-import dev.faultline.harness.scenario.PinnedImages;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.io.Resources;
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.run.setup.ScenarioImages;
+import dev.faultline.harness.scenario.PinnedImages;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
@@ -20,6 +18,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -30,10 +30,12 @@ import picocli.CommandLine.Parameters;
     header = "Add a working system file and a CI job to a project.",
     description = {
       "Writes the directory chaos/ with a commented system file, an example to replace with your"
-          + " system, a nightly campaign and JSON Schemas for your editor. For a Compose file, the" + " system file describes its services. Never changes an existing file."
+          + " system, a nightly campaign and JSON Schemas for your editor. For a Compose file, the"
+          + " system file describes its services. Never changes an existing file."
     },
     footer = {
-      "Examples:", "  faultline init compose.yaml",
+      "Examples:",
+      "  faultline init compose.yaml",
       "  faultline init http",
       "  faultline init sql --ci gitlab",
       "  faultline init python"
@@ -98,7 +100,8 @@ final class InitCommand extends FaultlineCommand {
       arity = "0..1",
       description =
           "A Compose file, or how clients reach the system: http, sql (over JDBC), java (a driver), or a client program"
-              + " in python, go or node. Default: the project's Compose file, or else http.") @Nullable String subject;
+              + " in python, go or node. Default: the project's Compose file, or else http.")
+  @Nullable String subject;
 
   @Option(
       names = "--ci",
@@ -115,11 +118,12 @@ final class InitCommand extends FaultlineCommand {
 
   @Override
   public Integer call() throws IOException {
-    Optional<Api> named = Stream.of(Api.values()).filter(each -> each.name().equalsIgnoreCase(subject)).findFirst();
-Optional<ComposeSetup> compose = named.isPresent() ? Optional.empty() : composeProject();
-Api api = named.orElse(Api.HTTP);
-Map<Path, String> files = compose.isPresent() ? files(compose.get()) : files(api);
-addSchemasAndCiJob(files);
+    Optional<Api> named =
+        Stream.of(Api.values()).filter(each -> each.name().equalsIgnoreCase(subject)).findFirst();
+    Optional<ComposeSetup> compose = named.isPresent() ? Optional.empty() : composeProject();
+    Api api = named.orElse(Api.HTTP);
+    Map<Path, String> files = compose.isPresent() ? files(compose.get()) : files(api);
+    addSchemasAndCiJob(files);
     for (Path file : files.keySet()) {
       if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
         throw new UserError(
@@ -138,11 +142,21 @@ addSchemasAndCiJob(files);
       out().println("created " + path);
     }
     String system = project.resolve(DIRECTORY).resolve("system.yaml").toString();
-    out().println(compose.isPresent() ? "\nEdit the lines marked EDIT in the system file, then search for bugs:" : "\nRun the example, then edit the system file to test your system:");
+    out()
+        .println(
+            compose.isPresent()
+                ? "\nEdit the lines marked EDIT in the system file, then search for bugs:"
+                : "\nRun the example, then edit the system file to test your system:");
     if (api == Api.GO) {
       out().println("  " + goBuildCommand(project.resolve(DIRECTORY)));
     }
-    out().println("  " + ShellCommand.of(compose.isPresent() ? List.of("hunt", "--system", system, "--until-found") : List.of("run", "--system", system)));
+    out()
+        .println(
+            "  "
+                + ShellCommand.of(
+                    compose.isPresent()
+                        ? List.of("hunt", "--system", system, "--until-found")
+                        : List.of("run", "--system", system)));
     if (ci != Ci.NONE) {
       out().println("The CI job needs the variable FAULTLINE_REPOSITORY; see its first lines.");
     }
@@ -150,21 +164,41 @@ addSchemasAndCiJob(files);
   }
 
   private Optional<ComposeSetup> composeProject() {
- if (subject == null) { return ComposeSetup.find(project); }
- Optional<ComposeSetup> found = subject.equals("compose") ? ComposeSetup.find(project) : Stream.of(project.resolve(subject), Path.of(subject)).filter(Files::isRegularFile).findFirst().map(ComposeSetup::of);
- if (found.isEmpty()) { throw usageError("'" + subject + "' is neither a Compose file nor one of http, sql, java, python, go and node"); }
- return found; }
+    if (subject == null) {
+      return ComposeSetup.find(project);
+    }
+    Optional<ComposeSetup> found =
+        subject.equals("compose")
+            ? ComposeSetup.find(project)
+            : Stream.of(project.resolve(subject), Path.of(subject))
+                .filter(Files::isRegularFile)
+                .findFirst()
+                .map(ComposeSetup::of);
+    if (found.isEmpty()) {
+      throw usageError(
+          "'"
+              + subject
+              + "' is neither a Compose file nor one of http, sql, java, python, go and node");
+    }
+    return found;
+  }
 
-private Map<Path, String> files(ComposeSetup compose) throws IOException {
- Path system = project.resolve(DIRECTORY).resolve("system.yaml");
- Map<Path, String> files = new LinkedHashMap<>();
- files.put(system, compose.systemFile(system, new ScenarioImages(new PinnedImages()), new RunOutput(err())::note));
- files.put(system.resolveSibling("nightly.yaml"), readTemplate("compose/nightly.yaml"));
- files.put(system.resolveSibling("build.sh"), readTemplate("build.sh") + compose.buildCommand(project) + "\n");
- return files; }
+  private Map<Path, String> files(ComposeSetup compose) throws IOException {
+    Path system = project.resolve(DIRECTORY).resolve("system.yaml");
+    Map<Path, String> files = new LinkedHashMap<>();
+    files.put(
+        system,
+        compose.systemFile(
+            system, new ScenarioImages(new PinnedImages()), new RunOutput(err())::note));
+    files.put(system.resolveSibling("nightly.yaml"), readTemplate("compose/nightly.yaml"));
+    files.put(
+        system.resolveSibling("build.sh"),
+        readTemplate("build.sh") + compose.buildCommand(project) + "\n");
+    return files;
+  }
 
-/** Returns the content of each file of the example for {@code api}. */
-private Map<Path, String> files(Api api) throws IOException {
+  /** Returns the content of each file of the example for {@code api}. */
+  private Map<Path, String> files(Api api) throws IOException {
     Path directory = project.resolve(DIRECTORY);
     String templates =
         api.clientProgram().isPresent() ? "program/" : api.name().toLowerCase(Locale.ROOT) + "/";
@@ -183,9 +217,12 @@ private Map<Path, String> files(Api api) throws IOException {
             + (api == Api.GO ? goBuildCommand(Path.of(DIRECTORY)) + "\n" : "")
             + detectBuildCommand()
             + "\n");
-    return files; }
+    return files;
+  }
 
-private void addSchemasAndCiJob(Map<Path, String> files) throws IOException { Path directory = project.resolve(DIRECTORY); for (String kind : List.of("system", "scenario", "campaign")) {
+  private void addSchemasAndCiJob(Map<Path, String> files) throws IOException {
+    Path directory = project.resolve(DIRECTORY);
+    for (String kind : List.of("system", "scenario", "campaign")) {
       String schema = "schemas/" + kind + ".schema.json";
       files.put(directory.resolve(schema), readTemplate(schema));
     }
@@ -195,7 +232,8 @@ private void addSchemasAndCiJob(Map<Path, String> files) throws IOException { Pa
               project.resolve(".github/workflows/faultline.yml"), readTemplate("ci/github.yml"));
       case GITLAB -> files.put(project.resolve(".gitlab-ci.yml"), readTemplate("ci/gitlab-ci.yml"));
       case JENKINS -> files.put(project.resolve("Jenkinsfile"), readTemplate("ci/Jenkinsfile"));
-      case NONE -> {} }
+      case NONE -> {}
+    }
   }
 
   private static String goBuildCommand(Path directory) {

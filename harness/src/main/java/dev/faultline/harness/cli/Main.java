@@ -1,6 +1,5 @@
 package dev.faultline.harness.cli;
 
-import dev.faultline.results.text.SecretMask;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.run.HarnessLogging;
 import dev.faultline.harness.run.report.RunMetadata;
@@ -8,6 +7,7 @@ import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.text.ControlCharacters;
 import dev.faultline.results.text.ScreenText;
+import dev.faultline.results.text.SecretMask;
 import dev.faultline.results.text.ShellCommand;
 import dev.faultline.results.text.TerminalWriter;
 import java.io.PrintWriter;
@@ -140,9 +140,9 @@ public final class Main {
   /** Runs a command line. Control characters in its output are escaped. */
   static int execute(PrintWriter rawOut, PrintWriter rawErr, String... args) {
     if (!isCheck(args)) {
- List.of(args).forEach(SecretMask.OUTPUT::exempt);
- }
- boolean colour = RunOutput.isTerminal() && new RunOutput(rawErr).style().colour();
+      List.of(args).forEach(SecretMask.OUTPUT::exempt);
+    }
+    boolean colour = RunOutput.isTerminal() && new RunOutput(rawErr).style().colour();
     PrintWriter out = new TerminalWriter(rawOut, colour);
     PrintWriter err = new TerminalWriter(rawErr, colour);
     int status;
@@ -261,7 +261,8 @@ public final class Main {
 
   /** Prints an error message, wrapped at word boundaries because the terminal would split words. */
   private static void printError(String text, PrintWriter err) {
-    SecretMask.OUTPUT.mask("faultline: " + text)
+    SecretMask.OUTPUT
+        .mask("faultline: " + text)
         .lines()
         .flatMap(line -> ScreenText.fold(line, RunOutput.columns()).stream())
         .forEach(err::println);

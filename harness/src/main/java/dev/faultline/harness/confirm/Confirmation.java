@@ -1,6 +1,5 @@
 package dev.faultline.harness.confirm;
 
-import java.time.Duration;
 import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
@@ -19,6 +18,7 @@ import dev.faultline.nemeses.SitePattern;
 import dev.faultline.results.FindingKind;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -39,10 +39,13 @@ public final class Confirmation {
   /** The number of runs of each build after which a refuted fix is not tested further. */
   private static final int RUNS_IF_REFUTED = 10;
 
-  /** For this long, runs continue although the evidence suffices. Fast systems thus get a stricter test. */
-private static final Duration THOROUGH_TIME = Duration.ofMinutes(2);
+  /**
+   * For this long, runs continue although the evidence suffices. Fast systems thus get a stricter
+   * test.
+   */
+  private static final Duration THOROUGH_TIME = Duration.ofMinutes(2);
 
-private final FindingKind finding;
+  private final FindingKind finding;
   private final NearbyRuns nearbyRuns;
   private final ExperimentRunner runner;
   private final Evidence evidence;
@@ -173,7 +176,8 @@ private final FindingKind finding;
     private final Build newBuild;
     private final int maxRuns;
     private final Consumer<FailureRates> progress;
-    private final long startNanos = System.nanoTime(); private volatile FailureRates rates;
+    private final long startNanos = System.nanoTime();
+    private volatile FailureRates rates;
 
     AlternatingBuilds(
         Optional<Build> oldBuild, Build newBuild, int maxRuns, Consumer<FailureRates> progress) {
@@ -200,9 +204,14 @@ private final FindingKind finding;
       return planned;
     }
 
-    @Override public int remainingRuns() { return rates.isRefuted() ? 0 : Math.max(0, Math.min(maxRuns, rates.requiredPasses()) - newBuild.finishedRuns); }
+    @Override
+    public int remainingRuns() {
+      return rates.isRefuted()
+          ? 0
+          : Math.max(0, Math.min(maxRuns, rates.requiredPasses()) - newBuild.finishedRuns);
+    }
 
-private Optional<Build> nextAfter(List<Build> planned) {
+    private Optional<Build> nextAfter(List<Build> planned) {
       ToIntFunction<Build> runs =
           build -> build.finishedRuns + Collections.frequency(planned, build);
       int limit =
@@ -212,7 +221,15 @@ private Optional<Build> nextAfter(List<Build> planned) {
       // Only further runs of both builds can tell whether another violation is new.
       boolean isDisputed = oldBuild.isPresent() && rates.newViolation().isPresent();
       boolean hasSpareTime = System.nanoTime() - startNanos < THOROUGH_TIME.toNanos();
-return Stream.concat(Stream.of(newBuild), oldBuild.stream()).filter(build -> isDisputed || (build.isNewBuild ? rates.needsNewRuns() : rates.needsOldRuns()) || (hasSpareTime && (build.isNewBuild || newBuild.finishedRuns >= limit || !rates.needsNewRuns()) && rates.benefitsFromRuns(build.isNewBuild)))
+      return Stream.concat(Stream.of(newBuild), oldBuild.stream())
+          .filter(build ->
+              isDisputed
+                  || (build.isNewBuild ? rates.needsNewRuns() : rates.needsOldRuns())
+                  || (hasSpareTime
+                      && (build.isNewBuild
+                          || newBuild.finishedRuns >= limit
+                          || !rates.needsNewRuns())
+                      && rates.benefitsFromRuns(build.isNewBuild)))
           .filter(build -> runs.applyAsInt(build) < limit)
           .min(Comparator.comparingInt(runs));
     }

@@ -1,12 +1,11 @@
 package dev.faultline.harness.confirm;
 
-import dev.faultline.results.series.FixEvidence;
-import dev.faultline.checkers.commands.CommandsChecker;
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Property;
 import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.commands.CommandsChecker;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.recovery.RecoveryChecker;
@@ -23,6 +22,7 @@ import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.results.FindingKind;
 import dev.faultline.results.SeriesEvidence;
+import dev.faultline.results.series.FixEvidence;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -86,7 +86,10 @@ final class Evidence {
     }
     sites.add(run.sites(), isNewBuild);
     if (isNewBuild) {
-      newEvidence = newEvidence.merge(SeriesEvidence.of(run.history(), run.results().stream().filter(Evidence::concernsFix).toList()));
+      newEvidence =
+          newEvidence.merge(
+              SeriesEvidence.of(
+                  run.history(), run.results().stream().filter(Evidence::concernsFix).toList()));
       if (run.verdict() instanceof Verdict.Unknown(String reason)
           && !RunProperties.of(run.results()).isReplaceable()) {
         addMisbehavior(reason);
@@ -120,9 +123,11 @@ final class Evidence {
   }
 
   /** A finding that needed no workload needs none to show that it is fixed. */
-private static boolean concernsFix(CheckResult result) { return !Property.allIn(result).contains(CommandsChecker.NO_WORKLOAD); }
+  private static boolean concernsFix(CheckResult result) {
+    return !Property.allIn(result).contains(CommandsChecker.NO_WORKLOAD);
+  }
 
-/** Notes a run of the new build that no number of passes makes up for. */
+  /** Notes a run of the new build that no number of passes makes up for. */
   void addMisbehavior(String reason) {
     misbehavior = misbehavior.or(() -> Optional.of(reason));
   }
@@ -196,9 +201,13 @@ private static boolean concernsFix(CheckResult result) { return !Property.allIn(
 
   /** Counts the runs so far. */
   FailureRates rates(boolean hasOldBuild) {
-    Tally oldTally = Tally.EMPTY; int runsToFifthFailure = 0;
+    Tally oldTally = Tally.EMPTY;
+    int runsToFifthFailure = 0;
     for (ObservedRun run : oldRuns) {
-      oldTally = tallyWithRun(oldTally, run, verdict(run, step -> true)); if (runsToFifthFailure == 0 && oldTally.failed() == FixEvidence.MIN_OLD_FAILURES) { runsToFifthFailure = oldTally.runs(); }
+      oldTally = tallyWithRun(oldTally, run, verdict(run, step -> true));
+      if (runsToFifthFailure == 0 && oldTally.failed() == FixEvidence.MIN_OLD_FAILURES) {
+        runsToFifthFailure = oldTally.runs();
+      }
     }
     Map<SitePattern, Integer> passesBySite = new LinkedHashMap<>();
     movedFailpoints()
@@ -228,7 +237,10 @@ private static boolean concernsFix(CheckResult result) { return !Property.allIn(
     }
     return new FailureRates(
         hasOldBuild ? Optional.of(oldTally) : Optional.empty(),
-        runsToFifthFailure, newTally, passesBySite, reasons,
+        runsToFifthFailure,
+        newTally,
+        passesBySite,
+        reasons,
         misbehavior.or(newEvidence::describeUnshownProperty));
   }
 
@@ -237,13 +249,24 @@ private static boolean concernsFix(CheckResult result) { return !Property.allIn(
   }
 
   /**
- * Returns the ids of the steps that took effect, or that another stands in for. Timing decides whether a call fault finds its call, and which one that is. Any of the same kind on the same link is therefore as good.
- */
-static List<String> coveredSteps(FaultPlan plan, List<FaultStep> effective) {
- return plan.steps().stream().filter(step -> effective.stream().anyMatch(other -> other.id().equals(step.id())
-   || (step.fault().kind().isCallFault() && step.fault().kind().equals(other.fault().kind()) && step.fault().target().equals(other.fault().target())))).map(FaultStep::id).toList(); }
+   * Returns the ids of the steps that took effect, or that another stands in for. Timing decides
+   * whether a call fault finds its call, and which one that is. Any of the same kind on the same
+   * link is therefore as good.
+   */
+  static List<String> coveredSteps(FaultPlan plan, List<FaultStep> effective) {
+    return plan.steps().stream()
+        .filter(step ->
+            effective.stream()
+                .anyMatch(other ->
+                    other.id().equals(step.id())
+                        || (step.fault().kind().isCallFault()
+                            && step.fault().kind().equals(other.fault().kind())
+                            && step.fault().target().equals(other.fault().target()))))
+        .map(FaultStep::id)
+        .toList();
+  }
 
-/** Returns the run's verdict, or UNKNOWN if it is VALID but lacks a part of every trigger. */
+  /** Returns the run's verdict, or UNKNOWN if it is VALID but lacks a part of every trigger. */
   private Verdict verdict(ObservedRun run, Predicate<FaultStep> targetsExpectedSite) {
     List<String> effective =
         coveredSteps(plan, run.effectiveSteps().stream().filter(targetsExpectedSite).toList());

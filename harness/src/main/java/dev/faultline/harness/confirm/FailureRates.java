@@ -1,7 +1,5 @@
 package dev.faultline.harness.confirm;
 
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import static dev.faultline.results.series.FixEvidence.IMPROVEMENT_FACTOR;
 import static dev.faultline.results.series.FixEvidence.MIN_OLD_FAILURES;
 import static dev.faultline.results.series.FixEvidence.MIN_OLD_RUNS;
@@ -18,12 +16,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Decides from the runs of two builds whether the new one fixes a finding.
  *
- * <p>A single failure of the new build refutes the fix. Without one, a sequential test decides. The old build runs until its fifth failure, which takes m runs. The new build must then pass 4.11 m - 5 runs. Whatever the old failure rate is, a build that still fails a fifth as often achieves that with a probability below 5 %, and an unchanged one below 0.03 %: for small rates and a ratio r, it is (1 + 4.11 r)^-5. Further runs can only refute the fix, so the test may stop at any later time.
+ * <p>A single failure of the new build refutes the fix. Without one, a sequential test decides. The
+ * old build runs until its fifth failure, which takes m runs. The new build must then pass 4.11 m -
+ * 5 runs. Whatever the old failure rate is, a build that still fails a fifth as often achieves that
+ * with a probability below 5 %, and an unchanged one below 0.03 %: for small rates and a ratio r,
+ * it is (1 + 4.11 r)^-5. Further runs can only refute the fix, so the test may stop at any later
+ * time.
  *
  * @param oldBuild the runs of the build that had the finding; empty if that build is not available
  * @param runsToFifthFailure the m above; 0 until the old build has failed five times
@@ -35,7 +40,8 @@ import java.util.stream.Stream;
  *     that it refuses
  */
 public record FailureRates(
-    Optional<Tally> oldBuild, int runsToFifthFailure,
+    Optional<Tally> oldBuild,
+    int runsToFifthFailure,
     Tally newBuild,
     Map<SitePattern, Integer> passesBySite,
     List<String> inconclusiveReasons,
@@ -43,27 +49,44 @@ public record FailureRates(
 
   private static final double PASSES_PER_OLD_RUN = 4.11;
 
-/** Stricter than usual, because the test is repeated after each run, and for each kind. */
+  /** Stricter than usual, because the test is repeated after each run, and for each kind. */
   private static final double REGRESSION_SIGNIFICANCE = 0.01;
 
   /** Returns whether the old build needs more runs before its failure rate can be estimated. */
   boolean needsOldRuns() {
-    return oldBuild
-        .filter(old -> old.failed() < MIN_OLD_FAILURES)
-        .isPresent();
+    return oldBuild.filter(old -> old.failed() < MIN_OLD_FAILURES).isPresent();
   }
 
   /** Returns the number of runs that the new build must pass, given the old runs so far. */
-  int requiredPasses() { return runsToFifthFailure > 0 ? (int) Math.ceil(PASSES_PER_OLD_RUN * runsToFifthFailure) - MIN_OLD_FAILURES : thoroughPasses(); }
+  int requiredPasses() {
+    return runsToFifthFailure > 0
+        ? (int) Math.ceil(PASSES_PER_OLD_RUN * runsToFifthFailure) - MIN_OLD_FAILURES
+        : thoroughPasses();
+  }
 
-/** Returns whether a build lacks runs that are not required, but can expose a partial fix. */
-boolean benefitsFromRuns(boolean isNewBuild) { return isNewBuild ? newBuild.passed() < thoroughPasses() && !hasNoPassesAfterRequiredRuns() : oldBuild.filter(old -> old.runs() < MIN_OLD_RUNS).isPresent(); }
+  /** Returns whether a build lacks runs that are not required, but can expose a partial fix. */
+  boolean benefitsFromRuns(boolean isNewBuild) {
+    return isNewBuild
+        ? newBuild.passed() < thoroughPasses() && !hasNoPassesAfterRequiredRuns()
+        : oldBuild.filter(old -> old.runs() < MIN_OLD_RUNS).isPresent();
+  }
 
-/** Returns the reasons of the inconclusive runs with their counts, disregarding the numbers in them. */
-public List<String> describeInconclusiveRuns() {
- return inconclusiveReasons.stream().collect(Collectors.groupingBy(reason -> reason.replaceAll("[\\d.,]+", ""), TreeMap::new, Collectors.toList())).values().stream().map(similar -> similar.size() + " × inconclusive: " + similar.getFirst()).toList(); }
+  /**
+   * Returns the reasons of the inconclusive runs with their counts, disregarding the numbers in
+   * them.
+   */
+  public List<String> describeInconclusiveRuns() {
+    return inconclusiveReasons.stream()
+        .collect(
+            Collectors.groupingBy(
+                reason -> reason.replaceAll("[\\d.,]+", ""), TreeMap::new, Collectors.toList()))
+        .values()
+        .stream()
+        .map(similar -> similar.size() + " × inconclusive: " + similar.getFirst())
+        .toList();
+  }
 
-private int thoroughPasses() {
+  private int thoroughPasses() {
     return FixEvidence.requiredPasses(
         oldBuild.map(old -> new Rate(old.failed(), old.runs())).orElse(Rate.NONE));
   }
@@ -136,7 +159,10 @@ private int thoroughPasses() {
   /** Returns why a fix that is not refuted is not confirmed either; empty if it is confirmed. */
   private Optional<String> weakEvidenceReason() {
     String example =
-        inconclusiveReasons.reversed().stream().findFirst().map(reason -> "; in the last inconclusive run, " + reason).orElse("");
+        inconclusiveReasons.reversed().stream()
+            .findFirst()
+            .map(reason -> "; in the last inconclusive run, " + reason)
+            .orElse("");
     if (obstacle.isPresent()) {
       return Optional.of("the finding did not recur, but with the new build, " + obstacle.get());
     }

@@ -32,8 +32,17 @@ record MissingFaults(
 
   List<Omission> list() {
     List<Omission> all = new ArrayList<>();
-List<String> spared = system.ability(ComposeProject.class).stream().flatMap(project -> project.services().keySet().stream()).filter(service -> !scenario.cluster().nodeNames().contains(service)).toList();
-if (!spared.isEmpty()) { all.add(new Omission("any fault in " + String.join(", ", spared), "list all services that keep running in --services")); }
+    List<String> spared =
+        system.ability(ComposeProject.class).stream()
+            .flatMap(project -> project.services().keySet().stream())
+            .filter(service -> !scenario.cluster().nodeNames().contains(service))
+            .toList();
+    if (!spared.isEmpty()) {
+      all.add(
+          new Omission(
+              "any fault in " + String.join(", ", spared),
+              "list all services that keep running in --services"));
+    }
 
     boolean isReplicated =
         system.layoutOf(scenario.cluster().nodeNames()).all().stream()
@@ -57,7 +66,8 @@ if (!spared.isEmpty()) { all.add(new Omission("any fault in " + String.join(", "
               "faults aimed at the leader",
               new MissingChecks(system.clientRole()).howToReport(List.of(NodeState.Field.ROLE))));
     }
-    if ((isReplicated || system.rules().isEmpty()) && system.faults().stream().noneMatch(Maintenance.class::isInstance)) {
+    if ((isReplicated || system.rules().isEmpty())
+        && system.faults().stream().noneMatch(Maintenance.class::isInstance)) {
       all.add(
           new Omission(
               "maintenance, such as compaction", "define the operations under 'maintenance'"));

@@ -1,46 +1,48 @@
 package dev.faultline.harness.explain;
 
-import dev.faultline.nemeses.fault.FaultAction;
-import dev.faultline.nemeses.fault.Fault;
-import dev.faultline.nemeses.plan.FaultPlan;
-import dev.faultline.nemeses.plan.FaultStep;
-import java.util.ArrayList;
-import dev.faultline.harness.system.NodeWatch;
-import java.util.stream.Stream;
-import java.util.LinkedHashSet;
-import dev.faultline.harness.cluster.Platform;
-import java.util.List;
-import dev.faultline.harness.run.worker.WorkerLostException;
-import java.util.Arrays;
-import java.util.Optional;
 import dev.faultline.checkers.faults.FaultWindow;
-import java.util.stream.IntStream;
-import dev.faultline.checkers.history.History;
-import dev.faultline.results.explain.FailureRate;
-import java.util.LinkedHashMap;
-import java.util.function.IntConsumer;
-import java.io.IOException;
-import java.util.Set;
-import dev.faultline.harness.run.FaultSuppressor;
 import dev.faultline.checkers.faults.FaultWindows;
-import java.util.Map;
-import dev.faultline.results.explain.Explanation;
-import dev.faultline.harness.vary.RunOutcome;
+import dev.faultline.checkers.history.History;
+import dev.faultline.harness.cluster.Platform;
+import dev.faultline.harness.run.FaultSuppressor;
+import dev.faultline.harness.run.worker.WorkerLostException;
+import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.harness.vary.Experiment;
+import dev.faultline.harness.vary.RunOutcome;
 import dev.faultline.harness.vary.Variation;
+import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.FaultAction;
+import dev.faultline.nemeses.plan.FaultPlan;
+import dev.faultline.nemeses.plan.FaultStep;
+import dev.faultline.results.explain.Explanation;
+import dev.faultline.results.explain.FailureRate;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Finds the fault that caused a {@link Damage}, with as few replays as possible.
  *
- * <p>Removing one fault from the middle of a run shows little: later faults then hit other calls, which can remove
- * the damage or do it again. A replay that keeps only a <em>prefix</em> of the faults has neither problem.
+ * <p>Removing one fault from the middle of a run shows little: later faults then hit other calls,
+ * which can remove the damage or do it again. A replay that keeps only a <em>prefix</em> of the
+ * faults has neither problem.
  *
  * <ol>
- *   <li>A binary search, weighted by {@link FaultOdds}, finds a prefix that has the damage, and loses it with its last
- *       fault.
- *   <li>That fault may only have shifted the timing. Both replays are therefore repeated with other random choices
- *       from the fault on, until they differ significantly or the damage occurs without it.
+ *   <li>A binary search, weighted by {@link FaultOdds}, finds a prefix that has the damage, and
+ *       loses it with its last fault.
+ *   <li>That fault may only have shifted the timing. Both replays are therefore repeated with other
+ *       random choices from the fault on, until they differ significantly or the damage occurs
+ *       without it.
  * </ol>
  */
 final class CauseSearch implements Experiment<CauseSearch.Trial> {
@@ -48,7 +50,10 @@ final class CauseSearch implements Experiment<CauseSearch.Trial> {
   private static final int MAX_INCONCLUSIVE = 4;
   private static final int UNREACHED_CALL = 1_000_000;
 
-  /** The first pair was selected for its outcome, so the search goes on to 4 of 4 against 0 of 4 if it has time. */
+  /**
+   * The first pair was selected for its outcome, so the search goes on to 4 of 4 against 0 of 4 if
+   * it has time.
+   */
   private static final int ENOUGH_FAILURES = 4;
 
   /** One replay with the first {@code size} faults. Branch 0 keeps the original random choices. */
@@ -79,7 +84,12 @@ final class CauseSearch implements Experiment<CauseSearch.Trial> {
   private int damaged;
 
   /** Creates a search. {@code progress} receives the number of runs after each. */
-  CauseSearch(Replay replay, Damage damage, Optional<OperationPath> path, LogAnalysis logs, IntConsumer progress) {
+  CauseSearch(
+      Replay replay,
+      Damage damage,
+      Optional<OperationPath> path,
+      LogAnalysis logs,
+      IntConsumer progress) {
     this.replay = replay;
     this.damage = damage;
     this.faults = TimedFault.allIn(replay);
@@ -95,11 +105,15 @@ final class CauseSearch implements Experiment<CauseSearch.Trial> {
     return upcoming().stream().findFirst().map(this::trial);
   }
 
-  /** Plans no more runs than there are workers, because a wrong forecast would delay the next useful run. */
+  /**
+   * Plans no more runs than there are workers, because a wrong forecast would delay the next useful
+   * run.
+   */
   @Override
   public List<Trial> forecast(int count) {
     return !variesScratchDirectory && replay.platform() == Platform.LINUX_SIMULATOR
-        ? List.of() : upcoming().stream().limit((count + 1) / 2).map(this::trial).toList();
+        ? List.of()
+        : upcoming().stream().limit((count + 1) / 2).map(this::trial).toList();
   }
 
   @Override
@@ -110,7 +124,9 @@ final class CauseSearch implements Experiment<CauseSearch.Trial> {
   @Override
   public int scratchSlot(Trial trial, int number) {
     // Runs that can overlap rarely share a slot, and then take turns.
-    return variesScratchDirectory ? 1 + (trial.size % Branches.MAX_RUNS) * MAX_PAIRS + trial.branch : 0;
+    return variesScratchDirectory
+        ? 1 + (trial.size % Branches.MAX_RUNS) * MAX_PAIRS + trial.branch
+        : 0;
   }
 
   /** Returns the next run, and those that most likely follow it. */
@@ -120,13 +136,18 @@ final class CauseSearch implements Experiment<CauseSearch.Trial> {
       return keys;
     }
     if (damaged - intact > 1) {
-      split(intact, damaged).ifPresent(first -> {
-        keys.add(first);
-        Optional<Key> below = split(intact, first.size);
-        Optional<Key> above = split(first.size, damaged);
-        (weight(intact, first.size) > weight(first.size, damaged) ? below.or(() -> above) : above.or(() -> below)).ifPresent(keys::add);
-      });
-    } else if (!isRefuted() && Math.min(rate(damaged).failures(), rate(intact).runs()) < ENOUGH_FAILURES) {
+      split(intact, damaged)
+          .ifPresent(first -> {
+            keys.add(first);
+            Optional<Key> below = split(intact, first.size);
+            Optional<Key> above = split(first.size, damaged);
+            (weight(intact, first.size) > weight(first.size, damaged)
+                    ? below.or(() -> above)
+                    : above.or(() -> below))
+                .ifPresent(keys::add);
+          });
+    } else if (!isRefuted()
+        && Math.min(rate(damaged).failures(), rate(intact).runs()) < ENOUGH_FAILURES) {
       for (int branch = 0; branch < MAX_PAIRS; branch++) {
         keys.addAll(List.of(new Key(damaged, branch), new Key(intact, branch)));
       }
@@ -155,12 +176,20 @@ final class CauseSearch implements Experiment<CauseSearch.Trial> {
   }
 
   private Trial trial(Key key) {
-    return trials.computeIfAbsent(key, unused -> {
-      Candidate prefix = without(stepsAfter(key.size));
-      return new Trial(key.size, key.branch,
-          key.branch == 0 ? prefix : Branches.at(prefix, replay.offsetNanos() + faults.get(damaged - 1).inPlaceNanos() + 1).run(key.branch),
-          new FaultSuppressor(null, null, replay.offsetNanos() + lastNanos(key.size) + 1));
-    });
+    return trials.computeIfAbsent(
+        key,
+        unused -> {
+          Candidate prefix = without(stepsAfter(key.size));
+          return new Trial(
+              key.size,
+              key.branch,
+              key.branch == 0
+                  ? prefix
+                  : Branches.at(
+                          prefix, replay.offsetNanos() + faults.get(damaged - 1).inPlaceNanos() + 1)
+                      .run(key.branch),
+              new FaultSuppressor(null, null, replay.offsetNanos() + lastNanos(key.size) + 1));
+        });
   }
 
   /** Removes steps, or makes them harmless. */
@@ -169,45 +198,66 @@ final class CauseSearch implements Experiment<CauseSearch.Trial> {
     List<String> removed = new ArrayList<>(ids);
     for (FaultStep step : replay.candidate().plan().steps()) {
       Optional<Fault> idle = neverHitting(step);
-      steps.add(idle.isPresent() && removed.remove(step.id()) ? new FaultStep(step.id(), step.trigger(), step.duration(), idle.get()) : step);
+      steps.add(
+          idle.isPresent() && removed.remove(step.id())
+              ? new FaultStep(step.id(), step.trigger(), step.duration(), idle.get())
+              : step);
     }
     return replay.candidate().with(new FaultPlan(steps)).withoutStepsInSameSetup(removed);
   }
 
   /**
-   * Returns a fault that waits for its call in vain, if removing the step would change the run before that call.
-   * Arming a call fault can send probes, and failpoints that take turns end the run when none is left.
+   * Returns a fault that waits for its call in vain, if removing the step would change the run
+   * before that call. Arming a call fault can send probes, and failpoints that take turns end the
+   * run when none is left.
    */
   private static Optional<Fault> neverHitting(FaultStep step) {
     Fault fault = step.fault();
     if (fault.action() instanceof FaultAction.HitCall hit) {
-      return Optional.of(new Fault(new FaultAction.HitCall(hit.kind(), UNREACHED_CALL, hit.delay()), fault.variant(), fault.nodes(), fault.target()));
+      return Optional.of(
+          new Fault(
+              new FaultAction.HitCall(hit.kind(), UNREACHED_CALL, hit.delay()),
+              fault.variant(),
+              fault.nodes(),
+              fault.target()));
     }
-    return Optional.ofNullable(fault.failpoint()).filter(unused -> step.hasCrashCheck())
+    return Optional.ofNullable(fault.failpoint())
+        .filter(unused -> step.hasCrashCheck())
         .map(failpoint -> Fault.of(failpoint.at(failpoint.site(), UNREACHED_CALL), fault.nodes()));
   }
 
   /** Returns the time of a prefix's last fault, on the run's clock. */
   private long lastNanos(int size) {
-    return size == 0 ? replay.mainPhaseNanos() - replay.offsetNanos() - 1 : faults.get(size - 1).nanos();
+    return size == 0
+        ? replay.mainPhaseNanos() - replay.offsetNanos() - 1
+        : faults.get(size - 1).nanos();
   }
 
-  /** Returns the steps that a prefix lacks. They include those that were skipped later, which could now take effect. */
+  /**
+   * Returns the steps that a prefix lacks. They include those that were skipped later, which could
+   * now take effect.
+   */
   private List<String> stepsAfter(int size) {
     long nanos = size == faults.size() ? replay.violation().nanos() : faults.get(size).nanos();
     return Stream.concat(
             faults.stream().skip(size).flatMap(fault -> fault.planned().stream()),
-            FaultWindows.of(replay.history()).windows().stream().filter(each -> each.effect() == FaultWindow.Effect.SKIPPED && each.stopNanos() >= nanos))
-        .map(FaultWindow::id).toList();
+            FaultWindows.of(replay.history()).windows().stream()
+                .filter(each ->
+                    each.effect() == FaultWindow.Effect.SKIPPED && each.stopNanos() >= nanos))
+        .map(FaultWindow::id)
+        .toList();
   }
 
   @Override
   public void record(Trial trial, RunOutcome outcome) throws IOException {
     Key key = new Key(trial.size, trial.branch);
     long sharedNanos = lastNanos(trial.size);
-    boolean isFaithful = clientEventTimes(outcome.history(), sharedNanos).equals(clientEventTimes(replay.history(), sharedNanos));
+    boolean isFaithful =
+        clientEventTimes(outcome.history(), sharedNanos)
+            .equals(clientEventTimes(replay.history(), sharedNanos));
     if (!isFaithful && variesScratchDirectory) {
-      variesScratchDirectory = false; // The programs may depend on its path, so repeat this trial in the original one.
+      variesScratchDirectory =
+          false; // The programs may depend on its path, so repeat this trial in the original one.
       return;
     }
     Optional<Damage> found = damage.in(outcome);
@@ -225,8 +275,11 @@ final class CauseSearch implements Experiment<CauseSearch.Trial> {
   }
 
   private static List<Long> clientEventTimes(History history, long beforeNanos) {
-    return IntStream.range(0, history.size()).filter(event -> history.process(event) >= 0)
-        .mapToObj(history::timeNanos).filter(nanos -> nanos < beforeNanos).toList();
+    return IntStream.range(0, history.size())
+        .filter(event -> history.process(event) >= 0)
+        .mapToObj(history::timeNanos)
+        .filter(nanos -> nanos < beforeNanos)
+        .toList();
   }
 
   @Override
@@ -239,14 +292,16 @@ final class CauseSearch implements Experiment<CauseSearch.Trial> {
   }
 
   private FailureRate rate(int size) {
-    return results.entrySet().stream().filter(each -> each.getKey().size == size)
+    return results.entrySet().stream()
+        .filter(each -> each.getKey().size == size)
         .map(each -> FailureRate.of(each.getValue().damage.isPresent() ? 1 : 0, 1))
         .reduce(FailureRate.of(0, 0), FailureRate::plus);
   }
 
   private boolean isRefuted() {
     FailureRate with = rate(damaged);
-    return rate(intact).failures() > 0 || with.runs() - with.failures() > MAX_PAIRS - ENOUGH_FAILURES;
+    return rate(intact).failures() > 0
+        || with.runs() - with.failures() > MAX_PAIRS - ENOUGH_FAILURES;
   }
 
   /** Returns the fault that the search arrived at, unless further replays contradicted it. */
@@ -257,9 +312,12 @@ final class CauseSearch implements Experiment<CauseSearch.Trial> {
       return Optional.empty();
     }
     TimedFault fault = faults.get(damaged - 1);
-    return with.damage.map(found -> new DecisiveFault(fault,
-        Explanation.Cause.of(fault.description(), rate(damaged), rate(intact), 0), found,
-        LoggedException.surplus(with.exceptions, without.exceptions)));
+    return with.damage.map(found ->
+        new DecisiveFault(
+            fault,
+            Explanation.Cause.of(fault.description(), rate(damaged), rate(intact), 0),
+            found,
+            LoggedException.surplus(with.exceptions, without.exceptions)));
   }
 
   /** Returns whether a replay had the damage although it lacked {@code fault}. */

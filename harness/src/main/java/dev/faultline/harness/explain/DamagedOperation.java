@@ -1,17 +1,17 @@
 package dev.faultline.harness.explain;
 
-import dev.faultline.checkers.history.EventType;
-import java.util.Map;
-import java.util.ArrayList;
 import dev.faultline.checkers.faults.FaultWindow;
+import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.harness.shrink.Violation;
 import dev.faultline.results.OperationText;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -84,10 +84,18 @@ record DamagedOperation(Violation violation, int invocation) {
     return node == null ? List.of() : List.of(node);
   }
 
-  /** Returns the identifiers among its arguments and captured values that no other operation was given. */
+  /**
+   * Returns the identifiers among its arguments and captured values that no other operation was
+   * given.
+   */
   Identifiers identifiers() {
     History history = violation.history();
-    List<String> values = new ArrayList<>(Identifiers.in(JsonWriter.toString(history.value(Math.max(invocation, history.counterpart(invocation))))).values());
+    List<String> values =
+        new ArrayList<>(
+            Identifiers.in(
+                    JsonWriter.toString(
+                        history.value(Math.max(invocation, history.counterpart(invocation)))))
+                .values());
     for (int event = 0; event < history.size(); event++) {
       if (event != invocation && history.type(event) == EventType.INVOKE) {
         values.removeIf(JsonWriter.toString(history.value(event))::contains);

@@ -1,18 +1,18 @@
 package dev.faultline.harness.explain;
 
-import dev.faultline.harness.system.StoryStep;
-import java.util.stream.Stream;
-import java.util.Comparator;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.harness.shrink.FindingMatcher;
 import dev.faultline.harness.shrink.Violation;
+import dev.faultline.harness.system.StoryStep;
 import dev.faultline.results.explain.Explanation;
 import dev.faultline.results.explain.LikelyCause;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Weighs the history, the replay and the experiments, to choose what an explanation shows first.
@@ -32,7 +32,11 @@ final class Diagnosis {
   private final Optional<DamagedOperation> damaged;
 
   /** Creates a diagnosis. A run that was not replayed has no trace and no experiments. */
-  Diagnosis(Violation violation, Optional<TraceAnalysis> trace, Optional<CauseSearch> search, Optional<Experiments> experiments) {
+  Diagnosis(
+      Violation violation,
+      Optional<TraceAnalysis> trace,
+      Optional<CauseSearch> search,
+      Optional<Experiments> experiments) {
     this.search = search;
     this.decisive = search.flatMap(CauseSearch::result);
     this.violation = violation;
@@ -61,9 +65,14 @@ final class Diagnosis {
    * calls show the damage.
    */
   Optional<SuspectedLoss> decisiveLoss() {
-    List<SuspectedLoss> losses = trace.map(TraceAnalysis::losses).orElse(List.of()).stream()
-        .filter(loss -> decisive.isEmpty() || loss.powerLoss().nanos() >= decisive.get().fault().nanos())
-        .filter(loss -> decisive.isEmpty() || decisive.get().fault().nodes().contains(loss.powerLoss().node())).toList();
+    List<SuspectedLoss> losses =
+        trace.map(TraceAnalysis::losses).orElse(List.of()).stream()
+            .filter(loss ->
+                decisive.isEmpty() || loss.powerLoss().nanos() >= decisive.get().fault().nanos())
+            .filter(loss ->
+                decisive.isEmpty()
+                    || decisive.get().fault().nodes().contains(loss.powerLoss().node()))
+            .toList();
     boolean callsShowDamage = path.filter(each -> !each.observations().isEmpty()).isPresent();
     return experiments
         .flatMap(results -> losses.stream().filter(results::confirms).findFirst())
@@ -88,7 +97,10 @@ final class Diagnosis {
           .ifPresent(observations::addAll);
     }
     loss.map(SuspectedLoss::describe).ifPresent(observations::add);
-    Identifiers identifiers = path.map(OperationPath::identifiers).or(() -> damaged.map(DamagedOperation::identifiers)).orElseGet(() -> new Identifiers(List.of()));
+    Identifiers identifiers =
+        path.map(OperationPath::identifiers)
+            .or(() -> damaged.map(DamagedOperation::identifiers))
+            .orElseGet(() -> new Identifiers(List.of()));
     return new LikelyCause(
         operation.orElse(null),
         damaged.filter(each -> !each.isCertain()).isPresent(),
@@ -96,42 +108,57 @@ final class Diagnosis {
         faults(),
         path.map(each -> each.mostImportant(MAX_MESSAGES)).orElse(List.of()),
         damaged.map(each -> logs.about(each, identifiers, nodes())).orElse(List.of()),
-        logs.exceptionAbout(identifiers, decisive.map(DecisiveFault::exceptions).orElse(List.of())).orElse(null));
+        logs.exceptionAbout(identifiers, decisive.map(DecisiveFault::exceptions).orElse(List.of()))
+            .orElse(null));
   }
 
   /**
-   * Returns the faults that the experiments confirm, and then as guesses the others that met the damaged
-   * operation.
+   * Returns the faults that the experiments confirm, and then as guesses the others that met the
+   * damaged operation.
    */
   private List<String> faults() {
     if (decisive.isPresent()) {
       return List.of(decisive.get().describe());
     }
-    // The experiments count any violation of the same kind, so they do not show what did one particular damage.
+    // The experiments count any violation of the same kind, so they do not show what did one
+    // particular damage.
     Map<String, String> conclusions = new LinkedHashMap<>();
     experiments.stream()
         .flatMap(each -> each.causes().stream())
         .filter(Explanation.Cause::matters)
-        .forEach(cause -> conclusions.put(cause.fault(), search.isPresent() ? GUESS : cause.conclusion()));
+        .forEach(cause ->
+            conclusions.put(cause.fault(), search.isPresent() ? GUESS : cause.conclusion()));
     List<FaultWindow> met = trace.map(TraceAnalysis::callFaults).orElse(List.of());
     if (met.isEmpty() && conclusions.isEmpty() && damaged.isPresent()) {
       met = FindingMatcher.faultsBefore(violation).filter(damaged.get()::overlaps).toList();
     }
-    met.stream().filter(fault -> search.isEmpty() || !search.get().hasRuledOut(fault)).forEach(fault -> conclusions.putIfAbsent(SuspectedFault.describe(fault), GUESS));
-    return conclusions.entrySet().stream().map(each -> each.getValue() + ": " + each.getKey()).toList();
+    met.stream()
+        .filter(fault -> search.isEmpty() || !search.get().hasRuledOut(fault))
+        .forEach(fault -> conclusions.putIfAbsent(SuspectedFault.describe(fault), GUESS));
+    return conclusions.entrySet().stream()
+        .map(each -> each.getValue() + ": " + each.getKey())
+        .toList();
   }
 
   /** Returns the faults that were tested. A decisive fault is the only one. */
   List<Explanation.Cause> causes() {
-    return decisive.map(each -> List.of(each.comparison())).or(() -> experiments.map(Experiments::causes)).orElse(List.of());
+    return decisive
+        .map(each -> List.of(each.comparison()))
+        .or(() -> experiments.map(Experiments::causes))
+        .orElse(List.of());
   }
 
   /** Returns {@code story} with the decisive fault, which a long story may have left out. */
   List<Explanation.Step> complete(List<StoryStep> story) {
-    Stream<Explanation.Step> missing = decisive.stream().map(DecisiveFault::fault)
-        .filter(fault -> story.stream().noneMatch(step -> step.nanos() == fault.inPlaceNanos()))
-        .map(fault -> new Explanation.Step(fault.inPlaceNanos(), "fault: " + fault.description()));
-    return Stream.concat(missing, story.stream().map(step -> new Explanation.Step(step.nanos(), step.text())))
-        .sorted(Comparator.comparingLong(Explanation.Step::nanos)).toList();
+    Stream<Explanation.Step> missing =
+        decisive.stream()
+            .map(DecisiveFault::fault)
+            .filter(fault -> story.stream().noneMatch(step -> step.nanos() == fault.inPlaceNanos()))
+            .map(fault ->
+                new Explanation.Step(fault.inPlaceNanos(), "fault: " + fault.description()));
+    return Stream.concat(
+            missing, story.stream().map(step -> new Explanation.Step(step.nanos(), step.text())))
+        .sorted(Comparator.comparingLong(Explanation.Step::nanos))
+        .toList();
   }
 }

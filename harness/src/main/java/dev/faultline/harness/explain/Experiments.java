@@ -190,7 +190,11 @@ final class Experiments implements Experiment<Branches> {
       return;
     }
     boolean hasFailed = matcher.hasSymptom(outcome.results());
-    if (!hasFailed && outcome.results().stream().anyMatch(each -> each.checker().equals(replay.violation().kind().checker()) && each.verdict() instanceof Verdict.Unknown)) {
+    if (!hasFailed
+        && outcome.results().stream()
+            .anyMatch(each ->
+                each.checker().equals(replay.violation().kind().checker())
+                    && each.verdict() instanceof Verdict.Unknown)) {
       variation.countLoss(); // It does not show that the violation is gone.
       progress.accept(++runs);
       return;

@@ -1,8 +1,5 @@
 package dev.faultline.harness.explain;
 
-import dev.faultline.results.text.SecretMask;
-import dev.faultline.harness.vary.Experiment;
-import java.util.function.IntSupplier;
 import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
@@ -27,6 +24,7 @@ import dev.faultline.harness.simulation.sites.SourceLines;
 import dev.faultline.harness.story.NodeEventCollector;
 import dev.faultline.harness.story.Story;
 import dev.faultline.harness.system.StoryStep;
+import dev.faultline.harness.vary.Experiment;
 import dev.faultline.harness.vary.ExperimentRunner;
 import dev.faultline.results.DiskLossText;
 import dev.faultline.results.JsonFiles;
@@ -42,6 +40,7 @@ import dev.faultline.results.explain.Message;
 import dev.faultline.results.page.RunPage;
 import dev.faultline.results.text.ControlCharacters;
 import dev.faultline.results.text.NumberText;
+import dev.faultline.results.text.SecretMask;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
 import java.net.URLClassLoader;
@@ -55,6 +54,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +66,10 @@ public final class Explainer {
   /** The part of the time limit that minimizing may use. */
   private static final double SHRINK_SHARE = 0.4;
 
-  /** A run is slow if the time limit allows fewer replays. All of them then go to the search for the cause. */
+  /**
+   * A run is slow if the time limit allows fewer replays. All of them then go to the search for the
+   * cause.
+   */
   private static final int MANY_REPLAYS = 30;
 
   private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -107,7 +110,8 @@ public final class Explainer {
    * Explains {@code stored}.
    *
    * @param shrinkInto the directory in which to store a minimized run, which is then explained
-   *     instead; null to explain the run as it is. Real and already minimized runs are never minimized, nor is a slow run that violates a rule.
+   *     instead; null to explain the run as it is. Real and already minimized runs are never
+   *     minimized, nor is a slow run that violates a rule.
    */
   public Explanation explain(StoredFinding stored, @Nullable Path shrinkInto)
       throws IOException, EnvironmentException {
@@ -116,7 +120,12 @@ public final class Explainer {
       stored.changedPrograms().ifPresent(notes::add);
     }
     boolean isMinimized = Files.exists(stored.report().directory().story());
-    boolean isSlow = Damage.of(stored.matcher().original()).isPresent() && Duration.ofNanos(stored.report().summary().durationNanos()).multipliedBy(MANY_REPLAYS).compareTo(timeLimit) > 0;
+    boolean isSlow =
+        Damage.of(stored.matcher().original()).isPresent()
+            && Duration.ofNanos(stored.report().summary().durationNanos())
+                    .multipliedBy(MANY_REPLAYS)
+                    .compareTo(timeLimit)
+                > 0;
     if (shrinkInto != null && stored.isSimulated() && !isMinimized && !isSlow) {
       finding = shrink(stored, shrinkInto);
     }
@@ -197,7 +206,9 @@ public final class Explainer {
             logs.select(diagnosis.nodes(), violation.finding().is(LogsChecker.LogAnomaly.EXITED)),
             diagnosis.likelyCause(logs));
     JsonFiles.write(files.explanation(), explanation);
-    Files.writeString(files.text(), ControlCharacters.escape(SecretMask.OUTPUT.mask(ExplanationText.of(explanation))));
+    Files.writeString(
+        files.text(),
+        ControlCharacters.escape(SecretMask.OUTPUT.mask(ExplanationText.of(explanation))));
     RunPage.write(report.directory().reportHtml(), report.toFinishedRun());
     return explanation;
   }
@@ -333,7 +344,8 @@ public final class Explainer {
   }
 
   /** Searches for the fault that broke a rule. Returns empty for other violations. */
-  private Optional<CauseSearch> searchCause(Replay replay, TraceAnalysis trace, LogAnalysis logs, boolean isSlow) throws IOException {
+  private Optional<CauseSearch> searchCause(
+      Replay replay, TraceAnalysis trace, LogAnalysis logs, boolean isSlow) throws IOException {
     Optional<Damage> damage = Damage.of(replay.violation());
     if (damage.isEmpty()) {
       return Optional.empty();
@@ -342,7 +354,9 @@ public final class Explainer {
     if (isSlow) {
       workers.expect(Integer.MAX_VALUE); // Otherwise they would first measure two runs on one core.
     }
-    CauseSearch search = new CauseSearch(replay.withoutLateFaults(), damage.get(), trace.path(), logs, this::reportRuns);
+    CauseSearch search =
+        new CauseSearch(
+            replay.withoutLateFaults(), damage.get(), trace.path(), logs, this::reportRuns);
     execute(search, search::runs);
     return Optional.of(search);
   }
@@ -357,9 +371,10 @@ public final class Explainer {
     progress.accept("removing faults one at a time, and branching from several times");
     lastProgressNanos = System.nanoTime();
     Replay trimmed = replay.withoutLateFaults();
-    
+
     Experiments experiments =
-        new Experiments(trimmed, matcher, SuspectedFault.allIn(trimmed, trace), logs, true, this::reportRuns);
+        new Experiments(
+            trimmed, matcher, SuspectedFault.allIn(trimmed, trace), logs, true, this::reportRuns);
     if (experiments.hasNoSuspects()) {
       notes.add("No fault precedes the violation, so none is necessary.");
     }
@@ -369,7 +384,12 @@ public final class Explainer {
       logs.clearRuns();
       experiments =
           new Experiments(
-              trimmed, matcher, SuspectedFault.allIn(trimmed, trace), logs, false, this::reportRuns);
+              trimmed,
+              matcher,
+              SuspectedFault.allIn(trimmed, trace),
+              logs,
+              false,
+              this::reportRuns);
       execute(experiments, experiments::runs);
     }
     return experiments;

@@ -180,19 +180,28 @@ final class LogAnalysis {
   }
 
   private List<LoggedException> exceptionsAmong(List<LogLine> log) {
-    return nodes.stream().flatMap(node -> LoggedException.allIn(log.stream().filter(line -> line.node().equals(node)).toList()).stream()).toList();
+    return nodes.stream()
+        .flatMap(node ->
+            LoggedException.allIn(log.stream().filter(line -> line.node().equals(node)).toList())
+                .stream())
+        .toList();
   }
 
   /**
-   * Returns an exception of any node that names the damaged operation, or is one of those that the decisive fault
-   * {@code caused}. One with frames of the application is preferred.
+   * Returns an exception of any node that names the damaged operation, or is one of those that the
+   * decisive fault {@code caused}. One with frames of the application is preferred.
    */
   Optional<Panic> exceptionAbout(Identifiers identifiers, List<LoggedException> caused) {
     List<Panic> effects = caused.stream().map(LoggedException::toReported).toList();
     Predicate<LoggedException> isEffect = each -> effects.contains(each.toReported());
-    Predicate<LoggedException> namesOperation = each -> identifiers.occurIn(each.context() + " " + each.message());
-    return exceptionsAmong(lines).stream().filter(isEffect.or(namesOperation))
-        .max(Comparator.comparing(namesOperation::test).thenComparing(isEffect::test).thenComparing(each -> !each.frames().isEmpty()))
+    Predicate<LoggedException> namesOperation =
+        each -> identifiers.occurIn(each.context() + " " + each.message());
+    return exceptionsAmong(lines).stream()
+        .filter(isEffect.or(namesOperation))
+        .max(
+            Comparator.comparing(namesOperation::test)
+                .thenComparing(isEffect::test)
+                .thenComparing(each -> !each.frames().isEmpty()))
         .map(LoggedException::toReported);
   }
 

@@ -1,6 +1,5 @@
 package dev.faultline.harness.explain;
 
-import java.nio.charset.StandardCharsets;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.harness.ByteText;
@@ -16,6 +15,7 @@ import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.results.OperationText;
 import dev.faultline.results.explain.Message;
 import dev.faultline.results.text.NumberText;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -113,11 +113,17 @@ final class MessageLog {
     return calls == null ? List.of() : calls.write.stack();
   }
 
-  /** Returns the text of {@code message}, and the bytes of its last write if that text is cut off. Never show it: it can contain secrets. */
+  /**
+   * Returns the text of {@code message}, and the bytes of its last write if that text is cut off.
+   * Never show it: it can contain secrets.
+   */
   String searchableText(Message message) {
     SocketCalls calls = item(message).socketCalls;
-    return message.text().contains("…") && calls != null && calls.write.event() instanceof TraceEvent.SegmentSent sent
-        ? message.text() + " " + new String(sent.data(), StandardCharsets.ISO_8859_1) : message.text();
+    return message.text().contains("…")
+            && calls != null
+            && calls.write.event() instanceof TraceEvent.SegmentSent sent
+        ? message.text() + " " + new String(sent.data(), StandardCharsets.ISO_8859_1)
+        : message.text();
   }
 
   Item item(Message message) {

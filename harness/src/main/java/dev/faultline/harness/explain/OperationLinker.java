@@ -1,11 +1,10 @@
 package dev.faultline.harness.explain;
 
-import java.util.Set;
-import dev.faultline.checkers.json.JsonWriter;
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.SetMultimap;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.results.OperationText;
 import dev.faultline.results.explain.Message;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -91,7 +91,8 @@ final class OperationLinker {
   private final Map<Integer, Exchange> sequenceStarts = new TreeMap<>();
 
   /** The invocations without a key, by the {@link Identifiers} among their arguments. */
-  private final SetMultimap<String, Integer> invocationsByIdentifier = MultimapBuilder.treeKeys().treeSetValues().build();
+  private final SetMultimap<String, Integer> invocationsByIdentifier =
+      MultimapBuilder.treeKeys().treeSetValues().build();
 
   private final Integer[] operationByMessage;
 
@@ -240,8 +241,12 @@ final class OperationLinker {
   }
 
   private boolean namesAnotherOperation(Exchange exchange, int invocation) {
-    List<Set<Integer>> owners = Identifiers.in(exchange.request.text()).values().stream().map(invocationsByIdentifier::get).toList();
-    return owners.stream().anyMatch(each -> each.size() == 1) && owners.stream().noneMatch(each -> each.contains(invocation));
+    List<Set<Integer>> owners =
+        Identifiers.in(exchange.request.text()).values().stream()
+            .map(invocationsByIdentifier::get)
+            .toList();
+    return owners.stream().anyMatch(each -> each.size() == 1)
+        && owners.stream().noneMatch(each -> each.contains(invocation));
   }
 
   private List<Exchange> unassignedDuring(int invocation) {

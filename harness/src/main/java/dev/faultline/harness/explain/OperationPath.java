@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 
 /**
  * The way of a damaged operation through the nodes.
- * @param identifiers its own, and those that the application generated for it
  *
+ * @param identifiers its own, and those that the application generated for it
  * @param messages its requests, the calls that they caused, and the replies, in order. They include
  *     background work that mentions its identifiers, and delayed calls that it overtook.
  * @param faultedCalls the call faults that hit those messages
@@ -17,7 +17,8 @@ import java.util.stream.Stream;
  * @param observations sentences about how it differs from successful operations
  */
 record OperationPath(
-    DamagedOperation operation, Identifiers identifiers,
+    DamagedOperation operation,
+    Identifiers identifiers,
     List<Message> messages,
     List<FaultedCall> faultedCalls,
     List<Message> decisiveCalls,

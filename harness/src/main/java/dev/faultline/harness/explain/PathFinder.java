@@ -1,8 +1,5 @@
 package dev.faultline.harness.explain;
 
-import java.util.stream.Collectors;
-import java.util.LinkedHashSet;
-import java.util.Set;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
 import dev.faultline.checkers.history.EventType;
@@ -11,10 +8,13 @@ import dev.faultline.harness.shrink.Violation;
 import dev.faultline.results.explain.Message;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Chooses the damaged operation of a replay, and follows it through the nodes. */
@@ -40,12 +40,16 @@ final class PathFinder {
 
   private PathFinder(Violation violation, MessageLog log, Optional<DecisiveFault> decisive) {
     this.cause = decisive.map(DecisiveFault::fault);
-    this.amount = decisive.map(DecisiveFault::damage).or(() -> Damage.of(violation)).flatMap(Damage::amount);
+    this.amount =
+        decisive.map(DecisiveFault::damage).or(() -> Damage.of(violation)).flatMap(Damage::amount);
     long endNanos = violation.nanos();
     this.log = log;
     this.messages = log.messages().stream().filter(each -> each.sentNanos() <= endNanos).toList();
     this.tracker = new RequestTracker(log.messages().stream().map(log::item).toList());
-    this.faultedCalls = FaultedCall.allIn(violation, log).stream().filter(call -> cause.isEmpty() || cause.get().is(call.fault())).toList();
+    this.faultedCalls =
+        FaultedCall.allIn(violation, log).stream()
+            .filter(call -> cause.isEmpty() || cause.get().is(call.fault()))
+            .toList();
     History history = violation.history();
     List<Message> successful = new ArrayList<>();
     for (Message each : log.messages()) {
@@ -66,26 +70,40 @@ final class PathFinder {
    * Returns the path of the most suspicious {@linkplain DamagedOperation#candidates candidate}, if
    * any.
    */
-  static Optional<OperationPath> find(Violation violation, MessageLog log, Optional<DecisiveFault> decisive) {
+  static Optional<OperationPath> find(
+      Violation violation, MessageLog log, Optional<DecisiveFault> decisive) {
     List<DamagedOperation> candidates = DamagedOperation.candidates(violation);
     if (candidates.isEmpty()) {
       return Optional.empty();
     }
     PathFinder finder = new PathFinder(violation, log, decisive);
     return candidates.stream()
-        .max(Comparator.comparingInt(finder::suspicion).thenComparingLong(each -> -finder.nanosFromCause(each))).map(finder::follow);
+        .max(
+            Comparator.comparingInt(finder::suspicion)
+                .thenComparingLong(each -> -finder.nanosFromCause(each)))
+        .map(finder::follow);
   }
 
   private int suspicion(DamagedOperation operation) {
     if (cause.isPresent() && operation.startNanos() > cause.get().endNanos()) {
       return -1;
     }
-    boolean wasOpen = cause.filter(fault -> operation.startNanos() <= fault.nanos() && fault.nanos() <= operation.endNanos()
-        && tracker.hasReached(requestsByOperation.get(operation.position()), fault.nodes())).isPresent();
+    boolean wasOpen =
+        cause
+            .filter(fault ->
+                operation.startNanos() <= fault.nanos()
+                    && fault.nanos() <= operation.endNanos()
+                    && tracker.hasReached(
+                        requestsByOperation.get(operation.position()), fault.nodes()))
+            .isPresent();
     // Whatever went wrong with an operation that ended before the cause did no damage.
-    boolean isUnusual = (cause.isEmpty() || cause.get().nanos() <= operation.endNanos()) && !differences(operation).isEmpty();
+    boolean isUnusual =
+        (cause.isEmpty() || cause.get().nanos() <= operation.endNanos())
+            && !differences(operation).isEmpty();
     return (amount.filter(operation::hasArgument).isPresent() ? MATCHES_AMOUNT : 0)
-        + (wasHit(operation) ? WAS_HIT : 0) + (isUnusual ? HAS_UNUSUAL_WRITES : 0) + (wasOpen ? WAS_OPEN : 0);
+        + (wasHit(operation) ? WAS_HIT : 0)
+        + (isUnusual ? HAS_UNUSUAL_WRITES : 0)
+        + (wasOpen ? WAS_OPEN : 0);
   }
 
   private long nanosFromCause(DamagedOperation operation) {
@@ -144,19 +162,26 @@ final class PathFinder {
                             && (UsualWrites.isWrite(each) || background.contains(each))))
             .distinct()
             .toList();
-    return new OperationPath(operation, identifiers, List.copyOf(path), hits, decisive, observations);
+    return new OperationPath(
+        operation, identifiers, List.copyOf(path), hits, decisive, observations);
   }
 
   /**
-   * Adds the ids that the application generated for an operation, such as that of a job. They occur in its {@code own}
-   * messages, and neither earlier nor in the calls of other operations. Mere numbers could be timestamps.
+   * Adds the ids that the application generated for an operation, such as that of a job. They occur
+   * in its {@code own} messages, and neither earlier nor in the calls of other operations. Mere
+   * numbers could be timestamps.
    */
   private Identifiers identifiers(DamagedOperation operation, List<Message> own) {
-    Set<String> values = own.stream().flatMap(each -> Identifiers.in(log.searchableText(each)).values().stream())
-        .filter(value -> !value.matches("\\d+")).collect(Collectors.toCollection(LinkedHashSet::new));
+    Set<String> values =
+        own.stream()
+            .flatMap(each -> Identifiers.in(log.searchableText(each)).values().stream())
+            .filter(value -> !value.matches("\\d+"))
+            .collect(Collectors.toCollection(LinkedHashSet::new));
     for (Message each : messages) {
       if (each.sentNanos() < operation.startNanos()
-          || (log.item(each).isRequest() && tracker.originOf(each).isPresent() && !own.contains(each))) {
+          || (log.item(each).isRequest()
+              && tracker.originOf(each).isPresent()
+              && !own.contains(each))) {
         values.removeIf(log.searchableText(each)::contains);
       }
     }
@@ -171,7 +196,8 @@ final class PathFinder {
   private List<Message> backgroundMentions(DamagedOperation operation, Identifiers identifiers) {
     return messages.stream()
         .filter(each -> each.connectsNodes() && each.sentNanos() >= operation.startNanos())
-        .filter(each -> tracker.originOf(each).isEmpty() && identifiers.occurIn(log.searchableText(each)))
+        .filter(each ->
+            tracker.originOf(each).isEmpty() && identifiers.occurIn(log.searchableText(each)))
         .limit(MAX_MENTIONS)
         .toList();
   }

@@ -1,7 +1,5 @@
 package dev.faultline.harness.explain;
 
-import dev.faultline.results.text.SecretMask;
-import java.nio.file.Files;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.history.EventType;
@@ -11,7 +9,9 @@ import dev.faultline.results.FaultDescription;
 import dev.faultline.results.OperationText;
 import dev.faultline.results.explain.Message;
 import dev.faultline.results.text.ScreenText;
+import dev.faultline.results.text.SecretMask;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +53,7 @@ final class PerfettoWriter {
       writer.writeDiskEvents(disk, violation.history());
       out.writeEndArray().writeEndObject();
     }
- Files.writeString(file, SecretMask.OUTPUT.maskJson(Files.readString(file)));
+    Files.writeString(file, SecretMask.OUTPUT.maskJson(Files.readString(file)));
   }
 
   private void writeFaults(Violation violation) {

@@ -1,7 +1,5 @@
 package dev.faultline.harness.explain;
 
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
 import dev.faultline.results.explain.Message;
@@ -15,6 +13,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the client request that caused each message between nodes. Unmodified programs send no
@@ -22,8 +22,8 @@ import java.util.Set;
  *
  * <ol>
  *   <li>A reply has the origin of the request that it answers.
- *   <li>A call that repeats the text or an {@linkplain Identifiers identifier} of a request that its node is
- *       handling has the origin of that request. That follows it through a proxy.
+ *   <li>A call that repeats the text or an {@linkplain Identifiers identifier} of a request that
+ *       its node is handling has the origin of that request. That follows it through a proxy.
  *   <li>Any other message has the origin of the last message that its thread read, unless that
  *       thread has replied since, or the client has its response.
  * </ol>
@@ -49,7 +49,8 @@ final class RequestTracker {
   private final IdentityHashMap<Object, Message> originByThread = new IdentityHashMap<>();
 
   /** The requests with an origin that each node has read but not answered. */
-  private final ListMultimap<String, Message> openRequests = MultimapBuilder.treeKeys().arrayListValues().build();
+  private final ListMultimap<String, Message> openRequests =
+      MultimapBuilder.treeKeys().arrayListValues().build();
 
   RequestTracker(List<MessageLog.Item> items) {
     List<SocketCall> calls = new ArrayList<>();
@@ -93,7 +94,8 @@ final class RequestTracker {
     Message request = item.message();
     Message earlierPart = lastRequestByExchange.put(item.exchange(), request);
     lastRequestByConnection.put(item.connection(), request);
-    Message origin = originByThread.compute(thread, (unused, ofThread) -> originOfCall(request, ofThread));
+    Message origin =
+        originByThread.compute(thread, (unused, ofThread) -> originOfCall(request, ofThread));
     if (request.from().equals(Message.CLIENT)) {
       origins.put(
           request.id(),
@@ -106,9 +108,11 @@ final class RequestTracker {
 
   private @Nullable Message originOfCall(Message call, @Nullable Message ofThread) {
     Identifiers identifiers = Identifiers.in(call.text());
-    List<Message> matching = openRequests.get(call.from()).stream()
-        .filter(open -> open.text().equals(call.text()) || identifiers.occurIn(open.text()))
-        .flatMap(open -> originOf(open).stream()).toList();
+    List<Message> matching =
+        openRequests.get(call.from()).stream()
+            .filter(open -> open.text().equals(call.text()) || identifiers.occurIn(open.text()))
+            .flatMap(open -> originOf(open).stream())
+            .toList();
     return matching.isEmpty() || matching.contains(ofThread) ? ofThread : matching.getLast();
   }
 
@@ -153,9 +157,15 @@ final class RequestTracker {
     return callsByOrigin.get(clientRequest.id());
   }
 
-  /** Returns whether one of some clients' requests, or a call for one, was sent to each of {@code nodes}. */
+  /**
+   * Returns whether one of some clients' requests, or a call for one, was sent to each of {@code
+   * nodes}.
+   */
   boolean hasReached(List<Message> clientRequests, List<String> nodes) {
-    return clientRequests.stream().flatMap(each -> Stream.concat(Stream.of(each), callsFor(each).stream()))
-        .map(Message::to).toList().containsAll(nodes);
+    return clientRequests.stream()
+        .flatMap(each -> Stream.concat(Stream.of(each), callsFor(each).stream()))
+        .map(Message::to)
+        .toList()
+        .containsAll(nodes);
   }
 }

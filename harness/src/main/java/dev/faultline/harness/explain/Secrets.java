@@ -1,7 +1,7 @@
 package dev.faultline.harness.explain;
 
-import dev.faultline.nemeses.CredentialNames;
 import dev.faultline.harness.ByteText;
+import dev.faultline.nemeses.CredentialNames;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -25,9 +25,8 @@ final class Secrets {
   private static final Pattern WORD = Pattern.compile("[\\w.~+/%-]++");
 
   private static final Pattern HEADER =
-      Pattern.compile("(?i)\\n[\\w-]*" + CredentialNames.CONFIGURED + "(?<!set-cookie): *(?:\\w+ )?(.*)");
-
-
+      Pattern.compile(
+          "(?i)\\n[\\w-]*" + CredentialNames.CONFIGURED + "(?<!set-cookie): *(?:\\w+ )?(.*)");
 
   /**
    * A credential in JSON, a form or a query string. The first group precedes its value. A token

@@ -1,18 +1,18 @@
 package dev.faultline.harness.explain;
 
-import dev.faultline.results.FaultDescription;
-import dev.faultline.harness.simulation.InjectedFault;
-import java.util.stream.Stream;
-import java.util.Map;
-import java.util.List;
-import java.util.Optional;
-import java.util.ArrayList;
-import dev.faultline.harness.shrink.FindingMatcher;
 import dev.faultline.checkers.faults.FaultWindow;
-import dev.faultline.nemeses.plan.FaultStep;
-import java.util.Comparator;
-import java.util.TreeMap;
+import dev.faultline.harness.shrink.FindingMatcher;
 import dev.faultline.harness.shrink.Violation;
+import dev.faultline.harness.simulation.InjectedFault;
+import dev.faultline.nemeses.plan.FaultStep;
+import dev.faultline.results.FaultDescription;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * A planned or random fault of a replay. Times are on the run's clock.
@@ -21,7 +21,13 @@ import dev.faultline.harness.shrink.Violation;
  * @param inPlaceNanos when its injection was complete
  * @param planned empty for a random fault of the simulator
  */
-record TimedFault(long nanos, long inPlaceNanos, long endNanos, List<String> nodes, String description, Optional<FaultWindow> planned) {
+record TimedFault(
+    long nanos,
+    long inPlaceNanos,
+    long endNanos,
+    List<String> nodes,
+    String description,
+    Optional<FaultWindow> planned) {
 
   /** Returns the faults between the start of the workload and the violation, in order. */
   static List<TimedFault> allIn(Replay replay) {
@@ -36,8 +42,16 @@ record TimedFault(long nanos, long inPlaceNanos, long endNanos, List<String> nod
     for (InjectedFault fault : replay.capture().faults()) {
       if (fault.kind() != InjectedFault.Kind.LOST_WRITE && fault.nanos() >= mainPhaseNanos) {
         long nanos = fault.nanos() - replay.offsetNanos();
-        random.merge(nanos, new TimedFault(nanos, nanos, nanos + fault.durationNanos(), List.of(fault.node()),
-            SuspectedFault.describe(fault, nanos), Optional.empty()), TimedFault::and);
+        random.merge(
+            nanos,
+            new TimedFault(
+                nanos,
+                nanos,
+                nanos + fault.durationNanos(),
+                List.of(fault.node()),
+                SuspectedFault.describe(fault, nanos),
+                Optional.empty()),
+            TimedFault::and);
       }
     }
     faults.addAll(0, random.values());
@@ -47,15 +61,24 @@ record TimedFault(long nanos, long inPlaceNanos, long endNanos, List<String> nod
 
   private static TimedFault of(FaultWindow fault, Violation violation) {
     return new TimedFault(
-        FaultDescription.isCallFault(fault) ? fault.startNanos() : violation.history().timeNanos(fault.startEvent()),
+        FaultDescription.isCallFault(fault)
+            ? fault.startNanos()
+            : violation.history().timeNanos(fault.startEvent()),
         fault.startNanos(),
         fault.isStopped() ? fault.stopNanos() : violation.nanos(),
-        fault.targets(), SuspectedFault.describe(fault), Optional.of(fault));
+        fault.targets(),
+        SuspectedFault.describe(fault),
+        Optional.of(fault));
   }
 
   private TimedFault and(TimedFault other) {
-    return new TimedFault(nanos, inPlaceNanos, Math.max(endNanos, other.endNanos),
-        Stream.concat(nodes.stream(), other.nodes.stream()).toList(), description + ", with " + other.description, planned);
+    return new TimedFault(
+        nanos,
+        inPlaceNanos,
+        Math.max(endNanos, other.endNanos),
+        Stream.concat(nodes.stream(), other.nodes.stream()).toList(),
+        description + ", with " + other.description,
+        planned);
   }
 
   boolean is(FaultWindow window) {

@@ -77,7 +77,13 @@ final class TraceAnalysis {
     this(violation, log, disk, sourceLines, errorText, Optional.empty());
   }
 
-  private TraceAnalysis(Violation violation, MessageLog log, DiskLog disk, SourceLines sourceLines, String errorText, Optional<DecisiveFault> decisive) {
+  private TraceAnalysis(
+      Violation violation,
+      MessageLog log,
+      DiskLog disk,
+      SourceLines sourceLines,
+      String errorText,
+      Optional<DecisiveFault> decisive) {
     this.errorText = errorText;
     this.path = PathFinder.find(violation, log, decisive);
     this.invocations =

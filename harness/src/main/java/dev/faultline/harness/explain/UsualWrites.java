@@ -68,8 +68,11 @@ final class UsualWrites {
         .collect(Collectors.joining(" "));
   }
 
-private List<String> deliveredWrites(Message request) {
-    return writes(request).filter(call -> call.arrivedNanos() != null).map(UsualWrites::shape).toList();
+  private List<String> deliveredWrites(Message request) {
+    return writes(request)
+        .filter(call -> call.arrivedNanos() != null)
+        .map(UsualWrites::shape)
+        .toList();
   }
 
   /** Returns the writes for a request. A proxy's first copy of the request is none. */
@@ -97,14 +100,16 @@ private List<String> deliveredWrites(Message request) {
     List<String> done = actual.stream().filter(usual::contains).distinct().toList();
     String sender = writes(request).map(Message::from).findFirst().orElse(request.to());
     if (!repeated.isEmpty() && hasCommit(repeated) == hasCommit(usual)) {
-      return Optional.of(
-          "%s repeated %s for one request.".formatted(sender, quote(repeated)));
+      return Optional.of("%s repeated %s for one request.".formatted(sender, quote(repeated)));
     }
     return missing.isEmpty() || done.isEmpty() || hasCommit(done) != hasCommit(usual)
         ? Optional.empty()
         : Optional.of(
             "%s delivered %s but, unlike in most successful requests, not %s."
-                .formatted(sender, quote(done), (done.containsAll(missing) ? "another " : "") + quote(missing)));
+                .formatted(
+                    sender,
+                    quote(done),
+                    (done.containsAll(missing) ? "another " : "") + quote(missing)));
   }
 
   private static List<String> surplus(List<String> writes, List<String> others) {

@@ -8,8 +8,8 @@
  *       disk calls and the stacks. {@code TraceAnalysis} selects what is relevant from those. For
  *       an application, {@code PathFinder} first follows the damaged operation through the nodes.
  *   <li>If a rule was violated, {@code CauseSearch} looks for the fault that did this damage.
- *       Otherwise, or if it finds none, {@code Experiments} runs variations of the run: branches from several times, and runs that
- *       lack one fault. {@code LogAnalysis} compares their logs.
+ *       Otherwise, or if it finds none, {@code Experiments} runs variations of the run: branches
+ *       from several times, and runs that lack one fault. {@code LogAnalysis} compares their logs.
  * </ol>
  *
  * <p>{@code Diagnosis} then chooses the likely cause, which the terminal shows.

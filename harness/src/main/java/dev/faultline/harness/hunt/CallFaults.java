@@ -1,6 +1,5 @@
 package dev.faultline.harness.hunt;
 
-import java.util.Map;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
@@ -13,6 +12,7 @@ import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.workloads.rules.RulesWorkload;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -33,10 +33,10 @@ record CallFaults(List<FaultSpec> kinds) {
 
   static final String APPLICATION_PART = "application-call-faults";
 
-/** The factors with which the planner chooses the recipe for applications. */
-static final Map<String, Double> FORCED = Map.of(APPLICATION_PART, 1e6);
+  /** The factors with which the planner chooses the recipe for applications. */
+  static final Map<String, Double> FORCED = Map.of(APPLICATION_PART, 1e6);
 
-/** One in this many runs with call faults has only one kind, so that no other disturbs it. */
+  /** One in this many runs with call faults has only one kind, so that no other disturbs it. */
   private static final int ONE_KIND_ONE_IN = 4;
 
   static CallFaults of(Roles roles, Predicate<FaultKind> allowed) {

@@ -1,13 +1,13 @@
 package dev.faultline.harness.hunt;
 
-import dev.faultline.checkers.commands.CommandsChecker;
-import dev.faultline.harness.compose.SimulationLimits;
 import com.google.common.hash.Hashing;
+import dev.faultline.checkers.commands.CommandsChecker;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.compose.ComposeProject;
+import dev.faultline.harness.compose.SimulationLimits;
 import dev.faultline.harness.run.RunSeries;
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.run.SimulationResult;
@@ -228,7 +228,9 @@ public final class Hunt {
     HuntRecord record = hunt.record();
     while (hunt.shard().unsharded()
         && !stopSignal.isDone()
-        && record.findings().isEmpty() && record.evidence().properties().stream().noneMatch(each -> each.name().equals(CommandsChecker.NO_WORKLOAD.name()))
+        && record.findings().isEmpty()
+        && record.evidence().properties().stream()
+            .noneMatch(each -> each.name().equals(CommandsChecker.NO_WORKLOAD.name()))
         && record.evidenceGap(commonOptions).isPresent()
         && record.totals().lastRunNumber() - limits.runs() < MAX_EXTRA_RUNS) {
       long lastCompletedRunNumber = record.totals().lastRunNumber();

@@ -1,14 +1,13 @@
 package dev.faultline.harness.hunt;
 
-import dev.faultline.results.text.SecretMask;
 import dev.faultline.harness.TextFile;
 import dev.faultline.harness.UserError;
-
 import dev.faultline.harness.run.setup.ProgramChecksums;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.results.text.SecretMask;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -98,7 +97,8 @@ public record RegressionFile(Path path) {
   /** Adds the models to a run that an earlier release has listed without them. */
   static SequencedMap<ScenarioKey<?>, String> withModels(Map<ScenarioKey<?>, String> run) {
     SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(run);
-    SimulatorFaultOptions.MODEL_KEYS.forEach(key -> options.putIfAbsent(key, SimulatorFaultOptions.FIRST_MODEL));
+    SimulatorFaultOptions.MODEL_KEYS.forEach(
+        key -> options.putIfAbsent(key, SimulatorFaultOptions.FIRST_MODEL));
     return options;
   }
 
@@ -152,9 +152,7 @@ public record RegressionFile(Path path) {
    */
   public void add(Map<ScenarioKey<?>, String> options, String build, String finding)
       throws IOException {
-    if (read().stream()
-        .map(RegressionFile::withModels)
-        .anyMatch(withModels(options)::equals)) {
+    if (read().stream().map(RegressionFile::withModels).anyMatch(withModels(options)::equals)) {
       return;
     }
     List<String> arguments = new ArrayList<>(List.of("run"));
@@ -167,6 +165,10 @@ public record RegressionFile(Path path) {
             + "\n";
     String existingText = Files.exists(path) ? TextFile.read(path) : "";
     String prefix = existingText.isEmpty() ? HEADER : existingText.endsWith("\n") ? "" : "\n";
-    Files.writeString(path, prefix + SecretMask.OUTPUT.mask(line), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    Files.writeString(
+        path,
+        prefix + SecretMask.OUTPUT.mask(line),
+        StandardOpenOption.CREATE,
+        StandardOpenOption.APPEND);
   }
 }

@@ -1,7 +1,5 @@
 package dev.faultline.harness.hunt;
 
-import dev.faultline.harness.scenario.LoadSettings;
-import dev.faultline.workloads.rules.RulesWorkload;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.confirm.NearbyRuns;
@@ -12,6 +10,7 @@ import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.run.setup.SystemNames;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.PinnedImages;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
@@ -19,6 +18,7 @@ import dev.faultline.harness.scenario.StoredScenario;
 import dev.faultline.harness.scenario.UpgradeSettings;
 import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.results.text.NumberText;
+import dev.faultline.workloads.rules.RulesWorkload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -160,13 +160,18 @@ final class RunPlanner {
     }
   }
 
-  /** An application begins with call faults: a survey mostly restarts its database, which is slow. */
-private Map<String, Double> factors(long position) {
- int survey = guidance.generator.hasApplicationCalls() ? MIN_PROGRAM_LAG : 1;
- if (position < survey) { return CallFaults.FORCED; }
- return position == survey ? CrashSurvey.FORCED : scheduler.factors(); }
+  /**
+   * An application begins with call faults: a survey mostly restarts its database, which is slow.
+   */
+  private Map<String, Double> factors(long position) {
+    int survey = guidance.generator.hasApplicationCalls() ? MIN_PROGRAM_LAG : 1;
+    if (position < survey) {
+      return CallFaults.FORCED;
+    }
+    return position == survey ? CrashSurvey.FORCED : scheduler.factors();
+  }
 
-private Optional<RunPlan> derive(long position, Seed runSeed) {
+  private Optional<RunPlan> derive(long position, Seed runSeed) {
     for (Mutator mutator : mutators) {
       Optional<GivenOptions> options = mutator.derivation().derive(position, runSeed);
       if (options.isPresent()) {

@@ -1,6 +1,5 @@
 package dev.faultline.harness.hunt;
 
-import dev.faultline.workloads.rules.RulesWorkload;
 import static dev.faultline.harness.hunt.RunDraft.specs;
 import static dev.faultline.nemeses.fault.StandardFault.KILL;
 import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
@@ -23,6 +22,7 @@ import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.plan.FaultSequence;
+import dev.faultline.workloads.rules.RulesWorkload;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -231,9 +231,12 @@ public final class ScenarioGenerator {
   }
 
   /** Returns whether the system has rules, and calls between its roles that faults can hit. */
-boolean hasApplicationCalls() { return space.workloads().containsKey(RulesWorkload.NAME) && recipes.stream().anyMatch(recipe -> recipe.name().equals(CallFaults.APPLICATION_PART)); }
+  boolean hasApplicationCalls() {
+    return space.workloads().containsKey(RulesWorkload.NAME)
+        && recipes.stream().anyMatch(recipe -> recipe.name().equals(CallFaults.APPLICATION_PART));
+  }
 
-Weights weights() {
+  Weights weights() {
     return weights;
   }
 

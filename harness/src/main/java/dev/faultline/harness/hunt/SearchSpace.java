@@ -111,7 +111,8 @@ record SearchSpace(
   private static final Duration SHORT_ELECTION_TIMEOUT = Duration.ofMillis(200);
 
   /** Finds out what is possible for runs that have the options {@code common}. */
- static SearchSpace of(GivenOptions common) { GivenOptions requested = withFinalNodes(common);
+  static SearchSpace of(GivenOptions common) {
+    GivenOptions requested = withFinalNodes(common);
     Scenario scenario = Scenario.resolve(requested);
     GivenOptions systemDefaults = GivenOptions.NONE.withDefaultsOf(scenario.system());
     Map<FaultKind, List<FaultSpec>> faults = faults(scenario, systemDefaults);
@@ -158,11 +159,17 @@ record SearchSpace(
   }
 
   /** Which faults are possible depends on the nodes, and those of a Compose file on its images. */
-private static GivenOptions withFinalNodes(GivenOptions requested) {
- return Scenario.resolve(requested).provisionalOptions().isEmpty() ? requested : requested.withValue(ClusterSettings.SERVICES,
-   RunSetup.withFinalNodes(Scenario.resolve(withSimulatedCluster(requested))).cluster().services()); }
+  private static GivenOptions withFinalNodes(GivenOptions requested) {
+    return Scenario.resolve(requested).provisionalOptions().isEmpty()
+        ? requested
+        : requested.withValue(
+            ClusterSettings.SERVICES,
+            RunSetup.withFinalNodes(Scenario.resolve(withSimulatedCluster(requested)))
+                .cluster()
+                .services());
+  }
 
-/**
+  /**
    * Returns the fault kinds that runs of the system may use: all, unless its system file lists
    * some. A store without persistence or replication would otherwise appear to be broken.
    */

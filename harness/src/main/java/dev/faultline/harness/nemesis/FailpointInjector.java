@@ -92,7 +92,9 @@ final class FailpointInjector extends Injector {
     FaultAction action = definition.fault().action();
     if (action.restartsTargets()) {
       context.reconciler.add(
-          action.killsTargets() ? killOf(fault.targets().getFirst()) : fault.withMayCrashTargets(true),
+          action.killsTargets()
+              ? killOf(fault.targets().getFirst())
+              : fault.withMayCrashTargets(true),
           this::reportErrors);
     }
     context.schedule(definition.duration(), step::stop);

@@ -133,9 +133,7 @@ final class RestartInjector extends Injector {
           } else if (context.access.loop.nowNanos() >= deadlineNanos) {
             step.recordEffect(
                 Effect.PENDING,
-                "killed, because it did not shut down within "
-                    + gracePeriod().toSeconds()
-                    + " s");
+                "killed, because it did not shut down within " + gracePeriod().toSeconds() + " s");
             killThenApplyChange();
           } else if (step.isActive()) {
             context.access.loop.after(

@@ -1,6 +1,5 @@
 package dev.faultline.harness.run;
 
-import dev.faultline.results.MaskedEvidence;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.faultline.checkers.Cause;
@@ -14,6 +13,7 @@ import dev.faultline.harness.run.lifecycle.ClusterStart;
 import dev.faultline.harness.run.lifecycle.Interruptions;
 import dev.faultline.harness.run.lifecycle.RunEnvironment;
 import dev.faultline.harness.run.setup.RunRequest;
+import dev.faultline.results.MaskedEvidence;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.workloads.client.ClientFactory;
 import java.io.Closeable;
@@ -178,8 +178,8 @@ public final class ClusterSession implements Closeable {
       environment = null;
       if (directory != null) {
         files.deleteData(directory);
- new MaskedEvidence(directory).finish();
- }
+        new MaskedEvidence(directory).finish();
+      }
       directory = null;
     }
   }

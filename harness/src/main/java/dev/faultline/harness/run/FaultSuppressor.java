@@ -7,13 +7,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A tracer that suppresses some of the simulator's random faults, and ignores all events.
- * @param kind null for every kind. The power losses that remain still discard unsynced writes.
  *
+ * @param kind null for every kind. The power losses that remain still discard unsynced writes.
  * @param only the one fault to suppress; null for all of that kind. A thread stall is suppressed
  *     with the later ones in its function, which would trigger the same race.
  * @param fromNanos the simulator's time before which nothing is suppressed
  */
-public record FaultSuppressor(InjectedFault.@Nullable Kind kind, @Nullable InjectedFault only, long fromNanos) implements Tracer {
+public record FaultSuppressor(
+    InjectedFault.@Nullable Kind kind, @Nullable InjectedFault only, long fromNanos)
+    implements Tracer {
   public FaultSuppressor(InjectedFault.Kind kind, @Nullable InjectedFault only) {
     this(kind, only, 0);
   }

@@ -1,6 +1,5 @@
 package dev.faultline.harness.run;
 
-import dev.faultline.results.MaskedEvidence;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Maps;
 import dev.faultline.harness.EnvironmentException;
@@ -34,6 +33,7 @@ import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.Trigger;
+import dev.faultline.results.MaskedEvidence;
 import dev.faultline.results.RunDirectory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -285,6 +285,6 @@ public final class InteractiveCluster implements AutoCloseable {
       cluster.close();
     }
     files.deleteData(directory);
- new MaskedEvidence(directory).finish();
- }
+    new MaskedEvidence(directory).finish();
+  }
 }

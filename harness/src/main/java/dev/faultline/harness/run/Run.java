@@ -1,6 +1,5 @@
 package dev.faultline.harness.run;
 
-import dev.faultline.results.MaskedEvidence;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryFormatException;
@@ -16,6 +15,7 @@ import dev.faultline.harness.run.lifecycle.RunEnvironment;
 import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.run.worker.WorkerProcess;
+import dev.faultline.results.MaskedEvidence;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.compare.MetricsCollector;
 import dev.faultline.results.compare.RunMetric;
@@ -119,7 +119,7 @@ public final class Run {
       SitesFile.write(directory, environment.callSites());
       StallsFile.write(directory, environment.threadStalls(run.history()));
     } catch (EnvironmentException e) {
- new MaskedEvidence(directory).finish();
+      new MaskedEvidence(directory).finish();
       data.copyTo(directory, listener); // The configuration files may explain a failed start.
       if (isSimulated()) {
         var unused = files.trimData(directory);

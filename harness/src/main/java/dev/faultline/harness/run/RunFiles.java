@@ -1,6 +1,5 @@
 package dev.faultline.harness.run;
 
-import dev.faultline.results.MaskedEvidence;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.io.MoreFiles;
 import dev.faultline.harness.EnvironmentException;
@@ -22,6 +21,7 @@ import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.StoredScenario;
 import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.plan.PlanJson;
+import dev.faultline.results.MaskedEvidence;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.RunSummary.RetainedData;
 import dev.faultline.results.text.FullDisk;
@@ -81,7 +81,7 @@ public record RunFiles(RunRequest request, RunListener listener) {
       RunDirectory directory =
           RunDirectory.prepare(request.runsDirectory(), request.scenario().name(), started);
       new MaskedEvidence(directory).begin();
-StoredScenario.write(request.scenario(), directory);
+      StoredScenario.write(request.scenario(), directory);
       Files.writeString(directory.planJson(), new PlanJson().write(request.plan()));
 
       return directory;

@@ -1,6 +1,5 @@
 package dev.faultline.harness.run;
 
-import dev.faultline.results.MaskedEvidence;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.run.events.RunListener;
@@ -11,6 +10,7 @@ import dev.faultline.harness.run.report.SimulationWarnings;
 import dev.faultline.harness.run.setup.ProgramChecksums;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.results.ExitCode;
+import dev.faultline.results.MaskedEvidence;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.text.FullDisk;
 import java.io.IOException;
@@ -83,7 +83,7 @@ final class RunStore {
         HostInputs.of(request, run.cluster().hostFiles()).write(directory);
       }
       new MaskedEvidence(directory).finish();
- report.store();
+      report.store();
     } catch (IOException e) {
       report =
           report.withVerdict(

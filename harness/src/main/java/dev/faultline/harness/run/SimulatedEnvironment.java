@@ -203,7 +203,8 @@ final class SimulatedEnvironment implements RunEnvironment {
                 new DiskSettings(
                     request.simulates(SimulatorFeature.WRITE_TRACKING),
                     scenario.simulatorFaults().crashRules(),
-                    scenario.simulatorFaults().brokenSync()), scenario.simulatorFaults().emulation(),
+                    scenario.simulatorFaults().brokenSync()),
+                scenario.simulatorFaults().emulation(),
                 request.certificates()));
     cluster = Optional.of(created);
     if (dataRetainer != null) {

@@ -1,6 +1,5 @@
 package dev.faultline.harness.run;
 
-import dev.faultline.results.MaskedEvidence;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.logs.LogsChecker;
 import dev.faultline.harness.EnvironmentException;
@@ -8,6 +7,7 @@ import dev.faultline.harness.FileTree;
 import dev.faultline.harness.interpreter.HistoryRecorder;
 import dev.faultline.harness.run.events.RunListener;
 import dev.faultline.harness.run.setup.RunRequest;
+import dev.faultline.results.MaskedEvidence;
 import dev.faultline.results.RunDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -65,9 +65,9 @@ final class StorableRun {
     try (SimulatedData data = new SimulatedData()) {
       return execute(cancellation, shouldStore, beforeDeletion, data);
     } catch (EnvironmentException e) {
- new MaskedEvidence(directory).finish();
- throw e;
- }
+      new MaskedEvidence(directory).finish();
+      throw e;
+    }
   }
 
   private Optional<SimulatedRun> execute(

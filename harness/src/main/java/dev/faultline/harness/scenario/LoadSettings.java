@@ -75,7 +75,10 @@ public record LoadSettings(
   private static final int FIRST_UNIQUE = 700_000_001;
 
   public static final ScenarioKey<Integer> UNIQUE_FROM =
-      new ScenarioKey<>("unique-from", "N", Integer.toString(FIRST_UNIQUE),
+      new ScenarioKey<>(
+          "unique-from",
+          "N",
+          Integer.toString(FIRST_UNIQUE),
           "First value of the unique arguments of a system file's operations. Runs that earlier releases stored use 1.",
           (given, unused) -> parseFirstUnique(given.text()),
           first -> first == FIRST_UNIQUE ? "" : first.toString());
@@ -90,7 +93,8 @@ public record LoadSettings(
           folder -> folder.map(path -> ScenarioKey.quoted(path.toString())).orElse(""));
 
   static final List<ScenarioKey<?>> KEYS =
-      List.of(CONCURRENCY, CLIENTS, RATE, DURATION, TIMEOUT, SKIP_OPERATIONS, UNIQUE_FROM, COMMANDS);
+      List.of(
+          CONCURRENCY, CLIENTS, RATE, DURATION, TIMEOUT, SKIP_OPERATIONS, UNIQUE_FROM, COMMANDS);
 
   private static int parseFirstUnique(String text) {
     if (!text.matches("([1-9]\\d{0,8})?")) {

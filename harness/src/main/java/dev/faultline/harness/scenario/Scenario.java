@@ -5,7 +5,6 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.compat.StoredNames;
 import dev.faultline.harness.compose.ComposeFile;
-import dev.faultline.harness.compose.Service;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.file.RoleLayout;
 import dev.faultline.nemeses.NearestName;
@@ -53,8 +52,7 @@ public record Scenario(
     Optional<GivenOptions> provisionalOptions) {
 
   /** Assumes that every image is a server, which keeps as many services as possible as nodes. */
-  private static final ComposeFile.Images UNINSPECTED =
-      service -> false;
+  private static final ComposeFile.Images UNINSPECTED = service -> false;
 
   /** Matches a name that needs no quotes in YAML. */
   private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._+-]*");
@@ -418,7 +416,8 @@ public record Scenario(
         get(SimulatorFaultOptions.WITHOUT),
         get(SimulatorFaultOptions.BRANCH),
         get(SimulatorFaultOptions.ALWAYS),
-        get(SimulatorFaultOptions.DISK_MODEL), get(SimulatorFaultOptions.EMULATION),
+        get(SimulatorFaultOptions.DISK_MODEL),
+        get(SimulatorFaultOptions.EMULATION),
         get(SimulatorFaultOptions.BREAK_SYNC));
   }
 

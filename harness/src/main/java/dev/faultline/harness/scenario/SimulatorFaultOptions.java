@@ -1,6 +1,5 @@
 package dev.faultline.harness.scenario;
 
-import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.compat.StoredNames;
 import dev.faultline.harness.crash.CrashRules;
@@ -8,6 +7,7 @@ import dev.faultline.harness.crash.DiskModel;
 import dev.faultline.harness.simulation.Branch;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.sites.BrokenSync;
+import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.system.ProgramKind;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +20,8 @@ public record SimulatorFaultOptions(
     List<SimulatorFault> disabled,
     List<Branch> branches,
     List<SimulatorFeature> forcedFeatures,
-    DiskModel diskModel, Emulation emulation,
+    DiskModel diskModel,
+    Emulation emulation,
     Optional<BrokenSync> brokenSync) {
 
   public static final ScenarioKey<List<SimulatorFault>> WITH =
@@ -91,9 +92,13 @@ public record SimulatorFaultOptions(
           .unusedWhen(SimulatorFaultOptions::unusedReason);
 
   public static final ScenarioKey<Emulation> EMULATION =
-      new ScenarioKey<Emulation>("emulation", "VERSION", Emulation.LATEST.label(),
+      new ScenarioKey<Emulation>(
+              "emulation",
+              "VERSION",
+              Emulation.LATEST.label(),
               "Version of the emulation of Docker and TCP. Runs that earlier releases stored use v1.",
-              (given, unused) -> ScenarioKey.parseChoice(given.text(), Emulation.values(), Emulation::label),
+              (given, unused) ->
+                  ScenarioKey.parseChoice(given.text(), Emulation.values(), Emulation::label),
               version -> version == Emulation.LATEST ? "" : version.label())
           .unusedWhen(SimulatorFaultOptions::unusedReason);
 
@@ -110,7 +115,10 @@ public record SimulatorFaultOptions(
   static final List<ScenarioKey<?>> KEYS =
       List.of(WITH, WITHOUT, BRANCH, ALWAYS, SIMULATED_AS, DISK_MODEL, EMULATION, BREAK_SYNC);
 
-  /** The keys that every stored simulation has. One that an earlier release stored without them used {@link #FIRST_MODEL}. */
+  /**
+   * The keys that every stored simulation has. One that an earlier release stored without them used
+   * {@link #FIRST_MODEL}.
+   */
   public static final List<ScenarioKey<?>> MODEL_KEYS = List.of(DISK_MODEL, EMULATION);
 
   public static final String FIRST_MODEL = "v1";

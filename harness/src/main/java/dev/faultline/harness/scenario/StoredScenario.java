@@ -1,12 +1,11 @@
 package dev.faultline.harness.scenario;
 
-import dev.faultline.workloads.rules.RulesWorkload;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
-
 import dev.faultline.harness.image.ArchiveReference;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.results.RunDirectory;
+import dev.faultline.workloads.rules.RulesWorkload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * Stores the scenario of a run, and adapts it to the place where the run and its project are now.
  */
 public final class StoredScenario {
-  
 
   /** The keys whose values are paths on this machine, if they are absolute. */
   private static final List<ScenarioKey<?>> FILE_KEYS =
@@ -49,11 +47,13 @@ public final class StoredScenario {
       }
     }
     for (ScenarioKey<?> key : SimulatorFaultOptions.MODEL_KEYS) {
-      if (scenario.cluster().kind() == ClusterKind.SIMULATED && scenario.storedYamlLine(key).isEmpty()) {
+      if (scenario.cluster().kind() == ClusterKind.SIMULATED
+          && scenario.storedYamlLine(key).isEmpty()) {
         yaml.append(key.word() + ": " + GivenOptions.NONE.valueOrDefault(key).text() + "\n");
       }
     }
-    if (scenario.workload().equals(RulesWorkload.NAME) && scenario.storedYamlLine(LoadSettings.UNIQUE_FROM).isEmpty()) {
+    if (scenario.workload().equals(RulesWorkload.NAME)
+        && scenario.storedYamlLine(LoadSettings.UNIQUE_FROM).isEmpty()) {
       yaml.append(LoadSettings.UNIQUE_FROM.word() + ": " + scenario.load().firstUnique() + "\n");
     }
     Files.writeString(run.scenarioYaml(), yaml);
@@ -85,7 +85,9 @@ public final class StoredScenario {
         values, List.of(FaultSettings.PLAN), text -> text.equals(originalPlan) ? plan : text);
     if (Workloads.WORKLOAD.read(options).equals(RulesWorkload.NAME)) {
       // Earlier releases stored no value, and counted from 1.
-      values.putIfAbsent(LoadSettings.UNIQUE_FROM, new GivenOptions.RawValue(List.of("1"), file + ":1", run.path()));
+      values.putIfAbsent(
+          LoadSettings.UNIQUE_FROM,
+          new GivenOptions.RawValue(List.of("1"), file + ":1", run.path()));
     }
     ClusterKind cluster = ClusterSettings.CLUSTER.read(options);
     if (cluster == ClusterKind.PROCESS || cluster == ClusterKind.SIMULATED) {
@@ -97,7 +99,10 @@ public final class StoredScenario {
     }
     if (cluster == ClusterKind.SIMULATED) {
       for (ScenarioKey<?> key : SimulatorFaultOptions.MODEL_KEYS) {
-        values.putIfAbsent(key, new GivenOptions.RawValue(List.of(SimulatorFaultOptions.FIRST_MODEL), file + ":1", run.path()));
+        values.putIfAbsent(
+            key,
+            new GivenOptions.RawValue(
+                List.of(SimulatorFaultOptions.FIRST_MODEL), file + ":1", run.path()));
       }
       UnaryOperator<Path> findArchive =
           archive -> isInWorkingDirectory(archive) ? archive : files.find(archive).orElse(archive);

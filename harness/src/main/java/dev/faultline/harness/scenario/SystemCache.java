@@ -1,7 +1,7 @@
 package dev.faultline.harness.scenario;
 
-import dev.faultline.results.text.SecretMask;
 import dev.faultline.harness.system.model.SystemDescription;
+import dev.faultline.results.text.SecretMask;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -46,7 +46,7 @@ public final class SystemCache {
   /** Resolves {@code --system}. A Compose file is read again if its variables have changed. */
   synchronized SystemChoice choose(GivenOptions options) {
     Optional<String> arguments = options.text(ClusterSettings.ARGUMENTS);
- arguments.ifPresent(SecretMask.OUTPUT::exempt);
+    arguments.ifPresent(SecretMask.OUTPUT::exempt);
     if (resolvedSystem == null
         || resolvedSystem instanceof SystemChoice.Unreadable
         || (resolvedSystem instanceof SystemChoice.Composed

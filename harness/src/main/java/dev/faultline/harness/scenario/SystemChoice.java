@@ -1,12 +1,12 @@
 package dev.faultline.harness.scenario;
 
-import dev.faultline.results.text.SecretMask;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.compose.ComposeFile;
 import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.harness.system.file.RoleLayout;
 import dev.faultline.harness.system.file.SystemFile;
+import dev.faultline.results.text.SecretMask;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -115,18 +115,19 @@ public sealed interface SystemChoice {
    */
   static SystemChoice of(String system, GivenOptions options) {
     // Runs are replayed from their stored options.
- options.options().values().forEach(value -> value.parts().forEach(SecretMask.OUTPUT::exempt));
- SystemSecrets.maskEnvironment(System.getenv(), SecretMask.OUTPUT);
- if (SystemFile.isFilePath(system)) {
+    options.options().values().forEach(value -> value.parts().forEach(SecretMask.OUTPUT::exempt));
+    SystemSecrets.maskEnvironment(System.getenv(), SecretMask.OUTPUT);
+    if (SystemFile.isFilePath(system)) {
       Path path = Path.of(system);
       try {
         YamlNode content = YamlNode.read(path);
         List<String> arguments = ClusterSettings.ARGUMENTS.read(options);
- SystemChoice choice = ComposeFile.readIfCompose(path, content, arguments)
-            .<SystemChoice>map(Composed::new)
-            .orElseGet(() -> new DefinitionFile(new SystemFile(path, content)));
- SystemSecrets.maskFile(choice, content, arguments, SecretMask.OUTPUT);
- return choice;
+        SystemChoice choice =
+            ComposeFile.readIfCompose(path, content, arguments)
+                .<SystemChoice>map(Composed::new)
+                .orElseGet(() -> new DefinitionFile(new SystemFile(path, content)));
+        SystemSecrets.maskFile(choice, content, arguments, SecretMask.OUTPUT);
+        return choice;
       } catch (IOException e) {
         return new Unreadable(path, e);
       }

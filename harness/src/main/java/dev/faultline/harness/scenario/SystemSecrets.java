@@ -1,35 +1,48 @@
 package dev.faultline.harness.scenario;
 
-import java.util.LinkedHashSet;
-import dev.faultline.harness.compose.ComposeSecrets;
-import dev.faultline.results.text.SecretMask;
-import java.util.Map;
 import dev.faultline.harness.YamlNode;
-import java.nio.file.Path;
-import java.nio.charset.StandardCharsets;
-import java.io.IOException;
-import java.util.regex.Pattern;
-import dev.faultline.nemeses.CredentialNames;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.net.URLDecoder;
-import java.util.stream.Stream;
-import java.util.List;
 import dev.faultline.harness.compose.ComposeFile;
-import java.util.Objects;
+import dev.faultline.harness.compose.ComposeSecrets;
 import dev.faultline.harness.compose.Service;
+import dev.faultline.nemeses.CredentialNames;
+import dev.faultline.results.text.SecretMask;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Collects the secrets in a system's files and environment for a {@link SecretMask}. */
 final class SystemSecrets {
-  /** A credential in a query, a connection string, JSON, SQL or a command line. One group has its value. */
-  private static final Pattern ASSIGNMENT = Pattern.compile("(?:" + CredentialNames.CONFIGURED + "(?:\"? *[:=] *(?:Bearer |Basic )?| (?='))|(?<!\\S)--[\\w.-]*"
-      + CredentialNames.CONFIGURED + " +(?!-))(?:\"([^\"]*)\"|'([^']*)'|([^\\s&;\"']+))");
+  /**
+   * A credential in a query, a connection string, JSON, SQL or a command line. One group has its
+   * value.
+   */
+  private static final Pattern ASSIGNMENT =
+      Pattern.compile(
+          "(?:"
+              + CredentialNames.CONFIGURED
+              + "(?:\"? *[:=] *(?:Bearer |Basic )?| (?='))|(?<!\\S)--[\\w.-]*"
+              + CredentialNames.CONFIGURED
+              + " +(?!-))(?:\"([^\"]*)\"|'([^']*)'|([^\\s&;\"']+))");
 
   /** Values that only refer to a secret or switch one on: templates, paths and flags. */
-  private static final Pattern NO_SECRET = Pattern.compile(".{0,3}|(?i:true|false|none|null)|.*\\{[\\w.-]+}.*|\\$[A-Z_]+|\\.{0,2}/[a-z\\d_./-]*");
+  private static final Pattern NO_SECRET =
+      Pattern.compile(
+          ".{0,3}|(?i:true|false|none|null)|.*\\{[\\w.-]+}.*|\\$[A-Z_]+|\\.{0,2}/[a-z\\d_./-]*");
 
-  private static final Pattern GENERATED_VALUE = Pattern.compile("(?=.*\\d)(?=.*[a-zA-Z])[\\w+/=:.-]{16,}");
-  private static final Pattern PUBLIC_NAME = Pattern.compile("(?i)cache|public|author(?!iz)|(?:id|file|path|dir|url|uri|sock|host|image|version)$");
+  private static final Pattern GENERATED_VALUE =
+      Pattern.compile("(?=.*\\d)(?=.*[a-zA-Z])[\\w+/=:.-]{16,}");
+  private static final Pattern PUBLIC_NAME =
+      Pattern.compile(
+          "(?i)cache|public|author(?!iz)|(?:id|file|path|dir|url|uri|sock|host|image|version)$");
 
   private final Set<String> values = new LinkedHashSet<>();
 
@@ -44,8 +57,13 @@ final class SystemSecrets {
     }
   }
 
-  /** Adds the secrets of a system file, or of a Compose file with the variables in {@code arguments}. */
-  static void maskFile(SystemChoice system, YamlNode content, List<String> arguments, SecretMask mask) throws IOException {
+  /**
+   * Adds the secrets of a system file, or of a Compose file with the variables in {@code
+   * arguments}.
+   */
+  static void maskFile(
+      SystemChoice system, YamlNode content, List<String> arguments, SecretMask mask)
+      throws IOException {
     SystemSecrets secrets = new SystemSecrets();
     system.file().ifPresent(file -> mask.exempt(file.toAbsolutePath().toString()));
     if (system instanceof SystemChoice.Composed(ComposeFile compose)) {
@@ -85,20 +103,28 @@ final class SystemSecrets {
       }
       case YamlNode.Items list -> {
         list.items().forEach(item -> addSettings("", item, mask));
-        addEmbedded(list.items().stream().map(item -> item instanceof YamlNode.Text text ? text.value() : "").collect(Collectors.joining(" ")));
+        addEmbedded(
+            list.items().stream()
+                .map(item -> item instanceof YamlNode.Text text ? text.value() : "")
+                .collect(Collectors.joining(" ")));
       }
-      case YamlNode.Mapping mapping -> mapping.entries().forEach((name, entry) -> {
-        mask.exempt(name);
-        if (!name.equals("capture")) { // It says where a token is, not what it is.
-          addSettings(name, entry.value(), mask);
-        }
-      });
+      case YamlNode.Mapping mapping ->
+          mapping
+              .entries()
+              .forEach((name, entry) -> {
+                mask.exempt(name);
+                if (!name.equals("capture")) { // It says where a token is, not what it is.
+                  addSettings(name, entry.value(), mask);
+                }
+              });
     }
   }
 
   private void addVariable(String name, String value) {
     if (CredentialNames.isCredential(name)
-        || (CredentialNames.mayBeCredential(name) && !PUBLIC_NAME.matcher(name).find() && GENERATED_VALUE.matcher(value).matches())) {
+        || (CredentialNames.mayBeCredential(name)
+            && !PUBLIC_NAME.matcher(name).find()
+            && GENERATED_VALUE.matcher(value).matches())) {
       add(value.strip().replaceFirst("^(?:Bearer|Basic|Token) +", ""));
     }
     addEmbedded(value);
@@ -106,7 +132,12 @@ final class SystemSecrets {
 
   private void addEmbedded(String text) {
     SecretMask.URL_PASSWORD.matcher(text).results().forEach(url -> addEncoded(url.group(1)));
-    ASSIGNMENT.matcher(text).results().flatMap(found -> Stream.of(found.group(1), found.group(2), found.group(3))).filter(Objects::nonNull).forEach(this::addEncoded);
+    ASSIGNMENT
+        .matcher(text)
+        .results()
+        .flatMap(found -> Stream.of(found.group(1), found.group(2), found.group(3)))
+        .filter(Objects::nonNull)
+        .forEach(this::addEncoded);
   }
 
   private void addEncoded(String value) {

@@ -1,6 +1,5 @@
 package dev.faultline.harness.shrink;
 
-import dev.faultline.results.text.SecretMask;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.replay.Divergence;
@@ -12,6 +11,7 @@ import dev.faultline.harness.vary.Candidate;
 import dev.faultline.harness.vary.ExperimentRunner;
 import dev.faultline.harness.vary.RunOutcome;
 import dev.faultline.results.text.ScreenText;
+import dev.faultline.results.text.SecretMask;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -105,8 +105,10 @@ public final class FindingShrinker {
     for (String warning : warnings(smallest)) {
       report = report.withWarning(WARNING_SOURCE, warning);
     }
-    if (matcher.caveats(smallest.violation()).isEmpty()) { original.markAsOriginOf(report.directory()); }
-return Optional.of(MinimizedFinding.of(report, stored.story()));
+    if (matcher.caveats(smallest.violation()).isEmpty()) {
+      original.markAsOriginOf(report.directory());
+    }
+    return Optional.of(MinimizedFinding.of(report, stored.story()));
   }
 
   private List<String> warnings(Reproduction smallest) {

@@ -1,8 +1,6 @@
 package dev.faultline.harness.shrink;
 
-import java.util.Comparator;
 import com.google.common.io.MoreFiles;
-import java.util.List;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
@@ -23,13 +21,14 @@ import dev.faultline.results.RunDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The finding of a stored run, with the configuration needed to run it again. */
 public record StoredFinding(RunReport report, Candidate candidate) {
-private static final String ORIGIN_FILE = "minimized-from.txt";
-
+  private static final String ORIGIN_FILE = "minimized-from.txt";
 
   /**
    * Reads the finding of the run in {@code directory}.
@@ -58,19 +57,30 @@ private static final String ORIGIN_FILE = "minimized-from.txt";
   }
 
   /** Records that {@code minimized} is a smaller run with the same bug. */
-void markAsOriginOf(RunDirectory minimized) throws IOException { Files.writeString(minimized.path().resolve(ORIGIN_FILE), originLine()); }
+  void markAsOriginOf(RunDirectory minimized) throws IOException {
+    Files.writeString(minimized.path().resolve(ORIGIN_FILE), originLine());
+  }
 
-/** Returns the newest run in {@code runsDirectory} that was minimized from this one. */
-public Optional<Path> findMinimized(Path runsDirectory) throws IOException {
- List<Path> runs = Files.isDirectory(runsDirectory) ? MoreFiles.listFiles(runsDirectory) : List.of();
- for (Path run : runs.stream().sorted(Comparator.reverseOrder()).toList()) {
-  Path origin = run.resolve(ORIGIN_FILE);
-  if (!Files.isSymbolicLink(run) && Files.isRegularFile(origin) && Files.readString(origin).equals(originLine())) { return Optional.of(run); } }
- return Optional.empty(); }
+  /** Returns the newest run in {@code runsDirectory} that was minimized from this one. */
+  public Optional<Path> findMinimized(Path runsDirectory) throws IOException {
+    List<Path> runs =
+        Files.isDirectory(runsDirectory) ? MoreFiles.listFiles(runsDirectory) : List.of();
+    for (Path run : runs.stream().sorted(Comparator.reverseOrder()).toList()) {
+      Path origin = run.resolve(ORIGIN_FILE);
+      if (!Files.isSymbolicLink(run)
+          && Files.isRegularFile(origin)
+          && Files.readString(origin).equals(originLine())) {
+        return Optional.of(run);
+      }
+    }
+    return Optional.empty();
+  }
 
-private String originLine() { return report.directory().path().getFileName() + " " + scenario().seed() + "\n"; }
+  private String originLine() {
+    return report.directory().path().getFileName() + " " + scenario().seed() + "\n";
+  }
 
-/** Returns the scenario of the run. */
+  /** Returns the scenario of the run. */
   public Scenario scenario() {
     return report.metadata().scenario();
   }

@@ -60,7 +60,7 @@ class CiRecipesIT {
   @Tag("scheduled")
   void gitHubMergesAHuntWithoutTheSystem() throws Exception {
     buildTheStore("-DMAX_REQUESTS=20");
- shell(worker, 0, "touch upload-unmasked ../merger/upload-unmasked");
+    shell(worker, 0, "touch upload-unmasked ../merger/upload-unmasked");
     uploadShards("\nhunt --system kv.yaml --seed 1 --runs 1 --recovery 1s");
     FileTree.delete(worker.directory());
 
@@ -100,7 +100,7 @@ class CiRecipesIT {
     transfer(lines(recipe.at("/faultline-shard/artifacts/paths")));
 
     assertThat(names(merger.directory())).doesNotContain("data");
-shell(merger, 1, lines(recipe.at("/faultline-merge/script")));
+    shell(merger, 1, lines(recipe.at("/faultline-merge/script")));
 
     assertPublished(
         merger.directory().resolve(lines(recipe.at("/faultline-merge/artifacts/paths"))));
@@ -215,7 +215,9 @@ shell(merger, 1, lines(recipe.at("/faultline-merge/script")));
   }
 
   private static String recipe(String name) throws IOException {
-    return Files.readString(ROOT.resolve("docs/ci").resolve(name)).replace("/tmp/faultline/docs", ROOT + "/docs").replace("/tmp/faultline/", "./");
+    return Files.readString(ROOT.resolve("docs/ci").resolve(name))
+        .replace("/tmp/faultline/docs", ROOT + "/docs")
+        .replace("/tmp/faultline/", "./");
   }
 
   private static String lines(JsonNode list) {

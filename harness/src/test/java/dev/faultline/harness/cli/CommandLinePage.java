@@ -240,7 +240,9 @@ final class CommandLinePage {
         List.of("Variable", "Meaning"),
         List.of(
             List.of("`JAVA_HOME`", "The JDK to use."),
-            List.of("`FAULTLINE_HEAP`", "Maximum heap size of Faultline's JVM. Default: `2g`, or less if memory is short."),
+            List.of(
+                "`FAULTLINE_HEAP`",
+                "Maximum heap size of Faultline's JVM. Default: `2g`, or less if memory is short."),
             List.of(
                 "`FAULTLINE_IMAGE_ARCHIVES`",
                 "Image archives that simulations search before the container engine, separated by colons."),

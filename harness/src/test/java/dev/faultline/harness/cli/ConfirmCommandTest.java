@@ -89,10 +89,13 @@ class ConfirmCommandTest {
     assertThat(refused.status()).isEqualTo(254);
   }
 
-@Tag("nightly") @Test void theMinimizedRunReplacesItsOriginal() {
-assertThat(run("shrink", "latest", "--out=" + directory).status()).isEqualTo(1);
-Path minimized = latest();
-Ran ran = run("confirm", original.toString(), "--deviation=", "--runs=1", "--out=" + directory);
-assertThat(ran.err()).containsIgnoringWhitespaces("using the minimized run");
-assertThat(ran.out()).containsIgnoringWhitespaces(minimized.getFileName() + "/report.html"); }
+  @Tag("nightly")
+  @Test
+  void theMinimizedRunReplacesItsOriginal() {
+    assertThat(run("shrink", "latest", "--out=" + directory).status()).isEqualTo(1);
+    Path minimized = latest();
+    Ran ran = run("confirm", original.toString(), "--deviation=", "--runs=1", "--out=" + directory);
+    assertThat(ran.err()).containsIgnoringWhitespaces("using the minimized run");
+    assertThat(ran.out()).containsIgnoringWhitespaces(minimized.getFileName() + "/report.html");
+  }
 }

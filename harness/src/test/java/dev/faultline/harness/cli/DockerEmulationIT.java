@@ -1,46 +1,47 @@
 package dev.faultline.harness.cli;
 
-import org.junit.jupiter.api.Test;
-import java.util.stream.Collectors;
-import java.util.SplittableRandom;
-import org.junit.jupiter.params.ParameterizedTest;
-import tools.jackson.databind.JsonNode;
-import java.time.Instant;
-import org.junit.jupiter.params.provider.MethodSource;
-import java.util.stream.LongStream;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.time.Duration;
-import org.junit.jupiter.api.Tag;
-import java.util.ArrayList;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.stream.Stream;
-import java.util.regex.Pattern;
-import tools.jackson.databind.json.JsonMapper;
-import java.util.TreeMap;
-import com.google.common.collect.Maps;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.Map;
-import com.google.common.net.InetAddresses;
-import dev.faultline.harness.docker.NeedsDocker;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.util.List;
-import dev.faultline.harness.simulation.programs.ProgramCluster;
-import java.nio.file.Files;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-import java.net.Socket;
-import com.google.common.collect.Range;
-import dev.faultline.harness.cli.CommandLineFixture.Ran;
 import static dev.faultline.harness.cli.PlainDocker.IMAGE;
 import static dev.faultline.harness.cli.PlainDocker.UPGRADABLE;
-import static dev.faultline.harness.cli.PlainDocker.docker;
 import static dev.faultline.harness.cli.PlainDocker.awaitOutput;
+import static dev.faultline.harness.cli.PlainDocker.docker;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Range;
+import com.google.common.net.InetAddresses;
+import dev.faultline.harness.cli.CommandLineFixture.Ran;
+import dev.faultline.harness.docker.NeedsDocker;
+import dev.faultline.harness.simulation.programs.ProgramCluster;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Runs a probe with generated settings under plain Docker and in the simulator, and compares what it
- * sees. {@code -Demulation.seed} and {@code -Demulation.count} choose the settings.
+ * Runs a probe with generated settings under plain Docker and in the simulator, and compares what
+ * it sees. {@code -Demulation.seed} and {@code -Demulation.count} choose the settings.
  */
 @NeedsDocker
 @Tag("nightly")
@@ -52,7 +53,8 @@ class DockerEmulationIT {
 
   private static final double RESOLUTION_SECONDS = 0.45;
 
-  private static final String WORKLOAD = """
+  private static final String WORKLOAD =
+      """
       x-faultline:
         clients: front
         run: {cas: 0, rate: 20, duration: 4s}
@@ -83,19 +85,32 @@ class DockerEmulationIT {
         int replicas = random.nextInt(1, 4);
         String network = random.nextInt(4) == 0 ? "other" : "default";
         String alias = pick(random, "left", "right");
-        add(name, "command: serve, expose: [8000], scale: %d, networks: {%s: {aliases: [%s]}}".formatted(replicas, network, alias));
+        add(
+            name,
+            "command: serve, expose: [8000], scale: %d, networks: {%s: {aliases: [%s]}}"
+                .formatted(replicas, network, alias));
         for (int i = 0; i < replicas; i++) {
-          engine.run(network, "--network-alias %s --network-alias %s %s serve".formatted(name, alias, IMAGE));
+          engine.run(
+              network,
+              "--network-alias %s --network-alias %s %s serve".formatted(name, alias, IMAGE));
         }
       }
       String alias = pick(random, "left", "right");
       add("job", "command: write /done, networks: {default: {aliases: [%s]}}".formatted(alias));
-      docker("wait " + engine.run("default", "--network-alias job --network-alias %s %s write /done".formatted(alias, IMAGE)));
+      docker(
+          "wait "
+              + engine.run(
+                  "default",
+                  "--network-alias job --network-alias %s %s write /done".formatted(alias, IMAGE)));
       String command = "resolve one two three TWO left right job";
-      add("probe", "command: %s, expose: [8000], depends_on: {job: {condition: service_completed_successfully}}".formatted(command));
+      add(
+          "probe",
+          "command: %s, expose: [8000], depends_on: {job: {condition: service_completed_successfully}}"
+              .formatted(command));
       services.append("networks: {other: {}}\n");
 
-      assertSameFacts(awaitOutput(engine.run("default", IMAGE + " " + command), "ready"), "--duration=2s");
+      assertSameFacts(
+          awaitOutput(engine.run("default", IMAGE + " " + command), "ready"), "--duration=2s");
     }
   }
 
@@ -111,10 +126,17 @@ class DockerEmulationIT {
     String read = pick(random, "", "/inner") + pick(random, ":/m", ":/m:ro");
     String command = "resolve /m/old /m/new /m/inner/old /m/inner/new";
     add("job", "command: write /m/new, volumes: ['./simulated%s']".formatted(written));
-    add("probe", "command: %s, expose: [8000], volumes: ['./simulated%s'], depends_on: {job: {condition: service_completed_successfully}}".formatted(command, read));
+    add(
+        "probe",
+        "command: %s, expose: [8000], volumes: ['./simulated%s'], depends_on: {job: {condition: service_completed_successfully}}"
+            .formatted(command, read));
     try (PlainDocker engine = new PlainDocker()) {
-      docker("wait " + engine.run("default", "-v %s/real%s %s write /m/new".formatted(directory, written, IMAGE)));
-      String id = engine.run("default", "-v %s/real%s %s %s".formatted(directory, read, IMAGE, command));
+      docker(
+          "wait "
+              + engine.run(
+                  "default", "-v %s/real%s %s write /m/new".formatted(directory, written, IMAGE)));
+      String id =
+          engine.run("default", "-v %s/real%s %s %s".formatted(directory, read, IMAGE, command));
 
       assertSameFacts(awaitOutput(id, "ready"), "--duration=2s");
     }
@@ -131,7 +153,8 @@ class DockerEmulationIT {
     String policy = pick(random, "always", "unless-stopped", "on-failure", "on-failure:" + crashes);
     add("probe", "command: crash %d, expose: [8000], restart: '%s'".formatted(crashes, policy));
     try (PlainDocker engine = new PlainDocker()) {
-      String id = engine.run("default", "--restart %s %s crash %d".formatted(policy, IMAGE, crashes));
+      String id =
+          engine.run("default", "--restart %s %s crash %d".formatted(policy, IMAGE, crashes));
 
       assertSameFacts(awaitOutput(id, "ready"), "--duration=8s");
     }
@@ -144,11 +167,23 @@ class DockerEmulationIT {
     SplittableRandom random = new SplittableRandom(seed);
     String signal = pick(random, "SIGTERM", "SIGINT", "QUIT", "SIGUSR1");
     String grace = List.of("", "2", "8").get(Math.floorMod(seed, 3));
-    services.append("  probe: {image: '%s:1', pull_policy: never, command: linger, expose: [8000], stop_signal: %s%s}\n".formatted(UPGRADABLE, signal, grace.isEmpty() ? "" : ", stop_grace_period: " + grace + "s"));
+    services.append(
+        "  probe: {image: '%s:1', pull_policy: never, command: linger, expose: [8000], stop_signal: %s%s}\n"
+            .formatted(
+                UPGRADABLE, signal, grace.isEmpty() ? "" : ", stop_grace_period: " + grace + "s"));
     try (PlainDocker engine = new PlainDocker()) {
-      String id = engine.run("default", "--stop-signal %s %s %s linger".formatted(signal, grace.isEmpty() ? "" : "--stop-timeout " + grace, IMAGE));
+      String id =
+          engine.run(
+              "default",
+              "--stop-signal %s %s %s linger"
+                  .formatted(signal, grace.isEmpty() ? "" : "--stop-timeout " + grace, IMAGE));
       awaitOutput(id, "ready");
-      new Socket(InetAddresses.forString(docker("inspect -f {{range.NetworkSettings.Networks}}{{.IPAddress}}{{end}} " + id)), 8000).close();
+      new Socket(
+              InetAddresses.forString(
+                  docker(
+                      "inspect -f {{range.NetworkSettings.Networks}}{{.IPAddress}}{{end}} " + id)),
+              8000)
+          .close();
       awaitOutput(id, "client");
       docker("stop " + id);
 
@@ -161,35 +196,57 @@ class DockerEmulationIT {
   @Tag("scheduled")
   void healthChangesAfterTheSameChecks(long seed) throws IOException {
     SplittableRandom random = new SplittableRandom(seed);
-    String results = Stream.generate(() -> "f".repeat(random.nextInt(4)) + "p").limit(4).collect(Collectors.joining());
+    String results =
+        Stream.generate(() -> "f".repeat(random.nextInt(4)) + "p")
+            .limit(4)
+            .collect(Collectors.joining());
     String options = "--interval=1s --retries=" + random.nextInt(1, 4);
     String image = PlainDocker.buildWithHealthCheck(directory, "generated", options, results);
-    services.append("  probe: {image: '%s', pull_policy: never, command: serve}\n".formatted(image));
+    services.append(
+        "  probe: {image: '%s', pull_policy: never, command: serve}\n".formatted(image));
     List<Long> expected = new ArrayList<>();
     try (PlainDocker engine = new PlainDocker()) {
       String id = engine.run("default", image + " serve");
-      String events = await().pollInterval(Duration.ofSeconds(2)).atMost(Duration.ofMinutes(2)).until(
-          () -> docker("events --since 0 --until 0s --format {{.Action}} --filter container=" + id),
-          text -> text.lines().filter(line -> line.startsWith("exec_start")).count() > results.length());
+      String events =
+          await()
+              .pollInterval(Duration.ofSeconds(2))
+              .atMost(Duration.ofMinutes(2))
+              .until(
+                  () ->
+                      docker(
+                          "events --since 0 --until 0s --format {{.Action}} --filter container="
+                              + id),
+                  text ->
+                      text.lines().filter(line -> line.startsWith("exec_start")).count()
+                          > results.length());
       long checks = 0;
       for (String event : events.lines().toList()) {
         checks += event.startsWith("exec_start") ? 1 : 0;
-        if (event.equals(expected.size() % 2 == 0 ? "health_status: healthy" : "health_status: unhealthy")) {
+        if (event.equals(
+            expected.size() % 2 == 0 ? "health_status: healthy" : "health_status: unhealthy")) {
           expected.add(checks);
         }
       }
     }
 
-    assertThat(secondsOfHealthChanges(simulate("--duration=18s"))).as("%s %s", options, results).isEqualTo(expected);
+    assertThat(secondsOfHealthChanges(simulate("--duration=18s")))
+        .as("%s %s", options, results)
+        .isEqualTo(expected);
   }
 
   /** Without a workload, each operation reports whether the only node is healthy. */
   private static List<Long> secondsOfHealthChanges(Path run) throws IOException {
-    List<JsonNode> events = Files.readAllLines(run.resolve("history.ndjson")).stream().map(new JsonMapper()::readTree).toList();
-    Duration start = Duration.between(ProgramCluster.EPOCH, Instant.parse(events.getFirst().at("/value/wall").asString()));
+    List<JsonNode> events =
+        Files.readAllLines(run.resolve("history.ndjson")).stream()
+            .map(new JsonMapper()::readTree)
+            .toList();
+    Duration start =
+        Duration.between(
+            ProgramCluster.EPOCH, Instant.parse(events.getFirst().at("/value/wall").asString()));
     List<Long> changes = new ArrayList<>();
     for (JsonNode event : events) {
-      if (event.path("process").isNumber() && event.path("type").asString().equals(changes.size() % 2 == 0 ? "ok" : "info")) {
+      if (event.path("process").isNumber()
+          && event.path("type").asString().equals(changes.size() % 2 == 0 ? "ok" : "info")) {
         changes.add(start.plusNanos(event.path("time").asLong()).toSeconds());
       }
     }
@@ -219,21 +276,34 @@ class DockerEmulationIT {
     assertThat(scenario).content().contains("emulation: v1\n");
     Files.writeString(scenario, Files.readString(scenario).replace("emulation: v1\n", ""));
 
-    Ran replay = CommandLineFixture.run("run", "-f", scenario.toString(), "--out=" + directory.resolve("again"));
+    Ran replay =
+        CommandLineFixture.run(
+            "run", "-f", scenario.toString(), "--out=" + directory.resolve("again"));
 
-    assertThat(directory.resolve("again/latest/history.ndjson")).as("%s", replay).hasSameTextualContentAs(stored.resolve("history.ndjson"));
+    assertThat(directory.resolve("again/latest/history.ndjson"))
+        .as("%s", replay)
+        .hasSameTextualContentAs(stored.resolve("history.ndjson"));
   }
 
   @ParameterizedTest
   @CsvSource({"simulated, p, 0", "docker, p, 0", "simulated, pffffffffffffffff, 1"})
   @Tag("scheduled")
-  void recoveryDoesNotDependOnTheIntervalOfAHealthCheck(String cluster, String results, int status) throws IOException {
+  void recoveryDoesNotDependOnTheIntervalOfAHealthCheck(String cluster, String results, int status)
+      throws IOException {
     String image = PlainDocker.buildWithHealthCheck(directory, "rare", "--interval=20s", results);
-    services.append("  store: {image: '%s', pull_policy: never, command: serve, expose: [8000]}\n".formatted(image));
+    services.append(
+        "  store: {image: '%s', pull_policy: never, command: serve, expose: [8000]}\n"
+            .formatted(image));
     add("front", "command: serve, expose: [8000]");
     services.append(WORKLOAD);
 
-    Ran ran = run("--cluster=" + cluster, "--faults=pause:store", "--every=2s", "--fault-duration=1s", "--recovery=8s");
+    Ran ran =
+        run(
+            "--cluster=" + cluster,
+            "--faults=pause:store",
+            "--every=2s",
+            "--fault-duration=1s",
+            "--recovery=8s");
 
     assertThat(ran.status()).as("%s", ran).isEqualTo(status);
   }
@@ -243,16 +313,27 @@ class DockerEmulationIT {
   }
 
   private void add(String service, String keys) {
-    services.append("  %s: {image: '%s', pull_policy: never, %s}\n".formatted(service, IMAGE, keys));
+    services.append(
+        "  %s: {image: '%s', pull_policy: never, %s}\n".formatted(service, IMAGE, keys));
   }
 
   private Ran run(String... options) throws IOException {
     Path file = Files.writeString(directory.resolve("compose.yaml"), services);
-    return CommandLineFixture.run(Stream.concat(Stream.of("run", "--system=" + file, "--seed=1", "--out=" + directory.resolve("runs")), Stream.of(options)).toArray(String[]::new));
+    return CommandLineFixture.run(
+        Stream.concat(
+                Stream.of(
+                    "run", "--system=" + file, "--seed=1", "--out=" + directory.resolve("runs")),
+                Stream.of(options))
+            .toArray(String[]::new));
   }
 
   private Path simulate(String... options) throws IOException {
-    Ran ran = run(Stream.concat(Stream.of("--cluster=simulated", "--faults=none", "--without=power-loss"), Stream.of(options)).toArray(String[]::new));
+    Ran ran =
+        run(
+            Stream.concat(
+                    Stream.of("--cluster=simulated", "--faults=none", "--without=power-loss"),
+                    Stream.of(options))
+                .toArray(String[]::new));
     Path run = directory.resolve("runs/latest");
     assertThat(run.resolve("history.ndjson")).as("%s", ran).isNotEmptyFile();
     return run;
@@ -260,17 +341,33 @@ class DockerEmulationIT {
 
   private void assertSameFacts(String dockerLog, String... options) throws IOException {
     Map<String, String> real = facts(dockerLog);
-    Map<String, String> simulated = facts(Files.readString(simulate(options).resolve("logs/probe/node.log")));
+    Map<String, String> simulated =
+        facts(Files.readString(simulate(options).resolve("logs/probe/node.log")));
     assertThat(simulated.keySet()).isNotEmpty().isEqualTo(real.keySet());
     // A real restart also takes the time that the engine needs to set up a container.
-    double setupSeconds = real.keySet().stream().filter(name -> name.contains("restart")).mapToDouble(name -> Double.parseDouble(real.getOrDefault(name, "")) - Double.parseDouble(simulated.getOrDefault(name, ""))).min().orElse(0);
+    double setupSeconds =
+        real.keySet().stream()
+            .filter(name -> name.contains("restart"))
+            .mapToDouble(name ->
+                Double.parseDouble(real.getOrDefault(name, ""))
+                    - Double.parseDouble(simulated.getOrDefault(name, "")))
+            .min()
+            .orElse(0);
     List<String> mismatches = new ArrayList<>();
-    Maps.difference(real, simulated).entriesDiffering().forEach((name, values) -> {
-      if (!name.startsWith("seconds") || !Range.closed(-RESOLUTION_SECONDS, MAX_LAG_SECONDS + setupSeconds).contains(Double.parseDouble(values.leftValue()) - Double.parseDouble(values.rightValue()))) {
-        mismatches.add(name + " " + values);
-      }
-    });
-    assertThat(mismatches).as("differences (Docker, simulator) among %d facts", real.size()).isEmpty();
+    Maps.difference(real, simulated)
+        .entriesDiffering()
+        .forEach((name, values) -> {
+          if (!name.startsWith("seconds")
+              || !Range.closed(-RESOLUTION_SECONDS, MAX_LAG_SECONDS + setupSeconds)
+                  .contains(
+                      Double.parseDouble(values.leftValue())
+                          - Double.parseDouble(values.rightValue()))) {
+            mismatches.add(name + " " + values);
+          }
+        });
+    assertThat(mismatches)
+        .as("differences (Docker, simulator) among %d facts", real.size())
+        .isEmpty();
   }
 
   /** Returns the last value of each fact. */

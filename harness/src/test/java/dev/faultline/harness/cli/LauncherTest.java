@@ -1,6 +1,5 @@
 package dev.faultline.harness.cli;
 
-import java.nio.file.attribute.FileTime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
@@ -8,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
@@ -273,65 +273,88 @@ class LauncherTest {
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
+  @Test
+  void java25IsPreferredUnlessJavaHomeNamesAnother() throws Exception {
+    Path supported = installJdk("25.0.99");
+    Path newer = installJdk("26.0.2");
+    assertThat(findJdk("")).isEqualTo(supported + "\n");
+    assertThat(findJdk(newer.toString())).isEqualTo(newer + "\n");
+  }
 
-@Test void java25IsPreferredUnlessJavaHomeNamesAnother() throws Exception {
- Path supported = installJdk("25.0.99");
- Path newer = installJdk("26.0.2");
- assertThat(findJdk("")).isEqualTo(supported + "\n");
- assertThat(findJdk(newer.toString())).isEqualTo(newer + "\n");
-}
+  @ParameterizedTest
+  @CsvSource({"25.0.2, JDK-8377811", "17.0.15, is Java 17"})
+  void anUnsuitableJavaHomeIsReported(String version, String reason) throws Exception {
+    Path supported = installJdk("25.0.99");
+    assertThat(findJdk(installJdk(version).toString()))
+        .contains("ignoring JAVA_HOME", reason, "using " + supported);
+    assertThat(findJdk("/nonexistent"))
+        .contains("ignoring JAVA_HOME", "/nonexistent lacks bin/javac");
+  }
 
-@ParameterizedTest @CsvSource({"25.0.2, JDK-8377811", "17.0.15, is Java 17"})
-void anUnsuitableJavaHomeIsReported(String version, String reason) throws Exception {
- Path supported = installJdk("25.0.99");
- assertThat(findJdk(installJdk(version).toString())).contains("ignoring JAVA_HOME", reason, "using " + supported);
- assertThat(findJdk("/nonexistent")).contains("ignoring JAVA_HOME", "/nonexistent lacks bin/javac");
-}
+  @ParameterizedTest
+  @CsvSource({
+    "0::/, memory.max, 805306368, 768",
+    "0::/, memory.max, max, 8192",
+    "0::/jobs/one, jobs/memory.max, 805306368, 768",
+    "4:memory:/docker/abc, memory/memory.limit_in_bytes, 805306368, 768",
+    "4:memory:/, memory/memory.limit_in_bytes, 9223372036854771712, 8192"
+  })
+  void theMemoryLimitIsThatOfTheMachineOrAnEnclosingCgroup(
+      String cgroup, String file, String limit, String megabytes) throws Exception {
+    script(directory.resolve("proc/meminfo"), "MemTotal: 8388608 kB\n");
+    script(directory.resolve("proc/self/cgroup"), cgroup + "\n");
+    script(directory.resolve("sys/fs/cgroup").resolve(file), limit + "\n");
+    Path script =
+        Files.writeString(
+            directory.resolve("measure"),
+            "set -eu; . \"$1\"; jdk_read_memory \"$2\"; echo $jdk_memory_mb");
+    assertThat(start(script, Map.of(), installed + "/.mvn/jdk.sh", directory.toString()).output())
+        .isEqualTo(megabytes + "\n");
+  }
 
-@ParameterizedTest @CsvSource({
- "0::/, memory.max, 805306368, 768",
- "0::/, memory.max, max, 8192",
- "0::/jobs/one, jobs/memory.max, 805306368, 768",
- "4:memory:/docker/abc, memory/memory.limit_in_bytes, 805306368, 768",
- "4:memory:/, memory/memory.limit_in_bytes, 9223372036854771712, 8192"})
-void theMemoryLimitIsThatOfTheMachineOrAnEnclosingCgroup(String cgroup, String file, String limit, String megabytes) throws Exception {
- script(directory.resolve("proc/meminfo"), "MemTotal: 8388608 kB\n");
- script(directory.resolve("proc/self/cgroup"), cgroup + "\n");
- script(directory.resolve("sys/fs/cgroup").resolve(file), limit + "\n");
- Path script = Files.writeString(directory.resolve("measure"), "set -eu; . \"$1\"; jdk_read_memory \"$2\"; echo $jdk_memory_mb");
- assertThat(start(script, Map.of(), installed + "/.mvn/jdk.sh", directory.toString()).output()).isEqualTo(megabytes + "\n");
-}
+  @Test
+  void aBuildWorksWithTheSetprivOfBusyBox() throws Exception {
+    script(directory.resolve("bin/setpriv"), "#!/bin/sh\nexit 1\n");
+    script(installed.resolve("mvnw"), "#!/bin/sh\n");
+    Files.delete(installed.resolve("harness/target/dist/built"));
+    assertThat(
+            start(launcher, Map.of("PATH", directory + "/bin:" + System.getenv("PATH"))).output())
+        .contains("built in");
+  }
 
-@Test void aBuildWorksWithTheSetprivOfBusyBox() throws Exception {
- script(directory.resolve("bin/setpriv"), "#!/bin/sh\nexit 1\n");
- script(installed.resolve("mvnw"), "#!/bin/sh\n");
- Files.delete(installed.resolve("harness/target/dist/built"));
- assertThat(start(launcher, Map.of("PATH", directory + "/bin:" + System.getenv("PATH"))).output()).contains("built in");
-}
+  @Test
+  void theStartupCachesOfOldInstallationsAreDeletedUnlessInUse() throws Exception {
+    assumeThat(Path.of("/usr/bin/flock")).exists();
+    Files.move(installed.resolve("harness/target/dist/lib"), installed.resolve("lib"));
+    Path caches = directory.resolve("faultline");
+    for (int i = 1; i <= 5; i++) {
+      script(caches.resolve("v" + i + "/check-1.aot"), "cache");
+      Files.setLastModifiedTime(caches.resolve("v" + i), FileTime.fromMillis(1000L * i));
+    }
+    Path script = Files.writeString(directory.resolve("locked"), "flock -s \"$1\" sh \"$2\"");
+    start(
+        script,
+        Map.of("XDG_CACHE_HOME", directory.toString(), "FAULTLINE_NO_AOT", ""),
+        caches + "/v1",
+        launcher.toString());
+    assertThat(caches.toFile().list()).contains("v1", "v3", "v4", "v5").doesNotContain("v2");
+  }
 
-@Test void theStartupCachesOfOldInstallationsAreDeletedUnlessInUse() throws Exception {
- assumeThat(Path.of("/usr/bin/flock")).exists();
- Files.move(installed.resolve("harness/target/dist/lib"), installed.resolve("lib"));
- Path caches = directory.resolve("faultline");
- for (int i = 1; i <= 5; i++) {
-  script(caches.resolve("v" + i + "/check-1.aot"), "cache");
-  Files.setLastModifiedTime(caches.resolve("v" + i), FileTime.fromMillis(1000L * i));
- }
- Path script = Files.writeString(directory.resolve("locked"), "flock -s \"$1\" sh \"$2\"");
- start(script, Map.of("XDG_CACHE_HOME", directory.toString(), "FAULTLINE_NO_AOT", ""), caches + "/v1", launcher.toString());
- assertThat(caches.toFile().list()).contains("v1", "v3", "v4", "v5").doesNotContain("v2");
-}
+  private Path installJdk(String version) throws IOException {
+    Path home = directory.resolve(".jdks").resolve(version);
+    script(home.resolve("bin/javac"), JAVA);
+    Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
+    return home;
+  }
 
-private Path installJdk(String version) throws IOException {
- Path home = directory.resolve(".jdks").resolve(version);
- script(home.resolve("bin/javac"), JAVA);
- Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
- return home;
-}
-
-private String findJdk(String javaHome) throws IOException, InterruptedException {
- Path script = Files.writeString(directory.resolve("find"), "set -eu; . \"$1\"; jdk_find it 21; echo \"$JAVA_HOME\"");
- return start(script, Map.of("HOME", directory.toString(), "JAVA_HOME", javaHome), installed + "/.mvn/jdk.sh").output();
-}
-
+  private String findJdk(String javaHome) throws IOException, InterruptedException {
+    Path script =
+        Files.writeString(
+            directory.resolve("find"), "set -eu; . \"$1\"; jdk_find it 21; echo \"$JAVA_HOME\"");
+    return start(
+            script,
+            Map.of("HOME", directory.toString(), "JAVA_HOME", javaHome),
+            installed + "/.mvn/jdk.sh")
+        .output();
+  }
 }

@@ -1,54 +1,56 @@
 package dev.faultline.harness.cli;
 
-import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.simulation.programs.NodePrograms;
-import java.util.Map;
-import dev.faultline.results.RunDirectory;
-import org.junit.jupiter.api.io.TempDir;
-import tools.jackson.databind.json.JsonMapper;
-import java.util.TreeSet;
-import java.util.TreeMap;
-import java.io.ByteArrayInputStream;
-import java.io.InputStream;
-import dev.faultline.results.FinishedRun;
-import java.util.Set;
-import java.util.regex.MatchResult;
-import org.junit.jupiter.api.Tag;
-import dev.faultline.results.FindingKind;
-import java.util.LinkedHashMap;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.Collections;
-import java.net.URLEncoder;
-import java.io.IOException;
-import java.util.regex.Pattern;
-import java.nio.file.Files;
-import java.util.ArrayList;
-import java.nio.file.Path;
-import java.util.stream.Collectors;
-import org.junit.jupiter.api.Test;
-import java.util.stream.Stream;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.List;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.google.common.base.Splitter;
 import com.google.common.xml.XmlEscapers;
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.simulation.programs.NodePrograms;
+import dev.faultline.results.FindingKind;
+import dev.faultline.results.FinishedRun;
+import dev.faultline.results.RunDirectory;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URLEncoder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Plants random secrets in an application that leaks them, and searches the terminal's output and all that CI would
- * upload for any eight consecutive characters of them. {@code -Dsecrets.seed} chooses other secrets.
+ * Plants random secrets in an application that leaks them, and searches the terminal's output and
+ * all that CI would upload for any eight consecutive characters of them. {@code -Dsecrets.seed}
+ * chooses other secrets.
  */
 @Tag("nightly")
 @Tag("deterministic")
 class PublishedSecretsIT {
   private static final Path ROOT = Path.of("..").toAbsolutePath();
   private static final long SEED = Long.getLong("secrets.seed", 1);
-  private static final String ALPHABET = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
+  private static final String ALPHABET =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
   private static final int PIECE_LENGTH = 8;
   private static final Pattern GZIP_IN_BASE64 = Pattern.compile("H4sI[A-Za-z0-9+/]+=*");
 
@@ -61,25 +63,37 @@ class PublishedSecretsIT {
   @BeforeEach
   void plantTheSecrets() throws Exception {
     try {
- NodePrograms.require().checkContainers();
- } catch (EnvironmentException e) {
- abort(e.what());
- }
+      NodePrograms.require().checkContainers();
+    } catch (EnvironmentException e) {
+      abort(e.what());
+    }
     project = DocumentedProject.empty(directory);
     Random random = new Random(SEED);
-    for (String source : List.of("COMMAND", "URL", "INLINE", "HEADER", "QUERY", "ENV_FILE", "DOT_ENV")) {
+    for (String source :
+        List.of("COMMAND", "URL", "INLINE", "HEADER", "QUERY", "ENV_FILE", "DOT_ENV")) {
       secrets.put(source, randomText(random, 16 + random.nextInt(24)));
     }
     for (String source : List.of("FILE", "SIGNER", "HOST")) {
-      secrets.put(source, randomText(random, 12) + "\"<& /" + randomText(random, 12) + "\\+=" + randomText(random, 40));
+      secrets.put(
+          source,
+          randomText(random, 12)
+              + "\"<& /"
+              + randomText(random, 12)
+              + "\\+="
+              + randomText(random, 40));
     }
     List<String> lines = new ArrayList<>();
     secrets.forEach((source, secret) -> {
       String base64 = Base64.getEncoder().encodeToString(secret.getBytes(UTF_8));
       addPieces(source, secret);
       addPieces(source, base64);
-      Stream.of(secret, base64, URLEncoder.encode(secret, UTF_8), new JsonMapper().writeValueAsString(secret),
-              XmlEscapers.xmlAttributeEscaper().escape(secret), secret.substring(0, 11) + "...",
+      Stream.of(
+              secret,
+              base64,
+              URLEncoder.encode(secret, UTF_8),
+              new JsonMapper().writeValueAsString(secret),
+              XmlEscapers.xmlAttributeEscaper().escape(secret),
+              secret.substring(0, 11) + "...",
               String.join("\n    ", Splitter.fixedLength(12).split(secret)))
           .forEach(form -> lines.add("ERROR rejected " + form));
     });
@@ -93,15 +107,20 @@ class PublishedSecretsIT {
     write("app.env", "API_KEY=@ENV_FILE@\n");
     write("licence.txt", "@FILE@\n");
     write("nightly.yaml", "{system: compose.yaml, seeds: [1, 2], matrix: {faults: [kill]}}");
-    write("host.sh", "export HOST_TOKEN='@HOST@' SIGNER='@SIGNER@' FAULTLINE_IMAGE_ARCHIVES=\"$PWD/leak.tar\"");
-    shell(0, """
+    write(
+        "host.sh",
+        "export HOST_TOKEN='@HOST@' SIGNER='@SIGNER@' FAULTLINE_IMAGE_ARCHIVES=\"$PWD/leak.tar\"");
+    shell(
+        0,
+        """
         cc -static -o leak '%s/harness/src/test/resources/secrets/leak.c'
         tar cf layer.tar --mtime=@0 leak
         digest=sha256:$(sha256sum layer.tar | cut -c1-64)
         echo '{"os": "linux", "architecture": "amd64", "rootfs": {"diff_ids": ["'$digest'"]}}' >config
         echo '[{"Config": "config", "RepoTags": ["leak"], "Layers": ["layer.tar"]}]' >manifest.json
         tar cf leak.tar manifest.json config layer.tar
-        """.formatted(ROOT));
+        """
+            .formatted(ROOT));
   }
 
   @Test
@@ -109,7 +128,8 @@ class PublishedSecretsIT {
     Path run = action(1, "run --system compose.yaml --seed 1");
     List<FindingKind> kinds = kindsIn(run);
 
-    assertThat(shell(1, "./faultline run -f " + run + "/scenario.yaml")).contains("The replay matches");
+    assertThat(shell(1, "./faultline run -f " + run + "/scenario.yaml"))
+        .contains("The replay matches");
     shell(1, "unset HOST_TOKEN; rm .env; ./faultline analyze " + run);
     searchFiles(run);
 
@@ -124,11 +144,11 @@ class PublishedSecretsIT {
     action(1, "hunt --system compose.yaml --seed 1 --runs 2 --faults kill --threads 2");
     shell(0, "rm -r out");
     Path campaign = action(1, "campaign nightly.yaml");
- shell(0, "'" + ROOT + "/docs/ci/remove-unmasked' out");
- searchFiles(directory.resolve("out")); // The recipes cache this.
- if (SEED == 1) { // The identifier that this finding had before secrets were masked.
-   assertThat(campaign.resolve("summary.md")).content().contains("F-18f5cda3");
- }
+    shell(0, "'" + ROOT + "/docs/ci/remove-unmasked' out");
+    searchFiles(directory.resolve("out")); // The recipes cache this.
+    if (SEED == 1) { // The identifier that this finding had before secrets were masked.
+      assertThat(campaign.resolve("summary.md")).content().contains("F-18f5cda3");
+    }
 
     assertThat(leaks).isEmpty();
   }
@@ -140,29 +160,33 @@ class PublishedSecretsIT {
     shell(0, "./faultline inspect out/latest --at 1s");
     shell(0, "./faultline report out/latest");
     shell(1, "./faultline explain out/latest --time-limit 10s");
-    action(1, "hunt --system compose.yaml --seed 1 --runs 1 --faults kill"); // Uploads all of 'out'.
+    action(
+        1, "hunt --system compose.yaml --seed 1 --runs 1 --faults kill"); // Uploads all of 'out'.
 
     assertThat(leaks).isEmpty();
   }
 
   @Test
- @Tag("scheduled")
- void aFailedStartPublishesItsMaskedLog() throws Exception {
-   shell(0, "echo REFUSE=1 >>.env; mkdir -p out/2020-earlier");
+  @Tag("scheduled")
+  void aFailedStartPublishesItsMaskedLog() throws Exception {
+    shell(0, "echo REFUSE=1 >>.env; mkdir -p out/2020-earlier");
 
-   Path upload = action(4, "run --system compose.yaml --seed 1");
+    Path upload = action(4, "run --system compose.yaml --seed 1");
 
-   assertThat(upload).isDirectoryRecursivelyContaining("glob:**node.log");
-   assertThat(upload.resolve("2020-earlier")).doesNotExist();
-   assertThat(leaks).isEmpty();
- }
+    assertThat(upload).isDirectoryRecursivelyContaining("glob:**node.log");
+    assertThat(upload.resolve("2020-earlier")).doesNotExist();
+    assertThat(leaks).isEmpty();
+  }
 
- private static List<FindingKind> kindsIn(Path run) throws IOException {
+  private static List<FindingKind> kindsIn(Path run) throws IOException {
     return FindingKind.allIn(FinishedRun.read(new RunDirectory(run)).orElseThrow().results());
   }
 
   private static String randomText(Random random, int length) {
-    return random.ints(length, 0, ALPHABET.length()).mapToObj(i -> ALPHABET.substring(i, i + 1)).collect(Collectors.joining());
+    return random
+        .ints(length, 0, ALPHABET.length())
+        .mapToObj(i -> ALPHABET.substring(i, i + 1))
+        .collect(Collectors.joining());
   }
 
   /** The title of a finding has {@code #} in place of digits. */
@@ -182,13 +206,19 @@ class PublishedSecretsIT {
     Files.writeString(directory.resolve(name), text);
   }
 
-  /** Runs the GitHub Action's script, and searches and returns the directory that it would upload. */
+  /**
+   * Runs the GitHub Action's script, and searches and returns the directory that it would upload.
+   */
   private Path action(int status, String command) throws Exception {
-    shell(status, """
+    shell(
+        status,
+        """
         export RUNNER_TEMP="$PWD" GITHUB_OUTPUT=output GITHUB_STEP_SUMMARY=summary OUT=out FAIL_ON_VERDICT=true
         COMMAND='%s' bash '%s/.github/actions/faultline/run.sh' ./faultline
-        """.formatted(command, ROOT));
-    Path upload = Path.of(Files.readAllLines(directory.resolve("output")).getLast().replace("upload=", ""));
+        """
+            .formatted(command, ROOT));
+    Path upload =
+        Path.of(Files.readAllLines(directory.resolve("output")).getLast().replace("upload=", ""));
     searchFiles(upload);
     return upload;
   }
@@ -222,7 +252,10 @@ class PublishedSecretsIT {
 
   private void search(String place, String text) {
     for (int i = 0; i + PIECE_LENGTH <= text.length(); i++) {
-      String source = text.startsWith(":postgres@", i) ? "WORD" : sourceByPiece.get(text.substring(i, i + PIECE_LENGTH));
+      String source =
+          text.startsWith(":postgres@", i)
+              ? "WORD"
+              : sourceByPiece.get(text.substring(i, i + PIECE_LENGTH));
       if (source != null) {
         leaks.computeIfAbsent(place, unused -> new TreeSet<>()).add(source);
       }

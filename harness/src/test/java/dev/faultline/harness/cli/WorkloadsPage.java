@@ -29,7 +29,9 @@ final class WorkloadsPage {
         [Workload behavior](workload-behavior.md) describes what the clients do in detail.
         """);
     List<WorkloadFactory> all = new ArrayList<>(Workloads.ALL);
-    all.addAll(List.of(RulesWorkload.PLACEHOLDER_FACTORY, CommandsWorkload.FACTORY, CommandsWorkload.NONE));
+    all.addAll(
+        List.of(
+            RulesWorkload.PLACEHOLDER_FACTORY, CommandsWorkload.FACTORY, CommandsWorkload.NONE));
     page.table(
         List.of("Workload", "Description", "[Options](cli.md#run)"),
         all.stream()

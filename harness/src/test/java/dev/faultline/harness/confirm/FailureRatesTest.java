@@ -1,21 +1,18 @@
 package dev.faultline.harness.confirm;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.vary.Tally;
 import dev.faultline.nemeses.SitePattern;
 import dev.faultline.results.ExitCode;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class FailureRatesTest {
 
@@ -31,8 +28,10 @@ class FailureRatesTest {
   }
 
   private static FailureRates rates(Optional<Tally> before, Tally after) {
-    int runsToFifthFailure = before.filter(old -> old.failed() >= 5).map(old -> 5 * old.runs() / old.failed()).orElse(0);
-return new FailureRates(before, runsToFifthFailure, after, Map.of(), List.of(), Optional.empty());
+    int runsToFifthFailure =
+        before.filter(old -> old.failed() >= 5).map(old -> 5 * old.runs() / old.failed()).orElse(0);
+    return new FailureRates(
+        before, runsToFifthFailure, after, Map.of(), List.of(), Optional.empty());
   }
 
   @ParameterizedTest
@@ -40,9 +39,11 @@ return new FailureRates(before, runsToFifthFailure, after, Map.of(), List.of(), 
   void everySiteOfAMovedFailpointNeedsPasses(int passes, ExitCode code) {
     FailureRates rates =
         new FailureRates(
-            Optional.of(tally(20, 20, 0, 0)), 5,
+            Optional.of(tally(20, 20, 0, 0)),
+            5,
             tally(60, 0, 0, 0),
-            Map.of(SitePattern.parse("fsync:db"), passes), List.of(),
+            Map.of(SitePattern.parse("fsync:db"), passes),
+            List.of(),
             Optional.empty());
     assertThat(rates.exitCode()).isEqualTo(code);
     assertThat(rates.needsNewRuns()).isEqualTo(code == ExitCode.UNKNOWN);
@@ -52,13 +53,12 @@ return new FailureRates(before, runsToFifthFailure, after, Map.of(), List.of(), 
   @CsvSource({
     "20, 14, 60, 0, 0, VALID, Fixed",
     "5, 5, 16, 0, 0, VALID, less than 18.8 %",
-"5, 5, 15, 0, 0, UNKNOWN, requires 16",
-"5, 5, 16, 0, 1, UNKNOWN, passed 15",
+    "5, 5, 15, 0, 0, UNKNOWN, requires 16",
+    "5, 5, 16, 0, 1, UNKNOWN, passed 15",
     "20, 14, 500, 1, 0, INVALID, Not fixed",
     "50, 5, 200, 0, 0, UNKNOWN, requires 201",
     "50, 5, 300, 0, 0, VALID, less than 1.0 %",
     "900, 4, 1000, 0, 0, UNKNOWN, fail 5 times",
-    
     "0, 0, 0, 0, 0, UNKNOWN, Weak evidence"
   })
   void aFixNeedsOldFailuresAndEnoughNewPasses(
@@ -118,21 +118,39 @@ return new FailureRates(before, runsToFifthFailure, after, Map.of(), List.of(), 
         .contains(baseline + " of 10 runs fail with v1");
   }
 
-  /** Adds up the probabilities of all ways to a confirmation, from the negative binomial distribution. */
-@ParameterizedTest @CsvSource({"0.2, 0.05", "0.5, 0.004", "1, 0.0003"})
-void aBugThatRemainsIsRarelyCalledFixed(double ratio, double maxError) {
- for (int percent = 1; percent <= 100; percent++) {
-  double rate = percent / 100.0; double error = 0; double probability = Math.pow(rate, 5); int passes = 0;
-  for (int runs = 5; runs < 30 / rate; runs++) {
-    Optional<Tally> old = Optional.of(tally(runs, 5, 0, 0));
-    while (rates(old, tally(passes, 0, 0, 0)).needsNewRuns()) { passes++; }
-    error += probability * Math.pow(1 - ratio * rate, passes);
-    probability *= (1 - rate) * runs / (runs - 4);
+  /**
+   * Adds up the probabilities of all ways to a confirmation, from the negative binomial
+   * distribution.
+   */
+  @ParameterizedTest
+  @CsvSource({"0.2, 0.05", "0.5, 0.004", "1, 0.0003"})
+  void aBugThatRemainsIsRarelyCalledFixed(double ratio, double maxError) {
+    for (int percent = 1; percent <= 100; percent++) {
+      double rate = percent / 100.0;
+      double error = 0;
+      double probability = Math.pow(rate, 5);
+      int passes = 0;
+      for (int runs = 5; runs < 30 / rate; runs++) {
+        Optional<Tally> old = Optional.of(tally(runs, 5, 0, 0));
+        while (rates(old, tally(passes, 0, 0, 0)).needsNewRuns()) {
+          passes++;
+        }
+        error += probability * Math.pow(1 - ratio * rate, passes);
+        probability *= (1 - rate) * runs / (runs - 4);
+      }
+      assertThat(error).as("at %d %%", percent).isLessThan(maxError);
+    }
   }
-  assertThat(error).as("at %d %%", percent).isLessThan(maxError);
- } }
 
-@Test void similarReasonsOfInconclusiveRunsAreCountedTogether() {
- List<String> reasons = List.of("fault f2 had no effect", "no write succeeded", "fault f11 had no effect");
- assertThat(new FailureRates(Optional.empty(), 0, tally(3, 0, 0, 3), Map.of(), reasons, Optional.empty()).describeInconclusiveRuns()).containsExactly("2 × inconclusive: fault f2 had no effect", "1 × inconclusive: no write succeeded"); }
+  @Test
+  void similarReasonsOfInconclusiveRunsAreCountedTogether() {
+    List<String> reasons =
+        List.of("fault f2 had no effect", "no write succeeded", "fault f11 had no effect");
+    assertThat(
+            new FailureRates(
+                    Optional.empty(), 0, tally(3, 0, 0, 3), Map.of(), reasons, Optional.empty())
+                .describeInconclusiveRuns())
+        .containsExactly(
+            "2 × inconclusive: fault f2 had no effect", "1 × inconclusive: no write succeeded");
+  }
 }

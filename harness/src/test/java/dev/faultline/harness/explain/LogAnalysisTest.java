@@ -101,7 +101,8 @@ class LogAnalysisTest {
 
   @Test
   void anExceptionIsShownOnlyIfItNamesTheOperationOrIsGoneWithoutTheFault() throws IOException {
-    String python = """
+    String python =
+        """
         job 700000082 failed
         Traceback (most recent call last):
           File "/app/tasks.py", line 9, in confirm
@@ -114,19 +115,27 @@ class LogAnalysisTest {
           File "/usr/lib/python3/dist-packages/django/query.py", line 1, in get
         DoesNotExist: no row 48
         """;
-    String ruby = """
+    String ruby =
+        """
         Sequel::DatabaseDisconnectError - Lost connection:
         \t/usr/share/rubygems-integration/all/gems/sequel-5/lib/sequel.rb:1:in `query'
         \t/usr/lib/ruby/vendor_ruby/sequel/dataset.rb:2:in `update'
         \t/app/config.ru:10:in `move'
         """;
     LogAnalysis analysis = analysis(python + ruby);
-    List<LoggedException> caused = LoggedException.surplus(analysis.exceptionsIn(logs(python + ruby)), analysis.exceptionsIn(logs(python)));
+    List<LoggedException> caused =
+        LoggedException.surplus(
+            analysis.exceptionsIn(logs(python + ruby)), analysis.exceptionsIn(logs(python)));
 
     assertThat(analysis.exceptionAbout(Identifiers.in("n=48"), List.of())).isEmpty();
-    assertThat(analysis.exceptionAbout(Identifiers.in("n=700000082"), List.of()).orElseThrow().lines())
-        .containsExactly("DoesNotExist: no row 48", "File \"/app/tasks.py\", line 9, in confirm", "File \"/app/tasks.py\", line 3, in run");
+    assertThat(
+            analysis.exceptionAbout(Identifiers.in("n=700000082"), List.of()).orElseThrow().lines())
+        .containsExactly(
+            "DoesNotExist: no row 48",
+            "File \"/app/tasks.py\", line 9, in confirm",
+            "File \"/app/tasks.py\", line 3, in run");
     assertThat(analysis.exceptionAbout(Identifiers.in(""), caused).orElseThrow().lines())
-        .containsExactly("Sequel::DatabaseDisconnectError - Lost connection:", "/app/config.ru:10:in `move'");
+        .containsExactly(
+            "Sequel::DatabaseDisconnectError - Lost connection:", "/app/config.ru:10:in `move'");
   }
 }

@@ -146,7 +146,8 @@ class TraceAnalysisTest {
 
   private static Explanation.Trace select(Violation violation, TraceAnalysis analysis) {
     return analysis.select(
-        new Diagnosis(violation, Optional.of(analysis), Optional.empty(), Optional.empty()).decisiveLoss(),
+        new Diagnosis(violation, Optional.of(analysis), Optional.empty(), Optional.empty())
+            .decisiveLoss(),
         List.of(),
         List.of());
   }

@@ -1,29 +1,30 @@
 package dev.faultline.harness.hunt;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.random.RandomGenerator;
-import java.util.ArrayList;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import dev.faultline.harness.image.ImageConfiguration;
-import java.util.SplittableRandom;
-import dev.faultline.harness.scenario.GivenOptions;
-import dev.faultline.harness.image.UnpackedImage;
-import dev.faultline.harness.image.ImageOwners;
-import org.junit.jupiter.params.provider.MethodSource;
-import java.util.Map;
-import java.util.stream.LongStream;
+
 import dev.faultline.harness.Seed;
-import org.junit.jupiter.api.io.TempDir;
-import dev.faultline.harness.run.setup.RunSetup;
-import java.nio.file.Path;
-import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.List;
 import dev.faultline.harness.UserError;
-import java.nio.file.Files;
+import dev.faultline.harness.image.ImageConfiguration;
+import dev.faultline.harness.image.ImageOwners;
+import dev.faultline.harness.image.UnpackedImage;
+import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
-import org.junit.jupiter.api.Tag;
+import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Plans hunts for generated Compose files. The generator knows which of its services keep running.
@@ -34,7 +35,12 @@ import dev.faultline.harness.scenario.Scenario;
 class GeneratedProjectsTest {
   private static final int RUNS = 25;
 
-  private enum Kind { SERVER, WORKER, JOB, TESTS }
+  private enum Kind {
+    SERVER,
+    WORKER,
+    JOB,
+    TESTS
+  }
 
   @TempDir Path directory;
 
@@ -53,14 +59,24 @@ class GeneratedProjectsTest {
     Files.createDirectories(directory.resolve("tests/opt/antithesis/test/v1"));
     for (String image : List.of("app", "tests")) {
       Path root = Files.createDirectories(directory.resolve(image));
-      options.systemCache().images().get(image, unused -> new UnpackedImage(image, "sha256:0", root, ImageConfiguration.EMPTY, ImageOwners.ALL_ROOT));
+      options
+          .systemCache()
+          .images()
+          .get(
+              image,
+              unused ->
+                  new UnpackedImage(
+                      image, "sha256:0", root, ImageConfiguration.EMPTY, ImageOwners.ALL_ROOT));
     }
 
     ScenarioGenerator generator = ScenarioGenerator.of(options);
     for (int run = 0; run < RUNS; run++) {
-      GivenOptions planned = generator.plan(new Seed(seed * RUNS + run), Map.of(), /* isEarly= */ run < 6).options();
+      GivenOptions planned =
+          generator.plan(new Seed(seed * RUNS + run), Map.of(), /* isEarly= */ run < 6).options();
       try (RunSetup setup = RunSetup.of(Scenario.resolve(options.overlaidWith(planned)))) {
-        assertThat(setup.request().scenario().cluster().nodeNames()).as(text).isEqualTo(longRunning);
+        assertThat(setup.request().scenario().cluster().nodeNames())
+            .as(text)
+            .isEqualTo(longRunning);
       } catch (UserError e) {
         throw new AssertionError(e.getMessage() + "\n" + text + planned.texts(), e);
       }
@@ -76,11 +92,15 @@ class GeneratedProjectsTest {
       String name = (kind == Kind.JOB ? "migrate-" : "s") + i;
       boolean getsFaults = kind == Kind.SERVER || kind == Kind.WORKER;
       int replicas = getsFaults && random.nextInt(4) == 0 ? random.nextInt(2, 4) : 1;
-      text.append("  %s: {image: %s, pull_policy: never, scale: %d, depends_on: %s%s%s}\n".formatted(
-          name, kind == Kind.TESTS ? "tests" : "app", replicas,
-          servers.stream().filter(unused -> random.nextBoolean()).toList(),
-          kind == Kind.SERVER ? ", expose: [80]" : "",
-          getsFaults && random.nextBoolean() ? ", restart: always" : ""));
+      text.append(
+          "  %s: {image: %s, pull_policy: never, scale: %d, depends_on: %s%s%s}\n"
+              .formatted(
+                  name,
+                  kind == Kind.TESTS ? "tests" : "app",
+                  replicas,
+                  servers.stream().filter(unused -> random.nextBoolean()).toList(),
+                  kind == Kind.SERVER ? ", expose: [80]" : "",
+                  getsFaults && random.nextBoolean() ? ", restart: always" : ""));
       for (int replica = 1; getsFaults && replica <= replicas; replica++) {
         longRunning.add(replicas == 1 ? name : name + "-" + replica);
       }
@@ -89,10 +109,13 @@ class GeneratedProjectsTest {
       }
     }
     String clients = "x-faultline:\n  clients: " + servers.getLast() + "\n";
-    return text + switch (random.nextInt(3)) {
-      case 0 -> "";
-      case 1 -> clients + "  http: {read: 'GET /{key}', write: 'PUT /{key} {value}'}\n";
-      default -> clients + "  operations: {add: {do: POST /a}}\n  rules: {none: {ask: GET /b, always: 0}}\n";
-    };
+    return text
+        + switch (random.nextInt(3)) {
+          case 0 -> "";
+          case 1 -> clients + "  http: {read: 'GET /{key}', write: 'PUT /{key} {value}'}\n";
+          default ->
+              clients
+                  + "  operations: {add: {do: POST /a}}\n  rules: {none: {ask: GET /b, always: 0}}\n";
+        };
   }
 }

@@ -3,7 +3,6 @@ package dev.faultline.harness.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.compose.ComposeFile;
-import dev.faultline.harness.compose.Service;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.system.model.SystemDescription;
 import java.io.IOException;
@@ -73,8 +72,7 @@ class SystemChoiceTest {
     Scenario scenario = scenario(file.toString());
     assertThat(scenario.cluster().services()).containsExactly("db", "load");
     Files.delete(file);
-    ComposeFile.Images images =
-        service -> service.name().equals("load");
+    ComposeFile.Images images = service -> service.name().equals("load");
     assertThat(scenario.withInspectedImages(images).cluster().services()).containsExactly("db");
   }
 

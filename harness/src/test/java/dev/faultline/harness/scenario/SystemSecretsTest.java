@@ -1,40 +1,44 @@
 package dev.faultline.harness.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import dev.faultline.results.text.SecretMask;
-import java.util.Set;
-import java.util.Map;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import java.io.IOException;
+
+import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.results.FindingKind;
-import java.util.List;
-import dev.faultline.harness.YamlNode;
-import dev.faultline.results.series.Identity;
 import dev.faultline.results.series.Harm;
+import dev.faultline.results.series.Identity;
+import dev.faultline.results.text.SecretMask;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SystemSecretsTest {
   private final SecretMask mask = new SecretMask();
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', quoteCharacter = '`', value = {
-    "PGPASSWORD|postgres|postgres: password=postgres postgres://postgres:postgres@db|postgres: password={secret} postgres://postgres:{secret}@db",
-    "DB_PASS|postgres_password|postgres needs a password, not postgres_password|postgres needs a password, not {secret}",
-    "DB_PASSWORD|secret|a secret: password: 'secret'|a secret: password: '{secret}'",
-    "DB_PASSWORD|hunter22|hunter hunter22 hunter#|hunter {secret} {secret}",
-    "DB_PASSWORD|P@ss w0rd!|P%40ss+w0rd%21|{secret}",
-    "DB_PASSWORD|пароль-один|bad пароль-один|bad {secret}",
-    "DB_PASSWORD|orders-db|orders-db exited|orders-db exited",
-    "DB_PASSWORD|Zq81-option|--arguments DB_PASSWORD=Zq81-option|--arguments DB_PASSWORD=Zq81-option",
-    "DB_PASSWORD_FILE|/run/secrets/db1|/run/secrets/db1|/run/secrets/db1",
-    "AUTH_METHOD|scram-sha-256|scram-sha-256|scram-sha-256",
-    "STRIPE_KEY|xk_4eC39HqLyjWDarjt|with xk_4eC39H…|with {secret}…",
-    "JDBC|jdbc:postgresql://db/a?user=u&password=Zx9%26kq77&ssl=no|denied Zx9&kq77|denied {secret}",
-    "A_TOKEN|Zx9kq77ab|http://db:5432/a@b http://[::1]:80 http://db:5432|http://db:5432/a@b http://[::1]:80 http://db:5432"
-  })
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "PGPASSWORD|postgres|postgres: password=postgres postgres://postgres:postgres@db|postgres: password={secret} postgres://postgres:{secret}@db",
+        "DB_PASS|postgres_password|postgres needs a password, not postgres_password|postgres needs a password, not {secret}",
+        "DB_PASSWORD|secret|a secret: password: 'secret'|a secret: password: '{secret}'",
+        "DB_PASSWORD|hunter22|hunter hunter22 hunter#|hunter {secret} {secret}",
+        "DB_PASSWORD|P@ss w0rd!|P%40ss+w0rd%21|{secret}",
+        "DB_PASSWORD|пароль-один|bad пароль-один|bad {secret}",
+        "DB_PASSWORD|orders-db|orders-db exited|orders-db exited",
+        "DB_PASSWORD|Zq81-option|--arguments DB_PASSWORD=Zq81-option|--arguments DB_PASSWORD=Zq81-option",
+        "DB_PASSWORD_FILE|/run/secrets/db1|/run/secrets/db1|/run/secrets/db1",
+        "AUTH_METHOD|scram-sha-256|scram-sha-256|scram-sha-256",
+        "STRIPE_KEY|xk_4eC39HqLyjWDarjt|with xk_4eC39H…|with {secret}…",
+        "JDBC|jdbc:postgresql://db/a?user=u&password=Zx9%26kq77&ssl=no|denied Zx9&kq77|denied {secret}",
+        "A_TOKEN|Zx9kq77ab|http://db:5432/a@b http://[::1]:80 http://db:5432|http://db:5432/a@b http://[::1]:80 http://db:5432"
+      })
   void onlyTheSecretIsMasked(String name, String value, String text, String masked) {
     mask.exempt("orders-db");
     mask.exempt("DB_PASSWORD=Zq81-option");
@@ -47,14 +51,19 @@ class SystemSecretsTest {
   @Test
   void aSystemFileHasSecretsInItsArgumentsAndUrls() throws IOException {
     Path file = Path.of("store.yaml");
-    YamlNode content = YamlNode.parse(file, """
-        arguments: [--requirepass, first-1x]
-        sql: {url: "jdbc:mysql://{host}/a?password=second-2x"}
-        http: {login: 'POST /login {"password": "third 3x"}', headers: {Authorization: "Bearer {token}"}}
-        """);
-    SystemSecrets.maskFile(new SystemChoice.DefinitionFile(new SystemFile(file, content)), content, List.of(), mask);
+    YamlNode content =
+        YamlNode.parse(
+            file,
+            """
+            arguments: [--requirepass, first-1x]
+            sql: {url: "jdbc:mysql://{host}/a?password=second-2x"}
+            http: {login: 'POST /login {"password": "third 3x"}', headers: {Authorization: "Bearer {token}"}}
+            """);
+    SystemSecrets.maskFile(
+        new SystemChoice.DefinitionFile(new SystemFile(file, content)), content, List.of(), mask);
 
-    assertThat(mask.mask("first-1x, second-2x, third 3x, {token}")).isEqualTo("{secret}, {secret}, {secret}, {token}");
+    assertThat(mask.mask("first-1x, second-2x, third 3x, {token}"))
+        .isEqualTo("{secret}, {secret}, {secret}, {token}");
   }
 
   @Test
@@ -76,7 +85,9 @@ class SystemSecretsTest {
     Set<Harm> harms = Harm.group(List.of(plain)).keySet();
     SystemSecrets.maskEnvironment(Map.of("A_TOKEN", "qZxWkVbNmLpR7tYu"), SecretMask.OUTPUT);
 
-    Identity masked = new Identity("shop", "set", FindingKind.parse(new FindingKind("logs", violation).toString()));
+    Identity masked =
+        new Identity(
+            "shop", "set", FindingKind.parse(new FindingKind("logs", violation).toString()));
 
     assertThat(masked.kind().title()).endsWith("bad login {secret}");
     assertThat(masked).isEqualTo(plain).hasSameHashCodeAs(plain);

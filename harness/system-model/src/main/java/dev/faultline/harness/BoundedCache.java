@@ -1,7 +1,7 @@
 package dev.faultline.harness;
 
-import com.google.common.hash.Hashing;
 import com.google.common.base.Preconditions;
+import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
 import com.google.common.math.LongMath;
 import java.io.Closeable;
@@ -58,9 +58,11 @@ public record BoundedCache(Path directory, long maxBytes, Pattern keyPattern) {
   private static final Map<Path, FileLock> ACQUIRED = new HashMap<>();
 
   /** Creates a cache whose keys are hexadecimal checksums. */
-public BoundedCache(Path directory, long maxBytes) { this(directory, maxBytes, CHECKSUM); }
+  public BoundedCache(Path directory, long maxBytes) {
+    this(directory, maxBytes, CHECKSUM);
+  }
 
-/** Tests whether an entry still has all of its files. */
+  /** Tests whether an entry still has all of its files. */
   @FunctionalInterface
   public interface Validator {
     boolean isIntact(Path entry) throws IOException;
@@ -102,22 +104,29 @@ public BoundedCache(Path directory, long maxBytes) { this(directory, maxBytes, C
   }
 
   /** Returns whether the entry exists, and acquires it, unless the cache is read-only. */
-public boolean tryUse(String key) {
- try { return acquire(key, unused -> true).isPresent(); }
- catch (IOException unused) { return Files.isDirectory(directory.resolve(key)); }
-}
+  public boolean tryUse(String key) {
+    try {
+      return acquire(key, unused -> true).isPresent();
+    } catch (IOException unused) {
+      return Files.isDirectory(directory.resolve(key));
+    }
+  }
 
-/** Moves {@code content} into the cache unless the entry exists, and acquires the entry. */
-public void addIfAbsent(String key, Path content) throws IOException {
- try (Update update = beginUpdate(() -> {})) {
-  if (!tryUse(key)) { update.add(key, content); }
- } catch (IOException unused) {
-  // Locking or eviction is impossible, as in a cache that is shared with another user.
-  if (!Files.isDirectory(directory.resolve(key))) { Files.move(content, directory.resolve(key), StandardCopyOption.ATOMIC_MOVE); }
- }
-}
+  /** Moves {@code content} into the cache unless the entry exists, and acquires the entry. */
+  public void addIfAbsent(String key, Path content) throws IOException {
+    try (Update update = beginUpdate(() -> {})) {
+      if (!tryUse(key)) {
+        update.add(key, content);
+      }
+    } catch (IOException unused) {
+      // Locking or eviction is impossible, as in a cache that is shared with another user.
+      if (!Files.isDirectory(directory.resolve(key))) {
+        Files.move(content, directory.resolve(key), StandardCopyOption.ATOMIC_MOVE);
+      }
+    }
+  }
 
-/** Returns the keys of the present entries. */
+  /** Returns the keys of the present entries. */
   public List<String> keys() throws IOException {
     if (!Files.isDirectory(directory)) {
       return List.of();
@@ -238,8 +247,9 @@ public void addIfAbsent(String key, Path content) throws IOException {
   }
 
   private static long positionOf(String key) {
-    String checksum = CHECKSUM.matcher(key).matches() ? key : Hashing.sha256().hashUnencodedChars(key).toString();
-return UPDATE_POSITION + 1 + Long.parseLong(checksum.substring(0, POSITION_DIGITS), 16);
+    String checksum =
+        CHECKSUM.matcher(key).matches() ? key : Hashing.sha256().hashUnencodedChars(key).toString();
+    return UPDATE_POSITION + 1 + Long.parseLong(checksum.substring(0, POSITION_DIGITS), 16);
   }
 
   /** Returns null if this or another process holds a conflicting lock. */

@@ -6,7 +6,6 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -29,9 +28,9 @@ public record CompiledSource(Path directory, String mainClass) {
   private static final Pattern PACKAGE = Pattern.compile("(?m)^package\\s+([\\w.]+)\\s*;");
 
   private static final Pattern CACHE_KEY = Pattern.compile("[0-9a-f-]{36}");
-private static final long MAX_CACHE_BYTES = 64L << 20;
+  private static final long MAX_CACHE_BYTES = 64L << 20;
 
-/** Thrown when compilation fails. The message is the compiler's output. */
+  /** Thrown when compilation fails. The message is the compiler's output. */
   public static final class DoesNotCompileException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -60,9 +59,11 @@ private static final long MAX_CACHE_BYTES = 64L << 20;
     String packagePrefix = packageDeclaration.find() ? packageDeclaration.group(1) + "." : "";
     String simpleName = source.getFileName().toString().replaceFirst("\\.java$", "");
     BoundedCache entries = new BoundedCache(cache, MAX_CACHE_BYTES, CACHE_KEY);
-String key = cacheKey(source, classPathFingerprint + extraOptions);
+    String key = cacheKey(source, classPathFingerprint + extraOptions);
     return new CompiledSource(
-        entries.tryUse(key) ? cache.resolve(key) : compile(source, classPath, entries, key, extraOptions),
+        entries.tryUse(key)
+            ? cache.resolve(key)
+            : compile(source, classPath, entries, key, extraOptions),
         packagePrefix + simpleName);
   }
 
@@ -125,7 +126,7 @@ String key = cacheKey(source, classPathFingerprint + extraOptions);
     }
     try {
       cache.addIfAbsent(key, workDirectory);
-return cache.directory().resolve(key);
+      return cache.directory().resolve(key);
     } catch (IOException unused) { // The cache is unavailable.
       return workDirectory;
     }
@@ -147,7 +148,10 @@ return cache.directory().resolve(key);
       if (Files.exists(Path.of(entry))) {
         try (Stream<Path> files = Files.walk(Path.of(entry))) { // For a JAR, yields just that file.
           // Each use of a cache entry changes the time of its directory.
-files.filter(Files::isRegularFile).sorted().map(Path::toFile)
+          files
+              .filter(Files::isRegularFile)
+              .sorted()
+              .map(Path::toFile)
               .forEach(file ->
                   all.append(file).append(' ').append(file.length()).append(file.lastModified()));
         }

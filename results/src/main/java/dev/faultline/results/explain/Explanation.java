@@ -92,14 +92,17 @@ public record Explanation(
     private static final int MIN_FAILURES_TO_DISMISS = 3;
 
     /**
-     * Draws the conclusion. Calling a fault necessary takes significantly more failures with it than without it. Calling it
-     * unnecessary takes several failures without it, because in one run another fault may take its place.
+     * Draws the conclusion. Calling a fault necessary takes significantly more failures with it
+     * than without it. Calling it unnecessary takes several failures without it, because in one run
+     * another fault may take its place.
      */
     public static Cause of(
         String fault, FailureRate withFault, FailureRate withoutFault, int otherViolations) {
       boolean isSignificant = withFault.pValueOfExceeding(withoutFault) <= FailureRate.SIGNIFICANCE;
       String conclusion =
-          isSignificant ? (withoutFault.failures() > 0 ? "contributes" : "necessary") : (withoutFault.failures() >= MIN_FAILURES_TO_DISMISS ? "unnecessary" : "uncertain");
+          isSignificant
+              ? (withoutFault.failures() > 0 ? "contributes" : "necessary")
+              : (withoutFault.failures() >= MIN_FAILURES_TO_DISMISS ? "unnecessary" : "uncertain");
       return new Cause(fault, conclusion, withFault, withoutFault, otherViolations);
     }
 

@@ -93,7 +93,12 @@ public final class ExplanationScreen {
         explanation.operations().stream()
             .filter(each -> Objects.equals(cause.operation(), each.index()))
             .map(each ->
-                "%s#%d at %s s, %s".formatted(cause.inferred() ? "guess: " : "", each.index(), NumberText.seconds(each.startNanos()), each.summary()))
+                "%s#%d at %s s, %s"
+                    .formatted(
+                        cause.inferred() ? "guess: " : "",
+                        each.index(),
+                        NumberText.seconds(each.startNanos()),
+                        each.summary()))
             .toList());
     addText(
         "observed",

@@ -116,7 +116,9 @@ public final class ExplanationText {
     if (exception != null || !facts.isEmpty() || !cause.logLines().isEmpty()) {
       addHeading(
           "Likely cause"
-              + (cause.operation() == null ? "" : " (operation #" + cause.operation() + (cause.inferred() ? ", a guess)" : ")")));
+              + (cause.operation() == null
+                  ? ""
+                  : " (operation #" + cause.operation() + (cause.inferred() ? ", a guess)" : ")")));
       if (exception != null) {
         lines.add("  " + exception.node() + " logged an exception:");
         exception.lines().forEach(line -> addExcerpt("    ", line));

@@ -1,7 +1,7 @@
 package dev.faultline.results.explain;
 
-import com.fasterxml.jackson.annotation.OptBoolean;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.OptBoolean;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param faults the faults that replays confirm, and others with the prefix {@code guess:}
  * @param messages the operation's requests and the calls that they caused, the most important first
  * @param logLines what the application logged about the operation, without the frames of libraries
- * @param exception the message and the application's frames of an exception that names the operation, or that a replay
- *     without the decisive fault lacks; null if there is none
+ * @param exception the message and the application's frames of an exception that names the
+ *     operation, or that a replay without the decisive fault lacks; null if there is none
  */
 public record LikelyCause(
     @Nullable Integer operation,

@@ -1,11 +1,11 @@
 package dev.faultline.results.page;
 
-import dev.faultline.results.text.SecretMask;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.results.OperationText;
+import dev.faultline.results.text.SecretMask;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -145,7 +145,11 @@ final class OperationColumns implements PageFile.Columns {
                 ? REDUCED_VALUE_LENGTH
                 : MAX_VALUE_LENGTH);
     for (int i : invocationIndexByRow) {
-      out.write(SecretMask.OUTPUT.mask(text.value(i)).replace('\n', ' ').getBytes(StandardCharsets.UTF_8));
+      out.write(
+          SecretMask.OUTPUT
+              .mask(text.value(i))
+              .replace('\n', ' ')
+              .getBytes(StandardCharsets.UTF_8));
       out.write('\n');
     }
   }

@@ -1,8 +1,8 @@
 package dev.faultline.results.page;
 
-import dev.faultline.results.text.SecretMask;
 import dev.faultline.results.text.MarkupWriter;
 import dev.faultline.results.text.ResourceText;
+import dev.faultline.results.text.SecretMask;
 import java.io.BufferedOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -86,7 +86,14 @@ record PageFile(
       case "HASH" -> writeText(hash(concatenatedScripts()), out);
       case "SCRIPT" -> writeText(concatenatedScripts(), out);
       case "STORY" ->
-          writeCompressed(json -> writeText(SecretMask.OUTPUT.maskJson(new String(new JsonMapper().writeValueAsBytes(model), StandardCharsets.UTF_8)), json), out);
+          writeCompressed(
+              json ->
+                  writeText(
+                      SecretMask.OUTPUT.maskJson(
+                          new String(
+                              new JsonMapper().writeValueAsBytes(model), StandardCharsets.UTF_8)),
+                      json),
+              out);
       case "COLUMNS" -> writeCompressed(columns, out);
       default -> throw new IllegalStateException("page.html has an unknown gap: " + placeholder);
     }

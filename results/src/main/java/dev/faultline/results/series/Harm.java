@@ -1,6 +1,5 @@
 package dev.faultline.results.series;
 
-import dev.faultline.results.NameChecksum;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.eventual.EventualAnomaly;
 import dev.faultline.checkers.kafka.LogAnomaly;
@@ -9,12 +8,12 @@ import dev.faultline.checkers.replicas.ReplicaAnomaly;
 import dev.faultline.checkers.revisions.RevisionAnomaly;
 import dev.faultline.checkers.transactions.models.Anomaly;
 import dev.faultline.results.FindingKind;
+import dev.faultline.results.NameChecksum;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -77,13 +76,11 @@ public record Harm(String key, String title, boolean namesCause) {
           .flatMap(List::stream)
           .toList();
 
-  
-
   public Harm {
- key = NameChecksum.sealIfSecret(key);
-}
+    key = NameChecksum.sealIfSecret(key);
+  }
 
-private static List<String> words(Finding.Kind... kinds) {
+  private static List<String> words(Finding.Kind... kinds) {
     return Stream.of(kinds).map(Finding.Kind::word).toList();
   }
 
@@ -125,9 +122,8 @@ private static List<String> words(Finding.Kind... kinds) {
     }
     boolean namesCause = kind.hasSymptom() || kind.appliesToAllWorkloads();
     String key = NameChecksum.prepend(kind.checker() + ": ", kind.violation());
- return new Harm(namesCause ? NameChecksum.withoutHexadecimal(key) : key,
-        kind.title(),
-        namesCause);
+    return new Harm(
+        namesCause ? NameChecksum.withoutHexadecimal(key) : key, kind.title(), namesCause);
   }
 
   /** Returns the harms that can show as this one, beginning with itself. */

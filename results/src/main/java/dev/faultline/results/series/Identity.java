@@ -1,8 +1,7 @@
 package dev.faultline.results.series;
 
-import dev.faultline.results.NameChecksum;
 import dev.faultline.results.FindingKind;
-import java.nio.charset.StandardCharsets;
+import dev.faultline.results.NameChecksum;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -10,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import java.util.zip.CRC32;
 
 /**
  * A symptom: one kind of violation in a system. Its identifiers accept it under any faults.
@@ -110,7 +108,11 @@ public record Identity(String system, String workload, FindingKind kind) {
   }
 
   static String identifier(String... parts) {
-    NameChecksum sum = Stream.of(parts).map(NameChecksum::of).reduce((first, next) -> first.followedBy(NameChecksum.of("\n")).followedBy(next)).orElseThrow();
- return "F-" + HexFormat.of().toHexDigits(sum.crc());
+    NameChecksum sum =
+        Stream.of(parts)
+            .map(NameChecksum::of)
+            .reduce((first, next) -> first.followedBy(NameChecksum.of("\n")).followedBy(next))
+            .orElseThrow();
+    return "F-" + HexFormat.of().toHexDigits(sum.crc());
   }
 }

@@ -104,10 +104,10 @@ public class MarkupWriter {
 
   /** Masks and escapes {@code text} for use as element content or an attribute value. */
   public static String escaped(String text) {
- return withEntities(SecretMask.OUTPUT.mask(text));
-}
+    return withEntities(SecretMask.OUTPUT.mask(text));
+  }
 
-static String withEntities(String text) {
+  static String withEntities(String text) {
     return ILLEGAL
         .matcher(text)
         .replaceAll(found -> String.format(Locale.ROOT, "\\\\u%04x", found.group().codePointAt(0)))

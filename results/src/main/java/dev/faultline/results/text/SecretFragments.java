@@ -1,18 +1,18 @@
 package dev.faultline.results.text;
 
-import java.util.BitSet;
-import java.util.regex.Pattern;
-import java.util.HashMap;
 import java.util.ArrayList;
-import java.util.regex.Matcher;
-import java.util.List;
-import java.util.function.BiConsumer;
-import java.util.Map;
+import java.util.BitSet;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * Finds secrets that were escaped, wrapped or cut off. It compares only ASCII letters and digits, which no escaping
- * changes, and skips all that lies between them. Immutable.
+ * Finds secrets that were escaped, wrapped or cut off. It compares only ASCII letters and digits,
+ * which no escaping changes, and skips all that lies between them. Immutable.
  */
 final class SecretFragments {
   /** The shortest beginning of a secret that is found. */
@@ -27,10 +27,16 @@ final class SecretFragments {
   private static final int HASH_BITS = 20;
 
   /** An escape sequence of URLs, of JSON and programming languages, or of XML. */
-  private static final Pattern ESCAPE = Pattern.compile("%\\p{XDigit}{2}|\\\\(?:u\\p{XDigit}{4}|x\\p{XDigit}{2}|[\\\\nrt])|&#?\\w{2,6};");
+  private static final Pattern ESCAPE =
+      Pattern.compile(
+          "%\\p{XDigit}{2}|\\\\(?:u\\p{XDigit}{4}|x\\p{XDigit}{2}|[\\\\nrt])|&#?\\w{2,6};");
 
-  /** Words, numbers and times, which a secret such as {@code postgres_password} shares with other text. */
-  private static final Pattern ORDINARY = Pattern.compile("(?:[A-Z]?[a-z]{3,}+|[A-Z]{3,}+){0,2}\\d*|[\\dTZ]+");
+  /**
+   * Words, numbers and times, which a secret such as {@code postgres_password} shares with other
+   * text.
+   */
+  private static final Pattern ORDINARY =
+      Pattern.compile("(?:[A-Z]?[a-z]{3,}+|[A-Z]{3,}+){0,2}\\d*|[\\dTZ]+");
 
   private record Occurrence(String secret, int offset) {}
 
@@ -55,29 +61,40 @@ final class SecretFragments {
           positions[characters.length()] = at;
           characters.append(each);
         }
-        boolean isEscape = (each == '%' || each == '\\' || each == '&') && escape.region(at, text.length()).lookingAt();
+        boolean isEscape =
+            (each == '%' || each == '\\' || each == '&')
+                && escape.region(at, text.length()).lookingAt();
         at = isEscape ? escape.end() : at + 1;
       }
       return new Alphanumerics(characters.toString(), positions);
     }
 
     boolean isWordBoundary(int index) {
-      return index == 0 || index == characters.length() || positions[index] != positions[index - 1] + 1;
+      return index == 0
+          || index == characters.length()
+          || positions[index] != positions[index - 1] + 1;
     }
   }
 
   private final Map<Integer, List<Occurrence>> occurrencesByHash = new HashMap<>();
 
-  /** The keys of {@link #occurrencesByHash}, which spare nearly all positions of a log the lookup. */
+  /**
+   * The keys of {@link #occurrencesByHash}, which spare nearly all positions of a log the lookup.
+   */
   private final BitSet hashes = new BitSet();
 
   SecretFragments(Collection<String> secrets) {
-    secrets.stream().map(secret -> Alphanumerics.of(secret).characters).distinct().forEach(secret -> {
-      for (int i = 0; i + MIN_PREFIX_LENGTH <= secret.length(); i++) {
-        hashes.set(hash(secret, i));
-        occurrencesByHash.computeIfAbsent(hash(secret, i), unused -> new ArrayList<>()).add(new Occurrence(secret, i));
-      }
-    });
+    secrets.stream()
+        .map(secret -> Alphanumerics.of(secret).characters)
+        .distinct()
+        .forEach(secret -> {
+          for (int i = 0; i + MIN_PREFIX_LENGTH <= secret.length(); i++) {
+            hashes.set(hash(secret, i));
+            occurrencesByHash
+                .computeIfAbsent(hash(secret, i), unused -> new ArrayList<>())
+                .add(new Occurrence(secret, i));
+          }
+        });
   }
 
   static boolean isAlphanumeric(char character) {
@@ -114,12 +131,18 @@ final class SecretFragments {
     }
   }
 
-  /** Returns the end of the fragment at index {@code start} of {@code view}; {@code start} if there is none. */
-  private static int endOfFragment(String text, Alphanumerics view, int start, Occurrence occurrence) {
+  /**
+   * Returns the end of the fragment at index {@code start} of {@code view}; {@code start} if there
+   * is none.
+   */
+  private static int endOfFragment(
+      String text, Alphanumerics view, int start, Occurrence occurrence) {
     int remaining = occurrence.secret.length() - occurrence.offset;
     int length = 0;
-    while (length < remaining && start + length < view.characters.length()
-        && view.characters.charAt(start + length) == occurrence.secret.charAt(occurrence.offset + length)) {
+    while (length < remaining
+        && start + length < view.characters.length()
+        && view.characters.charAt(start + length)
+            == occurrence.secret.charAt(occurrence.offset + length)) {
       length++;
     }
     if (length >= UNIQUE_LENGTH) {
@@ -134,10 +157,13 @@ final class SecretFragments {
     }
     int end = start + length;
     int after = view.positions[end - 1] + 1;
-    if (!isPrefix && (after - view.positions[start] < MIN_PART_LENGTH || !view.isWordBoundary(start))) {
- return start;
- }
- boolean isCutOff = isPrefix && (text.startsWith("…", after) || text.startsWith("...", after));
-    return isCutOff || !ORDINARY.matcher(view.characters).region(start, end).matches() ? end : start;
+    if (!isPrefix
+        && (after - view.positions[start] < MIN_PART_LENGTH || !view.isWordBoundary(start))) {
+      return start;
+    }
+    boolean isCutOff = isPrefix && (text.startsWith("…", after) || text.startsWith("...", after));
+    return isCutOff || !ORDINARY.matcher(view.characters).region(start, end).matches()
+        ? end
+        : start;
   }
 }

@@ -1,51 +1,58 @@
 package dev.faultline.results.text;
 
-import dev.faultline.checkers.json.JsonWriter;
-import java.util.regex.Pattern;
-import java.net.URLEncoder;
-import dev.faultline.checkers.logs.CrashMessage;
-import java.util.Set;
-import java.util.stream.Stream;
-import java.util.HashMap;
-import java.util.Arrays;
-import java.util.regex.Matcher;
-import java.util.function.BiConsumer;
-import java.util.List;
-import java.util.LinkedHashSet;
-import java.util.BitSet;
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
-import java.util.Collection;
-import dev.faultline.results.compat.MessageMask;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
-import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import tools.jackson.databind.json.JsonMapper;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.checkers.logs.CrashMessage;
+import dev.faultline.results.compat.MessageMask;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Replaces secrets with {@code {secret}}. The writers of the terminal, JSON, Markdown, XML and HTML all apply {@link
- * #OUTPUT}. Checkers see the original text, so masking changes no verdict. Thread-safe.
+ * Replaces secrets with {@code {secret}}. The writers of the terminal, JSON, Markdown, XML and HTML
+ * all apply {@link #OUTPUT}. Checkers see the original text, so masking changes no verdict.
+ * Thread-safe.
  *
- * <p>A secret that is an ordinary word, such as {@code postgres}, is masked only in a URL or after the name of a
- * credential. Masking it everywhere would ruin the output, and reveal the word.
+ * <p>A secret that is an ordinary word, such as {@code postgres}, is masked only in a URL or after
+ * the name of a credential. Masking it everywhere would ruin the output, and reveal the word.
  */
 public final class SecretMask {
-  /** The mask of this process. It is global, as the terminal is, and changes nothing until a system is loaded. */
+  /**
+   * The mask of this process. It is global, as the terminal is, and changes nothing until a system
+   * is loaded.
+   */
   public static final SecretMask OUTPUT = new SecretMask();
 
   /**
-   * Matches the password of a URL as group 1, even if the text is cut off there. The kind of a crash has {@code #} in
-   * place of the slashes and the user.
+   * Matches the password of a URL as group 1, even if the text is cut off there. The kind of a
+   * crash has {@code #} in place of the slashes and the user.
    */
-  public static final Pattern URL_PASSWORD = Pattern.compile(":(?:(?:\\\\?/){2}[^\\s:/@\"\\[]{0,128}|#):"
-      + "([^\\s/\"{}]{1,512}(?=@)|(?=[\\d#]*[a-zA-Z])[\\w#%]{4,512}(?=…|\\.{3}|\\z))");
+  public static final Pattern URL_PASSWORD =
+      Pattern.compile(
+          ":(?:(?:\\\\?/){2}[^\\s:/@\"\\[]{0,128}|#):"
+              + "([^\\s/\"{}]{1,512}(?=@)|(?=[\\d#]*[a-zA-Z])[\\w#%]{4,512}(?=…|\\.{3}|\\z))");
 
   private static final Pattern NUMBERED_PLACEHOLDER = Pattern.compile("\\{secret-\\d+}");
   private static final String PLACEHOLDER = "{secret}";
-  private static final Pattern WORD = Pattern.compile("(?s).{0,5}|[A-Za-z][a-z]{0,12}|[A-Z]{1,13}|[\\d.]{1,12}|[#-]+");
+  private static final Pattern WORD =
+      Pattern.compile("(?s).{0,5}|[A-Za-z][a-z]{0,12}|[A-Z]{1,13}|[\\d.]{1,12}|[#-]+");
   private static final Pattern JSON_STRING = Pattern.compile("(\"(?:[^\"\\\\]++|\\\\.)*+\")( ?:)?");
   private static final int MAX_LABEL_LENGTH = 40;
 
@@ -55,7 +62,8 @@ public final class SecretMask {
    * @param forms the secrets that are masked anywhere, in all their encodings
    * @param label matches a text that ends with the name of a credential and a separator
    */
-  private record Search(List<String> secrets, List<String> forms, SecretFragments fragments, Pattern label) {}
+  private record Search(
+      List<String> secrets, List<String> forms, SecretFragments fragments, Pattern label) {}
 
   private final Set<String> publicTexts = new ConcurrentSkipListSet<>();
   private final Set<String> secrets = new LinkedHashSet<>();
@@ -67,15 +75,28 @@ public final class SecretMask {
    * @param credentialName a regular expression for the end of a credential's name
    */
   public synchronized void add(Collection<String> values, String credentialName) {
-    if (secrets.addAll(values.stream().filter(value -> !value.isEmpty()).toList()) || search == null) {
-      List<String> forms = secrets.stream().filter(WORD.asMatchPredicate().negate()).flatMap(SecretMask::formsOf)
-          .filter(WORD.asMatchPredicate().negate()).distinct().toList();
-      search = new Search(List.copyOf(secrets), forms, new SecretFragments(forms),
-          Pattern.compile(credentialName + "(?:[\\\\\"']* ?[:=] ?[\\\\\"']*| [\\\\\"']+)\\z"));
+    if (secrets.addAll(values.stream().filter(value -> !value.isEmpty()).toList())
+        || search == null) {
+      List<String> forms =
+          secrets.stream()
+              .filter(WORD.asMatchPredicate().negate())
+              .flatMap(SecretMask::formsOf)
+              .filter(WORD.asMatchPredicate().negate())
+              .distinct()
+              .toList();
+      search =
+          new Search(
+              List.copyOf(secrets),
+              forms,
+              new SecretFragments(forms),
+              Pattern.compile(credentialName + "(?:[\\\\\"']* ?[:=] ?[\\\\\"']*| [\\\\\"']+)\\z"));
     }
   }
 
-  /** Keeps {@code text} readable wherever it occurs, because stored runs need it: a name, a path or an option. */
+  /**
+   * Keeps {@code text} readable wherever it occurs, because stored runs need it: a name, a path or
+   * an option.
+   */
   public void exempt(String text) {
     publicTexts.add(text);
   }
@@ -90,16 +111,29 @@ public final class SecretMask {
     String json = JsonWriter.toString(Json.of(secret));
     String url = URLEncoder.encode(secret, StandardCharsets.UTF_8);
     String inCrash = CrashMessage.normalize(secret);
-    return Stream.of(secret, url, url.replace("+", "%20"), json.substring(1, json.length() - 1),
-        MarkupWriter.withEntities(secret), secret.replace("'", "''"),
+    return Stream.of(
+        secret,
+        url,
+        url.replace("+", "%20"),
+        json.substring(1, json.length() - 1),
+        MarkupWriter.withEntities(secret),
+        secret.replace("'", "''"),
         new String(bytes, StandardCharsets.ISO_8859_1), // Logs are masked as bytes.
-        inCrash, MessageMask.apply(inCrash), MessageMask.apply(secret), CrashMessage.mask(url), CrashMessage.mask(base64From(bytes, 0)),
-        base64From(bytes, 0), base64From(bytes, 1), base64From(bytes, 2));
+        inCrash,
+        MessageMask.apply(inCrash),
+        MessageMask.apply(secret),
+        CrashMessage.mask(url),
+        CrashMessage.mask(base64From(bytes, 0)),
+        base64From(bytes, 0),
+        base64From(bytes, 1),
+        base64From(bytes, 2));
   }
 
   /** Within a longer text, such as {@code user:password}, a secret has one of three alignments. */
   private static String base64From(byte[] bytes, int start) {
-    return Base64.getEncoder().withoutPadding().encodeToString(Arrays.copyOfRange(bytes, start, bytes.length));
+    return Base64.getEncoder()
+        .withoutPadding()
+        .encodeToString(Arrays.copyOfRange(bytes, start, bytes.length));
   }
 
   /** Returns {@code text} without secrets. It keeps its number of lines. */
@@ -108,43 +142,62 @@ public final class SecretMask {
   }
 
   /** Masks consecutive lines together, because a secret may be wrapped across them. */
- public List<String> maskLines(List<String> lines) {
-   String text = String.join("\n", lines);
-   String masked = mask(text);
-   return masked.equals(text) ? lines : masked.lines().toList();
- }
+  public List<String> maskLines(List<String> lines) {
+    String text = String.join("\n", lines);
+    String masked = mask(text);
+    return masked.equals(text) ? lines : masked.lines().toList();
+  }
 
- /** Masks each string in a JSON text, which stays valid. */
+  /** Masks each string in a JSON text, which stays valid. */
   public String maskJson(String json) {
     return replaceInJson(json, numberedPlaceholders(), unused -> PLACEHOLDER);
   }
 
-  /** Returns a function like {@link #maskJson} that numbers the secrets, so that different values stay different. */
+  /**
+   * Returns a function like {@link #maskJson} that numbers the secrets, so that different values
+   * stay different.
+   */
   public UnaryOperator<String> numberingJsonMask() {
     UnaryOperator<String> placeholders = numberedPlaceholders();
     return json -> mask(json).equals(json) ? json : replaceInJson(json, placeholders, placeholders);
   }
 
-  /** Returns whether {@link #numberingJsonMask} can turn {@code original} into {@code masked}, with any secrets. */
+  /**
+   * Returns whether {@link #numberingJsonMask} can turn {@code original} into {@code masked}, with
+   * any secrets.
+   */
   public static boolean isMaskedForm(String masked, String original) {
-    return original.matches(Stream.of(NUMBERED_PLACEHOLDER.split(masked, -1)).map(Pattern::quote).collect(Collectors.joining(".+")));
+    return original.matches(
+        Stream.of(NUMBERED_PLACEHOLDER.split(masked, -1))
+            .map(Pattern::quote)
+            .collect(Collectors.joining(".+")));
   }
 
   private static UnaryOperator<String> numberedPlaceholders() {
     Map<String, String> placeholders = new HashMap<>();
-    return secret -> placeholders.computeIfAbsent(secret, unused -> "{secret-" + (placeholders.size() + 1) + "}");
+    return secret ->
+        placeholders.computeIfAbsent(
+            secret, unused -> "{secret-" + (placeholders.size() + 1) + "}");
   }
 
-  private String replaceInJson(String json, UnaryOperator<String> inNames, UnaryOperator<String> inValues) {
+  private String replaceInJson(
+      String json, UnaryOperator<String> inNames, UnaryOperator<String> inValues) {
     if (!isActive()) {
       return json;
     }
-    return JSON_STRING.matcher(json).replaceAll(string -> {
-      String quoted = string.group(1);
-      String text = quoted.contains("\\") ? JsonMapper.shared().readTree(quoted).asString() : quoted.substring(1, quoted.length() - 1);
-      String masked = replace(text, string.group(2) == null ? inValues : inNames);
-      return masked.equals(text) ? "$0" : Matcher.quoteReplacement(JsonWriter.toString(Json.of(masked))) + "$2";
-    });
+    return JSON_STRING
+        .matcher(json)
+        .replaceAll(string -> {
+          String quoted = string.group(1);
+          String text =
+              quoted.contains("\\")
+                  ? JsonMapper.shared().readTree(quoted).asString()
+                  : quoted.substring(1, quoted.length() - 1);
+          String masked = replace(text, string.group(2) == null ? inValues : inNames);
+          return masked.equals(text)
+              ? "$0"
+              : Matcher.quoteReplacement(JsonWriter.toString(Json.of(masked))) + "$2";
+        });
   }
 
   private String replace(String text, UnaryOperator<String> placeholder) {
@@ -172,16 +225,18 @@ public final class SecretMask {
   /** Returns the positions in {@code text} that belong to secrets. */
   private BitSet find(String text, Search current) {
     BitSet hidden = new BitSet();
-    BiConsumer<Integer, Integer> hide = (start, end) -> {
-      if (!isExempt(text.substring(start, end))) {
-        hidden.set(start, end);
-      }
-    };
-    BiConsumer<Integer, Integer> hideAfterSeparator = (start, end) -> {
-      if (!isExempt(text.substring(start - 1, end))) {
-        hidden.set(start, end);
-      }
-    };
+    BiConsumer<Integer, Integer> hide =
+        (start, end) -> {
+          if (!isExempt(text.substring(start, end))) {
+            hidden.set(start, end);
+          }
+        };
+    BiConsumer<Integer, Integer> hideAfterSeparator =
+        (start, end) -> {
+          if (!isExempt(text.substring(start - 1, end))) {
+            hidden.set(start, end);
+          }
+        };
     current.fragments.find(text, hide);
     for (String form : current.forms) {
       for (int at = text.indexOf(form); at >= 0; at = text.indexOf(form, at + 1)) {
@@ -197,7 +252,10 @@ public final class SecretMask {
         }
       }
     }
-    URL_PASSWORD.matcher(text).results().forEach(url -> hideAfterSeparator.accept(url.start(1), url.end(1)));
+    URL_PASSWORD
+        .matcher(text)
+        .results()
+        .forEach(url -> hideAfterSeparator.accept(url.start(1), url.end(1)));
     return hidden;
   }
 

@@ -132,7 +132,8 @@ class ExplainedPageIT {
                 List.of("n4 asked nobody."),
                 List.of("n4 cut off"),
                 MESSAGES.subList(1, 2),
-                List.of(line), null)));
+                List.of(line),
+                null)));
     JsonFiles.write(run.resolve("messages.json"), new Message.File(Explanation.VERSION, MESSAGES));
   }
 

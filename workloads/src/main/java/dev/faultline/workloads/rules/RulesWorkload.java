@@ -40,7 +40,11 @@ import java.util.stream.Stream;
  * @param firstUnique the smallest value of a {@linkplain Argument#UNIQUE unique argument}
  */
 public record RulesWorkload(
-    List<ChangeType> changes, List<Rule> rules, Map<String, List<String>> nodesByRole, int firstUnique) implements Workload {
+    List<ChangeType> changes,
+    List<Rule> rules,
+    Map<String, List<String>> nodesByRole,
+    int firstUnique)
+    implements Workload {
 
   /** The workload's name. It is the default workload for a system whose file defines rules. */
   public static final String NAME = RulesChecker.NAME;

@@ -1,10 +1,5 @@
 package dev.faultline.harness.docker;
 
-import java.time.Duration;
-import dev.faultline.harness.compose.HealthRecheck;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import com.github.dockerjava.api.model.HealthCheck;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.HealthState;
 import com.github.dockerjava.api.command.HealthStateLog;
@@ -13,11 +8,16 @@ import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.exception.NotModifiedException;
+import com.github.dockerjava.api.model.HealthCheck;
 import dev.faultline.harness.compose.ContainerState;
+import dev.faultline.harness.compose.HealthRecheck;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -56,7 +56,10 @@ record ContainerHandle(DockerClient client, String id, String node) {
   /** Polls {@code recheck} with the container's health check, which runs on {@code executor}. */
   boolean passesRecheck(HealthRecheck recheck, Executor executor) {
     HealthCheck check = client.inspectContainerCmd(id).exec().getConfig().getHealthcheck();
-    return check != null && recheck.poll(Duration.ofNanos(Objects.requireNonNullElse(check.getInterval(), 0L)), () -> CompletableFuture.supplyAsync(() -> passes(check), executor));
+    return check != null
+        && recheck.poll(
+            Duration.ofNanos(Objects.requireNonNullElse(check.getInterval(), 0L)),
+            () -> CompletableFuture.supplyAsync(() -> passes(check), executor));
   }
 
   private boolean passes(HealthCheck check) {

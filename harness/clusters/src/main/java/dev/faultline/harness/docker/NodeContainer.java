@@ -1,9 +1,5 @@
 package dev.faultline.harness.docker;
 
-import dev.faultline.harness.compose.RestartBackoff;
-import dev.faultline.harness.compose.HealthRecheck;
-import dev.faultline.harness.system.Emulation;
-import dev.faultline.harness.compose.ContainerState;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.exception.DockerException;
@@ -12,9 +8,13 @@ import dev.faultline.harness.cluster.AllowedExit;
 import dev.faultline.harness.cluster.ClusterNode;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.compose.CleanExits;
+import dev.faultline.harness.compose.ContainerState;
 import dev.faultline.harness.compose.CrashLoopDetector;
+import dev.faultline.harness.compose.HealthRecheck;
+import dev.faultline.harness.compose.RestartBackoff;
 import dev.faultline.harness.compose.Service;
 import dev.faultline.harness.disk.NodeDisk;
+import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.ProgramOutput;
 import dev.faultline.nemeses.Corruption;
@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -93,7 +92,8 @@ final class NodeContainer implements ClusterNode {
         new Version(Objects.requireNonNull(infrastructure.services.get(node), node), commands);
     this.installedVersion = originalVersion;
     this.log = log;
-    this.backoff = new RestartBackoff(originalVersion.service().restart(), Emulation.LATEST, System::nanoTime);
+    this.backoff =
+        new RestartBackoff(originalVersion.service().restart(), Emulation.LATEST, System::nanoTime);
     this.output = new ProgramOutput(log.toAbsolutePath().resolveSibling(""));
     this.disk = disk;
     this.factory = new ContainerFactory(infrastructure, node, certificates, output, disk);
@@ -146,7 +146,11 @@ final class NodeContainer implements ClusterNode {
       return true;
     }
     ContainerState state = container.readiness();
-    return (infrastructure.cleanExits.isFaultInjected() && state.awaitsHealth() && container.passesRecheck(recheck, task -> infrastructure.schedule(Duration.ZERO, task))) || state.reportsHealth();
+    return (infrastructure.cleanExits.isFaultInjected()
+            && state.awaitsHealth()
+            && container.passesRecheck(
+                recheck, task -> infrastructure.schedule(Duration.ZERO, task)))
+        || state.reportsHealth();
   }
 
   /**
@@ -277,7 +281,11 @@ final class NodeContainer implements ClusterNode {
       current.markTerminating();
       ContainerHandle stopping = container;
       // Unlike a plain signal, this respects the image's STOPSIGNAL. It blocks until the exit.
-      infrastructure.schedule(Duration.ZERO, () -> stopping.stop(Math.toIntExact(service().stopGracePeriod().plus(SHUTDOWN_MARGIN).toSeconds())));
+      infrastructure.schedule(
+          Duration.ZERO,
+          () ->
+              stopping.stop(
+                  Math.toIntExact(service().stopGracePeriod().plus(SHUTDOWN_MARGIN).toSeconds())));
     }
   }
 

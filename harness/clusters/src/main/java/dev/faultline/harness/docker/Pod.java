@@ -42,7 +42,8 @@ record Pod(
     String containerId,
     String address,
     Map<Integer, Integer> publishedPorts,
-    int peerPort, List<String> aliases) {
+    int peerPort,
+    List<String> aliases) {
 
   static final String IMAGE = "faultline/net:latest";
 
@@ -122,13 +123,22 @@ record Pod(
                 .withHostConfig(host);
         if (service.usesHostNames()) {
           create
-              .withAliases(names.aliases()).withHostName(service.network().hostName())
+              .withAliases(names.aliases())
+              .withHostName(service.network().hostName())
               .withDomainName(service.network().domainName());
           host.withDns(DEAD_DNS_SERVER).withSysctls(service.network().sysctls());
         }
         containerId = create.exec().getId();
         client.startContainerCmd(containerId).exec();
-        Pod pod = new Pod(client, network, containerId, address, publishedPorts, image.peerPort(), names.aliases());
+        Pod pod =
+            new Pod(
+                client,
+                network,
+                containerId,
+                address,
+                publishedPorts,
+                image.peerPort(),
+                names.aliases());
         pod.awaitAgent(containerName);
         return pod;
       } catch (DockerException e) {
@@ -296,7 +306,8 @@ record Pod(
         .withNetworkId(network.id())
         .withContainerId(containerId)
         .withContainerNetwork(
-            new ContainerNetwork().withAliases(aliases)
+            new ContainerNetwork()
+                .withAliases(aliases)
                 .withIpamConfig(new ContainerNetwork.Ipam().withIpv4Address(address)))
         .exec();
   }

@@ -3,7 +3,6 @@ package dev.faultline.harness.docker;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.Container;
-import com.github.dockerjava.api.model.ContainerConfig;
 import com.google.common.primitives.Longs;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.compose.ComposeFile;
@@ -90,8 +89,6 @@ public final class ServiceImages implements ComposeFile.Images {
     }
     return Optional.empty();
   }
-
-  
 
   @Override
   public boolean hasTestCommands(Service service) {

@@ -101,7 +101,7 @@ final class ImageArchive implements Closeable {
   static boolean isCompressed(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       String magic = readMagic(in);
- return magic.startsWith(GZIP_MAGIC) || magic.equals(ZSTD_MAGIC);
+      return magic.startsWith(GZIP_MAGIC) || magic.equals(ZSTD_MAGIC);
     }
   }
 
@@ -113,10 +113,12 @@ final class ImageArchive implements Closeable {
     in.reset();
     if (magic.equals(ZSTD_MAGIC)) {
       try {
- return new ZstdInputStreamNoFinalizer(in);
- } catch (LinkageError e) {
- throw new InvalidImageException("the zstd library cannot be loaded: " + e.getMessage(), "Allow programs to run from the temporary directory, or save the image with gzip compression.");
- }
+        return new ZstdInputStreamNoFinalizer(in);
+      } catch (LinkageError e) {
+        throw new InvalidImageException(
+            "the zstd library cannot be loaded: " + e.getMessage(),
+            "Allow programs to run from the temporary directory, or save the image with gzip compression.");
+      }
     }
     return magic.startsWith(GZIP_MAGIC)
         ? new CompressorStreamFactory(true)

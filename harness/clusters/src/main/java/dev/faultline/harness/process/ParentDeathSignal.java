@@ -1,17 +1,17 @@
 package dev.faultline.harness.process;
 
-import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 import dev.faultline.harness.ExternalCommand;
-import java.io.IOException;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.machine.Program;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the operating system signal a child process when the harness dies, without cooperation from
@@ -33,9 +33,9 @@ public final class ParentDeathSignal {
 
   private static final Duration HELP_TIMEOUT = Duration.ofSeconds(30);
 
-private static @Nullable String setprivHelp;
+  private static @Nullable String setprivHelp;
 
-private ParentDeathSignal() {}
+  private ParentDeathSignal() {}
 
   /**
    * Returns {@code launch} wrapped so that it receives SIGKILL when its parent dies, or unchanged
@@ -78,11 +78,16 @@ private ParentDeathSignal() {}
     return argv;
   }
 
-/** BusyBox has a program of the same name without this option. */
-private static synchronized boolean supportsSignal(Path setpriv) {
- try {
-  if (setprivHelp == null) { setprivHelp = new ExternalCommand(List.of(setpriv.toString(), "--help"), HELP_TIMEOUT).run().output(); }
-  return setprivHelp.contains("--pdeathsig");
- } catch (IOException unused) { return false; }
-}
+  /** BusyBox has a program of the same name without this option. */
+  private static synchronized boolean supportsSignal(Path setpriv) {
+    try {
+      if (setprivHelp == null) {
+        setprivHelp =
+            new ExternalCommand(List.of(setpriv.toString(), "--help"), HELP_TIMEOUT).run().output();
+      }
+      return setprivHelp.contains("--pdeathsig");
+    } catch (IOException unused) {
+      return false;
+    }
+  }
 }

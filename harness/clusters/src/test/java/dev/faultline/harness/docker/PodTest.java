@@ -1,12 +1,12 @@
 package dev.faultline.harness.docker;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
 import dev.faultline.harness.compose.Subnet;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +30,8 @@ class PodTest {
         new ClusterNetwork("a-network", Subnet.of("10.200.1")),
         "a-pod",
         "10.200.1.11",
-        published, 2379, List.of());
+        published,
+        2379,
+        List.of());
   }
 }

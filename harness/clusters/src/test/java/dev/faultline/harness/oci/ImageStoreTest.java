@@ -1,11 +1,11 @@
 package dev.faultline.harness.oci;
 
-import com.github.luben.zstd.Zstd;
 import static dev.faultline.harness.oci.TestTar.digest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.github.luben.zstd.Zstd;
 import dev.faultline.harness.BoundedCache;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.image.ImageConfiguration;
@@ -245,37 +245,62 @@ class ImageStoreTest {
     assertThat(cached.isIntact()).isFalse();
   }
 
-@Test
- void zstdLayersMayEndWithSkippableFrames() throws Exception {
-   ByteArrayOutputStream chunked = new ByteArrayOutputStream();
-   chunked.writeBytes(Zstd.compress(layer("1")));
-   chunked.writeBytes(HexFormat.of().parseHex("502a4d180100000000"));
-   byte[] archive = saved(configuration("amd64", layer("1")), chunked.toByteArray());
+  @Test
+  void zstdLayersMayEndWithSkippableFrames() throws Exception {
+    ByteArrayOutputStream chunked = new ByteArrayOutputStream();
+    chunked.writeBytes(Zstd.compress(layer("1")));
+    chunked.writeBytes(HexFormat.of().parseHex("502a4d180100000000"));
+    byte[] archive = saved(configuration("amd64", layer("1")), chunked.toByteArray());
 
-   assertThat(load(write(Zstd.compress(archive))).root().resolve("version")).hasContent("1");
- }
+    assertThat(load(write(Zstd.compress(archive))).root().resolve("version")).hasContent("1");
+  }
 
- @Test
- void anArchiveFromAnotherPlatformIsSearchedByVariantAndDigest() throws Exception {
-   TestTar archive = new TestTar();
-   List<String> manifests = new ArrayList<>();
-   for (String variant : List.of("v8", "v3", "")) {
-     byte[] layer = layer("level " + variant);
-     String layerDigest = blob(archive, layer);
-     String configuration = blob(archive, json("{'os': 'linux', 'architecture': '%s', 'variant': '%s', 'rootfs': {'diff_ids': ['%s']}}", manifests.isEmpty() ? "arm64" : "amd64", variant, layerDigest));
-     if (manifests.isEmpty()) {
-       archive.file("manifest.json", json("[{'Config': 'blobs/%s', 'RepoTags': ['app:1'], 'Layers': ['blobs/%s']}]", configuration.replace(':', '/'), layerDigest.replace(':', '/')));
-     }
-     manifests.add(blob(archive, json("{'config': {'digest': '%s'}, 'layers': [{'digest': '%s'}]}", configuration, layerDigest)));
-   }
-   String index = blob(archive, json("{'manifests': [{'digest': '%s'}, {'digest': '%s'}, {'digest': '%s'}]}", manifests.toArray()));
-   archive.file("index.json", json("{'manifests': [{'digest': '%s', 'annotations': {'io.containerd.image.name': 'app:1'}}]}", index));
-   String file = write(archive.toBytes());
+  @Test
+  void anArchiveFromAnotherPlatformIsSearchedByVariantAndDigest() throws Exception {
+    TestTar archive = new TestTar();
+    List<String> manifests = new ArrayList<>();
+    for (String variant : List.of("v8", "v3", "")) {
+      byte[] layer = layer("level " + variant);
+      String layerDigest = blob(archive, layer);
+      String configuration =
+          blob(
+              archive,
+              json(
+                  "{'os': 'linux', 'architecture': '%s', 'variant': '%s', 'rootfs': {'diff_ids': ['%s']}}",
+                  manifests.isEmpty() ? "arm64" : "amd64", variant, layerDigest));
+      if (manifests.isEmpty()) {
+        archive.file(
+            "manifest.json",
+            json(
+                "[{'Config': 'blobs/%s', 'RepoTags': ['app:1'], 'Layers': ['blobs/%s']}]",
+                configuration.replace(':', '/'), layerDigest.replace(':', '/')));
+      }
+      manifests.add(
+          blob(
+              archive,
+              json(
+                  "{'config': {'digest': '%s'}, 'layers': [{'digest': '%s'}]}",
+                  configuration, layerDigest)));
+    }
+    String index =
+        blob(
+            archive,
+            json(
+                "{'manifests': [{'digest': '%s'}, {'digest': '%s'}, {'digest': '%s'}]}",
+                manifests.toArray()));
+    archive.file(
+        "index.json",
+        json(
+            "{'manifests': [{'digest': '%s', 'annotations': {'io.containerd.image.name': 'app:1'}}]}",
+            index));
+    String file = write(archive.toBytes());
 
-   for (String name : List.of("", ":app:1", ":app:1@" + index, ":app@" + index)) {
-     assertThat(load(file + name).root().resolve("version")).hasContent("level ");
-   }
-   assertThat(load(file + ":app@" + manifests.get(1)).root().resolve("version")).hasContent("level v3");
-   assertThatThrownBy(() -> load(file + ":app:1@" + digest(new byte[0]))).hasMessageContaining("no image of that name");
- }
+    for (String name : List.of("", ":app:1", ":app:1@" + index, ":app@" + index)) {
+      assertThat(load(file + name).root().resolve("version")).hasContent("level ");
+    }
+    assertThat(load(file + ":app@" + manifests.get(1)).root().resolve("version"))
+        .hasContent("level v3");
+    assertThatThrownBy(() -> load(file + ":app:1@" + digest(new byte[0])))
+        .hasMessageContaining("no image of that name");
+  }
 }

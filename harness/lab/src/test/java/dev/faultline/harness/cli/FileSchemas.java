@@ -221,8 +221,7 @@ parameter of another fault. Editors can validate a plan with its [JSON Schema](.
 
   private static String table(JsonNode schema) {
     List<String> required = schema.path("required").valueStream().map(JsonNode::asString).toList();
-    List<String> rows =
-        new ArrayList<>(List.of("| Key | Description |", "|---|---|"));
+    List<String> rows = new ArrayList<>(List.of("| Key | Description |", "|---|---|"));
     for (Map.Entry<String, JsonNode> key : schema.get("properties").properties()) {
       JsonNode property = key.getValue();
       if (property.has("$ref")) {

@@ -1,9 +1,9 @@
 package dev.faultline.harness.simulation;
 
-import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.machine.RunCertificates;
 import java.nio.file.Path;
@@ -34,7 +34,8 @@ public record SimulationContext(
     NodeWatch watch,
     Path logDirectory,
     List<Path> inputDirectories,
-    DiskSettings disks, Emulation emulation,
+    DiskSettings disks,
+    Emulation emulation,
     Optional<RunCertificates> certificates) {
 
   /**

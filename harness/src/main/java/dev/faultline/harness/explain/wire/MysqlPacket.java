@@ -1,13 +1,14 @@
 package dev.faultline.harness.explain.wire;
 
-import java.nio.ByteOrder;
-import org.jspecify.annotations.Nullable;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A packet of the MySQL and MariaDB protocol. Reading past its end throws {@link BufferUnderflowException}.
+ * A packet of the MySQL and MariaDB protocol. Reading past its end throws {@link
+ * BufferUnderflowException}.
  *
  * @param sequence its number within a command and the reply, modulo 256
  * @param end the offset after it in the stream
@@ -23,8 +24,12 @@ record MysqlPacket(int sequence, ByteBuffer body, int end) {
     }
     int header = ByteBuffer.wrap(data).order(ByteOrder.LITTLE_ENDIAN).getInt(offset);
     int length = header & 0xffffff;
-    return length > data.length - start ? null
-        : new MysqlPacket(header >>> 24, ByteBuffer.wrap(data, start, length).slice().order(ByteOrder.LITTLE_ENDIAN), start + length);
+    return length > data.length - start
+        ? null
+        : new MysqlPacket(
+            header >>> 24,
+            ByteBuffer.wrap(data, start, length).slice().order(ByteOrder.LITTLE_ENDIAN),
+            start + length);
   }
 
   /** Returns its first byte, or -1 if it is empty. */

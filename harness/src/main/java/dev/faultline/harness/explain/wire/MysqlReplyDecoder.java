@@ -1,14 +1,17 @@
 package dev.faultline.harness.explain.wire;
 
+import dev.faultline.harness.ByteText;
+import dev.faultline.results.text.NumberText;
+import java.nio.BufferUnderflowException;
 import java.util.ArrayList;
 import java.util.List;
-import dev.faultline.results.text.NumberText;
-import org.jspecify.annotations.Nullable;
 import java.util.regex.Pattern;
-import java.nio.BufferUnderflowException;
-import dev.faultline.harness.ByteText;
+import org.jspecify.annotations.Nullable;
 
-/** Decodes what a MySQL or MariaDB server sends. All packets of the reply to a command are one message. */
+/**
+ * Decodes what a MySQL or MariaDB server sends. All packets of the reply to a command are one
+ * message.
+ */
 final class MysqlReplyDecoder extends WireDecoder {
   private static final Pattern GREETING = Pattern.compile("\n\\d+\\.\\d+\\.\\d+");
   private static final int OK = 0;
@@ -34,7 +37,9 @@ final class MysqlReplyDecoder extends WireDecoder {
 
   /** Returns the first packet of the reply to a command; null if there is none. */
   @Nullable MysqlPacket reply(int exchange) {
-    return exchange > replyOffsets.size() ? null : MysqlPacket.at(data, replyOffsets.get(exchange - 1));
+    return exchange > replyOffsets.size()
+        ? null
+        : MysqlPacket.at(data, replyOffsets.get(exchange - 1));
   }
 
   @Override
@@ -59,7 +64,11 @@ final class MysqlReplyDecoder extends WireDecoder {
       next = MysqlPacket.at(data, last.end());
     }
     try {
-      addMessageUpTo(last.end(), replyOffsets.size(), last.type() == ERR ? "error" : "reply", describe(last.type() == ERR ? last : first, rows));
+      addMessageUpTo(
+          last.end(),
+          replyOffsets.size(),
+          last.type() == ERR ? "error" : "reply",
+          describe(last.type() == ERR ? last : first, rows));
     } catch (BufferUnderflowException unused) {
       return false;
     }
@@ -70,15 +79,21 @@ final class MysqlReplyDecoder extends WireDecoder {
   private String describe(MysqlPacket packet, List<String> rows) {
     packet.skip(1);
     if (packet.type() == ERR) {
-      return "ERROR " + packet.readUnsigned(2) + " " + packet.readRest().replaceFirst("^#(\\w{5})", "($1) ");
+      return "ERROR "
+          + packet.readUnsigned(2)
+          + " "
+          + packet.readRest().replaceFirst("^#(\\w{5})", "($1) ");
     }
     if (packet.sequence() != 1) {
       return "handshake";
     }
     if (packet.type() == OK) {
       // The reply to COM_STMT_PREPARE has a statement's id in place of the affected rows.
-      return packet.body().limit() == PREPARE_OK_BYTES ? "OK" : "OK, " + NumberText.count(packet.readLength(), "row");
+      return packet.body().limit() == PREPARE_OK_BYTES
+          ? "OK"
+          : "OK, " + NumberText.count(packet.readLength(), "row");
     }
-    return NumberText.count(rows.size(), "row") + (rows.isEmpty() ? "" : ": " + String.join(", ", rows));
+    return NumberText.count(rows.size(), "row")
+        + (rows.isEmpty() ? "" : ": " + String.join(", ", rows));
   }
 }

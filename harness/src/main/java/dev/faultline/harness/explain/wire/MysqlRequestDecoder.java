@@ -1,21 +1,21 @@
 package dev.faultline.harness.explain.wire;
 
+import dev.faultline.harness.ByteText;
 import java.math.BigDecimal;
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
+import java.nio.BufferUnderflowException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.LinkedHashMap;
-import java.nio.BufferUnderflowException;
-import java.util.Map;
 import java.util.List;
-import java.util.BitSet;
-import dev.faultline.harness.ByteText;
-import java.util.ArrayList;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * Decodes what a client sends to MySQL or MariaDB. Each execution of a prepared statement shows its SQL text and
- * parameters. See "Client/Server Protocol" in MySQL's source documentation.
+ * Decodes what a client sends to MySQL or MariaDB. Each execution of a prepared statement shows its
+ * SQL text and parameters. See "Client/Server Protocol" in MySQL's source documentation.
  */
 final class MysqlRequestDecoder extends WireDecoder {
   private static final int CLIENT_COMPRESS = 1 << 5;
@@ -39,7 +39,10 @@ final class MysqlRequestDecoder extends WireDecoder {
   /** A parameter, or quoted text, which cannot contain one. */
   private static final Pattern PARAMETER = Pattern.compile("'[^']*+'|\"[^\"]*+\"|`[^`]*+`|(\\?)");
 
-  /** A prepared statement. An execution sends the {@code types} of its parameters only if they have changed. */
+  /**
+   * A prepared statement. An execution sends the {@code types} of its parameters only if they have
+   * changed.
+   */
   private record Statement(String sql, int parameterCount, List<Integer> types) {}
 
   private final MysqlReplyDecoder server;
@@ -47,7 +50,10 @@ final class MysqlRequestDecoder extends WireDecoder {
   private int exchange;
   private boolean hasLongData;
 
-  /** Creates a decoder. {@code server} must have decoded the replies, which have the ids of statements. */
+  /**
+   * Creates a decoder. {@code server} must have decoded the replies, which have the ids of
+   * statements.
+   */
   MysqlRequestDecoder(byte[] data, MysqlReplyDecoder server, MessageDecoders decoders) {
     super(data, decoders);
     this.server = server;
@@ -60,7 +66,9 @@ final class MysqlRequestDecoder extends WireDecoder {
 
   private static boolean hasCapability(byte[] data, int flags) {
     MysqlPacket login = MysqlPacket.at(data, 0);
-    return login != null && login.body().limit() >= Integer.BYTES && (login.body().getInt() & flags) != 0;
+    return login != null
+        && login.body().limit() >= Integer.BYTES
+        && (login.body().getInt() & flags) != 0;
   }
 
   @Override
@@ -86,7 +94,8 @@ final class MysqlRequestDecoder extends WireDecoder {
     packet.skip(1);
     switch (packet.type()) {
       // With CLIENT_QUERY_ATTRIBUTES, two bytes announce that there are none.
-      case COM_QUERY -> addStatement(packet.end(), ++exchange, packet.readRest().replaceFirst("^\0\1", ""));
+      case COM_QUERY ->
+          addStatement(packet.end(), ++exchange, packet.readRest().replaceFirst("^\0\1", ""));
       case COM_STMT_PREPARE -> prepare(packet);
       case COM_STMT_EXECUTE -> {
         addStatement(packet.end(), ++exchange, executedSql(packet));
@@ -136,8 +145,11 @@ final class MysqlRequestDecoder extends WireDecoder {
     for (int type : statement.types) {
       values.add(nulls.get(values.size()) ? "NULL" : readValue(packet, type));
     }
-    return PARAMETER.matcher(statement.sql).replaceAll(match ->
-        Matcher.quoteReplacement(match.group(1) == null || values.isEmpty() ? match.group() : values.remove()));
+    return PARAMETER
+        .matcher(statement.sql)
+        .replaceAll(match ->
+            Matcher.quoteReplacement(
+                match.group(1) == null || values.isEmpty() ? match.group() : values.remove()));
   }
 
   private static String readValue(MysqlPacket packet, int type) {
@@ -149,7 +161,9 @@ final class MysqlRequestDecoder extends WireDecoder {
       case 4 -> Float.toString(packet.body().getFloat());
       case 5 -> { // DOUBLE, as which JavaScript also sends integers
         double value = packet.body().getDouble();
-        yield Double.isFinite(value) ? BigDecimal.valueOf(value).stripTrailingZeros().toPlainString() : Double.toString(value);
+        yield Double.isFinite(value)
+            ? BigDecimal.valueOf(value).stripTrailingZeros().toPlainString()
+            : Double.toString(value);
       }
       default -> "'" + ByteText.of(packet.readBytes(packet.readLength())) + "'";
     };
@@ -158,6 +172,8 @@ final class MysqlRequestDecoder extends WireDecoder {
   private static String readInteger(MysqlPacket packet, int type, int bytes) {
     long value = packet.readUnsigned(bytes);
     int spareBits = Long.SIZE - bytes * Byte.SIZE;
-    return (type & UNSIGNED) != 0 ? Long.toUnsignedString(value) : Long.toString((value << spareBits) >> spareBits);
+    return (type & UNSIGNED) != 0
+        ? Long.toUnsignedString(value)
+        : Long.toString((value << spareBits) >> spareBits);
   }
 }

@@ -22,8 +22,6 @@ final class PostgresRequestDecoder extends WireDecoder {
   /** A parameter such as {@code $1}, or a string literal, which cannot contain one. */
   private static final Pattern PARAMETER = Pattern.compile("'[^']*+'|\\$([1-9]\\d{0,4})");
 
-
-
   private record Statement(String sql, List<Integer> parameterTypes) {}
 
   private final Map<String, Statement> statements = new LinkedHashMap<>();
@@ -87,7 +85,8 @@ final class PostgresRequestDecoder extends WireDecoder {
       case 'P' -> parse(frame);
       case 'B' -> bind(frame);
       case 'E' -> { // Execute
-        addStatement(frame.end(), exchange, sqlByPortal.getOrDefault(frame.readString(), "EXECUTE"));
+        addStatement(
+            frame.end(), exchange, sqlByPortal.getOrDefault(frame.readString(), "EXECUTE"));
         hasExecutedSinceSync = true;
       }
       case 'S' -> { // Sync
@@ -146,6 +145,4 @@ final class PostgresRequestDecoder extends WireDecoder {
               return Matcher.quoteReplacement(index < count ? values.get(index) : match.group());
             }));
   }
-
-
 }

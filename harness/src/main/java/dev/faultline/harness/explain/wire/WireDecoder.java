@@ -1,13 +1,13 @@
 package dev.faultline.harness.explain.wire;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import java.util.Locale;
 import com.google.common.base.CharMatcher;
 import dev.faultline.harness.ByteText;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Decodes one direction of a connection. Any input is accepted: decoding stops at the first bytes
@@ -15,7 +15,10 @@ import java.util.Optional;
  */
 public abstract sealed class WireDecoder
     permits Http1Decoder,
-        Http2Decoder, MysqlReplyDecoder, MysqlRequestDecoder, PostgresReplyDecoder,
+        Http2Decoder,
+        MysqlReplyDecoder,
+        MysqlRequestDecoder,
+        PostgresReplyDecoder,
         PostgresRequestDecoder,
         RespDecoder,
         StreamDecoder {
@@ -36,7 +39,8 @@ public abstract sealed class WireDecoder
    */
   public record Connection(Direction fromClient, Direction fromServer, boolean isStateless) {}
 
-  private static final Pattern SQL_VERB = Pattern.compile("(?s)(?:[\\s(]|/\\*.*?\\*/|--[^\\n]*+)*+(\\w*)");
+  private static final Pattern SQL_VERB =
+      Pattern.compile("(?s)(?:[\\s(]|/\\*.*?\\*/|--[^\\n]*+)*+(\\w*)");
 
   final byte[] data;
   final MessageDecoders decoders;
@@ -76,9 +80,12 @@ public abstract sealed class WireDecoder
   private static Optional<Connection> decodeDatabaseSession(
       byte[] fromClient, byte[] fromServer, MessageDecoders decoders) {
     if (MysqlReplyDecoder.hasGreeting(fromServer)) {
-      MysqlReplyDecoder server = new MysqlReplyDecoder(fromServer, MysqlRequestDecoder.isReadable(fromClient), decoders);
+      MysqlReplyDecoder server =
+          new MysqlReplyDecoder(fromServer, MysqlRequestDecoder.isReadable(fromClient), decoders);
       Direction replies = server.decodeAll();
-      return Optional.of(new Connection(new MysqlRequestDecoder(fromClient, server, decoders).decodeAll(), replies, false));
+      return Optional.of(
+          new Connection(
+              new MysqlRequestDecoder(fromClient, server, decoders).decodeAll(), replies, false));
     }
     PostgresRequestDecoder postgres = new PostgresRequestDecoder(fromClient, decoders);
     Direction statements = postgres.decodeAll();
@@ -123,6 +130,10 @@ public abstract sealed class WireDecoder
     Matcher verb = SQL_VERB.matcher(ByteText.shorten(sql));
     String type = verb.lookingAt() ? verb.group(1).toUpperCase(Locale.ROOT) : "";
     // Connection pools test their connections with empty statements.
-    addMessageUpTo(endOffset, exchangeId, type.isEmpty() ? "EmptyQuery" : type, sql.isBlank() ? "(empty statement)" : sql);
+    addMessageUpTo(
+        endOffset,
+        exchangeId,
+        type.isEmpty() ? "EmptyQuery" : type,
+        sql.isBlank() ? "(empty statement)" : sql);
   }
 }

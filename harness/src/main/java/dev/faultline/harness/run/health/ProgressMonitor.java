@@ -52,7 +52,10 @@ public final class ProgressMonitor {
    */
   private static final Duration BACKGROUND_FAULT_TIME = Duration.ofSeconds(15);
 
-  /** How long to wait before a node at log position 0 may count as a witness, which stores no data. Every node starts at that position. */
+  /**
+   * How long to wait before a node at log position 0 may count as a witness, which stores no data.
+   * Every node starts at that position.
+   */
   private static final Duration WITNESS_TIME = Duration.ofSeconds(5);
 
   /** The run that is monitored. */
@@ -80,7 +83,10 @@ public final class ProgressMonitor {
       Duration recoveryTimeout,
       boolean checksCatchUp) {}
 
-  /** How long a write and a lagging node have been awaited; 0 until the wait exceeds the usual time of an election. */
+  /**
+   * How long a write and a lagging node have been awaited; 0 until the wait exceeds the usual time
+   * of an election.
+   */
   private record Waits(long stallNanos, long lagNanos) {
     static final Waits NONE = new Waits(0, 0);
   }
@@ -174,7 +180,10 @@ public final class ProgressMonitor {
     }
   }
 
-  /** Returns whether the check still waits for its first successful probe, or for the nodes to agree on the membership. A fault injected now could prevent both. */
+  /**
+   * Returns whether the check still waits for its first successful probe, or for the nodes to agree
+   * on the membership. A fault injected now could prevent both.
+   */
   public boolean awaitsPreconditions() {
     return isStarted && !(hasProbeSucceeded && membership.isReached());
   }

@@ -1,7 +1,5 @@
 package dev.faultline.harness.run.lifecycle;
 
-import dev.faultline.harness.run.load.HealthCommandRunner;
-import dev.faultline.workloads.commands.CommandsWorkload;
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.faults.DiskLoss;
@@ -22,6 +20,7 @@ import dev.faultline.harness.run.health.LogTail;
 import dev.faultline.harness.run.health.ProgressMonitor;
 import dev.faultline.harness.run.load.ClientLoad;
 import dev.faultline.harness.run.load.HealthClients;
+import dev.faultline.harness.run.load.HealthCommandRunner;
 import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.Scenario;
@@ -34,6 +33,7 @@ import dev.faultline.results.RunSummary.HarnessHealth;
 import dev.faultline.results.WallClockAnchor;
 import dev.faultline.results.compare.MetricsCollector;
 import dev.faultline.workloads.client.ClientFactory;
+import dev.faultline.workloads.commands.CommandsWorkload;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -246,7 +246,9 @@ public record ClusterPhase(
             recorder,
             environment,
             listener,
-            request.workload().name().equals(CommandsWorkload.NONE.name()) ? List.of(new HealthCommandRunner(cluster.nodes(), cluster::checkHealth, List.of())) : environment.commandRunners(cluster));
+            request.workload().name().equals(CommandsWorkload.NONE.name())
+                ? List.of(new HealthCommandRunner(cluster.nodes(), cluster::checkHealth, List.of()))
+                : environment.commandRunners(cluster));
     interruptions.attach(lifecycle);
     AssertionPoller assertionPoller =
         new AssertionPoller(
@@ -300,7 +302,12 @@ public record ClusterPhase(
                 ? ProgressMonitor.maxDelay(scenario.recoveryTimeout())
                 : Duration.ZERO)
         .plus(RunLifecycle.healthInterval(request))
-        .plus(request.system().ability(ComposeProject.class).map(ComposeProject::maxShutdownTime).orElse(Duration.ZERO))
+        .plus(
+            request
+                .system()
+                .ability(ComposeProject.class)
+                .map(ComposeProject::maxShutdownTime)
+                .orElse(Duration.ZERO))
         .plus(RUN_TIMEOUT_MARGIN);
   }
 

@@ -1,6 +1,5 @@
 package dev.faultline.harness.run.replay;
 
-import dev.faultline.results.text.SecretMask;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Maps;
 import dev.faultline.checkers.faults.Phase;
@@ -11,6 +10,7 @@ import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.harness.run.events.NemesisEvents;
 import dev.faultline.results.text.NumberText;
+import dev.faultline.results.text.SecretMask;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -68,11 +68,12 @@ public record Divergence(int index, @Nullable Event stored, @Nullable Event repl
         && Objects.equals(stored.key(), replayed.key())
         && Objects.equals(stored.node(), replayed.node())
         && isSameValue(valueWithoutNemesisText(stored), valueWithoutNemesisText(replayed));
-}
+  }
 
-private static boolean isSameValue(Json stored, Json replayed) {
- return stored.equals(replayed) || SecretMask.isMaskedForm(JsonWriter.toString(stored), JsonWriter.toString(replayed));
-}
+  private static boolean isSameValue(Json stored, Json replayed) {
+    return stored.equals(replayed)
+        || SecretMask.isMaskedForm(JsonWriter.toString(stored), JsonWriter.toString(replayed));
+  }
 
   private static Json valueWithoutNemesisText(Event event) {
     if (!event.isNemesis() || !(event.value() instanceof Json.Obj value)) {

@@ -1,8 +1,5 @@
 package dev.faultline.harness.run.report;
 
-import dev.faultline.checkers.commands.CommandsChecker;
-import dev.faultline.workloads.commands.CommandsWorkload;
-import dev.faultline.results.text.SecretMask;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
@@ -10,12 +7,15 @@ import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.AssertionsChecker;
+import dev.faultline.checkers.commands.CommandsChecker;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.recovery.RecoveryChecker;
 import dev.faultline.checkers.replicas.ReplicaChecker;
 import dev.faultline.checkers.replicas.StateSample;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioSequences;
+import dev.faultline.results.text.SecretMask;
+import dev.faultline.workloads.commands.CommandsWorkload;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +36,12 @@ public record CheckerSuite(
     new ScenarioSequences(scenario)
         .omitted()
         .forEach(each -> required.add("sequence " + each.label()));
-    return new CheckerSuite(scenario.workload().equals(CommandsWorkload.NAME) ? new CommandsChecker(/* expectsCommands= */ true) : checker, Checkers.generalCheckers(required), scenario.checkTime());
+    return new CheckerSuite(
+        scenario.workload().equals(CommandsWorkload.NAME)
+            ? new CommandsChecker(/* expectsCommands= */ true)
+            : checker,
+        Checkers.generalCheckers(required),
+        scenario.checkTime());
   }
 
   /**
@@ -59,16 +64,27 @@ public record CheckerSuite(
                         result.checker().equals(ReplicaChecker.NAME)
                             ? withSymptoms(result, recording)
                             : result))
-            .filter(result -> !AssertionsChecker.isEmpty(result)).map(CheckerSuite::withMaskedLines)
+            .filter(result -> !AssertionsChecker.isEmpty(result))
+            .map(CheckerSuite::withMaskedLines)
             .toList();
     return execution.complete(
         withCauseBeforeRecovery(results, recording.history()), recording.history());
   }
 
- private static CheckResult withMaskedLines(CheckResult result) {
-   List<Finding> findings = result.findings().stream().map(finding -> finding.withLines(SecretMask.OUTPUT.maskLines(finding.lines()))).toList();
-   return new CheckResult(result.checker(), result.verdict(), result.summary(), findings, result.details(), result.elapsedNanos(), result.peakBytes());
- }
+  private static CheckResult withMaskedLines(CheckResult result) {
+    List<Finding> findings =
+        result.findings().stream()
+            .map(finding -> finding.withLines(SecretMask.OUTPUT.maskLines(finding.lines())))
+            .toList();
+    return new CheckResult(
+        result.checker(),
+        result.verdict(),
+        result.summary(),
+        findings,
+        result.details(),
+        result.elapsedNanos(),
+        result.peakBytes());
+  }
 
   /**
    * Moves a violation in the nodes' sampled states ahead of a later failure to recover, which it

@@ -1,6 +1,5 @@
 package dev.faultline.harness.run.report;
 
-import dev.faultline.results.MaskedEvidence;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.RunProperties;
@@ -17,6 +16,7 @@ import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.system.file.Systems;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.FinishedRun;
+import dev.faultline.results.MaskedEvidence;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.RunResults;
 import dev.faultline.results.RunSummary;
@@ -75,7 +75,7 @@ public final class Reanalysis {
               .check(new Recording(history, directory.logs()), ExecutionCheck.read(directory));
     }
     results = new MaskedEvidence(directory).withOriginalResults(results, warnings);
-Verdict verdict = RunProperties.of(results).verdict();
+    Verdict verdict = RunProperties.of(results).verdict();
     return SimulationWarnings.restore(
         new RunReport(
             readMetadata(directory, scenario),

@@ -1,6 +1,5 @@
 package dev.faultline.harness.run.setup;
 
-import dev.faultline.workloads.rules.RulesWorkload;
 import com.google.common.base.Preconditions;
 import com.google.common.collect.Maps;
 import dev.faultline.harness.TextFile;
@@ -20,6 +19,7 @@ import dev.faultline.nemeses.fault.FaultAction;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.workloads.commands.CommandsWorkload;
+import dev.faultline.workloads.rules.RulesWorkload;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -93,7 +93,8 @@ record OptionRule(Reason refusal, Reason warning) {
           "fault-duration",
           "fault-until",
           "without",
-          "disk-model", "emulation",
+          "disk-model",
+          "emulation",
           "always");
 
   private static final List<SimulatorFault> POWER_LOSS_EFFECTS =
@@ -135,7 +136,11 @@ record OptionRule(Reason refusal, Reason warning) {
       case "heartbeat" ->
           warning(run -> alreadyRunningReason(run).or(() -> noHeartbeatReason(run.scenario())));
       case "concurrency", "clients", "rate" -> warning(run -> noClientsReason(run.scenario()));
-      case "unique-from" -> warning(run -> reasonIf(!(run.workload() instanceof RulesWorkload), "it applies only to the rules workload"));
+      case "unique-from" ->
+          warning(run ->
+              reasonIf(
+                  !(run.workload() instanceof RulesWorkload),
+                  "it applies only to the rules workload"));
       case "faults" ->
           new OptionRule(
               run ->

@@ -1,6 +1,5 @@
 package dev.faultline.harness.run.setup;
 
-import dev.faultline.harness.scenario.SystemChoice;
 import static dev.faultline.harness.scenario.Checksums.IMAGE_PREFIX;
 
 import com.google.common.collect.Maps;
@@ -16,6 +15,7 @@ import dev.faultline.harness.docker.Engine;
 import dev.faultline.harness.image.ImageReference;
 import dev.faultline.harness.scenario.Checksums;
 import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.SystemOptions;
@@ -83,7 +83,10 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
         .flatMap(role -> role.ability(LoadedCode.class).stream())
         .flatMap(code -> code.directories().stream())
         .forEach(directory -> ProgramLibraries.addClassPathEntry(directory, files));
-    request.scenario().system().file().ifPresent(files::add); if (request.scenario().system() instanceof SystemChoice.Composed composed) { files.addAll(composed.compose().composeFiles()); }
+    request.scenario().system().file().ifPresent(files::add);
+    if (request.scenario().system() instanceof SystemChoice.Composed composed) {
+      files.addAll(composed.compose().composeFiles());
+    }
     ClientProgram.of(request.system())
         .ifPresent(client -> files.addAll(filesOf(client, cluster.nodeNames())));
     request.system().ability(ComposeProject.class).stream()

@@ -205,7 +205,9 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
       return chosen;
     }
     return system
-        .rules().map(each -> each instanceof RulesWorkload rules ? rules.withFirstUnique(firstUnique) : each)
+        .rules()
+        .map(
+            each -> each instanceof RulesWorkload rules ? rules.withFirstUnique(firstUnique) : each)
         .orElseThrow(() ->
             new UserError(
                 "workload",

@@ -33,15 +33,26 @@ class DatabaseProtocolsTest {
       "+OK|>1|+news|-READONLY replica|*2|$-1|%1|+n|:-1|".replace("|", "\r\n");
 
   private static final String MYSQL_REQUESTS =
-      packet(1, "\0\2\0\0ann\0secret") + packet(0, "\3update t set a = 1") + packet(0, "\26insert into t values (?, '?', ?)")
+      packet(1, "\0\2\0\0ann\0secret")
+          + packet(0, "\3update t set a = 1")
+          + packet(0, "\26insert into t values (?, '?', ?)")
           + packet(0, "\27\7\0\0\0\0\1\0\0\0" + "\0\1\3\0\375\0" + "\376\377\377\377\2o1")
           + packet(0, "\27\7\0\0\0\0\1\0\0\0" + "\2\0" + "\5\0\0\0")
-          + packet(0, "\31\7\0\0\0") + packet(0, "\3\0\1select a from t");
+          + packet(0, "\31\7\0\0\0")
+          + packet(0, "\3\0\1select a from t");
   private static final String MYSQL_REPLIES =
-      packet(0, "\n8.4.0\0") + packet(2, "\0\0\0\2\0\0\0") + packet(1, "\0\3\0\2\0\0\0")
-          + packet(1, "\0\7\0\0\0\0\0\2\0\0\0\0") + packet(2, "\3def") + packet(3, "\3def")
-          + packet(1, "\0\1\0\2\0\0\0") + packet(1, "\377\30\4#23000null value")
-          + packet(1, "\1") + packet(2, "\3def") + packet(3, "\2-2") + packet(4, "\376\0\0\2\0");
+      packet(0, "\n8.4.0\0")
+          + packet(2, "\0\0\0\2\0\0\0")
+          + packet(1, "\0\3\0\2\0\0\0")
+          + packet(1, "\0\7\0\0\0\0\0\2\0\0\0\0")
+          + packet(2, "\3def")
+          + packet(3, "\3def")
+          + packet(1, "\0\1\0\2\0\0\0")
+          + packet(1, "\377\30\4#23000null value")
+          + packet(1, "\1")
+          + packet(2, "\3def")
+          + packet(3, "\2-2")
+          + packet(4, "\376\0\0\2\0");
 
   private static String packet(int sequence, String body) {
     return (char) body.length() + "\0\0" + (char) sequence + body;
@@ -91,11 +102,23 @@ class DatabaseProtocolsTest {
   void mysqlStatementsShowTheirTextAndParameters() {
     WireDecoder.Connection decoded = decode(MYSQL_REQUESTS, MYSQL_REPLIES);
 
-    assertThat(texts(decoded.fromClient())).containsExactly("0 Startup: login", "1 update t set a = 1",
-        "2 Prepare: insert into t values (?, '?', ?)", "3 insert into t values (-2, '?', 'o1')",
-        "4 insert into t values (5, '?', NULL)", "5 select a from t");
-    assertThat(texts(decoded.fromServer())).containsExactly("0 handshake", "0 handshake", "1 OK, 3 rows", "2 OK",
-        "3 OK, 1 row", "4 ERROR 1048 (23000) null value", "5 1 row: \\x02-2");
+    assertThat(texts(decoded.fromClient()))
+        .containsExactly(
+            "0 Startup: login",
+            "1 update t set a = 1",
+            "2 Prepare: insert into t values (?, '?', ?)",
+            "3 insert into t values (-2, '?', 'o1')",
+            "4 insert into t values (5, '?', NULL)",
+            "5 select a from t");
+    assertThat(texts(decoded.fromServer()))
+        .containsExactly(
+            "0 handshake",
+            "0 handshake",
+            "1 OK, 3 rows",
+            "2 OK",
+            "3 OK, 1 row",
+            "4 ERROR 1048 (23000) null value",
+            "5 1 row: \\x02-2");
   }
 
   @Test

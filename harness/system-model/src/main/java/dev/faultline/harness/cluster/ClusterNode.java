@@ -1,6 +1,5 @@
 package dev.faultline.harness.cluster;
 
-import java.time.Duration;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.nemeses.ClockReading;
@@ -10,6 +9,7 @@ import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.DiskState;
 import dev.faultline.nemeses.NodeCondition;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -23,6 +23,7 @@ import java.util.Set;
 
 /**
  * A parsed Docker Compose file: its services, and Faultline's settings under {@code x-faultline}.
+ *
  * @param path the file that {@code --system} names
  * @param composeFiles the files that define the services
  * @param name the name of the system
@@ -32,7 +33,9 @@ import java.util.Set;
  * @param warnings messages about settings that have no effect
  */
 public record ComposeFile(
-    Path path, List<Path> composeFiles, String name,
+    Path path,
+    List<Path> composeFiles,
+    String name,
     Map<String, Service> services,
     List<ServiceGroup> groups,
     YamlNode.Mapping settings,
@@ -45,7 +48,7 @@ public record ComposeFile(
   public static final String TEST_COMMANDS_DIRECTORY = "/opt/antithesis/test/v1";
 
   private static final String SERVICES_KEY = "services";
-  
+
   private static final String SETUP_COMPLETE_KEY = "setup-complete";
   private static final String CLIENTS_KEY = "clients";
   private static final String ROLES_KEY = "roles";
@@ -63,16 +66,16 @@ public record ComposeFile(
      * commands}.
      */
     boolean hasTestCommands(Service service);
-
-    
   }
 
   /**
-   * Like {@link #read}, for the parsed {@code content} of a file. Returns empty if it has neither {@code services} nor {@code compose}.
+   * Like {@link #read}, for the parsed {@code content} of a file. Returns empty if it has neither
+   * {@code services} nor {@code compose}.
    */
   public static Optional<ComposeFile> readIfCompose(
       Path file, YamlNode content, List<String> variableAssignments) throws IOException {
-    return content instanceof YamlNode.Mapping keys && (keys.value(SERVICES_KEY).isPresent() || keys.value(ComposeSources.KEY).isPresent())
+    return content instanceof YamlNode.Mapping keys
+            && (keys.value(SERVICES_KEY).isPresent() || keys.value(ComposeSources.KEY).isPresent())
         ? Optional.of(of(file, keys, variableAssignments))
         : Optional.empty();
   }
@@ -90,7 +93,11 @@ public record ComposeFile(
     return of(file, YamlNode.read(file).mapping("a Compose file", List.of()), variableAssignments);
   }
 
-  private static ComposeFile of(Path file, YamlNode.Mapping fileContent, List<String> variableAssignments) throws IOException { ComposeSources sources = ComposeSources.read(file, fileContent); YamlNode.Mapping content = sources.merged();
+  private static ComposeFile of(
+      Path file, YamlNode.Mapping fileContent, List<String> variableAssignments)
+      throws IOException {
+    ComposeSources sources = ComposeSources.read(file, fileContent);
+    YamlNode.Mapping content = sources.merged();
     for (YamlNode.Entry service :
         content.childMapping(SERVICES_KEY, List.of()).entries().values()) {
       if (service.value() instanceof YamlNode.Mapping keys && keys.value("program").isPresent()) {
@@ -116,7 +123,8 @@ public record ComposeFile(
     Variables variables =
         new Variables(Map.of(PROJECT_VARIABLE, project), warnings)
             .withDefaults(environment.values());
-    YamlNode.Mapping settings = sources.interpolatedSettings(variables); NetworkReader networks =
+    YamlNode.Mapping settings = sources.interpolatedSettings(variables);
+    NetworkReader networks =
         new NetworkReader(project, interpolatedSection(content, "networks", variables), warnings);
     MountReader volumes =
         new MountReader(directory, interpolatedSection(content, "volumes", variables), warnings);
@@ -133,7 +141,8 @@ public record ComposeFile(
         services(content, settings, new ServiceDefinitions(sources, variables), reader, groups);
     networks.warnOfUnusedSubnets();
     return new ComposeFile(
-        file, sources.files(),
+        file,
+        sources.files(),
         project.isEmpty() ? "services" : project,
         services,
         groups,
@@ -153,7 +162,9 @@ public record ComposeFile(
 
   /** Returns the containers of the active services, and adds these services to {@code groups}. */
   private static Map<String, Service> services(
-      YamlNode.Mapping content, YamlNode.Mapping settings, ServiceDefinitions definitions,
+      YamlNode.Mapping content,
+      YamlNode.Mapping settings,
+      ServiceDefinitions definitions,
       ServiceReader reader,
       List<ServiceGroup> groups)
       throws IOException {
@@ -175,7 +186,7 @@ public record ComposeFile(
         inactive.add(name);
       }
     }
-    
+
     Set<String> clients = clients(settings, active.keySet());
     checkRoles(settings, Sets.union(active.keySet(), inactive), clients);
     Dependencies dependencies = new Dependencies(containers, inactive, reader.warnings());
@@ -192,7 +203,12 @@ public record ComposeFile(
               hasClients));
       Map<String, Integer> ports = portsByName(hasClients ? settings : roleKeys(settings, name));
       for (Service declared : reader.read(name, config, dependencies.of(name, config), ports)) {
-Service service = declared.image().clientPort() > 0 ? declared : Database.ofQueried(settings, groups.getLast(), declared).map(database -> declared.withPort(database.defaultPort())).orElse(declared);
+        Service service =
+            declared.image().clientPort() > 0
+                ? declared
+                : Database.ofQueried(settings, groups.getLast(), declared)
+                    .map(database -> declared.withPort(database.defaultPort()))
+                    .orElse(declared);
         if (services.put(service.name(), service) != null) {
           throw config.error(
               "'" + service.name() + "' names both a service and a replica; rename the service");

@@ -94,9 +94,15 @@ public record ComposeProject(
     return service(container).stopGracePeriod();
   }
 
-  /** Returns how long the shutdowns of a run can take: for an upgrade, a rollback and another upgrade. */
+  /**
+   * Returns how long the shutdowns of a run can take: for an upgrade, a rollback and another
+   * upgrade.
+   */
   public Duration maxShutdownTime() {
-    return services.values().stream().map(Service::stopGracePeriod).reduce(Duration.ZERO, Duration::plus).multipliedBy(3);
+    return services.values().stream()
+        .map(Service::stopGracePeriod)
+        .reduce(Duration.ZERO, Duration::plus)
+        .multipliedBy(3);
   }
 
   Service service(String container) {

@@ -1,16 +1,16 @@
 package dev.faultline.harness.compose;
 
-import java.util.List;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
- * Runs a container's health check ahead of its schedule. After a pause or a restart, the engine does
- * not call a container healthy until its next check, which can be minutes away. That delay must not
- * count as the system's recovery time. Thread-safe.
+ * Runs a container's health check ahead of its schedule. After a pause or a restart, the engine
+ * does not call a container healthy until its next check, which can be minutes away. That delay
+ * must not count as the system's recovery time. Thread-safe.
  */
 public final class HealthRecheck {
   /** A check that the engine runs at least this often is left to it. */
@@ -30,7 +30,9 @@ public final class HealthRecheck {
     this.endNanos = clockNanos.getAsLong() - PAUSE.toNanos();
   }
 
-  /** Returns the command line of a {@code test} that starts with {@code CMD} or {@code CMD-SHELL}. */
+  /**
+   * Returns the command line of a {@code test} that starts with {@code CMD} or {@code CMD-SHELL}.
+   */
   public static List<String> commandLine(List<String> test) {
     List<String> words = new ArrayList<>(test);
     if (words.removeFirst().equals("CMD-SHELL")) {
@@ -47,7 +49,8 @@ public final class HealthRecheck {
   }
 
   /**
-   * Returns whether a recent check has passed, and starts another if it is due. Does not wait for it.
+   * Returns whether a recent check has passed, and starts another if it is due. Does not wait for
+   * it.
    *
    * @param interval the engine's interval; zero for its default
    */
@@ -59,7 +62,10 @@ public final class HealthRecheck {
     if (!isRunning && ageNanos >= PAUSE.toNanos()) {
       isRunning = true;
       int startedIn = generation;
-      var unused = check.get().whenComplete((passed, failure) -> finish(startedIn, failure == null && passed));
+      var unused =
+          check
+              .get()
+              .whenComplete((passed, failure) -> finish(startedIn, failure == null && passed));
     }
     return hasPassed && ageNanos < MAX_RESULT_AGE.toNanos();
   }

@@ -44,7 +44,7 @@ record Isolation(boolean hostAccess, long maxCopyBytes) {
       throw mount.error(
           (isSpecialFile(path) ? path + " is a socket, pipe or device" : path + " is a system path")
               + " and cannot be copied for the run. Remove the mount, or put the service in an inactive profile."
- + " With --cluster docker only, you can also mount it read-only, or allow the service to"
+              + " With --cluster docker only, you can also mount it read-only, or allow the service to"
               + " change it by adding 'x-faultline: {host-access: true}' to the service");
     }
     return true;

@@ -110,7 +110,9 @@ final class NetworkReader {
   /** The run's bridge can stand in for Docker's default one, but not for a shared namespace. */
   private void checkMode(YamlNode.Text mode) {
     if (!List.of("bridge", "default").contains(mode.value())) {
-      throw mode.error("'network_mode' is not supported with '%s', because network faults need an address for each service. Remove the key, and connect to other services by name instead of localhost".formatted(mode.value()));
+      throw mode.error(
+          "'network_mode' is not supported with '%s', because network faults need an address for each service. Remove the key, and connect to other services by name instead of localhost"
+              .formatted(mode.value()));
     }
     warnings.ignore(mode.location(), "network_mode");
   }

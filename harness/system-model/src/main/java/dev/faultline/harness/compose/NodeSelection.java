@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Infers which services are nodes, that is, targets of fault injection. Jobs and services with test commands are not.
- * This is a guess, so the result of a run names the services that were left out.
+ * Infers which services are nodes, that is, targets of fault injection. Jobs and services with test
+ * commands are not. This is a guess, so the result of a run names the services that were left out.
  */
 record NodeSelection(Collection<Service> services, ComposeFile.Images images) {
 
   List<String> nodes() {
     List<Service> longRunning = without(List.copyOf(services), this::isJob);
-    
+
     return without(longRunning, this::hasTestCommands).stream().map(Service::name).toList();
   }
 
@@ -32,8 +32,6 @@ record NodeSelection(Collection<Service> services, ComposeFile.Images images) {
         || services.stream()
             .anyMatch(other -> other.startsAfter().get(service.name()) == Milestone.COMPLETED);
   }
-
-  
 
   private boolean hasTestCommands(Service service) {
     return service.mountsTestCommands() || images.hasTestCommands(service);

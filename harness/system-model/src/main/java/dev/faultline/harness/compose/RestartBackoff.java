@@ -1,16 +1,21 @@
 package dev.faultline.harness.compose;
 
-import dev.faultline.harness.system.Emulation;
-import java.util.function.LongSupplier;
-import java.util.Optional;
 import com.google.common.collect.Comparators;
+import dev.faultline.harness.system.Emulation;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.LongSupplier;
 
-/** Decides whether and when one container is restarted, as Docker's restart manager does. Thread-safe. */
+/**
+ * Decides whether and when one container is restarted, as Docker's restart manager does.
+ * Thread-safe.
+ */
 public final class RestartBackoff {
   private static final Duration FIRST_DELAY = Duration.ofMillis(100);
 
-  /** Docker goes up to a minute. Such a wait would use up the time in which the system must recover. */
+  /**
+   * Docker goes up to a minute. Such a wait would use up the time in which the system must recover.
+   */
   private static final Duration MAX_DELAY = Duration.ofMillis(3_200);
 
   /** A container that ran for this long gets the first delay again. */
@@ -32,7 +37,10 @@ public final class RestartBackoff {
     this.clockNanos = clockNanos;
   }
 
-  /** Records a start. One that the policy did not ask for resets the attempts, like {@code docker start}. */
+  /**
+   * Records a start. One that the policy did not ask for resets the attempts, like {@code docker
+   * start}.
+   */
   public synchronized void started() {
     if (!isRestarting && emulation != Emulation.V1) {
       attempts = 0;
@@ -41,12 +49,18 @@ public final class RestartBackoff {
     startNanos = clockNanos.getAsLong();
   }
 
-  /** Records an exit that Faultline did not cause. Returns the time until the restart, if there is one. */
+  /**
+   * Records an exit that Faultline did not cause. Returns the time until the restart, if there is
+   * one.
+   */
   public synchronized Optional<Duration> exited(int code) {
     if (!policy.restarts(code, attempts)) {
       return Optional.empty();
     }
-    delay = attempts == 0 || clockNanos.getAsLong() - startNanos >= RESET_UPTIME.toNanos() ? FIRST_DELAY : Comparators.min(delay.multipliedBy(2), MAX_DELAY);
+    delay =
+        attempts == 0 || clockNanos.getAsLong() - startNanos >= RESET_UPTIME.toNanos()
+            ? FIRST_DELAY
+            : Comparators.min(delay.multipliedBy(2), MAX_DELAY);
     attempts++;
     isRestarting = true;
     return Optional.of(policy.delay().orElse(emulation == Emulation.V1 ? V1_DELAY : delay));

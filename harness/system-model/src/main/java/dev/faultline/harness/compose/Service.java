@@ -1,9 +1,9 @@
 package dev.faultline.harness.compose;
 
-import java.time.Duration;
 import dev.faultline.harness.cluster.ClusterNode.Milestone;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.Launch;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -117,19 +117,33 @@ public record Service(
     return reference.replaceFirst("(:[^:/]*)?(@.*)?$", "");
   }
 
-  Service withPort(int port) { return with(new ContainerImage(image.reference(), image.recipe(), image.entryPoint(), port, image.peerPort(), port, image.dataDirectory())); }
+  Service withPort(int port) {
+    return with(
+        new ContainerImage(
+            image.reference(),
+            image.recipe(),
+            image.entryPoint(),
+            port,
+            image.peerPort(),
+            port,
+            image.dataDirectory()));
+  }
 
-/** Returns a copy of this service that uses the image {@code reference}. */
+  /** Returns a copy of this service that uses the image {@code reference}. */
   Service of(String reference) {
-    return with(new ContainerImage(reference,
+    return with(
+        new ContainerImage(
+            reference,
             image.recipe(),
             image.entryPoint(),
             image.clientPort(),
             image.peerPort(),
             image.metricsPort(),
-            image.dataDirectory())); }
+            image.dataDirectory()));
+  }
 
-private Service with(ContainerImage other) { return new Service(
+  private Service with(ContainerImage other) {
+    return new Service(
         name, other, mayPull, launch, settings, mounts, files, network, startsAfter, restart, role);
   }
 }

@@ -1,7 +1,5 @@
 package dev.faultline.harness.compose;
 
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import dev.faultline.harness.TextFile;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.YamlNode.Entry;
@@ -17,8 +15,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Produces the complete definition of a service: it interpolates variables, resolves {@code
@@ -45,28 +45,40 @@ final class ServiceDefinitions {
   private final Path mainFile;
   private final Variables variables;
 
-/** The {@code services} of the main file, and of those that override it. */
-private final List<Mapping> sections;
+  /** The {@code services} of the main file, and of those that override it. */
+  private final List<Mapping> sections;
 
   private final Map<Path, Mapping> servicesByFile = new LinkedHashMap<>();
 
-  ServiceDefinitions(ComposeSources sources, Variables variables) { this.mainFile = sources.files().getFirst().toAbsolutePath().normalize(); this.variables = variables;
-this.sections = sources.contents().stream().map(each -> each.childMapping("services", List.of())).toList(); servicesByFile.put(mainFile, sections.getFirst()); }
+  ServiceDefinitions(ComposeSources sources, Variables variables) {
+    this.mainFile = sources.files().getFirst().toAbsolutePath().normalize();
+    this.variables = variables;
+    this.sections =
+        sources.contents().stream().map(each -> each.childMapping("services", List.of())).toList();
+    servicesByFile.put(mainFile, sections.getFirst());
+  }
 
   /** Returns the definition of the project's service {@code name}. */
   Mapping resolve(Text name) throws IOException {
     Mapping service = null;
-for (Mapping section : sections) { if (section.value(name.value()).isPresent()) { service = resolve(mainFile, section, name, service, 0); } }
-return Objects.requireNonNull(service, name.value());
+    for (Mapping section : sections) {
+      if (section.value(name.value()).isPresent()) {
+        service = resolve(mainFile, section, name, service, 0);
+      }
+    }
+    return Objects.requireNonNull(service, name.value());
   }
 
   private Mapping resolve(Path file, Text name, int extendsDepth) throws IOException {
     if (extendsDepth > MAX_EXTENDS_DEPTH) {
       throw name.error(name.value() + " extends itself; remove the cycle from 'extends'");
     }
-    return resolve(file, loadServicesOf(file, name), name, null, extendsDepth); }
+    return resolve(file, loadServicesOf(file, name), name, null, extendsDepth);
+  }
 
-private Mapping resolve(Path file, Mapping services, Text name, @Nullable Mapping overridden, int extendsDepth) throws IOException {
+  private Mapping resolve(
+      Path file, Mapping services, Text name, @Nullable Mapping overridden, int extendsDepth)
+      throws IOException {
     YamlNode rawDefinition =
         services
             .value(name.value())
@@ -87,8 +99,10 @@ private Mapping resolve(Path file, Mapping services, Text name, @Nullable Mappin
         parent == null || parent.style() == Style.NULL
             ? new Mapping(service.location(), Map.of())
             : resolveExtendedService(file, parent.value(), extendsDepth);
-    if (overridden != null) { base = new Mapping(overridden.location(), merge("", overridden, base)); }
-Map<String, Entry> merged = merge("", base, new Mapping(service.location(), declared));
+    if (overridden != null) {
+      base = new Mapping(overridden.location(), merge("", overridden, base));
+    }
+    Map<String, Entry> merged = merge("", base, new Mapping(service.location(), declared));
     merged.values().removeIf(entry -> entry.style() == Style.NULL);
     return new Mapping(service.location(), merged);
   }

@@ -91,10 +91,14 @@ final class ServiceRoles {
         clients.abilities().without(TlsSupport.class).with(project).with(roleQueries));
   }
 
-  private YamlNode.Mapping supportingKeys(ServiceGroup group) { YamlNode.Mapping keys = ComposeFile.roleKeys(file.settings(), group.name());
- return Database.ofQueried(file.settings(), group, firstReplica(group)).map(database -> database.addTo(keys)).orElse(keys); }
+  private YamlNode.Mapping supportingKeys(ServiceGroup group) {
+    YamlNode.Mapping keys = ComposeFile.roleKeys(file.settings(), group.name());
+    return Database.ofQueried(file.settings(), group, firstReplica(group))
+        .map(database -> database.addTo(keys))
+        .orElse(keys);
+  }
 
-private Service firstReplica(ServiceGroup group) {
+  private Service firstReplica(ServiceGroup group) {
     return project.service(group.containers().getFirst());
   }
 

@@ -1,35 +1,51 @@
 package dev.faultline.harness.compose;
 
-import java.util.Comparator;
-import java.nio.file.Path;
-import java.util.Optional;
 import dev.faultline.harness.cluster.ClusterNode.Milestone;
+import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Determines which containers use each volume or host path, and on whose disk it is in a simulation. */
+/**
+ * Determines which containers use each volume or host path, and on whose disk it is in a
+ * simulation.
+ */
 public record SharedVolumes(Map<String, Service> services) {
   /** Returns whether the files of {@code mount} must also appear in another mount. */
   public boolean isShared(ServiceMount mount) {
-    return overlapping(mount).count() > 1 && !(mount.isHostData() && overlapping(mount).allMatch(ServiceMount::readOnly));
+    return overlapping(mount).count() > 1
+        && !(mount.isHostData() && overlapping(mount).allMatch(ServiceMount::readOnly));
   }
 
   /** Returns the outermost mounted host path that contains the source of {@code bind}. */
   public Path rootOf(ServiceMount bind) {
-    return overlapping(bind).map(other -> Path.of(other.source())).min(Comparator.comparingInt(Path::getNameCount)).orElseThrow();
+    return overlapping(bind)
+        .map(other -> Path.of(other.source()))
+        .min(Comparator.comparingInt(Path::getNameCount))
+        .orElseThrow();
   }
 
-  /** Returns a name for the copy of {@link #rootOf}, which no volume can have. It does not depend on where the project is. */
+  /**
+   * Returns a name for the copy of {@link #rootOf}, which no volume can have. It does not depend on
+   * where the project is.
+   */
   public String copyName(ServiceMount bind) {
     return "@" + allMounts().map(ServiceMount::source).toList().indexOf(rootOf(bind).toString());
   }
 
-  /** Returns whether {@code mount} puts its files on the disk of {@code service}. Of nested binds, the outermost does. */
+  /**
+   * Returns whether {@code mount} puts its files on the disk of {@code service}. Of nested binds,
+   * the outermost does.
+   */
   public boolean hasDiskFaults(ServiceMount mount, Service service) {
     return lastWriters(mount).equals(List.of(service.name()))
-        && (!mount.isHostData() || writableMounts(mount, service).min(Comparator.comparingInt(other -> other.source().length())).equals(Optional.of(mount)));
+        && (!mount.isHostData()
+            || writableMounts(mount, service)
+                .min(Comparator.comparingInt(other -> other.source().length()))
+                .equals(Optional.of(mount)));
   }
 
   /**

@@ -1,25 +1,27 @@
 package dev.faultline.harness.compose;
 
-import java.util.Set;
-import java.util.LinkedHashSet;
-import java.nio.file.Path;
 import com.google.common.net.InetAddresses;
 import dev.faultline.harness.UserError;
-
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds the settings of a Compose file that the simulator cannot apply. One without which a run is impossible is refused. The others get a warning, unless the file lists them under {@value #IGNORE_KEY}.
+ * Finds the settings of a Compose file that the simulator cannot apply. One without which a run is
+ * impossible is refused. The others get a warning, unless the file lists them under {@value
+ * #IGNORE_KEY}.
  */
 public final class SimulationLimits {
   static final String IGNORE_KEY = "ignore-in-simulation";
 
   /**
-   * The container settings that work in simulation. A key that is added later gets a warning until it is listed here.
+   * The container settings that work in simulation. A key that is added later gets a warning until
+   * it is listed here.
    */
   private static final List<ContainerSettings.Key<?>> SUPPORTED =
       List.of(
@@ -68,8 +70,6 @@ public final class SimulationLimits {
   private static final Pattern USABLE_NAME =
       Pattern.compile("(?!(harness|commands|volumes\\.d|.*\\.(output|program))$)\\w[\\w.-]*");
 
-  
-
   private final ComposeProject project;
 
   /** Describes the {@link #IGNORABLE} settings that the file uses without listing them. */
@@ -91,9 +91,14 @@ public final class SimulationLimits {
     SimulationLimits limits = new SimulationLimits(project);
     project.services().values().forEach(limits::checkService);
     if (!limits.volumesWithSeveralWriters.isEmpty()) {
-      limits.add(SHARED_VOLUME_FAULTS, "disk faults on mounts with several writers (%s)".formatted(String.join(", ", limits.volumesWithSeveralWriters)));
+      limits.add(
+          SHARED_VOLUME_FAULTS,
+          "disk faults on mounts with several writers (%s)"
+              .formatted(String.join(", ", limits.volumesWithSeveralWriters)));
     }
-    return limits.found.isEmpty() ? Optional.empty() : Optional.of("the simulator does not apply " + String.join(", ", limits.found));
+    return limits.found.isEmpty()
+        ? Optional.empty()
+        : Optional.of("the simulator does not apply " + String.join(", ", limits.found));
   }
 
   private void checkService(Service service) {
@@ -104,12 +109,12 @@ public final class SimulationLimits {
     }
     for (ContainerSettings.Key<?> key : UNSUPPORTED) {
       if (settings.get(key).filter(value -> !value.equals(false)).isPresent()) {
-        addKey( key.name());
+        addKey(key.name());
       }
     }
     if (!settings.get(ContainerSettings.SECURITY_OPT).orElse(List.of()).stream()
         .allMatch(SUPPORTED_SECURITY_OPTION.asMatchPredicate())) {
-      addKey( ContainerSettings.SECURITY_OPT.name());
+      addKey(ContainerSettings.SECURITY_OPT.name());
     }
     if (!settings.get(ContainerSettings.TMPFS).orElse(Map.of()).values().stream()
         .allMatch(String::isEmpty)) {
@@ -121,7 +126,7 @@ public final class SimulationLimits {
 
   private void checkNetwork(Service service) {
     if (!service.network().domainName().isEmpty()) {
-      addKey( DOMAIN_NAME);
+      addKey(DOMAIN_NAME);
     }
     for (String entry : service.network().extraHosts()) {
       String address = entry.substring(entry.indexOf(':') + 1);
@@ -151,7 +156,10 @@ public final class SimulationLimits {
               "Mount a directory instead");
       case HOST_RESOURCE ->
           throw refusal(
-              service, "volumes", "access to the host's " + mount.source(), "Remove the mount, put the service in an inactive profile");
+              service,
+              "volumes",
+              "access to the host's " + mount.source(),
+              "Remove the mount, put the service in an inactive profile");
     }
   }
 
@@ -161,7 +169,10 @@ public final class SimulationLimits {
     }
     List<String> writers = new SharedVolumes(project.services()).lastWriters(mount);
     if (!mount.readOnly() && writers.size() > 1) {
-      volumesWithSeveralWriters.add(mount.isHostData() ? String.valueOf(Path.of(mount.source()).getFileName()) : mount.source());
+      volumesWithSeveralWriters.add(
+          mount.isHostData()
+              ? String.valueOf(Path.of(mount.source()).getFileName())
+              : mount.source());
     }
   }
 

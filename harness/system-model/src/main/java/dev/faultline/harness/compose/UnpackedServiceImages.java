@@ -41,8 +41,6 @@ public record UnpackedServiceImages(ImageResolver images) implements ComposeFile
     }
   }
 
-  
-
   @Override
   public boolean hasTestCommands(Service service) {
     try {

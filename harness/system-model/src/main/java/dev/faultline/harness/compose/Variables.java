@@ -1,14 +1,14 @@
 package dev.faultline.harness.compose;
 
-import java.util.function.UnaryOperator;
-import java.util.Locale;
-import java.util.function.Function;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -24,7 +24,7 @@ record Variables(Map<String, String> values, Warnings warnings) {
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
   private static final Pattern SETTINGS_REFERENCE = Pattern.compile("(\\$?)\\$\\{(" + NAME + ")");
-private static final Pattern REFERENCE_BODY =
+  private static final Pattern REFERENCE_BODY =
       Pattern.compile("(" + NAME + ")(?:(:?[-?+])(.*))?", Pattern.DOTALL);
 
   /** Returns the union of these variables and {@code defaults}, with these taking precedence. */
@@ -35,34 +35,52 @@ private static final Pattern REFERENCE_BODY =
   }
 
   /** Returns {@code node} with variables interpolated in all values, but not in keys. */
-  YamlNode interpolate(YamlNode node) { return mapValues(node, text -> interpolate(text.value(), text.location())); }
-
-/**
- * Interpolates Faultline's own settings. They contain shell scripts, SQL and templates, in which {@code $1}, {@code $$} and {@code ${amount}} have other meanings. A reference therefore needs braces, and a name that is set or in capitals.
- *
- * @param escape is applied to each inserted value
- */
-YamlNode interpolateSettings(YamlNode node, UnaryOperator<String> escape) {
- return mapValues(node, text -> {
-  StringBuilder result = new StringBuilder();
-  Matcher start = SETTINGS_REFERENCE.matcher(text.value());
-  int position = 0;
-  while (start.find(position)) {
-    result.append(text.value(), position, start.start());
-    String name = start.group(2);
-    int end = closingBrace(text.value(), start.start(2));
-    position = start.end();
-    if (end < 0 || !(values.containsKey(name) || name.equals(name.toUpperCase(Locale.ROOT)))) { result.append(start.group()); }
-    else if (!start.group(1).isEmpty()) { result.append(start.group().substring(1)); }
-    else { position = end + 1; result.append(escape.apply(interpolate(text.value().substring(start.start(), position), text.location()))); }
+  YamlNode interpolate(YamlNode node) {
+    return mapValues(node, text -> interpolate(text.value(), text.location()));
   }
-  return result + text.value().substring(position); }); }
 
-private static YamlNode mapValues(YamlNode node, Function<YamlNode.Text, String> function) { return switch (node) {
-      case YamlNode.Text text ->
-          new YamlNode.Text(text.location(), function.apply(text));
+  /**
+   * Interpolates Faultline's own settings. They contain shell scripts, SQL and templates, in which
+   * {@code $1}, {@code $$} and {@code ${amount}} have other meanings. A reference therefore needs
+   * braces, and a name that is set or in capitals.
+   *
+   * @param escape is applied to each inserted value
+   */
+  YamlNode interpolateSettings(YamlNode node, UnaryOperator<String> escape) {
+    return mapValues(
+        node,
+        text -> {
+          StringBuilder result = new StringBuilder();
+          Matcher start = SETTINGS_REFERENCE.matcher(text.value());
+          int position = 0;
+          while (start.find(position)) {
+            result.append(text.value(), position, start.start());
+            String name = start.group(2);
+            int end = closingBrace(text.value(), start.start(2));
+            position = start.end();
+            if (end < 0
+                || !(values.containsKey(name) || name.equals(name.toUpperCase(Locale.ROOT)))) {
+              result.append(start.group());
+            } else if (!start.group(1).isEmpty()) {
+              result.append(start.group().substring(1));
+            } else {
+              position = end + 1;
+              result.append(
+                  escape.apply(
+                      interpolate(
+                          text.value().substring(start.start(), position), text.location())));
+            }
+          }
+          return result + text.value().substring(position);
+        });
+  }
+
+  private static YamlNode mapValues(YamlNode node, Function<YamlNode.Text, String> function) {
+    return switch (node) {
+      case YamlNode.Text text -> new YamlNode.Text(text.location(), function.apply(text));
       case YamlNode.Items(String location, List<YamlNode> items) ->
-          new YamlNode.Items(location, items.stream().map(item -> mapValues(item, function)).toList());
+          new YamlNode.Items(
+              location, items.stream().map(item -> mapValues(item, function)).toList());
       case YamlNode.Mapping(String location, Map<String, YamlNode.Entry> entries) -> {
         Map<String, YamlNode.Entry> result = new LinkedHashMap<>();
         entries.forEach((key, entry) -> {

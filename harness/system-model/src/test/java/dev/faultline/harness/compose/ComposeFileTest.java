@@ -115,7 +115,7 @@ class ComposeFileTest {
     assertThat(read(flat).nodes(UNSEEN)).containsExactly("a", "b", "tests");
     assertThat(read(flat).nodes(images("two"))).containsExactly("a", "b");
     String follower = "services: {a: {image: one}, b: {image: one, depends_on: [a]}}";
-    
+
     assertThat(read(follower).nodes(UNSEEN)).containsExactly("a", "b");
     assertThat(read(follower).nodes(images("one"))).containsExactly("a", "b");
     String mounted =
@@ -333,7 +333,9 @@ class ComposeFileTest {
         Optional.of(image));
   }
 
-private static ComposeFile.Images images(String withCommands) { return service -> service.image().reference().equals(withCommands); }
+  private static ComposeFile.Images images(String withCommands) {
+    return service -> service.image().reference().equals(withCommands);
+  }
 
   @Test
   void onlyTheServicesUnderClientsGetClientsAndTheirPort() throws Exception {

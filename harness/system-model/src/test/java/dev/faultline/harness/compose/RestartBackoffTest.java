@@ -1,19 +1,24 @@
 package dev.faultline.harness.compose;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.List;
+
+import dev.faultline.harness.system.Emulation;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import dev.faultline.harness.system.Emulation;
-import java.util.ArrayList;
 
 class RestartBackoffTest {
   private long nowNanos;
 
   /** Returns the delay after each uptime, or -1 if the policy gives up. */
   private List<Long> delaysMillis(Emulation emulation, int maxAttempts, int... uptimesSeconds) {
-    RestartBackoff backoff = new RestartBackoff(new RestartPolicy(RestartPolicy.Condition.ON_FAILURE, maxAttempts, Optional.empty()), emulation, () -> nowNanos);
+    RestartBackoff backoff =
+        new RestartBackoff(
+            new RestartPolicy(RestartPolicy.Condition.ON_FAILURE, maxAttempts, Optional.empty()),
+            emulation,
+            () -> nowNanos);
     List<Long> delays = new ArrayList<>();
     for (int uptime : uptimesSeconds) {
       backoff.started();
@@ -25,7 +30,8 @@ class RestartBackoffTest {
 
   @Test
   void theDelayDoublesUntilTheContainerStaysUp() {
-    assertThat(delaysMillis(Emulation.LATEST, 0, 0, 9, 0, 0, 0, 0, 0, 10)).containsExactly(100L, 200L, 400L, 800L, 1_600L, 3_200L, 3_200L, 100L);
+    assertThat(delaysMillis(Emulation.LATEST, 0, 0, 9, 0, 0, 0, 0, 0, 10))
+        .containsExactly(100L, 200L, 400L, 800L, 1_600L, 3_200L, 3_200L, 100L);
   }
 
   @Test

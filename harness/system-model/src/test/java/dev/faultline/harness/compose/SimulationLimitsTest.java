@@ -53,7 +53,8 @@ class SimulationLimitsTest {
       throws IOException {
     String services = "a: {image: a, " + setting + "}";
 
-    assertThat(SimulationLimits.check(read(services, "")).orElseThrow()).startsWith("the simulator does not apply ");
+    assertThat(SimulationLimits.check(read(services, "")).orElseThrow())
+        .startsWith("the simulator does not apply ");
     assertThat(SimulationLimits.check(read(services, names))).isEmpty();
   }
 
@@ -79,14 +80,21 @@ class SimulationLimitsTest {
 
   @Test
   void nestedBindsShareOneCopyOnTheDiskOfTheirOnlyWriter() throws IOException {
-    ComposeProject project = read("a: {image: a, volumes: ['./x/y/z:/z', './x/y:/y', './x/c:/c:ro']}, b: {image: a, network_mode: bridge, volumes: ['./x:/x:ro']}", "");
+    ComposeProject project =
+        read(
+            "a: {image: a, volumes: ['./x/y/z:/z', './x/y:/y', './x/c:/c:ro']}, b: {image: a, network_mode: bridge, volumes: ['./x:/x:ro']}",
+            "");
     SharedVolumes volumes = new SharedVolumes(project.services());
     Service writer = project.service("a");
 
     assertThat(SimulationLimits.check(project)).isEmpty();
     assertThat(writer.mounts()).map(volumes::isShared).containsExactly(true, true, false);
-    assertThat(writer.mounts()).map(volumes::rootOf).containsOnly(directory.toRealPath().resolve("x"));
-    assertThat(writer.mounts()).map(mount -> volumes.hasDiskFaults(mount, writer)).containsExactly(false, true, false);
+    assertThat(writer.mounts())
+        .map(volumes::rootOf)
+        .containsOnly(directory.toRealPath().resolve("x"));
+    assertThat(writer.mounts())
+        .map(mount -> volumes.hasDiskFaults(mount, writer))
+        .containsExactly(false, true, false);
   }
 
   @Test
@@ -106,7 +114,10 @@ class SimulationLimitsTest {
             "");
 
     assertThat(SimulationLimits.check(project)).isEmpty();
-    assertThat(new SharedVolumes(project.services()).lastWriters(project.service("db").mounts().getFirst())).containsExactly("db");
+    assertThat(
+            new SharedVolumes(project.services())
+                .lastWriters(project.service("db").mounts().getFirst()))
+        .containsExactly("db");
   }
 
   @Test

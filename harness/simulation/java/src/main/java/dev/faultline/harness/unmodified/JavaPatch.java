@@ -1,6 +1,5 @@
 package dev.faultline.harness.unmodified;
 
-import java.util.regex.Pattern;
 import dev.faultline.harness.BoundedCache;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.unmodified.hooks.Classes;
@@ -20,11 +19,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.nio.file.FileSystemException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -32,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
@@ -103,9 +101,9 @@ final class JavaPatch {
           Threads.class);
 
   private static final Pattern CACHE_KEY = Pattern.compile("java-\\d.*-[0-9a-f]{1,8}");
-private static final long MAX_CACHE_BYTES = 64L << 20;
+  private static final long MAX_CACHE_BYTES = 64L << 20;
 
-private static final String JDK_ACCESSOR_CLASS = Type.getInternalName(Jdk.class);
+  private static final String JDK_ACCESSOR_CLASS = Type.getInternalName(Jdk.class);
 
   /**
    * The name of the hosts file in the patch directory. It is the nodes' only source of host names.
@@ -140,9 +138,9 @@ private static final String JDK_ACCESSOR_CLASS = Type.getInternalName(Jdk.class)
    */
   static Path getOrCreate(Path cache) throws IOException, UnsupportedJdkException {
     String key = "java-" + Runtime.version() + "-" + Long.toHexString(checksum());
-Path folder = cache.resolve(key);
-BoundedCache patches = new BoundedCache(cache, MAX_CACHE_BYTES, CACHE_KEY);
-if (patches.tryUse(key)) {
+    Path folder = cache.resolve(key);
+    BoundedCache patches = new BoundedCache(cache, MAX_CACHE_BYTES, CACHE_KEY);
+    if (patches.tryUse(key)) {
       return folder;
     }
     Files.createDirectories(cache);
@@ -150,7 +148,7 @@ if (patches.tryUse(key)) {
     try {
       new JavaPatch(staging).writePatch();
       patches.addIfAbsent(key, staging);
-} finally {
+    } finally {
       FileTree.delete(staging);
     }
     return folder;

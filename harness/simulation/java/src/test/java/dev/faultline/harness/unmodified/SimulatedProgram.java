@@ -1,6 +1,5 @@
 package dev.faultline.harness.unmodified;
 
-import dev.faultline.harness.system.Emulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.Seed;
@@ -13,6 +12,7 @@ import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.VirtualCluster;
+import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.system.JavaSystem;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.NodeWatch;
@@ -167,7 +167,8 @@ final class SimulatedProgram {
             NodeWatch.NONE,
             Path.of(told[2]),
             List.of(),
-            DiskSettings.standard(/* tracksWrites= */ false), Emulation.LATEST,
+            DiskSettings.standard(/* tracksWrites= */ false),
+            Emulation.LATEST,
             Optional.empty());
     Simulator simulator =
         new JavaSimulator(

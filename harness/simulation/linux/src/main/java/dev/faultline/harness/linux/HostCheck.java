@@ -1,7 +1,5 @@
 package dev.faultline.harness.linux;
 
-import java.util.ArrayList;
-import dev.faultline.harness.simulation.programs.ScratchFolder;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.linux.fs.Confinement;
@@ -11,10 +9,12 @@ import dev.faultline.harness.linux.fs.WritableLayer;
 import dev.faultline.harness.linux.task.ProgramLauncher;
 import dev.faultline.harness.linux.trace.CLibrary;
 import dev.faultline.harness.linux.trace.TracerThread;
+import dev.faultline.harness.simulation.programs.ScratchFolder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -56,13 +56,16 @@ final class HostCheck {
   }
 
   /**
-   * Checks that programs can run inside images, and returns a directory that can hold their writable layers. An overlay cannot, nor can a tmpfs before Linux 6.6.
+   * Checks that programs can run inside images, and returns a directory that can hold their
+   * writable layers. An overlay cannot, nor can a tmpfs before Linux 6.6.
    *
    * @throws EnvironmentException if the host forbids user namespaces, or cannot mount an overlay in
    *     one
    */
   static synchronized Path requireContainers() throws EnvironmentException {
-    if (containerScratchParent != null) { return containerScratchParent; }
+    if (containerScratchParent != null) {
+      return containerScratchParent;
+    }
     if (require() != Confinement.NAMESPACES) {
       throw new EnvironmentException(
           "simulating an image requires user namespaces, which this machine does not allow",
@@ -72,15 +75,23 @@ final class HostCheck {
               + " Or use --cluster docker.");
     }
     List<String> failures = new ArrayList<>();
-try {
- for (Path parent : ScratchFolder.possibleParents()) {
-  IOException failure = attempt(parent, HostCheck::mountOverlay);
-  if (failure == null) { containerScratchParent = parent; return parent; }
-  failures.add("in " + parent + ", " + failure.getMessage());
- }
-} catch (IOException e) { failures.add(e.toString()); }
-throw new EnvironmentException("cannot mount the writable layer of a simulated image: " + String.join("; ", failures),
-"Start a container with --shm-size 2g, or before Linux 6.6 with --volume /var/tmp." + " Elsewhere, load the module 'overlay', and provide 1 GB on ext4 or XFS in /tmp or" + " /var/tmp. Or use --cluster docker.");
+    try {
+      for (Path parent : ScratchFolder.possibleParents()) {
+        IOException failure = attempt(parent, HostCheck::mountOverlay);
+        if (failure == null) {
+          containerScratchParent = parent;
+          return parent;
+        }
+        failures.add("in " + parent + ", " + failure.getMessage());
+      }
+    } catch (IOException e) {
+      failures.add(e.toString());
+    }
+    throw new EnvironmentException(
+        "cannot mount the writable layer of a simulated image: " + String.join("; ", failures),
+        "Start a container with --shm-size 2g, or before Linux 6.6 with --volume /var/tmp."
+            + " Elsewhere, load the module 'overlay', and provide 1 GB on ext4 or XFS in /tmp or"
+            + " /var/tmp. Or use --cluster docker.");
   }
 
   private static void mountOverlay(Path scratch) throws IOException {
@@ -120,8 +131,11 @@ throw new EnvironmentException("cannot mount the writable layer of a simulated i
   /** Runs a program under a confinement. Returns why that failed, or null if it worked. */
   static @Nullable IOException tryConfinement(Confinement candidate) {
     Path shmDirectory = Path.of("/dev/shm"); // Runs use it too, so /tmp need not be writable.
-Path parent = Files.isWritable(shmDirectory) ? shmDirectory : Path.of(System.getProperty("java.io.tmpdir"));
-return attempt(parent, scratch -> runBinTrueConfined(candidate, scratch));
+    Path parent =
+        Files.isWritable(shmDirectory)
+            ? shmDirectory
+            : Path.of(System.getProperty("java.io.tmpdir"));
+    return attempt(parent, scratch -> runBinTrueConfined(candidate, scratch));
   }
 
   private static @Nullable IOException attempt(Path parent, Probe probe) {

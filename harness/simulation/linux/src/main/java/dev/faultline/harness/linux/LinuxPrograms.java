@@ -49,7 +49,10 @@ public final class LinuxPrograms implements NodePrograms {
     HostCheck.requireContainers();
   }
 
-@Override public Path containerScratchParent() throws EnvironmentException { return HostCheck.requireContainers(); }
+  @Override
+  public Path containerScratchParent() throws EnvironmentException {
+    return HostCheck.requireContainers();
+  }
 
   @Override
   public Machines begin(SimulationContext context, LoopbackNetwork network) {

@@ -1,6 +1,5 @@
 package dev.faultline.harness.linux;
 
-import dev.faultline.harness.system.Emulation;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,6 +22,7 @@ import dev.faultline.harness.simulation.programs.ContainerCommand;
 import dev.faultline.harness.simulation.programs.NodeContainer;
 import dev.faultline.harness.simulation.programs.NodeMachine;
 import dev.faultline.harness.simulation.programs.NodePrograms;
+import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.nemeses.DiskState;
@@ -68,7 +68,8 @@ final class ContainerFixture implements AutoCloseable {
             watch,
             scratch,
             List.of(),
-            DiskSettings.standard(/* tracksWrites= */ true), Emulation.LATEST,
+            DiskSettings.standard(/* tracksWrites= */ true),
+            Emulation.LATEST,
             Optional.empty());
     SimulatedNetwork links =
         new SimulatedNetwork(scheduler, context.randomStream("network"), SimulatorFaultRates.CALM);

@@ -22,8 +22,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Detects coverage points between the start of a Raft node and its next crash. A coverage point is a rare protocol event that can trigger a bug, such as a split vote. The node's {@link RaftLogModel} supplies the state of its log before
- * each step.
+ * Detects coverage points between the start of a Raft node and its next crash. A coverage point is
+ * a rare protocol event that can trigger a bug, such as a split vote. The node's {@link
+ * RaftLogModel} supplies the state of its log before each step.
  */
 final class RaftCoveragePoints {
 

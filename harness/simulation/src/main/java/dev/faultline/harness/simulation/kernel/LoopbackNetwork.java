@@ -1,6 +1,5 @@
 package dev.faultline.harness.simulation.kernel;
 
-import java.util.function.UnaryOperator;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.simulation.SimulatedNetwork;
 import dev.faultline.harness.simulation.Tracer;
@@ -17,6 +16,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -164,12 +164,15 @@ public final class LoopbackNetwork {
   /** Returns whether {@code address} is a loopback or wildcard address, or that of a host. */
   public boolean isReachable(InetAddress address) {
     destinationListener.accept(address);
-    return address.isAnyLocalAddress() || address.isLoopbackAddress() || hostAt(address) != null || isGateway(address);
+    return address.isAnyLocalAddress()
+        || address.isLoopbackAddress()
+        || hostAt(address) != null
+        || isGateway(address);
   }
 
   /**
-   * Makes programs without a host reach {@code containers} from {@code address}, as they would through
-   * Docker's bridge. Servers often trust connections from the loopback address.
+   * Makes programs without a host reach {@code containers} from {@code address}, as they would
+   * through Docker's bridge. Servers often trust connections from the loopback address.
    */
   public void setGateway(InetAddress address, List<String> containers) {
     gateway = address;
@@ -188,7 +191,10 @@ public final class LoopbackNetwork {
 
   // Names.
 
-  /** Sets which addresses of a name the name servers return, in which order. Call it before they start. */
+  /**
+   * Sets which addresses of a name the name servers return, in which order. Call it before they
+   * start.
+   */
   public void setAddressSelection(UnaryOperator<List<InetAddress>> selection) {
     addressSelection = selection;
   }

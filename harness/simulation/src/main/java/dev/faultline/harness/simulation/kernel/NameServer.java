@@ -1,11 +1,10 @@
 package dev.faultline.harness.simulation.kernel;
 
-import java.util.function.UnaryOperator;
-import com.google.common.collect.ListMultimap;
-import com.google.common.collect.LinkedListMultimap;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.net.InetAddresses;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +59,10 @@ public final class NameServer {
   private final Map<String, String> namesByReverseName = new LinkedHashMap<>();
   private final UnaryOperator<List<InetAddress>> selection;
 
-  /** Creates a server whose answers have the addresses that {@code selection} picks from those of a name. */
+  /**
+   * Creates a server whose answers have the addresses that {@code selection} picks from those of a
+   * name.
+   */
   NameServer(NameTable names, UnaryOperator<List<InetAddress>> selection) {
     this.selection = selection;
     for (Map.Entry<String, InetAddress> each : new LinkedHashSet<>(names.dns().entries())) {
@@ -74,7 +77,8 @@ public final class NameServer {
     if (host != null) {
       return Map.of(TYPE_PTR, List.of(encodeName(host)));
     }
-    List<byte[]> addresses = selection.apply(addressesByName.get(name)).stream().map(InetAddress::getAddress).toList();
+    List<byte[]> addresses =
+        selection.apply(addressesByName.get(name)).stream().map(InetAddress::getAddress).toList();
     return addresses.isEmpty() ? Map.of() : Map.of(TYPE_A, addresses);
   }
 

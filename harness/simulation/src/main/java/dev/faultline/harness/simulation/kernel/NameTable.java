@@ -5,7 +5,7 @@ import java.net.InetAddress;
 import java.util.List;
 
 /**
- * The names that one container can resolve. 
+ * The names that one container can resolve.
  *
  * @param dns what its name server answers, ignoring case. A name can have several addresses, as a
  *     service with replicas does. A reverse query gets the first name of an address.

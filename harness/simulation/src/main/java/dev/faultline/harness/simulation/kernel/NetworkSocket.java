@@ -206,7 +206,8 @@ public abstract class NetworkSocket extends Descriptor {
   }
 
   boolean canBindTo(InetAddress address) {
-    return address.isLoopbackAddress() || (host == null ? network.isGateway(address) : host.address().equals(address));
+    return address.isLoopbackAddress()
+        || (host == null ? network.isGateway(address) : host.address().equals(address));
   }
 
   /** Reserves a port in the protocol's port table. Returns the port or a negative errno. */

@@ -93,7 +93,9 @@ public final class Ports<S extends NetworkSocket> {
    * Returns the sockets that unicast traffic from {@code sender} to {@code to} reaches, oldest
    * first.
    *
-   * <p>At a host's address, clients also reach sockets that listen only on its loopback address, as through a tunnel, unless the host is behind the gateway. So do other nodes if the host is forwarded.
+   * <p>At a host's address, clients also reach sockets that listen only on its loopback address, as
+   * through a tunnel, unless the host is behind the gateway. So do other nodes if the host is
+   * forwarded.
    *
    * <p>A loopback address leads to the sender's own host if that has ever bound the port, so that a
    * node whose server is down does not talk to another node's. Otherwise it also leads to forwarded
@@ -109,7 +111,8 @@ public final class Ports<S extends NetworkSocket> {
     Host source = sender.host();
     Host target = sender.network.hostAt(address);
     if (target != null) {
-      boolean isTunnel = (source == null && sender.network.gatewayTo(address) == null) || target.isForwarded();
+      boolean isTunnel =
+          (source == null && sender.network.gatewayTo(address) == null) || target.isForwarded();
       InetAddress loopback = NetworkSocket.loopbackOfSameFamily(address);
       return candidates.stream()
           .filter(each -> target.equals(each.host()))
@@ -117,7 +120,9 @@ public final class Ports<S extends NetworkSocket> {
           .toList();
     }
     if (sender.network.isGateway(address)) {
-      return candidates.stream().filter(each -> each.host() == null && each.isBoundTo(address)).toList();
+      return candidates.stream()
+          .filter(each -> each.host() == null && each.isBoundTo(address))
+          .toList();
     }
     boolean staysOnHost = source != null && hasEverBound(source, to);
     return candidates.stream()

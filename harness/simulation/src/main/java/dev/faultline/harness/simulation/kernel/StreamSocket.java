@@ -508,7 +508,8 @@ public final class StreamSocket extends NetworkSocket {
   // Timeouts and half-open connections.
 
   private void startTimeouts() {
-    if (network.halfOpenConnections().isEnabled() && (link() != null || network.timesOutZeroWindows())) {
+    if (network.halfOpenConnections().isEnabled()
+        && (link() != null || network.timesOutZeroWindows())) {
       timeouts = new TcpTimeouts(this, outgoing);
       timeouts.reschedule();
     }

@@ -28,7 +28,8 @@ record AddressPlan(
     SystemDescription system,
     SystemOptions options,
     List<String> nodes,
-    Map<String, InetAddress> hostAddresses, InetAddress gateway) {
+    Map<String, InetAddress> hostAddresses,
+    InetAddress gateway) {
 
   /** The first of the blocks of ports, one per node, at the loopback address. */
   private static final int FIRST_PORT = 20_000;
@@ -53,7 +54,15 @@ record AddressPlan(
             ? Maps.transformValues(
                 subnet.get().assignAddresses(services.values()), InetAddresses::forString)
             : Maps.toMap(all, node -> Host.address(all.indexOf(node) + 1));
-    return new AddressPlan(system, options, all, addresses, subnet.map(Subnet::gateway).<InetAddress>map(InetAddresses::fromInteger).orElse(DEFAULT_GATEWAY));
+    return new AddressPlan(
+        system,
+        options,
+        all,
+        addresses,
+        subnet
+            .map(Subnet::gateway)
+            .<InetAddress>map(InetAddresses::fromInteger)
+            .orElse(DEFAULT_GATEWAY));
   }
 
   /** Adds the nodes that have hosts of their own to {@code network}. */

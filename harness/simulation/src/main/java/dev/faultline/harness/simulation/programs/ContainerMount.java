@@ -1,7 +1,7 @@
 package dev.faultline.harness.simulation.programs;
 
-import org.jspecify.annotations.Nullable;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /** A directory or file that is mounted on top of a {@link NodeContainer}'s image. */
 public sealed interface ContainerMount {
@@ -36,8 +36,19 @@ public sealed interface ContainerMount {
    *     write to it while this one is up, because a power loss could undo those writes too
    */
   record SharedVolume(
-      String target, String name, boolean isReadOnly, boolean copiesImage, boolean hasDiskFaults, @Nullable HostFiles hostFiles) implements ContainerMount {
-    public SharedVolume(String target, String name, boolean isReadOnly, boolean copiesImage, boolean hasDiskFaults) {
+      String target,
+      String name,
+      boolean isReadOnly,
+      boolean copiesImage,
+      boolean hasDiskFaults,
+      @Nullable HostFiles hostFiles)
+      implements ContainerMount {
+    public SharedVolume(
+        String target,
+        String name,
+        boolean isReadOnly,
+        boolean copiesImage,
+        boolean hasDiskFaults) {
       this(target, name, isReadOnly, copiesImage, hasDiskFaults, null);
     }
   }

@@ -1,18 +1,17 @@
 package dev.faultline.harness.simulation.programs;
 
-import java.util.concurrent.CompletableFuture;
-import dev.faultline.harness.compose.HealthRecheck;
-import java.util.concurrent.CompletionStage;
 import com.google.common.collect.Comparators;
 import dev.faultline.harness.compose.ContainerState.Health;
+import dev.faultline.harness.compose.HealthRecheck;
 import dev.faultline.harness.image.ImageConfiguration.HealthCommand;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.system.Launch;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -134,10 +133,12 @@ final class HealthMonitor {
     try {
       ContainerCommand command = execute();
       Scheduler.Timer timeout = scheduler.after(check.timeout().toNanos(), command::cancel);
-      return command.onExit().thenApply(result -> {
-        timeout.cancel();
-        return result.exitCode() == 0;
-      });
+      return command
+          .onExit()
+          .thenApply(result -> {
+            timeout.cancel();
+            return result.exitCode() == 0;
+          });
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -145,7 +146,7 @@ final class HealthMonitor {
 
   private void runCheck() {
     boolean countsFailure = !isInStartPeriod();
-    
+
     try {
       ContainerCommand command = execute();
       running = command;

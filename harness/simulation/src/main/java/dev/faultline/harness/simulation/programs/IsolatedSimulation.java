@@ -1,6 +1,5 @@
 package dev.faultline.harness.simulation.programs;
 
-import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.NodeExit;
@@ -11,6 +10,7 @@ import dev.faultline.harness.simulation.SimulatedNetwork;
 import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
+import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.system.NodeWatch;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -52,7 +52,8 @@ public record IsolatedSimulation(
             NodeWatch.NONE,
             logDirectory,
             inputs,
-            DiskSettings.standard(/* tracksWrites= */ false), Emulation.LATEST,
+            DiskSettings.standard(/* tracksWrites= */ false),
+            Emulation.LATEST,
             Optional.empty());
     SimulatedNetwork links =
         new SimulatedNetwork(scheduler, context.randomStream("network"), noFaults);

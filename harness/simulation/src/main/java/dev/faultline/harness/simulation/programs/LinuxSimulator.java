@@ -67,13 +67,7 @@ public record LinuxSimulator(
     ClientHost host = clients.create(system, context);
     ProgramCluster cluster =
         new ProgramCluster(
-            system,
-            options,
-            images,
-            platform(),
-            context,
-            host,
-            openScratchFolder(context.seed()));
+            system, options, images, platform(), context, host, openScratchFolder(context.seed()));
     cluster.prepare(
         nodes,
         setup ->
@@ -93,8 +87,12 @@ public record LinuxSimulator(
     clients.runUntil(scheduler, isDone);
   }
 
-private ScratchFolder openScratchFolder(Seed seed) throws EnvironmentException, IOException {
- boolean hasImages = system.exampleLayout().nodes().stream().anyMatch(node -> system.simulatedImageOf(node, options).isPresent());
- return hasImages ? ScratchFolder.open(NodePrograms.require().containerScratchParent(), seed, scratchSlot) : ScratchFolder.open(seed, scratchSlot);
-}
+  private ScratchFolder openScratchFolder(Seed seed) throws EnvironmentException, IOException {
+    boolean hasImages =
+        system.exampleLayout().nodes().stream()
+            .anyMatch(node -> system.simulatedImageOf(node, options).isPresent());
+    return hasImages
+        ? ScratchFolder.open(NodePrograms.require().containerScratchParent(), seed, scratchSlot)
+        : ScratchFolder.open(seed, scratchSlot);
+  }
 }

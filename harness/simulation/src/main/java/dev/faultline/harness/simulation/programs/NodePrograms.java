@@ -1,11 +1,11 @@
 package dev.faultline.harness.simulation.programs;
 
-import java.nio.file.Path;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.system.Launch;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.ServiceLoader;
 
@@ -79,8 +79,8 @@ public interface NodePrograms {
    */
   void checkContainers() throws EnvironmentException;
 
-/** Returns the directory in which the {@link ScratchFolder} of containers must be. */
-Path containerScratchParent() throws EnvironmentException;
+  /** Returns the directory in which the {@link ScratchFolder} of containers must be. */
+  Path containerScratchParent() throws EnvironmentException;
 
   /**
    * Creates the machine factory for a cluster. It holds no resources until a program starts.

@@ -1,6 +1,5 @@
 package dev.faultline.harness.simulation.programs;
 
-import dev.faultline.harness.system.Emulation;
 import com.google.common.collect.Maps;
 import com.google.common.io.Closer;
 import dev.faultline.harness.EnvironmentException;
@@ -25,6 +24,7 @@ import dev.faultline.harness.simulation.sites.CallSites;
 import dev.faultline.harness.simulation.sites.SiteCount;
 import dev.faultline.harness.simulation.sites.ThreadStall;
 import dev.faultline.harness.system.ClientEndpoint;
+import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.NodeAddresses;
@@ -150,7 +150,11 @@ public final class ProgramCluster extends VirtualCluster {
       AddressPlan plan = AddressPlan.of(system, options, names);
       plan.addHostsTo(clientHost.network());
       if (simulation.emulation() != Emulation.V1) {
-        clientHost.network().setGateway(plan.gateway(), plan.nodes().stream().filter(provisioner::runsInContainer).toList());
+        clientHost
+            .network()
+            .setGateway(
+                plan.gateway(),
+                plan.nodes().stream().filter(provisioner::runsInContainer).toList());
         clientHost.network().enableZeroWindowTimeouts();
       }
       if (simulation.faultRates().rate(SimulatorFault.HALF_OPEN_CONNECTIONS) > 0) {
@@ -332,7 +336,9 @@ public final class ProgramCluster extends VirtualCluster {
 
   @Override
   public Optional<Duration> stopGracePeriod(String name) {
-    return simulation.emulation() == Emulation.V1 ? Optional.empty() : system.ability(ComposeProject.class).map(compose -> compose.stopGracePeriod(name));
+    return simulation.emulation() == Emulation.V1
+        ? Optional.empty()
+        : system.ability(ComposeProject.class).map(compose -> compose.stopGracePeriod(name));
   }
 
   @Override

@@ -62,7 +62,8 @@ public record RoleContainers(
       throws EnvironmentException, IOException {
     NodeContainer container = create(node, Launch.of(arguments));
     // The temporary directory may be an overlay, which cannot hold a writable layer.
-    try (ScratchFolder scratch = ScratchFolder.openForManyRuns(NodePrograms.require().containerScratchParent())) {
+    try (ScratchFolder scratch =
+        ScratchFolder.openForManyRuns(NodePrograms.require().containerScratchParent())) {
       Path directory = scratch.path().toRealPath();
       Path data = Files.createDirectory(directory.resolve(node));
       return new SingleProgram(

@@ -1,7 +1,5 @@
 package dev.faultline.harness.simulation.programs;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.Seed;
@@ -21,9 +19,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -139,11 +139,16 @@ public final class ScratchFolder implements AutoCloseable {
    * Opens a directory whose real path is derived from {@code seed}, so that it is the same in every
    * run, even alongside other simulations.
    */
-  static ScratchFolder open(Seed seed, int slot) throws IOException { return open(parentDirectory(), seed, slot); }
+  static ScratchFolder open(Seed seed, int slot) throws IOException {
+    return open(parentDirectory(), seed, slot);
+  }
 
-/** Opens the directory of {@code seed} in {@code base}, one of the {@link #possibleParents}. */
-static synchronized ScratchFolder open(Path base, Seed seed, int slot) throws IOException {
-if (!hasDeletedLeftovers) { sweepAbandoned(); hasDeletedLeftovers = true; }
+  /** Opens the directory of {@code seed} in {@code base}, one of the {@link #possibleParents}. */
+  static synchronized ScratchFolder open(Path base, Seed seed, int slot) throws IOException {
+    if (!hasDeletedLeftovers) {
+      sweepAbandoned();
+      hasDeletedLeftovers = true;
+    }
     int first = numberOf(seed, slot);
     LockedFolder parent = lockFirstFree(number -> seedFolder(base, number), first);
     latestParent = base;
@@ -158,22 +163,34 @@ if (!hasDeletedLeftovers) { sweepAbandoned(); hasDeletedLeftovers = true; }
 
   /** Deletes the files of Linux programs whose simulating JVM was killed. */
   public static void sweepAbandoned() throws IOException {
-    for (Path parent : possibleParents()) { sweep(parent); } }
+    for (Path parent : possibleParents()) {
+      sweep(parent);
+    }
+  }
 
-/** Returns the usual parent directory, followed by those that can replace it if its file system is unsuitable. These have ample space, because a disk that is full only briefly goes unnoticed. */
-public static List<Path> possibleParents() throws IOException {
- Set<Path> parents = new LinkedHashSet<>(List.of(parentDirectory()));
- for (Path other : List.of(Path.of(System.getProperty("java.io.tmpdir")), Path.of("/var/tmp"))) {
-  if (Files.isReadable(other) && Files.isWritable(other) && other.toFile().getUsableSpace() >= PREFERRED_FREE_BYTES) { parents.add(other); }
- }
- return List.copyOf(parents);
-}
+  /**
+   * Returns the usual parent directory, followed by those that can replace it if its file system is
+   * unsuitable. These have ample space, because a disk that is full only briefly goes unnoticed.
+   */
+  public static List<Path> possibleParents() throws IOException {
+    Set<Path> parents = new LinkedHashSet<>(List.of(parentDirectory()));
+    for (Path other : List.of(Path.of(System.getProperty("java.io.tmpdir")), Path.of("/var/tmp"))) {
+      if (Files.isReadable(other)
+          && Files.isWritable(other)
+          && other.toFile().getUsableSpace() >= PREFERRED_FREE_BYTES) {
+        parents.add(other);
+      }
+    }
+    return List.copyOf(parents);
+  }
 
   /** Opens a directory that can outlive a run, because it does not occupy the path of a seed. */
-  public static ScratchFolder openForManyRuns() throws IOException { return openForManyRuns(parentDirectory()); }
+  public static ScratchFolder openForManyRuns() throws IOException {
+    return openForManyRuns(parentDirectory());
+  }
 
-/** Opens such a directory in {@code base}, one of the {@link #possibleParents}. */
-public static synchronized ScratchFolder openForManyRuns(Path base) throws IOException {
+  /** Opens such a directory in {@code base}, one of the {@link #possibleParents}. */
+  public static synchronized ScratchFolder openForManyRuns(Path base) throws IOException {
     LockedFolder parent =
         lockFirstFree(
             number -> seedFolder(base, number), FIRST_SEED_FOLDER_NUMBER + 2 * SEED_FOLDER_COUNT);
@@ -219,8 +236,7 @@ public static synchronized ScratchFolder openForManyRuns(Path base) throws IOExc
       if (latestParent != null && freeBytes(latestParent) < MIN_FREE_BYTES) {
         boolean isInMemory = latestParent.equals(DEV_SHM);
         throw new EnvironmentException(
-            "the files of the simulated nodes have filled "
-                + latestParent,
+            "the files of the simulated nodes have filled " + latestParent,
             isInMemory
                 ? "Enlarge it, for example with 'docker run --shm-size=2g'."
                 : "Free some space, or make " + DEV_SHM + " larger than 1 GB.");

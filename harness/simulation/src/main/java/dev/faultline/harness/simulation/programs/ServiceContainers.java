@@ -96,7 +96,8 @@ record ServiceContainers(Map<String, Service> services, ImageResolver images) {
     return mounts;
   }
 
-  private ContainerMount convert(ServiceMount mount, Service service, boolean isErased) throws IOException {
+  private ContainerMount convert(ServiceMount mount, Service service, boolean isErased)
+      throws IOException {
     SharedVolumes volumes = new SharedVolumes(services);
     if (volumes.isShared(mount) && (!isErased || mount.readOnly())) {
       return shared(mount, service, volumes);
@@ -113,15 +114,30 @@ record ServiceContainers(Map<String, Service> services, ImageResolver images) {
     };
   }
 
-  private static ContainerMount shared(ServiceMount mount, Service service, SharedVolumes volumes) throws IOException {
+  private static ContainerMount shared(ServiceMount mount, Service service, SharedVolumes volumes)
+      throws IOException {
     boolean hasDiskFaults = volumes.hasDiskFaults(mount, service);
     if (!mount.isHostData()) {
-      return new ContainerMount.SharedVolume(mount.target(), mount.source(), mount.readOnly(), !mount.options().noCopy(), hasDiskFaults);
+      return new ContainerMount.SharedVolume(
+          mount.target(),
+          mount.source(),
+          mount.readOnly(),
+          !mount.options().noCopy(),
+          hasDiskFaults);
     }
     Path source = Path.of(mount.source());
     Path root = volumes.rootOf(mount);
-    boolean copiesImage = mount.kind() == ServiceMount.Kind.BOUND_VOLUME && !mount.options().noCopy() && !hasFiles(source);
-    return new ContainerMount.SharedVolume(mount.target(), volumes.copyName(mount), mount.readOnly(), copiesImage, hasDiskFaults, new ContainerMount.HostFiles(root, root.relativize(source)));
+    boolean copiesImage =
+        mount.kind() == ServiceMount.Kind.BOUND_VOLUME
+            && !mount.options().noCopy()
+            && !hasFiles(source);
+    return new ContainerMount.SharedVolume(
+        mount.target(),
+        volumes.copyName(mount),
+        mount.readOnly(),
+        copiesImage,
+        hasDiskFaults,
+        new ContainerMount.HostFiles(root, root.relativize(source)));
   }
 
   private static ContainerMount privateVolume(ServiceMount mount) {

@@ -1,8 +1,5 @@
 package dev.faultline.harness.simulation.programs;
 
-import java.util.random.RandomGenerator;
-import java.util.Collections;
-import dev.faultline.harness.system.Emulation;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.io.MoreFiles;
@@ -18,6 +15,7 @@ import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.simulation.kernel.NameTable;
+import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.system.ProgramOutput;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +31,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.random.RandomGenerator;
 
 /**
  * The services of a Compose file in a {@link ProgramCluster}, including those that are not nodes.
@@ -92,7 +92,9 @@ final class SimulatedProject implements StartOrder.Nodes {
     commandRunners.add(new ServiceCommands(service, commands, output));
   }
 
-  /** Leaves out containers that are not running and shuffles the rest, as Docker's name server does. */
+  /**
+   * Leaves out containers that are not running and shuffles the rest, as Docker's name server does.
+   */
   List<InetAddress> shuffleRunning(List<InetAddress> addresses) {
     List<InetAddress> running = new ArrayList<>(addresses);
     running.removeAll(Maps.filterValues(nodesByAddress, node -> !node.isAlive()).keySet());

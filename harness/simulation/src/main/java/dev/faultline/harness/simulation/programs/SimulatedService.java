@@ -1,16 +1,16 @@
 package dev.faultline.harness.simulation.programs;
 
-import dev.faultline.harness.compose.RestartBackoff;
-import java.time.Duration;
-import dev.faultline.harness.system.Emulation;
-import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.harness.compose.CleanExits;
 import dev.faultline.harness.compose.ContainerSettings;
 import dev.faultline.harness.compose.ContainerState;
 import dev.faultline.harness.compose.CrashLoopDetector;
+import dev.faultline.harness.compose.RestartBackoff;
 import dev.faultline.harness.compose.Service;
 import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.system.Emulation;
+import dev.faultline.nemeses.NodeCondition;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,7 @@ final class SimulatedService implements NodeSupervisor {
   private @Nullable HealthMonitor monitor;
 
   private Scheduler.@Nullable Timer pendingRestart;
-  
+
   private int stopCount;
   private int exitCode;
 
@@ -42,7 +42,8 @@ final class SimulatedService implements NodeSupervisor {
       ProgramNode node,
       Scheduler scheduler,
       CleanExits cleanExits,
-      Emulation emulation, Runnable restart) {
+      Emulation emulation,
+      Runnable restart) {
     this.emulation = emulation;
     this.backoff = new RestartBackoff(service.restart(), emulation, scheduler::nowNanos);
     this.service = service;
@@ -78,7 +79,11 @@ final class SimulatedService implements NodeSupervisor {
   /** See {@link ContainerState#reportsHealth}. */
   boolean reportsHealth() throws IOException {
     crashLoop.check();
-    boolean mayRecheck = emulation != Emulation.V1 && cleanExits.isFaultInjected() && node.condition() == NodeCondition.RUNNING && state().awaitsHealth();
+    boolean mayRecheck =
+        emulation != Emulation.V1
+            && cleanExits.isFaultInjected()
+            && node.condition() == NodeCondition.RUNNING
+            && state().awaitsHealth();
     return (mayRecheck && monitor != null && monitor.passesRecheck()) || state().reportsHealth();
   }
 

@@ -1,27 +1,32 @@
 package dev.faultline.harness.simulation.kernel;
 
-import java.net.InetSocketAddress;
-import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.common.net.InetAddresses;
-import org.junit.jupiter.params.provider.CsvSource;
+import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulatedNetwork;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
-import org.junit.jupiter.api.BeforeEach;
-import dev.faultline.harness.loop.VirtualScheduler;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.ByteBuffer;
-import java.util.List;
-import java.time.Duration;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.SplittableRandom;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class GatewayTest {
   private static final InetAddress GATEWAY = Host.address(99);
   private static final InetSocketAddress SERVER = new InetSocketAddress(Host.address(1), 4000);
 
   private final VirtualScheduler scheduler = new VirtualScheduler();
-  private final LoopbackNetwork network = new LoopbackNetwork(scheduler, new SimulatedNetwork(scheduler, new SplittableRandom(1), SimulatorFaultRates.CALM), scheduler::nowNanos);
+  private final LoopbackNetwork network =
+      new LoopbackNetwork(
+          scheduler,
+          new SimulatedNetwork(scheduler, new SplittableRandom(1), SimulatorFaultRates.CALM),
+          scheduler::nowNanos);
 
   @BeforeEach
   void addContainer() {

@@ -123,7 +123,11 @@ class HealthMonitorTest {
 
   @Test
   void aRecheckAnswersBeforeARareCheckIsDue() {
-    HealthMonitor monitor = new HealthMonitor(HealthMonitor.combine(check(90, "CMD", "ping"), Optional.empty()).orElseThrow(), scheduler, this::execute);
+    HealthMonitor monitor =
+        new HealthMonitor(
+            HealthMonitor.combine(check(90, "CMD", "ping"), Optional.empty()).orElseThrow(),
+            scheduler,
+            this::execute);
     assertThat(monitor.passesRecheck()).isFalse();
     assertThat(statusAt(2, monitor)).isEqualTo("starting");
     assertThat(monitor.passesRecheck()).isTrue();

@@ -1,6 +1,5 @@
 package dev.faultline.harness.simulation.programs;
 
-import dev.faultline.harness.system.Emulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.Seed;
@@ -12,6 +11,7 @@ import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.DiskSettings;
 import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
+import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.file.SystemFile;
@@ -67,7 +67,8 @@ class ProgramClusterTest {
             NodeWatch.NONE,
             directory,
             List.of(),
-            DiskSettings.standard(/* tracksWrites= */ false), Emulation.LATEST,
+            DiskSettings.standard(/* tracksWrites= */ false),
+            Emulation.LATEST,
             Optional.empty());
     cluster =
         new ProgramCluster(

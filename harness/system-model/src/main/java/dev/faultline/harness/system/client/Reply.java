@@ -76,11 +76,11 @@ record Reply(Map<String, Json> fields) {
   }
 
   /** Maelstrom's Go library omits the code 0, a timeout, as it does any zero value. */
- private long codeNumber() {
-   return integer(fields.getOrDefault("code", Json.of(0)));
- }
+  private long codeNumber() {
+    return integer(fields.getOrDefault("code", Json.of(0)));
+  }
 
- boolean hasCode(ErrorCode expected) {
+  boolean hasCode(ErrorCode expected) {
     return code().equals(Optional.of(expected));
   }
 

@@ -1,39 +1,54 @@
 package dev.faultline.harness.system.driver;
 
-import java.util.stream.Stream;
-import java.util.Comparator;
-import java.util.List;
-import java.util.TreeMap;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoField;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * The cookies of one client of one service, as in RFC 6265, with these exceptions. Domains and {@code Secure} are
- * ignored, because nodes have other addresses than in production. A cookie without a path is sent everywhere, and an
- * empty one nowhere. Stored cookies do not expire: the jar reads no clock, and the service itself rejects an old session.
+ * The cookies of one client of one service, as in RFC 6265, with these exceptions. Domains and
+ * {@code Secure} are ignored, because nodes have other addresses than in production. A cookie
+ * without a path is sent everywhere, and an empty one nowhere. Stored cookies do not expire: the
+ * jar reads no clock, and the service itself rejects an old session.
  */
 final class CookieJar {
   private static final Pattern COOKIE = Pattern.compile("([!-~&&[^=;]]+) *=([ -~&&[^;]]*)(;.*)?");
-  private static final Pattern MAX_AGE = Pattern.compile("(?i);\\s*max-age\\s*=\\s*(-?\\d+)\\s*(?![^;])");
+  private static final Pattern MAX_AGE =
+      Pattern.compile("(?i);\\s*max-age\\s*=\\s*(-?\\d+)\\s*(?![^;])");
   private static final Pattern EXPIRES = Pattern.compile("(?i);\\s*expires\\s*=([^;]*)");
   private static final Pattern PATH = Pattern.compile("(?i);\\s*path\\s*=\\s*(/[^;]*)");
 
-  /** The time, day, month and year of a date, in the order in which section 5.1.1 tries them on each token. */
-  private static final List<Pattern> DATE_FIELDS = Stream.of("\\d\\d?:\\d\\d?:\\d\\d?(?!\\d)", "\\d\\d?(?!\\d)",
-      "(?i)jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec", "\\d{2,4}(?!\\d)").map(Pattern::compile).toList();
+  /**
+   * The time, day, month and year of a date, in the order in which section 5.1.1 tries them on each
+   * token.
+   */
+  private static final List<Pattern> DATE_FIELDS =
+      Stream.of(
+              "\\d\\d?:\\d\\d?:\\d\\d?(?!\\d)",
+              "\\d\\d?(?!\\d)",
+              "(?i)jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec",
+              "\\d{2,4}(?!\\d)")
+          .map(Pattern::compile)
+          .toList();
 
-  private static final DateTimeFormatter DATE = new DateTimeFormatterBuilder().parseCaseInsensitive().appendPattern("H:m:s d MMM ")
-      .appendValueReduced(ChronoField.YEAR, 2, 4, 1970).toFormatter(Locale.US);
+  private static final DateTimeFormatter DATE =
+      new DateTimeFormatterBuilder()
+          .parseCaseInsensitive()
+          .appendPattern("H:m:s d MMM ")
+          .appendValueReduced(ChronoField.YEAR, 2, 4, 1970)
+          .toFormatter(Locale.US);
 
   /** RFC 6265 ignores earlier dates. */
   private static final int MIN_YEAR = 1601;
@@ -45,7 +60,8 @@ final class CookieJar {
   record Key(String name, String path) {
     /** See section 5.1.4. */
     boolean appliesTo(String requestPath) {
-      return (requestPath.isEmpty() ? "/" : requestPath).equals(path) || requestPath.startsWith(path.endsWith("/") ? path : path + "/");
+      return (requestPath.isEmpty() ? "/" : requestPath).equals(path)
+          || requestPath.startsWith(path.endsWith("/") ? path : path + "/");
     }
   }
 
@@ -68,7 +84,11 @@ final class CookieJar {
   }
 
   private static Optional<String> lastValue(Pattern attribute, String header) {
-    return attribute.matcher(header).results().map(found -> found.group(1).strip()).reduce((earlier, later) -> later);
+    return attribute
+        .matcher(header)
+        .results()
+        .map(found -> found.group(1).strip())
+        .reduce((earlier, later) -> later);
   }
 
   /** Applies section 5.3, by the server's clock: Max-Age overrides Expires. */
@@ -81,9 +101,11 @@ final class CookieJar {
     if (expires.isEmpty()) {
       return false;
     }
-    LocalDateTime now = response.headers().firstValue("Date").flatMap(CookieJar::parseDate).orElse(EARLIEST_NOW);
+    LocalDateTime now =
+        response.headers().firstValue("Date").flatMap(CookieJar::parseDate).orElse(EARLIEST_NOW);
     // Servers write the epoch in many nonstandard ways.
-    return expires.get().contains("1970") || parseDate(expires.get()).filter(date -> !date.isAfter(now)).isPresent();
+    return expires.get().contains("1970")
+        || parseDate(expires.get()).filter(date -> !date.isAfter(now)).isPresent();
   }
 
   private static Optional<LocalDateTime> parseDate(String text) {
@@ -97,7 +119,8 @@ final class CookieJar {
       }
     }
     try {
-      return Optional.of(LocalDateTime.parse(String.join(" ", fields.values()), DATE)).filter(date -> date.getYear() >= MIN_YEAR);
+      return Optional.of(LocalDateTime.parse(String.join(" ", fields.values()), DATE))
+          .filter(date -> date.getYear() >= MIN_YEAR);
     } catch (DateTimeParseException unused) {
       return Optional.empty();
     }
@@ -107,11 +130,18 @@ final class CookieJar {
     return Collections.unmodifiableMap(values);
   }
 
-  /** Adds the cookies for {@code path} to the {@code headers} of a request, the most specific first. */
+  /**
+   * Adds the cookies for {@code path} to the {@code headers} of a request, the most specific first.
+   */
   void addTo(Map<String, String> headers, String path) {
-    String header = headers.keySet().stream().filter("Cookie"::equalsIgnoreCase).findFirst().orElse("Cookie");
-    values.keySet().stream().filter(key -> key.appliesTo(path)).sorted(Comparator.comparingInt(key -> -key.path().length()))
-        .forEachOrdered(key -> headers.merge(header, key.name() + "=" + values.get(key), (first, next) -> first + "; " + next));
+    String header =
+        headers.keySet().stream().filter("Cookie"::equalsIgnoreCase).findFirst().orElse("Cookie");
+    values.keySet().stream()
+        .filter(key -> key.appliesTo(path))
+        .sorted(Comparator.comparingInt(key -> -key.path().length()))
+        .forEachOrdered(key ->
+            headers.merge(
+                header, key.name() + "=" + values.get(key), (first, next) -> first + "; " + next));
   }
 
   void replaceWith(Map<Key, String> cookies) {

@@ -1,7 +1,5 @@
 package dev.faultline.harness.system.driver;
 
-import java.util.Objects;
-import dev.faultline.nemeses.CredentialNames;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import dev.faultline.checkers.history.OperationError;
@@ -10,6 +8,7 @@ import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.harness.system.blocking.BlockingClients;
 import dev.faultline.harness.system.blocking.StringStoreExecutor;
 import dev.faultline.harness.system.driver.HttpDriver.Request;
+import dev.faultline.nemeses.CredentialNames;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.client.ReadReplica;
@@ -26,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -130,9 +130,9 @@ final class HttpOperation {
 
   private void prepareHeaders() {
     headers = driver.headersOf(request(), template(arguments));
- if (wasRedirected() && !session.trusts(uri)) { // RFC 9110, section 15.4.
-   headers.keySet().removeIf(CredentialNames::mayBeCredential);
- }
+    if (wasRedirected() && !session.trusts(uri)) { // RFC 9110, section 15.4.
+      headers.keySet().removeIf(CredentialNames::mayBeCredential);
+    }
     if (keepsState()) {
       session.cookies().addTo(headers, Objects.requireNonNullElse(uri.getRawPath(), ""));
       if (HttpTemplate.isForm(request().body())) {

@@ -1,7 +1,7 @@
 package dev.faultline.harness.system.driver;
 
-import dev.faultline.nemeses.CredentialNames;
 import com.google.common.base.Splitter;
+import dev.faultline.nemeses.CredentialNames;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -10,8 +10,6 @@ final class HttpRedaction {
 
   /** Shorter values are no credentials, and would match unrelated parts of a message. */
   private static final int MIN_SECRET_LENGTH = 6;
-
-
 
   /** An authentication scheme such as {@code Bearer}, or the name of a cookie. */
   private static final Pattern LABEL = Pattern.compile("^[\\w.-]+(?: +|=(?=[^=]))");

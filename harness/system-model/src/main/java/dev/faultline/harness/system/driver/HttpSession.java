@@ -157,7 +157,9 @@ final class HttpSession {
     for (Map.Entry<String, String> secret :
         Iterables.concat(
             Maps.transformValues(captured, CapturedValue::text).entrySet(),
-            cookies.values().entrySet().stream().map(cookie -> Map.entry(cookie.getKey().name(), cookie.getValue())).toList())) {
+            cookies.values().entrySet().stream()
+                .map(cookie -> Map.entry(cookie.getKey().name(), cookie.getValue()))
+                .toList())) {
       redacted = HttpRedaction.redact(redacted, secret.getKey(), secret.getValue());
     }
     return redacted;

@@ -73,7 +73,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record SqlDriver(
     Driver driver,
-    String url, String password,
+    String url,
+    String password,
     @Nullable Integer isolation,
     List<String> prepare,
     Map<String, Statement> statements,
@@ -197,7 +198,8 @@ public record SqlDriver(
    */
   public static SqlDriver read(YamlNode jdbc, SystemFileRules rules, ClassLoader loader) {
     List<String> known =
-        new ArrayList<>(List.of("url", "password", "isolation", "prepare", "rolled-back", "leads", "tables"));
+        new ArrayList<>(
+            List.of("url", "password", "isolation", "prepare", "rolled-back", "leads", "tables"));
     known.addAll(BUILT_IN_OPERATION_NAMES);
     known.addAll(SqlReplica.SYSTEM_FILE_KEYS);
     known.add(StatusDefinition.KEY);
@@ -229,7 +231,8 @@ public record SqlDriver(
         keys.list("rolled-back").stream().map(YamlNode.Text::value).toList();
     return new SqlDriver(
         driver(url, loader),
-        url.value(), keys.text("password").map(YamlNode.Text::value).orElse(""),
+        url.value(),
+        keys.text("password").map(YamlNode.Text::value).orElse(""),
         isolation(keys),
         keys.list("prepare").stream().map(YamlNode.Text::value).toList(),
         statements,
@@ -271,7 +274,8 @@ public record SqlDriver(
   SqlDriver forQueries(Map<String, SystemFileRules.Command> queries) {
     return new SqlDriver(
         driver,
-        url, password,
+        url,
+        password,
         isolation,
         List.of(),
         Map.of(),
@@ -460,7 +464,11 @@ public record SqlDriver(
                 allNodes.values().stream()
                     .map(NodeAddresses::text)
                     .collect(Collectors.joining(",")));
-    Properties properties = new Properties(); if (!password.isEmpty()) { properties.setProperty("password", password); } Connection database = driver.connect(nodeUrl, properties);
+    Properties properties = new Properties();
+    if (!password.isEmpty()) {
+      properties.setProperty("password", password);
+    }
+    Connection database = driver.connect(nodeUrl, properties);
     if (database == null) {
       throw new SQLException("the JDBC driver does not accept the URL " + nodeUrl);
     }

@@ -69,7 +69,8 @@ record SqlKeyspace(
     return new SqlKeyspace(
         new SqlDriver(
             original.driver(),
-            original.url(), original.password(),
+            original.url(),
+            original.password(),
             original.isolation(),
             prepare,
             statements,

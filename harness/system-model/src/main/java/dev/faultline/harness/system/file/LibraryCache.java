@@ -1,22 +1,21 @@
 package dev.faultline.harness.system.file;
 
-import dev.faultline.harness.BoundedCache;
-import java.util.regex.Pattern;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
+import dev.faultline.harness.BoundedCache;
 import dev.faultline.harness.FileTree;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Copies of Maven libraries, which are renewed when a jar in the local repository changes. A remote
@@ -30,8 +29,9 @@ final class LibraryCache {
   private static final String BUILD_INFIX = "_build_";
   private static final long MAX_CACHE_BYTES = 2L << 30;
 
-/** Matches all but the indexes, the lock file and temporary directories. */
-private static final Pattern ENTRY_NAME = Pattern.compile("(?!\\.(lock|staging|fetching-\\d+)$).*(?<!\\.index)");
+  /** Matches all but the indexes, the lock file and temporary directories. */
+  private static final Pattern ENTRY_NAME =
+      Pattern.compile("(?!\\.(lock|staging|fetching-\\d+)$).*(?<!\\.index)");
 
   interface Resolver {
     /** Copies the libraries to the new directory {@code jars}, and returns their origins. */
@@ -44,7 +44,7 @@ private static final Pattern ENTRY_NAME = Pattern.compile("(?!\\.(lock|staging|f
   synchronized Path get(Path cache, String name, Resolver resolver) throws IOException {
     Path index = cache.resolve(name + ".index");
     BoundedCache entries = new BoundedCache(cache, MAX_CACHE_BYTES, ENTRY_NAME);
-Optional<Path> current = readIfCurrent(index).filter(entries::tryUse).map(cache::resolve);
+    Optional<Path> current = readIfCurrent(index).filter(entries::tryUse).map(cache::resolve);
     if (current.isPresent()) {
       return current.get();
     }
@@ -63,7 +63,7 @@ Optional<Path> current = readIfCurrent(index).filter(entries::tryUse).map(cache:
       lines.addFirst(String.valueOf(target.getFileName()));
       Files.move(Files.write(work.resolve("index"), lines), index, StandardCopyOption.ATOMIC_MOVE);
       resolved.add(index);
-      
+
       return target;
     } finally {
       FileTree.deleteOnExit(work);
@@ -106,6 +106,4 @@ Optional<Path> current = readIfCurrent(index).filter(entries::tryUse).map(cache:
     }
     return all.hash().toString().substring(0, 16);
   }
-
-
 }

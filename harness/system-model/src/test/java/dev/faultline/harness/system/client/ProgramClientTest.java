@@ -211,12 +211,12 @@ class ProgramClientTest {
     public void close() {}
   }
 
-@Test
- void anErrorWithoutACodeIsATimeout() {
-   CompletableFuture<Outcome> outcome = write();
-   processes.getFirst().reply("'type':'error'");
+  @Test
+  void anErrorWithoutACodeIsATimeout() {
+    CompletableFuture<Outcome> outcome = write();
+    processes.getFirst().reply("'type':'error'");
 
-   assertThat(outcome.resultNow()).isInstanceOf(Outcome.Info.class).asString().contains("timeout");
-   assertThat(pool.fatalError().toCompletableFuture()).isNotDone();
- }
+    assertThat(outcome.resultNow()).isInstanceOf(Outcome.Info.class).asString().contains("timeout");
+    assertThat(pool.fatalError().toCompletableFuture()).isNotDone();
+  }
 }

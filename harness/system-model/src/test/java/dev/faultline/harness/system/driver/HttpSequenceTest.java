@@ -1,6 +1,5 @@
 package dev.faultline.harness.system.driver;
 
-import java.net.InetSocketAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import dev.faultline.harness.YamlNode;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.rules.NamedOperation;
+import java.net.InetSocketAddress;
 import java.net.http.HttpHeaders;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -370,14 +370,31 @@ class HttpSequenceTest {
     assertThat(jar.values()).hasSize(remaining);
   }
 
-@ParameterizedTest
- @CsvSource({"/other, true", "http://n2:1/, true", "http://127.0.0.2:1/, false", "//127.0.0.1@127.0.0.2/, false", "https://127.0.0.1:1/, false"})
- void fixedCredentialsFollowARedirectOnlyWithinTheCluster(String location, boolean areSent) {
-   session = new HttpSession("http://127.0.0.1:1", Map.of("n2", InetSocketAddress.createUnresolved("n2", 1)), logins);
-   String file = "http: {read: GET /k, write: 'PUT /{key}/{value}', headers: {authorization: a, X-Api-Key: b, Cookie: c, Idempotency-Key: d}}";
+  @ParameterizedTest
+  @CsvSource({
+    "/other, true",
+    "http://n2:1/, true",
+    "http://127.0.0.2:1/, false",
+    "//127.0.0.1@127.0.0.2/, false",
+    "https://127.0.0.1:1/, false"
+  })
+  void fixedCredentialsFollowARedirectOnlyWithinTheCluster(String location, boolean areSent) {
+    session =
+        new HttpSession(
+            "http://127.0.0.1:1",
+            Map.of("n2", InetSocketAddress.createUnresolved("n2", 1)),
+            logins);
+    String file =
+        "http: {read: GET /k, write: 'PUT /{key}/{value}', headers: {authorization: a, X-Api-Key: b, Cookie: c, Idempotency-Key: d}}";
 
-   perform(file, new Operation.Write("k", 1), reply(307, "", "Location", location), reply(308, "", "Location", "/next"), DONE);
+    perform(
+        file,
+        new Operation.Write("k", 1),
+        reply(307, "", "Location", location),
+        reply(308, "", "Location", "/next"),
+        DONE);
 
-   assertThat(sent.subList(1, 3)).allMatch(request -> request.endsWith(areSent ? "[a, b, c, d]" : "[d]"));
- }
+    assertThat(sent.subList(1, 3))
+        .allMatch(request -> request.endsWith(areSent ? "[a, b, c, d]" : "[d]"));
+  }
 }

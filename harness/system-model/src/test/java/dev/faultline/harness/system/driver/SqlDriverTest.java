@@ -417,7 +417,8 @@ class SqlDriverTest {
     SqlDriver sql =
         new SqlDriver(
             driver,
-            URL, "",
+            URL,
+            "",
             null,
             List.of(),
             Map.of(

@@ -1,13 +1,13 @@
 package dev.faultline.harness.system.file;
 
-import java.io.RandomAccessFile;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,15 +44,21 @@ class LibraryCacheTest {
     return cache.get(directory.resolve("cache"), "store", maven).resolve("store.jar");
   }
 
-@Test void aFullCacheEvictsOnlyUnusedLibrariesAndKeepsItsPaths() throws IOException {
- Path installed = Files.writeString(Files.createDirectory(directory.resolve("1.0")).resolve("store.jar"), "first");
- Path inUse = get(new LibraryCache(), installed);
- Path idle = Files.createDirectory(directory.resolve("cache/com.example_large_1.0"));
- try (RandomAccessFile sparse = new RandomAccessFile(idle.resolve("large.jar").toFile(), "rw")) { sparse.setLength(3L << 30); }
+  @Test
+  void aFullCacheEvictsOnlyUnusedLibrariesAndKeepsItsPaths() throws IOException {
+    Path installed =
+        Files.writeString(
+            Files.createDirectory(directory.resolve("1.0")).resolve("store.jar"), "first");
+    Path inUse = get(new LibraryCache(), installed);
+    Path idle = Files.createDirectory(directory.resolve("cache/com.example_large_1.0"));
+    try (RandomAccessFile sparse = new RandomAccessFile(idle.resolve("large.jar").toFile(), "rw")) {
+      sparse.setLength(3L << 30);
+    }
 
- assertThat(get(new LibraryCache(), Files.writeString(installed, "second"))).hasContent("second");
+    assertThat(get(new LibraryCache(), Files.writeString(installed, "second")))
+        .hasContent("second");
 
- assertThat(idle).doesNotExist();
- assertThat(inUse).isEqualTo(directory.resolve("cache/store/store.jar")).hasContent("first");
-}
+    assertThat(idle).doesNotExist();
+    assertThat(inUse).isEqualTo(directory.resolve("cache/store/store.jar")).hasContent("first");
+  }
 }

@@ -158,7 +158,8 @@ public final class ContainerStorage {
   }
 
   /** Returns a volume of the cluster. If it is empty, it becomes a copy of {@code original}. */
-  Path sharedVolume(Path target, ContainerMount.SharedVolume mount, @Nullable Path original) throws IOException {
+  Path sharedVolume(Path target, ContainerMount.SharedVolume mount, @Nullable Path original)
+      throws IOException {
     Path volume = RootedPaths.resolve(data.resolveSibling("volumes.d"), mount.name());
     ContainerMount.HostFiles hostFiles = mount.hostFiles();
     if (hostFiles != null) {
@@ -167,7 +168,8 @@ public final class ContainerStorage {
       }
       volume = RootedPaths.resolve(volume, hostFiles.subpath().toString());
     }
-    if (hostFiles == null || !mount.isReadOnly()) { // A read-only bind is no data, and may be a secret.
+    if (hostFiles == null
+        || !mount.isReadOnly()) { // A read-only bind is no data, and may be a secret.
       sharedVolumes.put(target, volume);
     }
     fillIfEmpty(volume, original);
