@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * What {@code init} writes for a Compose project.
+ * The settings that {@code init} writes for a Compose project.
  *
  * @param files its Compose files, of which later ones override earlier ones
  */

@@ -57,7 +57,7 @@ public final class SecretMask {
   private static final int MAX_LABEL_LENGTH = 40;
 
   /**
-   * What is searched for.
+   * The search patterns.
    *
    * @param forms the secrets that are masked anywhere, in all their encodings
    * @param label matches a text that ends with the name of a credential and a separator

@@ -56,7 +56,7 @@ final class CookieJar {
   /** Stands in for a missing Date header. It precedes the time of real and simulated nodes. */
   private static final LocalDateTime EARLIEST_NOW = LocalDateTime.of(2020, 1, 1, 0, 0);
 
-  /** What identifies a cookie. */
+  /** The identity of a cookie. */
   record Key(String name, String path) {
     /** See section 5.1.4. */
     boolean appliesTo(String requestPath) {
