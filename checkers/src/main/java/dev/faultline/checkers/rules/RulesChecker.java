@@ -180,7 +180,7 @@ public final class RulesChecker implements Checker {
         evaluation.conditionError != null
             ? evaluation.conditionError
             : evaluation.successfulQueries.isEmpty()
-                ? "the history checks no rule: it has no '" + EXPECT + "' operations"
+                ? describeMissingQueries(recording.history())
                 : uncheckedRules.isEmpty()
                     ? evaluation.incompleteReason()
                     : "no query succeeded for rule " + String.join(", ", uncheckedRules);
@@ -198,6 +198,23 @@ public final class RulesChecker implements Checker {
     return evaluation.successfulQueries.isEmpty()
         ? Property.withCause(result, Cause.CONFIGURATION)
         : Property.attach(result, evaluation.properties(inconclusiveReason));
+  }
+
+  /** A run whose operations all fail ends before its final queries, so their error is the cause. */
+  private static String describeMissingQueries(History history) {
+    OperationError error = null;
+    boolean hasSuccess = false;
+    for (int i = 0; i < history.size(); i++) {
+      if (history.process(i) >= 0) {
+        hasSuccess |= history.type(i) == EventType.OK;
+        error = error == null ? history.error(i) : error;
+      }
+    }
+    return (hasSuccess || error == null)
+        ? "the history checks no rule: it has no '" + EXPECT + "' operations"
+        : "no operation succeeded, so no rule was checked; the first error was %s (%s)"
+            .formatted(
+                error.code(), error.message().strip().lines().findFirst().orElse("no message"));
   }
 
   private static final class Evaluation {

@@ -9,6 +9,10 @@ import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Script;
 import dev.faultline.checkers.Sentences;
 import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.history.HistoryBuilder;
+import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonReader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -113,5 +117,15 @@ class RulesCheckerTest {
 
   private CheckResult result() {
     return new RulesChecker().check(script.history(), Budget.standard());
+  }
+
+  @Test
+  void aRunWhoseOperationsAllFailedNamesTheirError() {
+    HistoryBuilder failed = new HistoryBuilder();
+    Event create = Event.invoke(0, "create", null, Json.NULL);
+    failed.append(create);
+    failed.append(create.fail(new OperationError("http-401", "no key", true)));
+    assertThat(new RulesChecker().check(failed.build(), Budget.standard()).summary())
+        .endsWith("the first error was http-401 (no key)");
   }
 }
