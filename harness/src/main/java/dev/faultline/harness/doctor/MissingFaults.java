@@ -1,6 +1,7 @@
 package dev.faultline.harness.doctor;
 
 import dev.faultline.harness.compose.ComposeProject;
+import dev.faultline.harness.compose.Service;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SystemChoice;
@@ -34,7 +35,10 @@ record MissingFaults(
     List<Omission> all = new ArrayList<>();
     List<String> spared =
         system.ability(ComposeProject.class).stream()
-            .flatMap(project -> project.services().keySet().stream())
+            .flatMap(project ->
+                project.services().values().stream()
+                    .filter(service -> !service.isAwaitedJobOf(project.services().values())))
+            .map(Service::name)
             .filter(service -> !scenario.cluster().nodeNames().contains(service))
             .toList();
     if (!spared.isEmpty()) {

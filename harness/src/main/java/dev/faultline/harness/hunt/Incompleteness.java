@@ -4,7 +4,7 @@ package dev.faultline.harness.hunt;
 public enum Incompleteness {
   UNFINISHED("the hunt or one of its shards was interrupted, or is still running"),
   NO_NEW_RUN(
-      "no run finished in time, apart from any regression runs; raise --time-limit, or shorten the runs with --duration"),
+      "no run finished in time, apart from any regression runs; raise --time-limit (in a campaign, the time after 'hunt:'), or shorten the runs with --duration"),
   MISSING_SHARDS("not all shards were merged"),
   MIXED_BUILDS("the shards tested different builds; build once, and give every shard a copy");
 

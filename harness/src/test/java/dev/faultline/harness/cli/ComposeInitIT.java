@@ -25,7 +25,8 @@ class ComposeInitIT {
           pull_policy: never
           command: sh -c 'mkdir -p /www; echo [] > /www/items; exec httpd -f -p 80 -h /www'
           expose: [80]
-        worker: {image: faultline/net:latest, pull_policy: never, command: sleep 9999, depends_on: [web]}
+        job: {image: faultline/net:latest, pull_policy: never, command: "true"}
+        worker: {image: faultline/net:latest, pull_policy: never, command: sleep 9999, depends_on: {job: {condition: service_completed_successfully}}}
       """;
 
   @TempDir Path project;
@@ -56,11 +57,14 @@ class ComposeInitIT {
     assertThat(plain.screen()).containsIgnoringWhitespaces("faultline init");
     Ended onlyRecovery = hunt(file, "--workload=none");
     assertThat(onlyRecovery.status()).as(onlyRecovery.screen()).isZero();
+    assertThat(onlyRecovery.screen()).doesNotContain("any fault in");
 
     assertThat(HarnessProcess.toItsEnd(List.of("init", "--project=" + project)).status()).isZero();
     assertThat(file).hasContent(FILE);
-    // The server acknowledges this request, and stores nothing.
+
     Path system = project.resolve("chaos/system.yaml");
+
+    // The server acknowledges this request, and stores nothing.
     Files.writeString(
         system,
         Files.readString(system)

@@ -1,6 +1,5 @@
 package dev.faultline.harness.cli;
 
-import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.compose.ComposeFile;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
@@ -86,7 +86,8 @@ class ComposeSetupTest {
         .containsExactly(entry);
     assertThat(Objects.requireNonNull(read.services().get(entry)).image().clientPort())
         .isEqualTo(hasProxy ? 80 : declaresPort ? 3000 : 8000);
-    assertThat(Objects.requireNonNull(read.services().get("data")).image().clientPort()).isEqualTo(5432);
+    assertThat(Objects.requireNonNull(read.services().get("data")).image().clientPort())
+        .isEqualTo(5432);
     assertThat(text).contains("role: data").doesNotContain(PASSWORD);
   }
 

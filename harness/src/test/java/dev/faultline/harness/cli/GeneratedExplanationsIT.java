@@ -1,49 +1,48 @@
 package dev.faultline.harness.cli;
 
-import org.junit.jupiter.api.BeforeEach;
-import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
-import java.io.IOException;
-import dev.faultline.checkers.json.JsonWriter;
-import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.faultline.checkers.history.History;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.common.io.MoreFiles;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
-import com.google.common.io.MoreFiles;
+import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryReader;
-import dev.faultline.results.explain.LikelyCause;
-import java.nio.file.Files;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.json.Members;
-import java.util.Collections;
-import org.junit.jupiter.api.io.TempDir;
+import dev.faultline.harness.cli.CommandLineFixture.Ran;
+import dev.faultline.harness.run.events.NemesisEvents;
+import dev.faultline.results.RunDirectory;
+import dev.faultline.results.explain.Explanation;
+import dev.faultline.results.explain.LikelyCause;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import dev.faultline.harness.run.events.NemesisEvents;
-import org.junit.jupiter.api.Test;
-import java.util.random.RandomGenerator;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import dev.faultline.checkers.json.Json;
 import java.util.Objects;
-import org.junit.jupiter.api.Tag;
-import dev.faultline.results.RunDirectory;
 import java.util.SplittableRandom;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import dev.faultline.harness.cli.CommandLineFixture.Ran;
-import dev.faultline.results.explain.Explanation;
+import java.util.random.RandomGenerator;
 import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compares explanations with an application's own record of the operations that it damaged. For a larger
- * sample, set {@code explain.seed} and {@code explain.count}.
+ * Compares explanations with an application's own record of the operations that it damaged. For a
+ * larger sample, set {@code explain.seed} and {@code explain.count}.
  */
 @Tag("nightly")
 class GeneratedExplanationsIT {
   private static final int MAX_ATTEMPTS = 12;
   private static final Pattern AUDIT = Pattern.compile("audit_(\\d+)_(\\d+)_(\\d+)");
   private static final Pattern EXCEPTION = Pattern.compile("\\w+Error: row \\d+\\.");
-
-  
 
   private enum Score {
     /** It shows a damaged operation, and states that the fault which damaged it is the cause. */
@@ -66,11 +65,23 @@ class GeneratedExplanationsIT {
   @BeforeEach
   void compile() throws Exception {
     assumeTrue(Runtime.version().feature() >= 25, "the simulator requires Java 25");
-    assumeTrue(System.getProperty("os.name").equals("Linux") && System.getProperty("os.arch").equals("amd64"),
+    assumeTrue(
+        System.getProperty("os.name").equals("Linux")
+            && System.getProperty("os.arch").equals("amd64"),
         "the simulator requires Linux on x86-64");
     program = directory.resolve("ledger");
-    assertThat(new ProcessBuilder("cc", "-g", "-pthread", "-o", program.toString(), "src/test/resources/explain/ledger.c").start().waitFor()).isZero();
-    }
+    assertThat(
+            new ProcessBuilder(
+                    "cc",
+                    "-g",
+                    "-pthread",
+                    "-o",
+                    program.toString(),
+                    "src/test/resources/explain/ledger.c")
+                .start()
+                .waitFor())
+        .isZero();
+  }
 
   @Test
   void uniqueValuesAreLargeExceptInRunsOfEarlierReleases() throws IOException {
@@ -97,15 +108,27 @@ class GeneratedExplanationsIT {
     }
 
     assertThat(scores).doesNotContain(Score.WRONG);
-    assertThat(10 * Collections.frequency(scores, Score.RIGHT)).as("%s", scores).isGreaterThanOrEqualTo(9 * count);
+    assertThat(10 * Collections.frequency(scores, Score.RIGHT))
+        .as("%s", scores)
+        .isGreaterThanOrEqualTo(9 * count);
   }
 
   private Path failingRun(GeneratedLedger ledger) throws IOException {
     Path system = Files.writeString(directory.resolve("ledger.yaml"), ledger.systemFile(program));
     RandomGenerator random = new SplittableRandom(ledger.seed());
     for (int attempt = 1; ; attempt++) {
-      Ran ran = CommandLineFixture.run("run", "--system=" + system, "--cluster=simulated", "--plan=" + ledger.plan(random),
-          "--seed=" + random.nextInt(1, 1_000_000), "--duration=2200ms", "--rate=25", "--without=power-loss", "--progress=none", "--out=" + directory);
+      Ran ran =
+          CommandLineFixture.run(
+              "run",
+              "--system=" + system,
+              "--cluster=simulated",
+              "--plan=" + ledger.plan(random),
+              "--seed=" + random.nextInt(1, 1_000_000),
+              "--duration=2200ms",
+              "--rate=25",
+              "--without=power-loss",
+              "--progress=none",
+              "--out=" + directory);
       if (ran.status() == 1) {
         return RunDirectory.resolvePointer(directory.resolve("latest"));
       }
@@ -114,28 +137,49 @@ class GeneratedExplanationsIT {
   }
 
   private static Score explain(GeneratedLedger ledger, Path run) throws IOException {
-    Ran ran = CommandLineFixture.run("explain", run.toString(), "--no-shrink", "--time-limit=" + System.getProperty("explain.time", "4m"));
+    Ran ran =
+        CommandLineFixture.run(
+            "explain",
+            run.toString(),
+            "--no-shrink",
+            "--time-limit=" + System.getProperty("explain.time", "4m"));
     assertThat(ran.status()).as(ran.err()).isOne();
     Explanation explanation = Explanation.read(run.resolve("explain.json"));
     LikelyCause cause = Objects.requireNonNull(explanation.likelyCause());
     History history = HistoryReader.read(run.resolve("history.ndjson"));
     List<Truth> truths = truths(run, history);
-    Json number = Members.member(history.value(history.indexOf(Objects.requireNonNull(cause.operation()))), "n");
-    List<Truth> shown = truths.stream().filter(each -> JsonWriter.toString(number).equals("" + each.number)).toList();
+    Json number =
+        Members.member(
+            history.value(history.indexOf(Objects.requireNonNull(cause.operation()))), "n");
+    List<Truth> shown =
+        truths.stream()
+            .filter(each -> JsonWriter.toString(number).equals("" + each.number))
+            .toList();
     // Every damaged payment is part of a wrong sum, whereas any other finding is about one payment.
     List<Truth> relevant = ledger.damage().hasSumRule ? truths : shown;
-    List<String> claims = cause.faults().stream().filter(each -> !each.startsWith("guess")).toList();
+    List<String> claims =
+        cause.faults().stream().filter(each -> !each.startsWith("guess")).toList();
 
-    boolean isWrong = (shown.isEmpty() && !cause.inferred())
-        || claims.stream().anyMatch(claim -> relevant.stream().noneMatch(each -> each.isFault(claim)))
-        || explanation.causes().stream().anyMatch(tested -> tested.conclusion().equals("unnecessary")
-            && relevant.stream().allMatch(each -> each.isFault(tested.fault())));
+    boolean isWrong =
+        (shown.isEmpty() && !cause.inferred())
+            || claims.stream()
+                .anyMatch(claim -> relevant.stream().noneMatch(each -> each.isFault(claim)))
+            || explanation.causes().stream()
+                .anyMatch(tested ->
+                    tested.conclusion().equals("unnecessary")
+                        && relevant.stream().allMatch(each -> each.isFault(tested.fault())));
     boolean isRight = shown.stream().anyMatch(each -> claims.stream().anyMatch(each::isFault));
     Score score = isWrong ? Score.WRONG : isRight ? Score.RIGHT : Score.GUESS;
-    String exception = EXCEPTION.matcher(ran.out()).results().map(MatchResult::group).findFirst().orElse("");
-    boolean isOwnException = relevant.stream().anyMatch(each -> exception.equals("CreditError: row " + each.row + "."));
-    System.out.printf("%s, first exception %s: %s%n%s", score, exception.isEmpty() ? "none" : isOwnException ? "right" : "unrelated",
-        ledger, score == Score.RIGHT ? "" : truths + "\n" + ran.out());
+    String exception =
+        EXCEPTION.matcher(ran.out()).results().map(MatchResult::group).findFirst().orElse("");
+    boolean isOwnException =
+        relevant.stream().anyMatch(each -> exception.equals("CreditError: row " + each.row + "."));
+    System.out.printf(
+        "%s, first exception %s: %s%n%s",
+        score,
+        exception.isEmpty() ? "none" : isOwnException ? "right" : "unrelated",
+        ledger,
+        score == Score.RIGHT ? "" : truths + "\n" + ran.out());
     return score;
   }
 
@@ -149,10 +193,16 @@ class GeneratedExplanationsIT {
     for (MatchResult audit : AUDIT.matcher(log).results().toList()) {
       Instant debited = Instant.EPOCH.plus(Long.parseLong(audit.group(3), 8), ChronoUnit.MICROS);
       FaultWindows.of(history).windows().stream()
-          .filter(each -> each.id().startsWith("risk") && each.effect() == FaultWindow.Effect.EFFECTIVE)
+          .filter(
+              each -> each.id().startsWith("risk") && each.effect() == FaultWindow.Effect.EFFECTIVE)
           .filter(each -> start.plusNanos(each.startNanos()).isAfter(debited))
           .findFirst()
-          .ifPresent(fault -> truths.add(new Truth(Long.parseLong(audit.group(1), 8), Long.parseLong(audit.group(2), 8), fault.id())));
+          .ifPresent(fault ->
+              truths.add(
+                  new Truth(
+                      Long.parseLong(audit.group(1), 8),
+                      Long.parseLong(audit.group(2), 8),
+                      fault.id())));
     }
     assertThat(truths).isNotEmpty();
     return truths.stream().distinct().toList();

@@ -1,6 +1,5 @@
 package dev.faultline.harness.compose;
 
-import dev.faultline.harness.cluster.ClusterNode.Milestone;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
@@ -28,9 +27,7 @@ record NodeSelection(Collection<Service> services, ComposeFile.Images images) {
    * it to complete.
    */
   private boolean isJob(Service service) {
-    return service.role() == Service.Role.JOB
-        || services.stream()
-            .anyMatch(other -> other.startsAfter().get(service.name()) == Milestone.COMPLETED);
+    return service.role() == Service.Role.JOB || service.isAwaitedJobOf(services);
   }
 
   private boolean hasTestCommands(Service service) {

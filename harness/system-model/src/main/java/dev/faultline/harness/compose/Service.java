@@ -79,6 +79,11 @@ public record Service(
     return settings.get(ContainerSettings.STOP_GRACE_PERIOD).orElse(Duration.ofSeconds(10));
   }
 
+  /** Returns whether one of {@code others} waits for this service to complete. */
+  public boolean isAwaitedJobOf(Collection<Service> others) {
+    return others.stream().anyMatch(other -> other.startsAfter.get(name) == Milestone.COMPLETED);
+  }
+
   boolean mountsTestCommands() {
     return mounts.stream()
         .anyMatch(mount ->

@@ -1,6 +1,5 @@
 package dev.faultline.harness.compose;
 
-import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.YamlNode;
@@ -9,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,13 +75,15 @@ class ComposeSettingsTest {
   void aQueriedDatabaseIsReachedAsItsEnvironmentSays(
       String variables, int port, String url, String password) throws IOException {
     Files.writeString(project.resolve("secret.txt"), "x&y\n");
-    Service service = Objects.requireNonNull(read(
-                "services: {a: {image: a}, db: {image: db, secrets: [s], environment: [%s]}}"
-                    .formatted(variables),
-                "secrets: {s: {file: secret.txt}}",
-                "clients: a\nrules: {one: {role: db, ask: select 1, always: 1}}")
-            .services()
-            .get("db"));
+    Service service =
+        Objects.requireNonNull(
+            read(
+                    "services: {a: {image: a}, db: {image: db, secrets: [s], environment: [%s]}}"
+                        .formatted(variables),
+                    "secrets: {s: {file: secret.txt}}",
+                    "clients: a\nrules: {one: {role: db, ask: select 1, always: 1}}")
+                .services()
+                .get("db"));
     assertThat(service.image().clientPort()).isEqualTo(port);
     assertThat(Database.of(service).orElseThrow().url()).contains(url);
     assertThat(Database.of(service).orElseThrow().password()).isEqualTo(password);
