@@ -37,8 +37,10 @@ interface HttpCapture {
           response -> {
             CookieJar cookies = new CookieJar();
             cookies.update(response);
-            return Optional.ofNullable(cookies.values().get(words[1]))
-                .map(text -> new CapturedValue(text, true));
+            return cookies.values().entrySet().stream()
+                .filter(cookie -> cookie.getKey().name().equals(words[1]))
+                .findFirst()
+                .map(cookie -> new CapturedValue(cookie.getValue(), true));
           };
       case "body" -> {
         Pattern part = compile(words[1], source);
