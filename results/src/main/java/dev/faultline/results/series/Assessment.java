@@ -101,8 +101,16 @@ public final class Assessment {
     return ledger().entry(finding.signature()).map(Entry::samples).orElse(List.of());
   }
 
-  /** Returns the ledger for the next night. */
+  /**
+   * Returns the ledger for the next night. A night without a run says nothing about its build, and
+   * is left out.
+   */
   public Ledger ledger() {
+    if (observations.runs == 0
+        && observations.retestRuns() == 0
+        && observations.failures.isEmpty()) {
+      return earlier;
+    }
     return new Ledger(
         Ledger.appendNight(earlier.nights(), night),
         List.copyOf(observations.configurations),

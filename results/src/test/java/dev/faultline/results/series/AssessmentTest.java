@@ -197,6 +197,18 @@ class AssessmentTest {
   }
 
   @Test
+  void aNightWithoutRunsIsNoBaseline() {
+    runs(0, 30, "kill");
+    endNight("a");
+    endNight("b");
+    runs(5, 30, "kill", LOST);
+    endNight("c");
+
+    assertThat(ledger.nights()).extracting(Night::build).containsExactly("a", "c");
+    assertThat(findings.getFirst().reason()).isEqualTo("last good a, first bad c");
+  }
+
+  @Test
   void manyFailuresBlameTheirBuild() {
     runs(0, 30, "kill");
     endNight("a");
