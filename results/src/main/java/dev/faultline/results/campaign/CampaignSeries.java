@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Presents stored campaigns, also those of earlier releases, as the nights of a series. */
@@ -33,8 +34,7 @@ public final class CampaignSeries {
             .map(cell -> cell.options().getOrDefault("arguments", ""))
             .distinct()
             .sorted()
-            .toList()
-            .toString());
+            .collect(Collectors.joining("\n")));
   }
 
   /** Returns the stored observations of a campaign, with the runs that have finished since. */
