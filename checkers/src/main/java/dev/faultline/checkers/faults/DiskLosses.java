@@ -37,6 +37,12 @@ public record DiskLosses(List<DiskLoss> losses) {
    * violation. Earlier releases recorded none.
    */
   public static DiskLosses beforeViolation(History history, List<CheckResult> results) {
+    return beforeViolation(history, results, Long.MAX_VALUE);
+  }
+
+  /** Returns only those losses before the violation that are not later than {@code lastNanos}. */
+  public static DiskLosses beforeViolation(
+      History history, List<CheckResult> results, long lastNanos) {
     int end =
         results.stream()
             .filter(result -> result.verdict() instanceof Verdict.Invalid)
@@ -48,7 +54,7 @@ public record DiskLosses(List<DiskLoss> losses) {
             .max()
             .orElse(history.size());
     List<DiskLoss> losses = new ArrayList<>();
-    for (int event = 0; event < end; event++) {
+    for (int event = 0; event < end && history.timeNanos(event) <= lastNanos; event++) {
       if (history.process(event) < 0 && history.f(event).equals(EVENT_FUNCTION)) {
         Members.elements(history.value(event), LOSSES)
             .forEach(loss -> DiskLoss.read(loss).ifPresent(losses::add));

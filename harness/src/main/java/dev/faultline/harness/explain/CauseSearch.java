@@ -324,4 +324,14 @@ final class CauseSearch implements Experiment<CauseSearch.Trial> {
   boolean hasRuledOut(FaultWindow fault) {
     return faults.stream().skip(damaged).anyMatch(each -> each.is(fault));
   }
+
+  /** Returns the time after which only faults that were ruled out are in effect. */
+  long endOfSuspectsNanos() {
+    return damaged == faults.size()
+        ? Long.MAX_VALUE
+        : faults.stream()
+            .limit(damaged)
+            .mapToLong(TimedFault::endNanos)
+            .reduce(faults.get(damaged).nanos() - 1, Math::max);
+  }
 }

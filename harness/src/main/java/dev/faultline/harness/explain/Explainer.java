@@ -130,10 +130,7 @@ public final class Explainer {
       finding = shrink(stored, shrinkInto);
     }
     RunReport report = withShrinkWarnings(finding.report());
-    DiskLosses losses = DiskLosses.beforeViolation(report.history(), report.results());
-    if (!losses.losses().isEmpty()) {
-      notes.add(DiskLossText.describe(losses));
-    }
+
     FindingMatcher matcher = finding.matcher();
     Violation violation = matcher.original();
     ExplanationFiles files = new ExplanationFiles(report.directory());
@@ -172,6 +169,14 @@ public final class Explainer {
       }
     }
 
+    DiskLosses losses =
+        DiskLosses.beforeViolation(
+            report.history(),
+            report.results(),
+            search.map(CauseSearch::endOfSuspectsNanos).orElse(Long.MAX_VALUE));
+    if (!losses.losses().isEmpty()) {
+      notes.addFirst(DiskLossText.describe(losses));
+    }
     List<Explanation.BranchPoint> points =
         experiments.map(Experiments::branchPoints).orElse(List.of());
     Diagnosis diagnosis = new Diagnosis(violation, trace, search, experiments);
