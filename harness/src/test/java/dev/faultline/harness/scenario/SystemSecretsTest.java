@@ -35,6 +35,7 @@ class SystemSecretsTest {
         "DB_PASSWORD|Zq81-option|--arguments DB_PASSWORD=Zq81-option|--arguments DB_PASSWORD=Zq81-option",
         "DB_PASSWORD_FILE|/run/secrets/db1|/run/secrets/db1|/run/secrets/db1",
         "AUTH_METHOD|scram-sha-256|scram-sha-256|scram-sha-256",
+        "STRIPE_KEY|xk_4eC39HqLyjWDarjt|after 39HqLyj|after {secret}",
         "STRIPE_KEY|xk_4eC39HqLyjWDarjt|with xk_4eC39H…|with {secret}…",
         "JDBC|jdbc:postgresql://db/a?user=u&password=Zx9%26kq77&ssl=no|denied Zx9&kq77|denied {secret}",
         "A_TOKEN|Zx9kq77ab|http://db:5432/a@b http://[::1]:80 http://db:5432|http://db:5432/a@b http://[::1]:80 http://db:5432"

@@ -15,11 +15,8 @@ import java.util.regex.Pattern;
  * which no escaping changes, and skips all that lies between them. Immutable.
  */
 final class SecretFragments {
-  /** The shortest beginning of a secret that is found. */
-  private static final int MIN_PREFIX_LENGTH = 6;
-
-  /** The shortest other part of a secret that is found, including its punctuation. */
-  private static final int MIN_PART_LENGTH = 8;
+  /** The fewest letters and digits of a secret that are found. */
+  private static final int MIN_LENGTH = 6;
 
   /** A part of this length is no coincidence, even if it consists of words. */
   private static final int UNIQUE_LENGTH = 16;
@@ -88,7 +85,7 @@ final class SecretFragments {
         .map(secret -> Alphanumerics.of(secret).characters)
         .distinct()
         .forEach(secret -> {
-          for (int i = 0; i + MIN_PREFIX_LENGTH <= secret.length(); i++) {
+          for (int i = 0; i + MIN_LENGTH <= secret.length(); i++) {
             hashes.set(hash(secret, i));
             occurrencesByHash
                 .computeIfAbsent(hash(secret, i), unused -> new ArrayList<>())
@@ -103,7 +100,7 @@ final class SecretFragments {
 
   private static int hash(String characters, int start) {
     int hash = 0;
-    for (int i = start; i < start + MIN_PREFIX_LENGTH; i++) {
+    for (int i = start; i < start + MIN_LENGTH; i++) {
       hash = hash * 67 + characters.charAt(i);
     }
     return hash & ((1 << HASH_BITS) - 1);
@@ -116,9 +113,9 @@ final class SecretFragments {
     }
     Alphanumerics view = Alphanumerics.of(text);
     int foundUntil = 0;
-    for (int i = 0; i + MIN_PREFIX_LENGTH <= view.characters.length(); i++) {
+    for (int i = 0; i + MIN_LENGTH <= view.characters.length(); i++) {
       int hash = hash(view.characters, i);
-      if (i + MIN_PREFIX_LENGTH <= foundUntil || !hashes.get(hash)) {
+      if (i + MIN_LENGTH <= foundUntil || !hashes.get(hash)) {
         continue;
       }
       for (Occurrence occurrence : occurrencesByHash.getOrDefault(hash, List.of())) {
@@ -152,13 +149,12 @@ final class SecretFragments {
       length--;
     }
     boolean isPrefix = occurrence.offset == 0;
-    if (length < MIN_PREFIX_LENGTH) {
+    if (length < MIN_LENGTH) {
       return start;
     }
     int end = start + length;
     int after = view.positions[end - 1] + 1;
-    if (!isPrefix
-        && (after - view.positions[start] < MIN_PART_LENGTH || !view.isWordBoundary(start))) {
+    if (!isPrefix && !view.isWordBoundary(start)) {
       return start;
     }
     boolean isCutOff = isPrefix && (text.startsWith("…", after) || text.startsWith("...", after));
