@@ -218,20 +218,24 @@ public final class Confirmation {
           rates.isRefuted() || rates.obstacle().isPresent()
               ? Math.min(maxRuns, RUNS_IF_REFUTED)
               : maxRuns;
-      // Only further runs of both builds can tell whether another violation is new.
-      boolean isDisputed = oldBuild.isPresent() && rates.newViolation().isPresent();
-      boolean hasSpareTime = System.nanoTime() - startNanos < THOROUGH_TIME.toNanos();
+
       return Stream.concat(Stream.of(newBuild), oldBuild.stream())
-          .filter(build ->
-              isDisputed
-                  || (build.isNewBuild ? rates.needsNewRuns() : rates.needsOldRuns())
-                  || (hasSpareTime
-                      && (build.isNewBuild
-                          || newBuild.finishedRuns >= limit
-                          || !rates.needsNewRuns())
-                      && rates.benefitsFromRuns(build.isNewBuild)))
+          .filter(build -> needsRuns(build) || deservesExtraRuns(build, limit))
           .filter(build -> runs.applyAsInt(build) < limit)
           .min(Comparator.comparingInt(runs));
+    }
+
+    private boolean needsRuns(Build build) {
+      // Only further runs of both builds can tell whether another violation is new.
+      boolean isDisputed = oldBuild.isPresent() && rates.newViolation().isPresent();
+      return isDisputed || (build.isNewBuild ? rates.needsNewRuns() : rates.needsOldRuns());
+    }
+
+    /** Extra runs of the old build wait until the new one has had those that it needs. */
+    private boolean deservesExtraRuns(Build build, int limit) {
+      return System.nanoTime() - startNanos < THOROUGH_TIME.toNanos()
+          && (build.isNewBuild || newBuild.finishedRuns >= limit || !rates.needsNewRuns())
+          && rates.benefitsFromRuns(build.isNewBuild);
     }
 
     @Override
