@@ -18,9 +18,18 @@ stages: [shards, merge]
   image: maven:3-eclipse-temurin-25 # Any image with Git and JDK 25 (25.0.3+). chaos/build.sh installs the rest.
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_PIPELINE_SOURCE == "web"
-  before_script:
+  before_script: &clone
     - git clone "${FAULTLINE_REPOSITORY:?set it to the Git URL of Faultline}" /tmp/faultline
     - git -C /tmp/faultline checkout "${FAULTLINE_REF:-HEAD}"
+
+# The shards of a Compose project extend this job, to build and pull its images. It needs a privileged runner.
+.faultline-with-docker:
+  extends: .faultline
+  services: ["docker:dind"]
+  variables: {DOCKER_HOST: "tcp://docker:2375", DOCKER_TLS_CERTDIR: ""}
+  before_script:
+    - *clone
+    - apt-get update && apt-get install -y docker.io docker-buildx docker-compose-v2
 
 faultline-shard:
   extends: .faultline

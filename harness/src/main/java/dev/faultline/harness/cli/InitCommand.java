@@ -123,7 +123,7 @@ final class InitCommand extends FaultlineCommand {
     Optional<ComposeSetup> compose = named.isPresent() ? Optional.empty() : composeProject();
     Api api = named.orElse(Api.HTTP);
     Map<Path, String> files = compose.isPresent() ? files(compose.get()) : files(api);
-    addSchemasAndCiJob(files);
+    addSchemasAndCiJob(files, compose.isPresent());
     for (Path file : files.keySet()) {
       if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
         throw new UserError(
@@ -159,6 +159,9 @@ final class InitCommand extends FaultlineCommand {
                         : List.of("run", "--system", system)));
     if (ci != Ci.NONE) {
       out().println("The CI job needs the variable FAULTLINE_REPOSITORY; see its first lines.");
+    }
+    if (ci == Ci.JENKINS && compose.isPresent()) {
+      out().println("Give its container the docker command and access to a Docker daemon.");
     }
     return ExitCode.VALID.status();
   }
@@ -220,7 +223,7 @@ final class InitCommand extends FaultlineCommand {
     return files;
   }
 
-  private void addSchemasAndCiJob(Map<Path, String> files) throws IOException {
+  private void addSchemasAndCiJob(Map<Path, String> files, boolean needsDocker) throws IOException {
     Path directory = project.resolve(DIRECTORY);
     for (String kind : List.of("system", "scenario", "campaign")) {
       String schema = "schemas/" + kind + ".schema.json";
@@ -230,10 +233,17 @@ final class InitCommand extends FaultlineCommand {
       case GITHUB ->
           files.put(
               project.resolve(".github/workflows/faultline.yml"), readTemplate("ci/github.yml"));
-      case GITLAB -> files.put(project.resolve(".gitlab-ci.yml"), readTemplate("ci/gitlab-ci.yml"));
+      case GITLAB -> files.put(project.resolve(".gitlab-ci.yml"), gitLabJobs(needsDocker));
       case JENKINS -> files.put(project.resolve("Jenkinsfile"), readTemplate("ci/Jenkinsfile"));
       case NONE -> {}
     }
+  }
+
+  private static String gitLabJobs(boolean needsDocker) throws IOException {
+    String jobs = readTemplate("ci/gitlab-ci.yml");
+    return needsDocker
+        ? jobs.replaceFirst("faultline-shard:\\s+extends: \\.faultline", "$0-with-docker")
+        : jobs;
   }
 
   private static String goBuildCommand(Path directory) {

@@ -11,6 +11,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Follows a user from a plain Compose file to a hunt that tests the application. */
 @NeedsDocker
@@ -59,8 +61,15 @@ class ComposeInitIT {
     assertThat(onlyRecovery.status()).as(onlyRecovery.screen()).isZero();
     assertThat(onlyRecovery.screen()).doesNotContain("any fault in");
 
-    assertThat(HarnessProcess.toItsEnd(List.of("init", "--project=" + project)).status()).isZero();
+    assertThat(
+            HarnessProcess.toItsEnd(List.of("init", "--ci=gitlab", "--project=" + project))
+                .status())
+        .isZero();
     assertThat(file).hasContent(FILE);
+    JsonNode jobs = new YAMLMapper().readTree(project.resolve(".gitlab-ci.yml"));
+    assertThat(
+            jobs.path(jobs.at("/faultline-shard/extends").asString()).at("/services/0").asString())
+        .isEqualTo("docker:dind");
 
     Path system = project.resolve("chaos/system.yaml");
 
