@@ -1,5 +1,6 @@
 package dev.faultline.harness.run;
 
+import dev.faultline.checkers.commands.CommandsChecker;
 import dev.faultline.checkers.faults.Availability;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
@@ -18,7 +19,14 @@ final class RunMetrics {
 
   /** The names of read-only operations. */
   private static final List<String> READS =
-      List.of("read", "get", "observe", "watch", "poll-watches", "poll");
+      List.of(
+          "read",
+          "get",
+          "observe",
+          "watch",
+          "poll-watches",
+          "poll",
+          CommandsChecker.HEALTH_COMMAND);
 
   private RunMetrics() {}
 
