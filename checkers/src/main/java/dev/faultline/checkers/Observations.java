@@ -434,4 +434,10 @@ public final class Observations implements HistoryReader.EventVisitor {
     }
     return Optional.empty();
   }
+
+  /** Returns whether {@code function} is the name of a read or a watch. */
+  public static boolean isRead(String function) {
+    Role role = Role.of(function);
+    return role == Role.READ || role == Role.FINAL_READ || role == Role.WATCH;
+  }
 }

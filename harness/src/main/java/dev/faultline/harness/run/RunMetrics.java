@@ -1,5 +1,6 @@
 package dev.faultline.harness.run;
 
+import dev.faultline.checkers.Observations;
 import dev.faultline.checkers.commands.CommandsChecker;
 import dev.faultline.checkers.faults.Availability;
 import dev.faultline.checkers.faults.FaultWindow;
@@ -9,24 +10,13 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.harness.simulation.ClusterWorkStats;
 import dev.faultline.results.compare.RunMetric;
 import java.util.EnumMap;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
 /** Computes the performance metrics ({@code RunMetric}) of a simulated run. */
 final class RunMetrics {
-
-  /** The names of read-only operations. */
-  private static final List<String> READS =
-      List.of(
-          "read",
-          "get",
-          "observe",
-          "watch",
-          "poll-watches",
-          "poll",
-          CommandsChecker.HEALTH_COMMAND);
 
   private RunMetrics() {}
 
@@ -54,12 +44,19 @@ final class RunMetrics {
     }
   }
 
+  private static boolean isReadOnly(String function) {
+    return Observations.isRead(function)
+        || function.equals("observe")
+        || function.equals(CommandsChecker.HEALTH_COMMAND);
+  }
+
   private static long acknowledgedWrites(History history) {
+    Map<String, Boolean> isReadOnly = new HashMap<>();
     long writes = 0;
     for (int i = 0; i < history.size(); i++) {
       if (history.process(i) >= 0
           && history.type(i) == EventType.OK
-          && !READS.contains(history.f(i))) {
+          && !isReadOnly.computeIfAbsent(history.f(i), RunMetrics::isReadOnly)) {
         writes++;
       }
     }

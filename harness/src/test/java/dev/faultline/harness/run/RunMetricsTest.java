@@ -15,7 +15,7 @@ class RunMetricsTest {
   @Test
   void readsAndHealthChecksAreNotWrites() {
     HistoryBuilder history = new HistoryBuilder();
-    for (String function : List.of("write", "read", CommandsChecker.HEALTH_COMMAND)) {
+    for (String function : List.of("write", "read", "expect", CommandsChecker.HEALTH_COMMAND)) {
       Event invocation = Event.invoke(0, function, null, Json.of(1));
       history.append(invocation);
       history.append(invocation.ok(Json.of(1)));
