@@ -102,8 +102,8 @@ public final class Assessment {
   }
 
   /**
-   * Returns the ledger for the next night. A night without a run says nothing about its build, and
-   * is left out.
+   * Returns the ledger for the next night. A night without a run is no evidence about its build,
+   * and is left out.
    */
   public Ledger ledger() {
     if (observations.runs == 0
