@@ -6,6 +6,7 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.run.FaultSuppressor;
 import dev.faultline.harness.run.worker.WorkerLostException;
+import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.harness.vary.Experiment;
@@ -18,6 +19,8 @@ import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.results.explain.Explanation;
 import dev.faultline.results.explain.FailureRate;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -49,6 +52,9 @@ final class CauseSearch implements Experiment<CauseSearch.Trial> {
   private static final int MAX_PAIRS = 6;
   private static final int MAX_INCONCLUSIVE = 4;
   private static final int UNREACHED_CALL = 1_000_000;
+
+  /** The time for which the clients of a shortened run continue after its last fault. */
+  private static final Duration TIME_AFTER_FAULTS = Duration.ofSeconds(2);
 
   /**
    * The first pair was selected for its outcome, so the search goes on to 4 of 4 against 0 of 4 if
@@ -318,6 +324,29 @@ final class CauseSearch implements Experiment<CauseSearch.Trial> {
             Explanation.Cause.of(fault.description(), rate(damaged), rate(intact), 0),
             found,
             LoggedException.surplus(with.exceptions, without.exceptions)));
+  }
+
+  /**
+   * Returns smaller runs that probably have the damage, the smallest first. They lack the faults
+   * that replays have ruled out.
+   */
+  List<Candidate> reductions() {
+    if (!results.containsKey(new Key(damaged, 0))) {
+      return List.of();
+    }
+    Candidate prefix = replay.candidate().withoutStepsInSameSetup(stepsAfter(damaged));
+    long startNanos = replay.mainPhaseNanos() - replay.offsetNanos();
+    long endNanos =
+        faults.stream().limit(damaged).mapToLong(TimedFault::endNanos).max().orElse(startNanos);
+    Duration duration =
+        TIME_AFTER_FAULTS.plusNanos(endNanos - startNanos).truncatedTo(ChronoUnit.MILLIS);
+    return duration.compareTo(prefix.scenario().load().duration()) < 0
+        ? List.of(
+            prefix
+                .withoutStepsInSameSetup(prefix.plan().stepsDueAfter(duration))
+                .with(LoadSettings.DURATION, duration),
+            prefix)
+        : List.of(prefix);
   }
 
   /** Returns whether a replay had the damage although it lacked {@code fault}. */

@@ -24,6 +24,7 @@ import dev.faultline.harness.simulation.sites.SourceLines;
 import dev.faultline.harness.story.NodeEventCollector;
 import dev.faultline.harness.story.Story;
 import dev.faultline.harness.system.StoryStep;
+import dev.faultline.harness.vary.Candidate;
 import dev.faultline.harness.vary.Experiment;
 import dev.faultline.harness.vary.ExperimentRunner;
 import dev.faultline.results.DiskLossText;
@@ -78,6 +79,12 @@ public final class Explainer {
   private final Consumer<String> progress;
   private final Duration timeLimit;
   private final TimeLimit shrinkLimit;
+
+  /**
+   * Limits the runs that store the result of a search, which may have used the whole time limit.
+   */
+  private final TimeLimit storeLimit;
+
   private final Workers workers;
 
   /** Completes at the time limit, or on request. */
@@ -97,12 +104,14 @@ public final class Explainer {
     this.timeLimit = timeLimit;
     this.progress = progress;
     this.shrinkLimit = new TimeLimit(Duration.ofNanos((long) (timeLimit.toNanos() * SHRINK_SHARE)));
+    this.storeLimit = new TimeLimit(timeLimit.plus(timeLimit.dividedBy(2)));
     var unused = stopSignal.completeOnTimeout(true, timeLimit.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** Makes {@link #explain} return soon, with what it has found so far. */
   public void stop() {
     shrinkLimit.stop();
+    storeLimit.stop();
     stopSignal.complete(true);
   }
 
@@ -111,7 +120,7 @@ public final class Explainer {
    *
    * @param shrinkInto the directory in which to store a minimized run, which is then explained
    *     instead; null to explain the run as it is. Real and already minimized runs are never
-   *     minimized, nor is a slow run that violates a rule.
+   *     minimized. A slow run that violates a rule is explained as it is, and minimized afterwards.
    */
   public Explanation explain(StoredFinding stored, @Nullable Path shrinkInto)
       throws IOException, EnvironmentException {
@@ -215,6 +224,9 @@ public final class Explainer {
         files.text(),
         ControlCharacters.escape(SecretMask.OUTPUT.mask(ExplanationText.of(explanation))));
     RunPage.write(report.directory().reportHtml(), report.toFinishedRun());
+    if (shrinkInto != null && !isMinimized && isSlow && search.isPresent()) {
+      storeReduction(stored, search.get().reductions(), shrinkInto);
+    }
     return explanation;
   }
 
@@ -233,6 +245,21 @@ public final class Explainer {
     StoredFinding minimized = StoredFinding.read(smallest.get().report().directory().path());
     progress.accept("minimized to " + minimized.describeSize());
     return minimized;
+  }
+
+  /** Stores a smaller run for {@code confirm}. The explained run becomes the latest again. */
+  private void storeReduction(StoredFinding stored, List<Candidate> reductions, Path runsDirectory)
+      throws IOException, EnvironmentException {
+    if (reductions.isEmpty() || storeLimit.isExpired()) {
+      return;
+    }
+    progress.accept("storing a run without the later faults, for 'faultline confirm'");
+    if (new FindingShrinker(stored, runsDirectory, 1, storeLimit, workers, progress)
+        .shrinkTo(reductions)
+        .isEmpty()) {
+      progress.accept("  the violation did not recur in time; try 'faultline shrink'");
+    }
+    stored.restoreLatest(runsDirectory);
   }
 
   /** Reports progress within a step, unless some was reported recently. */

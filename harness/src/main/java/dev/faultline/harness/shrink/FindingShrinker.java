@@ -98,8 +98,25 @@ public final class FindingShrinker {
         simulated
             ? new Attempts(1, MAX_SEEDS)
             : new Attempts(realClusterAttempts, realClusterAttempts);
-    Reproduction smallest =
-        new ShrinkSearch(first.get(), reproducer, attempts, limit, progress).search();
+    return Optional.of(
+        store(new ShrinkSearch(first.get(), reproducer, attempts, limit, progress).search()));
+  }
+
+  /**
+   * Stores the first of {@code reductions} whose replay reproduces the finding, without a search.
+   */
+  public Optional<MinimizedFinding> shrinkTo(List<Candidate> reductions)
+      throws IOException, EnvironmentException {
+    for (Candidate reduction : reductions) {
+      Optional<Reproduction> reproduction = reproducer.replay(reduction);
+      if (reproduction.isPresent()) {
+        return Optional.of(store(reproduction.get()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private MinimizedFinding store(Reproduction smallest) throws IOException, EnvironmentException {
     RunOutcome.Stored stored = runner.store(smallest.outcome());
     RunReport report = stored.report();
     for (String warning : warnings(smallest)) {
@@ -108,7 +125,7 @@ public final class FindingShrinker {
     if (matcher.caveats(smallest.violation()).isEmpty()) {
       original.markAsOriginOf(report.directory());
     }
-    return Optional.of(MinimizedFinding.of(report, stored.story()));
+    return MinimizedFinding.of(report, stored.story());
   }
 
   private List<String> warnings(Reproduction smallest) {

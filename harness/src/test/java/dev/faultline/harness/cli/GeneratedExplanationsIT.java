@@ -13,12 +13,14 @@ import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.harness.cli.CommandLineFixture.Ran;
 import dev.faultline.harness.run.events.NemesisEvents;
+import dev.faultline.harness.shrink.StoredFinding;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.explain.Explanation;
 import dev.faultline.results.explain.LikelyCause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -33,6 +35,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Compares explanations with an application's own record of the operations that it damaged. For a
@@ -111,6 +115,27 @@ class GeneratedExplanationsIT {
     assertThat(10 * Collections.frequency(scores, Score.RIGHT))
         .as("%s", scores)
         .isGreaterThanOrEqualTo(9 * count);
+  }
+
+  @Test
+  void slowRunIsMinimizedToTheFaultsUpToItsCause() throws IOException {
+    Path run = failingRun(GeneratedLedger.of(0));
+    ObjectNode summary = (ObjectNode) new JsonMapper().readTree(run.resolve("run.json").toFile());
+    assertThat(summary.has("durationNanos")).isTrue();
+    summary.put("durationNanos", Duration.ofMinutes(1).toNanos());
+    Files.writeString(run.resolve("run.json"), summary.toString());
+
+    Ran ran = CommandLineFixture.run("explain", "latest", "--out=" + directory);
+
+    assertThat(ran.status()).as(ran.err()).isOne();
+    assertThat(RunDirectory.resolvePointer(directory.resolve("latest"))).isEqualTo(run);
+    StoredFinding original = StoredFinding.read(run);
+    Path minimized = original.findMinimized(directory).orElseThrow();
+    StoredFinding smaller = StoredFinding.read(minimized);
+    assertThat(smaller.candidate().plan().steps())
+        .hasSizeLessThan(original.candidate().plan().steps().size());
+    assertThat(truths(minimized, smaller.report().history()))
+        .isSubsetOf(truths(run, original.report().history()));
   }
 
   private Path failingRun(GeneratedLedger ledger) throws IOException {
