@@ -119,6 +119,7 @@ class CiRecipesIT {
               + "\n"
               + find(recipe, "(?s)sh \"{3}(.*?)\"{3}").replace("\\$", "$"));
     }
+    assertThat(worker.directory().resolve("shard-failed")).doesNotExist();
     transfer(find(recipe, "includes: '(.*)'"));
 
     shell(merger, 1, find(recipe, "script: '(.*)'"));
