@@ -318,10 +318,12 @@ final class CauseSearch implements Experiment<CauseSearch.Trial> {
       return Optional.empty();
     }
     TimedFault fault = faults.get(damaged - 1);
+    Explanation.Cause cause =
+        Explanation.Cause.of(fault.description(), rate(damaged), rate(intact), 0);
     return with.damage.map(found ->
         new DecisiveFault(
             fault,
-            Explanation.Cause.of(fault.description(), rate(damaged), rate(intact), 0),
+            damaged < faults.size() ? cause.withoutLaterFaults() : cause,
             found,
             LoggedException.surplus(with.exceptions, without.exceptions)));
   }

@@ -33,6 +33,7 @@ import dev.faultline.results.OperationText;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.RunResults;
 import dev.faultline.results.RunSummary;
+import dev.faultline.results.StoredResultsException;
 import dev.faultline.results.WallClockAnchor;
 import dev.faultline.results.explain.Explanation;
 import dev.faultline.results.explain.ExplanationFiles;
@@ -219,6 +220,10 @@ public final class Explainer {
                 : trace.get().select(diagnosis.decisiveLoss(), callTrees, exported),
             logs.select(diagnosis.nodes(), violation.finding().is(LogsChecker.LogAnomaly.EXITED)),
             diagnosis.likelyCause(logs));
+    if ((stopSignal.isDone() || replay.isEmpty()) && hasStrongerExplanation(files, explanation)) {
+      progress.accept("keeping the stored explanation, which is based on more replays");
+      return explanation;
+    }
     JsonFiles.write(files.explanation(), explanation);
     Files.writeString(
         files.text(),
@@ -228,6 +233,21 @@ public final class Explainer {
       storeReduction(stored, search.get().reductions(), shrinkInto);
     }
     return explanation;
+  }
+
+  private static boolean hasStrongerExplanation(ExplanationFiles files, Explanation current) {
+    try {
+      return replays(Explanation.read(files.explanation())) > replays(current);
+    } catch (IOException | StoredResultsException unused) {
+      return false; // There is none, or it is damaged.
+    }
+  }
+
+  private static int replays(Explanation explanation) {
+    return (explanation.trace() == null ? 0 : 1)
+        + explanation.causes().stream()
+            .mapToInt(cause -> cause.withFault().runs() + cause.withoutFault().runs())
+            .sum();
   }
 
   /** Returns the minimized run, or {@code stored} if its violation does not recur. */

@@ -194,8 +194,10 @@ class GeneratedExplanationsIT {
                     tested.conclusion().equals("unnecessary")
                         && relevant.stream().allMatch(each -> each.isFault(tested.fault())));
     // If several faults did damage, the rule is violated without any one of them.
-    isWrong |= truths.stream().map(Truth::fault).distinct().count() > 1
-        && explanation.causes().stream().anyMatch(tested -> tested.conclusion().equals("necessary"));
+    isWrong |=
+        truths.stream().map(Truth::fault).distinct().count() > 1
+            && explanation.causes().stream()
+                .anyMatch(tested -> tested.conclusion().equals("necessary"));
     boolean isRight = shown.stream().anyMatch(each -> claims.stream().anyMatch(each::isFault));
     String stored = Files.readString(run.resolve("explain.json"));
     CommandLineFixture.run("explain", run.toString(), "--no-shrink", "--time-limit=1ms");

@@ -76,10 +76,10 @@ public record Explanation(
   /**
    * The result of removing one fault.
    *
-   * @param conclusion {@code necessary}, {@code contributes}, {@code unnecessary} or {@code
-   *     uncertain}
+   * @param conclusion {@code necessary}, {@code decisive}, {@code contributes}, {@code unnecessary}
+   *     or {@code uncertain}
    * @param withFault the branches that keep the fault
-   * @param withoutFault the runs that lack only this fault
+   * @param withoutFault the runs that lack this fault
    * @param otherViolations how many of those had only violations of other kinds
    */
   public record Cause(
@@ -88,6 +88,9 @@ public record Explanation(
       @JsonProperty(value = StoredNames.WITH_FAULT, required = true) FailureRate withFault,
       @JsonProperty(value = StoredNames.WITHOUT_FAULT, required = true) FailureRate withoutFault,
       int otherViolations) {
+
+    /** The conclusion for a fault that did the damage, although a later one might do it too. */
+    public static final String DECISIVE = "decisive";
 
     private static final int MIN_FAILURES_TO_DISMISS = 3;
 
@@ -104,6 +107,15 @@ public record Explanation(
               ? (withoutFault.failures() > 0 ? "contributes" : "necessary")
               : (withoutFault.failures() >= MIN_FAILURES_TO_DISMISS ? "unnecessary" : "uncertain");
       return new Cause(fault, conclusion, withFault, withoutFault, otherViolations);
+    }
+
+    /**
+     * Returns this result for runs that all lacked the later faults, and so cannot show necessity.
+     */
+    public Cause withoutLaterFaults() {
+      return matters()
+          ? new Cause(fault, DECISIVE, withFault, withoutFault, otherViolations)
+          : this;
     }
 
     /** Returns whether significantly more runs fail with the fault than without it. */

@@ -167,6 +167,9 @@ public final class ExplanationText {
           cause.fault()
               + ": "
               + ScreenText.nonBreaking(counts)
+              + (cause.conclusion().equals(Cause.DECISIVE)
+                  ? "; all of them lack the later faults"
+                  : "")
               + (cause.otherViolations() == 0
                   ? ""
                   : "; %d without it have another violation".formatted(cause.otherViolations())));

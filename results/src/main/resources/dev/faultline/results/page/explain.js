@@ -60,7 +60,10 @@ const handlingSection = operations => section("handling", "What the nodes did", 
 
 function causeSection(causes) {
   const counts = rate => rate.runs ? `${rate.failures} of ${rate.runs}` : "no runs";
-  return section("causes", "What was necessary", "Each fault is removed alone. The other runs keep it, and make other random choices from the same moment on.",
+  const method = causes.some(cause => cause.conclusion === "decisive")
+    ? "All runs lack the later faults, which might do the same damage. Some also lack this one."
+    : "Each fault is removed alone.";
+  return section("causes", "What was necessary", `${method} The other runs keep it, and make other random choices from the same moment on.`,
     table(["conclusion", "fault", "#failures with it", "#failures without it"],
       causes.map(cause => [$("b", {}, cause.conclusion), [cause.fault, cause.otherViolations > 0 && $("small", {}, `${cause.otherViolations} without it have another violation`)], counts(cause.with), counts(cause.without)]),
       row => ({ class: causes[row].conclusion === "unnecessary" && "quiet" })));
