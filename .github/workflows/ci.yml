@@ -9,7 +9,7 @@ on:
 jobs:
   full-build:
     runs-on: ubuntu-24.04
-    timeout-minutes: 100
+    timeout-minutes: 150
     strategy:
       fail-fast: false
       matrix:
@@ -25,7 +25,7 @@ jobs:
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       # The script installs servers such as etcd, and the tests of SSH hosts and disks need root.
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/${{ matrix.script }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: failure()
         with:
           name: reports-${{ strategy.job-index }}

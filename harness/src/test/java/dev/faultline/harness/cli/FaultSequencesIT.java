@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Simulates etcd as a user's system file describes it. */
 @Tag("nightly")
-@Tag("scheduled")
+@Tag("deterministic")
 class FaultSequencesIT {
   private static final Path SYSTEM = Path.of("scenarios/systems/etcd.yaml").toAbsolutePath();
 
@@ -49,6 +49,7 @@ class FaultSequencesIT {
   }
 
   @Test
+  @Tag("scheduled")
   void membersAreReplacedByCommands() throws Exception {
     Files.writeString(
         directory.resolve("remove.sh"),

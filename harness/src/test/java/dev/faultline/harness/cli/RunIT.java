@@ -53,13 +53,34 @@ class RunIT {
     Ran again = run("analyze", kept.path().toString());
     assertThat(again.out()).startsWith("VALID");
     assertThat(again.status()).isZero();
+  }
 
-    Ran replayed =
-        runWith("--cluster=simulated", "--duration=12s", "--plan=" + kept.planJson(), "--nodes=3");
-    // With another leader, the random plan may leave too few operations for a verdict.
-    assertThat(replayed.status()).as(replayed.out() + replayed.err()).isIn(0, 2);
-    RunDirectory second = RunDirectory.open(directory.resolve("latest"));
-    assertThat(second.planJson()).hasSameTextualContentAs(kept.planJson());
+  @Test
+  @Tag("deterministic")
+  void aStoredPlanIsRepeatedWithAnotherSeed() throws IOException {
+    runWith(
+        "--cluster=simulated",
+        "--duration=12s",
+        "--nodes=3",
+        "--rate=50",
+        "--seed=1",
+        "--every=3s",
+        "--for=2s");
+    Path plan = RunDirectory.open(directory.resolve("latest")).planJson().toRealPath();
+
+    Ran repeated =
+        runWith(
+            "--cluster=simulated",
+            "--duration=12s",
+            "--nodes=3",
+            "--rate=50",
+            "--seed=2",
+            "--plan=" + plan);
+
+    assertThat(repeated.status()).as(repeated.out() + repeated.err()).isZero();
+    assertThat(RunDirectory.open(directory.resolve("latest")).planJson().toRealPath())
+        .isNotEqualTo(plan)
+        .hasSameTextualContentAs(plan);
   }
 
   @Tag("nightly")

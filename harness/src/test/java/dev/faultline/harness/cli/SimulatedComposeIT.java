@@ -57,7 +57,6 @@ class SimulatedComposeIT {
   }
 
   @Test
-  @Tag("scheduled")
   void aSeedDeterminesTheHistory() throws Exception {
     assertThat(assertGuaranteesHold("simulated", "first"))
         .hasSameTextualContentAs(assertGuaranteesHold("simulated", "second"));

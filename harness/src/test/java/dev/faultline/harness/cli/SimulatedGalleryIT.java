@@ -215,7 +215,6 @@ class SimulatedGalleryIT {
 
   /** A node ends, since its disk thread forgets what its main thread adds meanwhile. */
   @Test
-  @Tag("scheduled")
   void aHuntFindsAThreadingBugAndReportsThatItIsNoRegression() throws Exception {
     List<String> words = new ArrayList<>(List.of("hunt", "--system=raft-server", "--runs=3"));
     words.addAll(List.of("--until-found", "--duration=2s", "--seed=1", "--out=" + directory));

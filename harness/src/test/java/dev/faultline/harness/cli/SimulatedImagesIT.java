@@ -101,7 +101,6 @@ class SimulatedImagesIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"{data}", "/"})
-  @Tag("scheduled")
   void powerLossesFindMissingSyncsInAVolumeAndInTheWritableLayer(String location) throws Exception {
     buildImage("store.tar", 1, "store");
     Path system = directory.resolve("store.yaml");
