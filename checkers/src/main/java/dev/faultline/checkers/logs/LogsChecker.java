@@ -146,7 +146,7 @@ public final class LogsChecker implements Checker {
       return "no logs were kept";
     }
     return loggedErrorCount == 0
-        ? "no panics or stack traces in the logs"
+        ? "no crashes or panics in the logs"
         : Plurals.of(loggedErrorCount, "distinct error") + " in the logs";
   }
 

@@ -170,7 +170,7 @@ public final class ReplayCheck {
         !changes.isEmpty()
             ? "Changed inputs: " + String.join(", ", changes) + "."
             : recorded.isPresent()
-                ? "No recorded input has changed. Another build of Faultline can cause this; see 'Determinism' in docs/explanation/simulation.md."
+                ? "No recorded input has changed. Another build of Faultline, or a new file in a directory that a program lists, can cause this; see 'Determinism' in docs/explanation/simulation.md."
                 : "The run has no record of its host, so it may be from an earlier release of Faultline.";
     return divergence.describe() + " " + cause;
   }
