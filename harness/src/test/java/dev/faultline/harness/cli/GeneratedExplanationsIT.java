@@ -138,7 +138,19 @@ class GeneratedExplanationsIT {
         .isSubsetOf(truths(run, original.report().history()));
   }
 
-  private Path failingRun(GeneratedLedger ledger) throws IOException {
+  @Test
+  void aFaultThatTheFailureSkippedIsNotRequiredOfItsFix() throws IOException {
+    GeneratedLedger ledger = GeneratedLedger.of(0);
+    Path run = failingRun(ledger, GeneratedLedger.SKIPPED_STEP);
+    // A failed call had no effect, so retrying it is safe.
+    Path fixed = Files.writeString(directory.resolve("fixed.yaml"), ledger.systemFile(program).replace("drop", "retry"));
+
+    Ran ran = CommandLineFixture.run("confirm", run.toString(), "--system=" + fixed, "--runs=3", "--json", "--out=" + directory);
+
+    assertThat(new JsonMapper().readTree(ran.out()).at("/newBuild/passed").asInt()).as(ran.out()).isPositive();
+  }
+
+  private Path failingRun(GeneratedLedger ledger, String... extraSteps) throws IOException {
     Path system = Files.writeString(directory.resolve("ledger.yaml"), ledger.systemFile(program));
     RandomGenerator random = new SplittableRandom(ledger.seed());
     for (int attempt = 1; ; attempt++) {
@@ -147,7 +159,7 @@ class GeneratedExplanationsIT {
               "run",
               "--system=" + system,
               "--cluster=simulated",
-              "--plan=" + ledger.plan(random),
+              "--plan=" + ledger.plan(random, extraSteps),
               "--seed=" + random.nextInt(1, 1_000_000),
               "--duration=2200ms",
               "--rate=25",

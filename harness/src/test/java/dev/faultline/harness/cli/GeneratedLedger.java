@@ -13,6 +13,9 @@ import java.util.stream.Stream;
  */
 record GeneratedLedger(
     int seed, Damage damage, boolean hasProxy, boolean hasQueue, boolean isOpaque) {
+  /** A step that waits for a call that never comes. */
+  static final String SKIPPED_STEP = "{'id': 'skipped', 'at': '10ms', 'for': '20ms', 'fault': 'call-crash:app-cache', 'exchange': 50}";
+
   private static final int ROUNDS = 4;
   private static final int ROUND_MILLIS = 500;
 
@@ -88,7 +91,7 @@ record GeneratedLedger(
    * Returns a plan. Steps named {@code risk} do damage if they hit a credit, and the others never
    * do.
    */
-  String plan(RandomGenerator random) {
+  String plan(RandomGenerator random, String... extraSteps) {
     String caller = hasQueue ? "worker" : "app";
     List<String> decoys =
         List.of(
@@ -96,7 +99,7 @@ record GeneratedLedger(
             "'lost-reply:%s-cache', 'exchange': 1".formatted(caller),
             "'slow-call:%s-cache', 'exchange': 1, 'latency': '200ms'".formatted(caller),
             "'pause:one', 'nodes': ['cache1']");
-    List<String> steps = new ArrayList<>();
+    List<String> steps = new ArrayList<>(List.of(extraSteps));
     for (int round = 0; round < ROUNDS; round++) {
       int millis = 200 + round * ROUND_MILLIS;
       steps.add(

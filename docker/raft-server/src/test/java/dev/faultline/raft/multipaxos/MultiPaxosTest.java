@@ -154,4 +154,19 @@ class MultiPaxosTest {
     group.pass(2_000);
     assertThat(group.node(1).answered(1)).hasValueSatisfying(slot -> assertThat(slot).isEqualTo(2));
   }
+
+
+  /** Copies would lengthen the very queue whose delay causes them. */
+  @Test
+  void aRetransmittedProposalTakesNoSecondSlot() {
+    group.pass(1_500);
+    group.lose(letter -> letter.message() instanceof Accept accept && !accept.entries().isEmpty());
+    group.node(2).propose("x");
+    group.pass(3_500);
+
+    group.heal();
+    group.pass(400);
+
+    assertThat(group.applied()).containsExactly("-", "x");
+  }
 }

@@ -39,14 +39,6 @@ public final class ServiceCheck {
   static final Duration MAX_IDLE_TIME = Duration.ofSeconds(15);
 
   private static final int MAX_REPEATED_REQUESTS = 32;
-  private static final int MIN_RELAPSES = 3;
-
-  /** The highest probability of a series of failures that is not put down to chance. */
-  private static final double SIGNIFICANCE = 1e-4;
-
-  // The bounds of the assumed probability that a working operation fails.
-  private static final double MIN_FAILURE_RATE = 0.5;
-  private static final double MAX_FAILURE_RATE = 0.9;
 
   private final Scheduler scheduler;
   private final ServiceTracker tracker;
@@ -54,15 +46,9 @@ public final class ServiceCheck {
   private final Duration timeout;
   private final BooleanSupplier isCancelled;
   private final Consumer<Property> onNotShown;
-  private final Map<ServiceRecord, Counts> countsAtStart = new LinkedHashMap<>();
+  
   private long startNanos;
   private boolean requestsHang;
-
-  private record Counts(long successes, long failures, long relapses) {
-    static Counts of(ServiceRecord kind) {
-      return new Counts(kind.successes(), kind.failures(), kind.relapses());
-    }
-  }
 
   /** Creates a check that waits up to {@code timeout} for each operation. */
   public ServiceCheck(
@@ -111,10 +97,10 @@ public final class ServiceCheck {
     startNanos = scheduler.nowNanos();
     // Full load gives a rare operation many attempts. The later trickle rules out overload.
     trickle.awaitService(startNanos + timeout.toNanos() / 3, timeout);
-    tracker.kinds().forEach(kind -> countsAtStart.put(kind, Counts.of(kind)));
+    PersistentFailures failures = new PersistentFailures(tracker, nodes, startNanos);
     return resumeWhileFailing(load)
         .thenRun(trickle::endWait)
-        .thenRun(() -> failing(false).forEach(this::judge));
+        .thenRun(() -> failing(false).forEach(kind -> failures.judge(kind, scheduler.nowNanos()).ifPresent(onNotShown)));
   }
 
   private CompletionStage<Void> resumeWhileFailing(ClientLoad load) {
@@ -161,53 +147,6 @@ public final class ServiceCheck {
             .filter(
                 each -> RepeatedRequest.supports(each.lastFailure().operation()) == isRepeatable)
             .toList();
-  }
-
-  /** Records a kind whose failures are too many for the rate at which working operations fail. */
-  private void judge(ServiceRecord kind) {
-    // Followers that refuse and load shedding can make most attempts of a correct system fail.
-    double usualFailureRate =
-        tracker.kinds().stream()
-            .filter(other -> !other.isFailing(startNanos) && !other.isUnreliable())
-            .map(this::sinceStart)
-            .filter(counts -> counts.successes() > 0)
-            .mapToDouble(
-                counts -> (double) counts.failures() / (counts.successes() + counts.failures()))
-            .max()
-            .orElse(0);
-    Counts counts = sinceStart(kind);
-    double followerShare = Math.clamp(1 - 1.0 / nodes.size(), MIN_FAILURE_RATE, MAX_FAILURE_RATE);
-    double chance =
-        Math.pow(
-            Math.clamp(usualFailureRate, followerShare, MAX_FAILURE_RATE),
-            (double) counts.failures());
-    boolean keepsRelapsing =
-        counts.relapses() >= MIN_RELAPSES && counts.failures() > 2 * counts.successes();
-    if (chance > SIGNIFICANCE || !(kind.isFailing(startNanos) || keepsRelapsing)) {
-      return;
-    }
-    List<String> failingNodes = new ArrayList<>(nodes);
-    if (kind.isFailing(startNanos)) {
-      failingNodes.removeAll(kind.nodesServingSince(startNanos));
-    }
-    onNotShown.accept(
-        Property.notShown(
-            OperationProperties.afterHealing(kind.kind()),
-            Cause.UNAVAILABLE,
-            describe(
-                kind.kind(),
-                failingNodes,
-                scheduler.nowNanos() - startNanos,
-                counts.failures(),
-                ServiceTracker.errorOf(kind.lastFailure().outcome()).orElseThrow())));
-  }
-
-  private Counts sinceStart(ServiceRecord kind) {
-    Counts before = countsAtStart.getOrDefault(kind, new Counts(0, 0, 0));
-    return new Counts(
-        kind.successes() - before.successes(),
-        kind.failures() - before.failures(),
-        kind.relapses() - before.relapses());
   }
 
   /** Sends unanswered final reads again, unless hangs have been reported already. */
