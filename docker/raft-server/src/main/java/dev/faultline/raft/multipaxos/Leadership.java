@@ -9,6 +9,7 @@ import dev.faultline.raft.requests.ReadRounds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -23,6 +24,14 @@ final class Leadership {
   /** A proposal that is not yet known to be chosen, and the acceptors that have accepted it. */
   private record PendingProposal(Entry entry, Set<NodeId> acceptors) {}
 
+  /** Identifies a client's request in all its retransmissions. */
+  private record Request(NodeId origin, long incarnation, long sequence) {
+    static Request of(Payload.Command command) {
+      return new Request(
+          command.id().origin(), command.id().incarnation(), command.id().sequence());
+    }
+  }
+
   private record LastResponse(long receivedNanos, long round) {}
 
   private final PaxosNode node;
@@ -33,6 +42,7 @@ final class Leadership {
   private final long recoveredSlot;
 
   private final NavigableMap<Long, PendingProposal> pending = new TreeMap<>();
+  private final Set<Request> pendingRequests = new LinkedHashSet<>();
   private final Map<NodeId, LastResponse> lastResponses = new TreeMap<>();
   private final ReadRounds reads = new ReadRounds();
   private long nextHeartbeatNanos;
@@ -82,7 +92,12 @@ final class Leadership {
   void handle(NodeId from, MultiPaxosMessage.ToProposer message) {
     switch (message) {
       case MultiPaxosMessage.Accepted response -> onAccepted(from, response);
-      case MultiPaxosMessage.ForwardProposal(var unused, var command) -> propose(command);
+      case MultiPaxosMessage.ForwardProposal(var unused, var command) -> {
+        // Retransmissions would lengthen the queue, and so cause ever more of themselves.
+        if (!pendingRequests.contains(Request.of(command))) {
+          propose(command);
+        }
+      }
       case MultiPaxosMessage.ReadRequest(var unused, long token) -> reads.add(from, token);
     }
   }
@@ -90,6 +105,7 @@ final class Leadership {
   /** Assigns the next slot to {@code command}, and returns that slot. */
   long propose(Payload.Command command) {
     Entry entry = new Entry(lastAssignedSlot + 1, proposalNumber, command);
+    pendingRequests.add(Request.of(command));
     add(entry);
     node.emit(new Effect.Appended(entry));
     return entry.index();
@@ -121,6 +137,9 @@ final class Leadership {
 
   private void removePending(long slot) {
     PendingProposal removed = pending.remove(slot);
+    if (removed != null && removed.entry().payload() instanceof Payload.Command command) {
+      pendingRequests.remove(Request.of(command));
+    }
     if (removed != null && slot <= lastSentSlot) {
       inFlightBytes -= EntryCodec.sizeBytes(removed.entry());
     }

@@ -155,7 +155,6 @@ class MultiPaxosTest {
     assertThat(group.node(1).answered(1)).hasValueSatisfying(slot -> assertThat(slot).isEqualTo(2));
   }
 
-
   /** Copies would lengthen the very queue whose delay causes them. */
   @Test
   void aRetransmittedProposalTakesNoSecondSlot() {
