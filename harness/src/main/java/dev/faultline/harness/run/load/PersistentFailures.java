@@ -1,15 +1,21 @@
 package dev.faultline.harness.run.load;
 
-import dev.faultline.checkers.stats.OperationProperties;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.LinkedHashMap;
-import java.util.Optional;
+import com.google.common.collect.ImmutableMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Multisets;
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.Property;
+import dev.faultline.checkers.stats.OperationProperties;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
-/** Decides whether the failures of a workload that continues after the recovery are more than chance. */
+/**
+ * Decides whether the failures of a workload that continues after the recovery are more than
+ * chance.
+ */
 final class PersistentFailures {
   private static final int MIN_RELAPSES = 3;
 
@@ -20,18 +26,36 @@ final class PersistentFailures {
   private static final double MIN_FAILURE_RATE = 0.5;
   private static final double MAX_FAILURE_RATE = 0.9;
 
-  private record Counts(long successes, long failures, long relapses) {
+  private record Counts(
+      long successes, Multiset<String> failuresByNode, long contended, long relapses) {
+    static final Counts NONE = new Counts(0, ImmutableMultiset.of(), 0, 0);
+
     static Counts of(ServiceRecord kind) {
-      return new Counts(kind.successes(), kind.failures(), kind.relapses());
+      return new Counts(
+          kind.successes(), kind.failuresByNode(), kind.contendedFailures(), kind.relapses());
+    }
+
+    long failures() {
+      return failuresByNode.size();
+    }
+
+    boolean keepsRelapsing() {
+      return relapses >= MIN_RELAPSES && failures() - contended > 2 * successes;
     }
   }
 
-private final ServiceTracker tracker; private final List<String> nodes; private final long startNanos;
-private final Map<ServiceRecord, Counts> countsAtStart = new LinkedHashMap<>();
+  private final ServiceTracker tracker;
+  private final List<String> nodes;
+  private final long startNanos;
+  private final Map<ServiceRecord, Counts> countsAtStart = new LinkedHashMap<>();
 
-/** Starts counting, at {@code startNanos}. */
-PersistentFailures(ServiceTracker tracker, List<String> nodes, long startNanos) { this.tracker = tracker; this.nodes = nodes; this.startNanos = startNanos;
-tracker.kinds().forEach(kind -> countsAtStart.put(kind, Counts.of(kind))); }
+  /** Starts counting, at {@code startNanos}. */
+  PersistentFailures(ServiceTracker tracker, List<String> nodes, long startNanos) {
+    this.tracker = tracker;
+    this.nodes = nodes;
+    this.startNanos = startNanos;
+    tracker.kinds().forEach(kind -> countsAtStart.put(kind, Counts.of(kind)));
+  }
 
   /** Reports a kind whose failures are too many for the rate at which working operations fail. */
   Optional<Property> judge(ServiceRecord kind, long nowNanos) {
@@ -47,18 +71,17 @@ tracker.kinds().forEach(kind -> countsAtStart.put(kind, Counts.of(kind))); }
             .orElse(0);
     Counts counts = sinceStart(kind);
     double followerShare = Math.clamp(1 - 1.0 / nodes.size(), MIN_FAILURE_RATE, MAX_FAILURE_RATE);
-    double chance =
-        Math.pow(
-            Math.clamp(usualFailureRate, followerShare, MAX_FAILURE_RATE),
-            (double) counts.failures());
-    boolean keepsRelapsing =
-        counts.relapses() >= MIN_RELAPSES && counts.failures() > 2 * counts.successes();
-    if (chance > SIGNIFICANCE || !(kind.isFailing(startNanos) || keepsRelapsing)) {
-      return Optional.empty();
-    }
+    // A node that no client has tried is not failing.
     List<String> failingNodes = new ArrayList<>(nodes);
-    if (kind.isFailing(startNanos)) {
+    failingNodes.retainAll(counts.failuresByNode());
+    if (!counts.keepsRelapsing()) {
       failingNodes.removeAll(kind.nodesServingSince(startNanos));
+    }
+    int failures = failingNodes.stream().mapToInt(counts.failuresByNode()::count).sum();
+    double chance =
+        Math.pow(Math.clamp(usualFailureRate, followerShare, MAX_FAILURE_RATE), failures);
+    if (chance > SIGNIFICANCE || !(kind.isFailing(startNanos) || counts.keepsRelapsing())) {
+      return Optional.empty();
     }
     return Optional.of(
         Property.notShown(
@@ -68,16 +91,16 @@ tracker.kinds().forEach(kind -> countsAtStart.put(kind, Counts.of(kind))); }
                 kind.kind(),
                 failingNodes,
                 nowNanos - startNanos,
-                counts.failures(),
+                failures,
                 ServiceTracker.errorOf(kind.lastFailure().outcome()).orElseThrow())));
   }
 
   private Counts sinceStart(ServiceRecord kind) {
-    Counts before = countsAtStart.getOrDefault(kind, new Counts(0, 0, 0));
+    Counts before = countsAtStart.getOrDefault(kind, Counts.NONE);
     return new Counts(
         kind.successes() - before.successes(),
-        kind.failures() - before.failures(),
+        Multisets.difference(kind.failuresByNode(), before.failuresByNode()),
+        kind.contendedFailures() - before.contended(),
         kind.relapses() - before.relapses());
   }
-
 }

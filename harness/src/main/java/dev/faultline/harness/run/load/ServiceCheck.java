@@ -1,22 +1,17 @@
 package dev.faultline.harness.run.load;
 
-import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Property;
 import dev.faultline.checkers.Times;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.stats.FrequentErrors;
-import dev.faultline.checkers.stats.OperationProperties;
 import dev.faultline.harness.interpreter.InterpreterSettings.ClientSource;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.run.health.Trickle;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,7 +41,7 @@ public final class ServiceCheck {
   private final Duration timeout;
   private final BooleanSupplier isCancelled;
   private final Consumer<Property> onNotShown;
-  
+
   private long startNanos;
   private boolean requestsHang;
 
@@ -100,7 +95,9 @@ public final class ServiceCheck {
     PersistentFailures failures = new PersistentFailures(tracker, nodes, startNanos);
     return resumeWhileFailing(load)
         .thenRun(trickle::endWait)
-        .thenRun(() -> failing(false).forEach(kind -> failures.judge(kind, scheduler.nowNanos()).ifPresent(onNotShown)));
+        .thenRun(() ->
+            failing(false)
+                .forEach(kind -> failures.judge(kind, scheduler.nowNanos()).ifPresent(onNotShown)));
   }
 
   private CompletionStage<Void> resumeWhileFailing(ClientLoad load) {

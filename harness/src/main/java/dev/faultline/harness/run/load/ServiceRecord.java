@@ -1,6 +1,9 @@
 package dev.faultline.harness.run.load;
 
+import com.google.common.collect.ImmutableMultiset;
+import com.google.common.collect.LinkedHashMultiset;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
 import dev.faultline.harness.interpreter.FinishedOperation;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -67,7 +70,11 @@ final class ServiceRecord {
   private final Map<String, Boolean> isLateByErrorCode = new LinkedHashMap<>();
 
   private long successes;
-  private long failures;
+  private final Multiset<String> failuresByNode = LinkedHashMultiset.create();
+
+  /** The failures that only found a lock held. They matter only if no attempt succeeds. */
+  private long contendedFailures;
+
   private long consecutiveFailures;
 
   /** The consecutive failures of a key while its node served other keys. */
@@ -90,13 +97,17 @@ final class ServiceRecord {
   }
 
   void failed(FinishedOperation finished) {
-    failures++;
+    failuresByNode.add(finished.node());
     isLateByErrorCode.putIfAbsent(
         ServiceTracker.errorOf(finished.outcome()).orElseThrow().code(),
         totalTurns >= successNanosByNode.size() + MIN_TURNS);
     turnsWithoutFailure = 0;
     nodesWithoutFailure.clear();
-    relapses += streaksByNode.remove(finished.node()) == null ? 0 : 1;
+    if (ServiceTracker.isContended(finished)) {
+      contendedFailures++;
+    } else {
+      relapses += streaksByNode.remove(finished.node()) == null ? 0 : 1;
+    }
     if (finished.invokedNanos()
         < successNanosByNode.getOrDefault(finished.node(), Long.MIN_VALUE)) {
       lastFailure = Objects.requireNonNullElse(lastFailure, finished);
@@ -239,8 +250,12 @@ final class ServiceRecord {
     return successes;
   }
 
-  long failures() {
-    return failures;
+  Multiset<String> failuresByNode() {
+    return ImmutableMultiset.copyOf(failuresByNode);
+  }
+
+  long contendedFailures() {
+    return contendedFailures;
   }
 
   long consecutiveFailures() {

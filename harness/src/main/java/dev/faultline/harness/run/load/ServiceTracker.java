@@ -10,6 +10,7 @@ import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.workloads.client.MicroOperation;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.coordination.LockOperation;
 import dev.faultline.workloads.rules.NamedOperation;
 import java.time.Duration;
 import java.util.Collection;
@@ -123,6 +124,7 @@ public final class ServiceTracker {
         unreliableNodes.add(finished.node());
       }
       if (finished.invokedNanos() >= recoveredNanos
+          && !isContended(finished)
           && successesBeforeFaults.values().stream()
               .anyMatch(count -> count >= MIN_SUCCESSES_OF_RELIABLE_NODE)) {
         record.requireReliability();
@@ -180,6 +182,12 @@ public final class ServiceTracker {
     boolean isApplication = finished.operation() instanceof NamedOperation.Change;
     return errorOf(finished.outcome())
         .filter(error -> !Rejections.includes(error, isApplication))
+        .isPresent();
+  }
+
+  static boolean isContended(FinishedOperation finished) {
+    return errorOf(finished.outcome())
+        .filter(error -> error.code().equals(LockOperation.LOCK_HELD))
         .isPresent();
   }
 

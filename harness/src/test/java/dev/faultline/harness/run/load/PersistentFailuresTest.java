@@ -1,23 +1,26 @@
 package dev.faultline.harness.run.load;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import dev.faultline.harness.interpreter.FinishedOperation;
-import dev.faultline.checkers.json.Json;
-import org.junit.jupiter.params.provider.EnumSource;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.faultline.workloads.coordination.LockOperation;
+
 import dev.faultline.checkers.history.OperationError;
-import java.util.stream.LongStream;
-import java.util.SplittableRandom;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.coordination.LockOperation;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Generates the answers of lock services that either work or are broken by construction. */
 class PersistentFailuresTest {
   private static final List<String> NODES = List.of("n1", "n2", "n3");
   private static final Outcome OK = new Outcome.Ok(Json.NULL, null);
-  private static final Outcome TAKEN = new Outcome.Fail(new OperationError(LockOperation.LOCK_HELD, "held", true));
-  private static final Outcome ERROR = new Outcome.Fail(new OperationError("internal", "failed", true));
+  private static final Outcome TAKEN =
+      new Outcome.Fail(new OperationError(LockOperation.LOCK_HELD, "held", true));
+  private static final Outcome ERROR =
+      new Outcome.Fail(new OperationError("internal", "failed", true));
 
   enum Behavior {
     CONTENDED(false),
@@ -29,12 +32,15 @@ class PersistentFailuresTest {
 
     final boolean isBroken;
 
-    Behavior(boolean isBroken) { this.isBroken = isBroken; }
+    Behavior(boolean isBroken) {
+      this.isBroken = isBroken;
+    }
 
     Outcome answer(String node, int percentile) {
       return switch (this) {
         case CONTENDED -> percentile < 80 ? TAKEN : OK;
-        case CONTENDED_WITH_RARE_ERRORS -> percentile < 3 ? ERROR : CONTENDED.answer(node, percentile);
+        case CONTENDED_WITH_RARE_ERRORS ->
+            percentile < 3 ? ERROR : CONTENDED.answer(node, percentile);
         case ONLY_ONE_NODE_IS_USED -> percentile < 30 ? ERROR : OK;
         case ALWAYS_TAKEN -> TAKEN;
         case ONE_NODE_FAILS -> node.equals("n2") ? ERROR : OK;
@@ -46,7 +52,10 @@ class PersistentFailuresTest {
   @ParameterizedTest
   @EnumSource
   void onlyBrokenServicesAreReported(Behavior behavior) {
-    long wrong = LongStream.range(0, 100).filter(seed -> isReported(behavior, new SplittableRandom(seed)) != behavior.isBroken).count();
+    long wrong =
+        LongStream.range(0, 100)
+            .filter(seed -> isReported(behavior, new SplittableRandom(seed)) != behavior.isBroken)
+            .count();
 
     assertThat(wrong).as("wrong answers of 100").isZero();
   }
@@ -63,13 +72,17 @@ class PersistentFailuresTest {
     PersistentFailures failures = new PersistentFailures(tracker, NODES, start);
     long end = start + random.nextInt(300, 1000);
     for (long time = start; time < end; time++) {
-      String node = behavior == Behavior.ONLY_ONE_NODE_IS_USED ? "n1" : NODES.get(random.nextInt(NODES.size()));
+      String node =
+          behavior == Behavior.ONLY_ONE_NODE_IS_USED
+              ? "n1"
+              : NODES.get(random.nextInt(NODES.size()));
       tracker.observe(acquire(node, behavior.answer(node, random.nextInt(100)), time));
     }
     return tracker.failing(start).stream().anyMatch(kind -> failures.judge(kind, end).isPresent());
   }
 
   private static FinishedOperation acquire(String node, Outcome outcome, long nanos) {
-    return new FinishedOperation(node, node, new LockOperation.Acquire("lock", 1, false), outcome, nanos, nanos + 1);
+    return new FinishedOperation(
+        node, node, new LockOperation.Acquire("lock", 1, false), outcome, nanos, nanos + 1);
   }
 }
