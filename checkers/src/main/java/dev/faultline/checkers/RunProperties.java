@@ -21,6 +21,11 @@ public record RunProperties(List<Property> all) {
         results.stream().flatMap(result -> Property.allIn(result).stream()).toList());
   }
 
+  /** Returns the name of the property that a kind of fault takes effect. */
+  public static String effectOf(String faultKind) {
+    return faultKind + " takes effect";
+  }
+
   /** Returns INVALID if a property was violated, and VALID if all the required ones held. */
   public Verdict verdict() {
     if (all.stream().anyMatch(property -> property.status() == Property.Status.VIOLATED)) {

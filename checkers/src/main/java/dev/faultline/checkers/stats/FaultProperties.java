@@ -2,6 +2,7 @@ package dev.faultline.checkers.stats;
 
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.Property;
+import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.compat.StoredObservations;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
@@ -27,8 +28,8 @@ record FaultProperties(History history, FaultWindows faults) {
     List<String> omitted = requested.stream().filter(kind -> !planned.contains(kind)).toList();
     if (faults.phase(Phase.MAIN).isPresent()) {
       String detail = "--duration is too short for these faults: " + String.join(", ", omitted);
-      omitted.forEach(
-          kind -> properties.add(Property.notShown(name(kind), Cause.TOO_SHORT, detail)));
+      omitted.forEach(kind ->
+          properties.add(Property.notShown(RunProperties.effectOf(kind), Cause.TOO_SHORT, detail)));
     }
     faults
         .phase(Phase.MAIN)
@@ -56,10 +57,6 @@ record FaultProperties(History history, FaultWindows faults) {
     return steps.stream().filter(step -> step.effect() == FaultWindow.Effect.EFFECTIVE).count();
   }
 
-  private static String name(String kind) {
-    return kind + " takes effect";
-  }
-
   private Property judge(String kind, boolean isRequired) {
     List<FaultWindow> windows =
         faults.windows().stream().filter(window -> window.fault().equals(kind)).toList();
@@ -75,11 +72,11 @@ record FaultProperties(History history, FaultWindows faults) {
                         observationSuffix(List.of(window))))
             .collect(Collectors.joining("; "));
     if (!ineffective.isEmpty()) {
-      return Property.notShown(name(kind), Cause.FAULT, ineffective);
+      return Property.notShown(RunProperties.effectOf(kind), Cause.FAULT, ineffective);
     }
     long effective = countEffective(windows);
     if (effective > 0) {
-      return Property.held(name(kind), effective);
+      return Property.held(RunProperties.effectOf(kind), effective);
     }
     String detail =
         "the planned fault "
@@ -88,8 +85,8 @@ record FaultProperties(History history, FaultWindows faults) {
                 ? " never began"
                 : " never took effect" + observationSuffix(windows));
     return isRequired
-        ? Property.notShown(name(kind), Cause.FAULT, detail)
-        : Property.rare(name(kind), 0, detail);
+        ? Property.notShown(RunProperties.effectOf(kind), Cause.FAULT, detail)
+        : Property.rare(RunProperties.effectOf(kind), 0, detail);
   }
 
   /**

@@ -45,16 +45,32 @@ import java.util.stream.Stream;
  */
 final class Evidence {
 
-  /** A run without its history. {@code effectiveSteps} are the steps that took effect. */
+  /**
+   * A run without its history.
+   *
+   * @param effectiveSteps the steps that took effect
+   * @param missedFaults the properties of faults that did not, if only they made the run UNKNOWN
+   */
   private record ObservedRun(
-      Verdict verdict, List<FindingKind> kinds, List<FaultStep> effectiveSteps) {}
+      Verdict verdict,
+      List<FindingKind> kinds,
+      List<FaultStep> effectiveSteps,
+      List<String> missedFaults) {}
+
+  /**
+   * The faults before one failure.
+   *
+   * @param steps the ids of those that took effect
+   * @param unusedFaults the properties of the planned kinds of fault that had not even been applied
+   */
+  private record Trigger(List<String> steps, List<String> unusedFaults) {}
 
   private final FindingKind finding;
   private final FaultPlan plan;
   private final MovedSites sites = new MovedSites();
 
-  /** The trigger of each failure of the old build, as the ids of its fault steps. */
-  private final Set<List<String>> triggers = new LinkedHashSet<>();
+  /** The trigger of each failure of the old build. */
+  private final Set<Trigger> triggers = new LinkedHashSet<>();
 
   private final List<ObservedRun> oldRuns = new ArrayList<>();
   private final List<ObservedRun> newRuns = new ArrayList<>();
@@ -71,13 +87,44 @@ final class Evidence {
     Violation.first(
             run.history(),
             run.results().stream().filter(result -> finding.isIn(List.of(result))).toList())
-        .map(violation -> effectiveSteps(run, violation.lastEvent()))
-        .ifPresent(steps -> triggers.add(steps.stream().map(FaultStep::id).toList()));
+        .map(Violation::lastEvent)
+        .ifPresent(event ->
+            triggers.add(
+                new Trigger(
+                    effectiveSteps(run, event).stream().map(FaultStep::id).toList(),
+                    unusedFaults(run, event))));
+  }
+
+  private static List<String> unusedFaults(RunOutcome run, int latestStartEvent) {
+    FaultWindows faults = FaultWindows.of(run.history());
+    List<String> applied =
+        faults.windows().stream()
+            .filter(fault ->
+                fault.effect() != FaultWindow.Effect.SKIPPED
+                    && fault.startEvent() <= latestStartEvent)
+            .map(FaultWindow::fault)
+            .toList();
+    return faults.plannedFaults().stream()
+        .filter(kind -> !applied.contains(kind))
+        .map(RunProperties::effectOf)
+        .toList();
+  }
+
+  private List<String> missedFaults(RunOutcome run) {
+    List<Property> notShown = RunProperties.of(run.results()).notShown();
+    return run.verdict() instanceof Verdict.Unknown
+            && notShown.stream().allMatch(property -> property.cause() == Cause.FAULT)
+            && verdictAbout(finding, Verdict.valid(), run.results()) instanceof Verdict.Valid
+        ? notShown.stream().map(Property::name).toList()
+        : List.of();
   }
 
   /** Notes a trigger by the ids of its faults. Those that are not steps of the plan are ignored. */
   void addTrigger(List<String> faultIds) {
-    triggers.add(plan.steps().stream().map(FaultStep::id).filter(faultIds::contains).toList());
+    triggers.add(
+        new Trigger(
+            plan.steps().stream().map(FaultStep::id).filter(faultIds::contains).toList(),
+            List.of()));
   }
 
   void add(RunOutcome run, boolean isNewBuild) {
@@ -104,7 +151,8 @@ final class Evidence {
                         effectiveSteps(run, run.history().size()).stream(),
                         run.candidate().plan().steps().stream()
                             .filter(step -> isNewBuild && hadNothingToLose(step, run.sites())))
-                    .toList()));
+                    .toList(),
+                missedFaults(run)));
   }
 
   /**
@@ -134,7 +182,7 @@ final class Evidence {
 
   void addInconclusive(String reason, boolean isNewBuild) {
     (isNewBuild ? newRuns : oldRuns)
-        .add(new ObservedRun(Verdict.unknown(reason), List.of(), List.of()));
+        .add(new ObservedRun(Verdict.unknown(reason), List.of(), List.of(), List.of()));
   }
 
   /**
@@ -212,7 +260,7 @@ final class Evidence {
     Map<SitePattern, Integer> passesBySite = new LinkedHashMap<>();
     movedFailpoints()
         .forEach((id, moved) -> {
-          if (triggers.stream().allMatch(trigger -> trigger.contains(id))) {
+          if (triggers.stream().allMatch(trigger -> trigger.steps().contains(id))) {
             moved.forEach(site -> passesBySite.put(site, 0));
           }
         });
@@ -266,17 +314,26 @@ final class Evidence {
         .toList();
   }
 
-  /** Returns the run's verdict, or UNKNOWN if it is VALID but lacks a part of every trigger. */
+  /**
+   * Returns the run's verdict, or UNKNOWN if it is VALID but lacks a part of every trigger. A run
+   * that lacks only faults that a failure did not have either is VALID.
+   */
   private Verdict verdict(ObservedRun run, Predicate<FaultStep> targetsExpectedSite) {
     List<String> effective =
         coveredSteps(plan, run.effectiveSteps().stream().filter(targetsExpectedSite).toList());
-    List<String> missing =
+    List<Trigger> comparable =
         triggers.stream()
-            .map(trigger -> trigger.stream().filter(id -> !effective.contains(id)).toList())
+            .filter(trigger -> trigger.unusedFaults().containsAll(run.missedFaults()))
+            .toList();
+    Verdict verdict =
+        run.missedFaults().isEmpty() || comparable.isEmpty() ? run.verdict() : Verdict.valid();
+    List<String> missing =
+        comparable.stream()
+            .map(trigger -> trigger.steps().stream().filter(id -> !effective.contains(id)).toList())
             .min(Comparator.comparingInt(List::size))
             .orElse(List.of());
-    return missing.isEmpty() || !(run.verdict() instanceof Verdict.Valid)
-        ? run.verdict()
+    return missing.isEmpty() || !(verdict instanceof Verdict.Valid)
+        ? verdict
         : Verdict.unknown(
             "fault %s preceded the old build's failure, but did not take effect"
                 .formatted(missing.getFirst()));

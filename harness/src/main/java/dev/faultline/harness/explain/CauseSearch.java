@@ -6,7 +6,6 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.run.FaultSuppressor;
 import dev.faultline.harness.run.worker.WorkerLostException;
-import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.harness.vary.Experiment;
@@ -343,11 +342,7 @@ final class CauseSearch implements Experiment<CauseSearch.Trial> {
     Duration duration =
         TIME_AFTER_FAULTS.plusNanos(endNanos - startNanos).truncatedTo(ChronoUnit.MILLIS);
     return duration.compareTo(prefix.scenario().load().duration()) < 0
-        ? List.of(
-            prefix
-                .withoutStepsInSameSetup(prefix.plan().stepsDueAfter(duration))
-                .with(LoadSettings.DURATION, duration),
-            prefix)
+        ? List.of(prefix.shortenedTo(duration), prefix)
         : List.of(prefix);
   }
 

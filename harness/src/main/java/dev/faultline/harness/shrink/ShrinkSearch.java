@@ -218,10 +218,7 @@ final class ShrinkSearch {
   }
 
   private Candidate withDuration(Duration duration) {
-    Candidate current = smallestReproduction.candidate();
-    List<String> late = current.plan().stepsDueAfter(duration);
-    return (isSimulated() ? current.withoutStepsInSameSetup(late) : current.withoutSteps(late))
-        .with(LoadSettings.DURATION, duration);
+    return smallestReproduction.candidate().shortenedTo(duration);
   }
 
   private static Duration roundedUp(Duration duration) {

@@ -4,9 +4,11 @@ import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.history.History;
 import dev.faultline.harness.Seed;
+import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
@@ -21,6 +23,7 @@ import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.PlanJson;
 import dev.faultline.results.text.ShellCommand;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -81,6 +84,14 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
       }
     }
     return smaller.with(SimulatorFaultOptions.ALWAYS, List.copyOf(features));
+  }
+
+  /** Returns a copy that ends after {@code duration}, without the steps that are due later. */
+  public Candidate shortenedTo(Duration duration) {
+    List<String> late = plan.stepsDueAfter(duration);
+    boolean isSimulated = scenario().cluster().kind() == ClusterKind.SIMULATED;
+    return (isSimulated ? withoutStepsInSameSetup(late) : withoutSteps(late))
+        .with(LoadSettings.DURATION, duration);
   }
 
   /** Returns a copy without the faults that need more nodes than the cluster has. */

@@ -143,11 +143,22 @@ class GeneratedExplanationsIT {
     GeneratedLedger ledger = GeneratedLedger.of(0);
     Path run = failingRun(ledger, GeneratedLedger.SKIPPED_STEP);
     // A failed call had no effect, so retrying it is safe.
-    Path fixed = Files.writeString(directory.resolve("fixed.yaml"), ledger.systemFile(program).replace("drop", "retry"));
+    Path fixed =
+        Files.writeString(
+            directory.resolve("fixed.yaml"), ledger.systemFile(program).replace("drop", "retry"));
 
-    Ran ran = CommandLineFixture.run("confirm", run.toString(), "--system=" + fixed, "--runs=3", "--json", "--out=" + directory);
+    Ran ran =
+        CommandLineFixture.run(
+            "confirm",
+            run.toString(),
+            "--system=" + fixed,
+            "--runs=3",
+            "--json",
+            "--out=" + directory);
 
-    assertThat(new JsonMapper().readTree(ran.out()).at("/newBuild/passed").asInt()).as(ran.out()).isPositive();
+    assertThat(new JsonMapper().readTree(ran.out()).at("/newBuild/passed").asInt())
+        .as(ran.out())
+        .isPositive();
   }
 
   private Path failingRun(GeneratedLedger ledger, String... extraSteps) throws IOException {

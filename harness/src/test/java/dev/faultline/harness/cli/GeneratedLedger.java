@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 record GeneratedLedger(
     int seed, Damage damage, boolean hasProxy, boolean hasQueue, boolean isOpaque) {
   /** A step that waits for a call that never comes. */
-  static final String SKIPPED_STEP = "{'id': 'skipped', 'at': '10ms', 'for': '20ms', 'fault': 'call-crash:app-cache', 'exchange': 50}";
+  static final String SKIPPED_STEP =
+      "{'id': 'skipped', 'at': '10ms', 'for': '20ms', 'fault': 'call-crash:app-cache', 'exchange': 50}";
 
   private static final int ROUNDS = 4;
   private static final int ROUND_MILLIS = 500;
