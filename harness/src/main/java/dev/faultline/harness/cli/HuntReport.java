@@ -163,7 +163,7 @@ record HuntReport(
       if (measured.isPresent()) {
         DetectionRates rates = measured.get();
         lines.add(
-            "a hunt of this length typically finds %s of the server's %s injectable bugs"
+            "this many runs typically found %s of the server's %s injectable bugs (tuned, with an earlier version)"
                 .formatted(
                     rates.expectedBugsFound(hunt.record().totals().runs()), rates.byBug().size()));
       }
