@@ -53,6 +53,13 @@ class RunIT {
     Ran again = run("analyze", kept.path().toString());
     assertThat(again.out()).startsWith("VALID");
     assertThat(again.status()).isZero();
+
+    // The real run chose this plan at random, so the simulated verdict is not fixed.
+    Path plan = kept.planJson().toRealPath();
+    runWith("--cluster=simulated", "--duration=12s", "--nodes=3", "--rate=50", "--plan=" + plan);
+    RunDirectory simulated = RunDirectory.open(directory.resolve("latest"));
+    assertThat(simulated.planJson().toRealPath()).isNotEqualTo(plan).hasSameTextualContentAs(plan);
+    assertThat(RunSummary.read(simulated.runJson()).measurements().operations().ok()).isPositive();
   }
 
   @Test
