@@ -56,6 +56,7 @@ class ChangedAnswersIT {
   }
 
   @Test
+  @Tag("scheduled")
   void unchangedAnswersAreTheSameEvenIfLargeOnesAreSlow() throws IOException {
     Ran ran = compare(ProxiedEtcd.withSlowLargeAnswers(Duration.ofSeconds(6)), SEED);
     System.out.println("control: exit " + ran.status());

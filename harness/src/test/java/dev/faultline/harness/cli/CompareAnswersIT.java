@@ -41,6 +41,7 @@ class CompareAnswersIT {
   }
 
   @Test
+  @Tag("scheduled")
   void aDifferenceFailsOnlyOnRequest() throws IOException {
     String options =
         "--systems=paxos,raft:"

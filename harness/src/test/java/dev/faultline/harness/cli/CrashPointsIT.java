@@ -96,6 +96,7 @@ class CrashPointsIT {
   }
 
   @Test
+  @Tag("scheduled")
   void peersDoNotHideAWriteThatARestartedNodeAcknowledgedWithoutASync(@TempDir Path quorum)
       throws IOException, InterruptedException {
     install("c-quorum", quorum);

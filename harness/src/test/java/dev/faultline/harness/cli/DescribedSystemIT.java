@@ -57,6 +57,7 @@ class DescribedSystemIT {
   }
 
   @Test
+  @Tag("scheduled")
   void etcdDescribedRunsInContainers() throws IOException {
     assumeTrue(engineAnswers(), "no container engine answers");
     Ran ran =
@@ -76,6 +77,7 @@ class DescribedSystemIT {
   }
 
   @Test
+  @Tag("scheduled")
   void aSystemWithoutStatusIsTestedWithAClientClassAlone() throws Exception {
     Path jar = new PluginFixture(directory).jar("Silent", PluginFixture.SILENT_DRIVER, false);
     Path systems = Files.createDirectories(directory.resolve("systems"));

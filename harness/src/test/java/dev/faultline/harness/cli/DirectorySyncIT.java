@@ -127,6 +127,7 @@ class DirectorySyncIT {
 
   @Tag("deterministic")
   @Test
+  @Tag("scheduled")
   void theCorrectServerSeesAndSurvivesEveryDiskFault() throws Exception {
     var ended = run(true, "--cluster=simulated", "--faults=disk", "--every=1s", "--duration=40s");
 

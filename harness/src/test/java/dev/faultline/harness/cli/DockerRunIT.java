@@ -80,6 +80,7 @@ class DockerRunIT {
   /** Each build catches the same bug in processes. */
   @Tag("nightly")
   @Test
+  @Tag("scheduled")
   void aKnownBugIsCaught() throws Exception {
     HarnessProcess harness =
         onDocker(
@@ -173,6 +174,7 @@ class DockerRunIT {
 
   @Tag("nightly")
   @Test
+  @Tag("scheduled")
   void anEngineThatGoesAwayInMidRunEndsItAsUnknownAndTheHistoryIsKept() throws Exception {
     assumeTrue(EngineFront.isPossible(), "the engine has no socket in /var/run");
     HarnessProcess harness;

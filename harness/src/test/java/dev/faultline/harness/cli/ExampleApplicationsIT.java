@@ -29,6 +29,7 @@ class ExampleApplicationsIT {
   @TempDir Path directory;
 
   @Test
+  @Tag("scheduled")
   void aLostReplyChargesTwice() throws Exception {
     assumeInstalled(POSTGRESQL, PSYCOPG);
     assertOnlyTheFixIsValid(

@@ -203,6 +203,7 @@ class ExistingClusterIT {
   @Tag("nightly")
   @ParameterizedTest
   @ValueSource(strings = {"register", "watch", "discovery", "lock", "fenced-lock", "election"})
+  @Tag("scheduled")
   void otherWorkloadsStayWithinTheirScope(String workload) throws Exception {
     assertLeavesNoTrace(workload, "5s");
   }

@@ -187,6 +187,7 @@ class SimulatedGalleryIT {
 
   /** The tenth run of a hunt is made twice, and this driver numbers its leases. */
   @Test
+  @Tag("scheduled")
   void aDriverThatCountsDoesNotMakeARepeatedRunDiffer() throws Exception {
     assumeTrue(Files.exists(Path.of("/usr/bin/redis-sentinel")), "Redis is not installed");
     List<String> words = new ArrayList<>(List.of("hunt", "--system=redis", "--workload=lock"));

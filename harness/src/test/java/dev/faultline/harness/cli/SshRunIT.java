@@ -215,6 +215,7 @@ class SshRunIT {
   /** A node that exits because of a disk fault is restarted, and that is no finding. */
   @Tag("nightly")
   @Test
+  @Tag("scheduled")
   void faultyDisksAreUnmountedWhenFaultlineIsKilled() throws Exception {
     assumeTrue(DiskFaultSupport.mayMount(), "no disks can be mounted here");
     HarnessProcess harness =
@@ -280,6 +281,7 @@ class SshRunIT {
   /** The assertion fails when the node starts for the second time. */
   @Tag("nightly")
   @Test
+  @Tag("scheduled")
   void assertionsOfNodesAreChecked() throws Exception {
     String told = "{\"antithesis_assert\":{\"assert_type\":\"unreachable\",\"message\":\"again\"}}";
     Path brought = Files.createDirectory(directory.resolve("brought"));
@@ -308,6 +310,7 @@ class SshRunIT {
   /** An unexpected reboot of a host is not a bug in the system, so the verdict is UNKNOWN. */
   @Tag("nightly")
   @Test
+  @Tag("scheduled")
   void aPowerFailureEndsTheRunAndTheNextRunCleansUp() throws Exception {
     HarnessProcess harness = run("--faults=none", "--duration=5m").awaitMidRun();
     machines.restart(2);

@@ -50,6 +50,7 @@ class VariedRunsIT {
   }
 
   @Test
+  @Tag("scheduled")
   void theNewBuildOfAnUpgradeIsTheVersionThatItUpgradesTo() throws Exception {
     compile("kv");
     compile("next -DFORGETS");
@@ -68,6 +69,7 @@ class VariedRunsIT {
   }
 
   @Test
+  @Tag("scheduled")
   void aBugOfBothBuildsIsNotBlamedOnTheNewOne() throws Exception {
     findTheBug("-DMAX_REQUESTS=30", 30);
     Path original = latest().path();

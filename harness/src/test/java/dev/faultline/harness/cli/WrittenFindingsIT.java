@@ -56,6 +56,7 @@ class WrittenFindingsIT {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("pages")
+  @Tag("scheduled")
   void theSeedShowsIt(Path page, String command, String headline, @TempDir Path runs)
       throws Exception {
     List<String> words = new ArrayList<>(List.of(command.strip().split("[\\s\\\\]+")));

@@ -47,6 +47,7 @@ class BadDisksIT {
   @NeedsDocker
   @ParameterizedTest
   @ValueSource(strings = {"raft", "etcd"})
+  @Tag("scheduled")
   void containersSurviveThem(String system) throws Exception {
     survive(system, ClusterKind.DOCKER);
   }

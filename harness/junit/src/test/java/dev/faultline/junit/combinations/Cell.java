@@ -43,15 +43,12 @@ record Cell(Row row, Column column, ClusterKind cluster) {
     return cheapestWithAll(Cell::pairsOf);
   }
 
-  /**
-   * Returns the refusals, and enough other cells to contain each row, and each column with each
-   * cluster kind.
-   */
+  /** Returns the refusals, and enough other cells to contain each row, column and cluster kind. */
   static List<Cell> sample() {
     return cheapestWithAll(cells ->
         cells
             .filter(Cell::isSupported)
-            .flatMap(c -> Stream.of("row " + c.row, c.column + " " + c.cluster))
+            .flatMap(c -> Stream.of("row " + c.row, "column " + c.column, "cluster " + c.cluster))
             .collect(Collectors.toSet()));
   }
 
