@@ -1,5 +1,11 @@
 package dev.faultline.workloads.etcd;
 
+import io.etcd.jetcd.options.GetOption;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.RepeatedTest;
+import com.google.common.reflect.Reflection;
+import io.etcd.jetcd.KV;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -28,12 +34,12 @@ class OpenWatchesTest {
   private final List<Channel> channels = new ArrayList<>();
   private final EtcdClient client = new EtcdClient(new Transport());
   private boolean shared = true;
-  private boolean requestsProgress;
+  private boolean requestsProgress; private boolean includesPrevious; private long compactedRevision;
 
   /** Polls the watches {@code ids}, each of which starts at ten times its ID. */
   private Outcome poll(long... ids) {
     List<PollWatches.Watch> watches =
-        LongStream.of(ids).mapToObj(id -> new PollWatches.Watch(id, "w", 10 * id, false)).toList();
+        LongStream.of(ids).mapToObj(id -> new PollWatches.Watch(id, "w", 10 * id, includesPrevious)).toList();
     return client
         .invoke(new PollWatches(watches, shared, true, requestsProgress, Duration.ZERO))
         .toCompletableFuture()
@@ -124,7 +130,28 @@ class OpenWatchesTest {
     assertThat(poll(1)).isInstanceOf(Outcome.Fail.class);
   }
 
-  private static final class Channel implements WatchChannel {
+  /** The store compacts on its own, and a bug may lose the previous value of a later revision. */
+@RepeatedTest(40)
+void aMissingPreviousValueIsRecordedOnlyIfItWasNotCompacted(RepetitionInfo repetition) {
+SplittableRandom random = new SplittableRandom(repetition.getCurrentRepetition());
+compactedRevision = random.nextLong(10, 15);
+long lostRevision = random.nextBoolean() ? random.nextLong(compactedRevision + 1, 16) : 0;
+includesPrevious = true;
+poll(1);
+receive(response(0, 9).setCreated(true));
+KeyValue.Builder pair = KeyValue.newBuilder().setKey(ByteString.copyFromUtf8("w0")).setValue(ByteString.copyFromUtf8("5"));
+for (long revision = 10; revision < 16; revision++) {
+Event.Builder event = Event.newBuilder().setKv(pair.setModRevision(revision).setVersion(revision));
+if (revision == 10 || (revision > compactedRevision && revision != lostRevision)) { event.setPrevKv(pair.setModRevision(revision - 1)); }
+receive(response(0, revision).addEvents(event));
+}
+
+String events = JsonWriter.toString(segments(1).getFirst().events());
+
+assertThat(events.contains(",{}]")).as(events).isEqualTo(lostRevision != 0);
+}
+
+private static final class Channel implements WatchChannel {
     final List<WatchRequest> requests = new ArrayList<>();
     final Listener listener;
     boolean isClosed;
@@ -151,7 +178,9 @@ class OpenWatchesTest {
 
     @Override
     public <R> CompletionStage<R> call(Function<Client, CompletableFuture<R>> request) {
-      throw new UnsupportedOperationException();
+      KV store = Reflection.newProxy(KV.class, (unused, get, arguments) -> ((GetOption) arguments[1]).getRevision() < compactedRevision
+ ? CompletableFuture.failedFuture(new CallFailure("OUT_OF_RANGE", "compacted", true)) : CompletableFuture.completedFuture(null));
+return request.apply(Reflection.newProxy(Client.class, (unused, getter, none) -> store));
     }
 
     @Override
