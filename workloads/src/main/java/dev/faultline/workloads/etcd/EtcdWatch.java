@@ -6,6 +6,7 @@ import static dev.faultline.workloads.etcd.EtcdTransport.text;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.revisions.RevisionOperation.TimedWatch;
+import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.Watch;
 import io.etcd.jetcd.common.exception.CompactedException;
@@ -15,10 +16,12 @@ import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -32,50 +35,53 @@ record EtcdWatch(TimedWatch watch) {
   CompletionStage<Outcome> perform(EtcdTransport etcd) {
     Session session = new Session(watch);
     return etcd.call(client -> session.open(client.getWatchClient(), etcd))
-        .thenCompose(endReason -> checkForCompaction(endReason, session.responses, etcd))
-        .thenApply(endReason ->
-            new Outcome.Ok(
-                toJson(session.responses, watch.includePrevious()),
-                new Json.Obj(Map.of(TimedWatch.END_REASON, Json.of(endReason.label())))));
+        .thenCompose(endReason ->
+            toResult(session.responses, watch.includePrevious(), etcd)
+                .thenApply(result ->
+                    new Outcome.Ok(
+                        result,
+                        new Json.Obj(Map.of(TimedWatch.END_REASON, Json.of(endReason.label()))))));
   }
 
   /**
-   * Detects a compaction by another application. etcd omits an event's previous value if that value
-   * has been compacted. The checker accepts this only if the history shows a compaction, so such a
-   * watch is reported as ended by one.
+   * Converts responses to the result of a watch. etcd omits a previous value that has been
+   * compacted, and the history shows neither automatic compactions nor those of other applications.
+   * If a value is missing, the previous values are therefore recorded only if a read finds its
+   * revision.
    */
-  private CompletionStage<EndReason> checkForCompaction(
-      EndReason endReason, List<WatchResponse> responses, EtcdTransport etcd) {
+  static CompletionStage<Json> toResult(
+      List<WatchResponse> responses, boolean includePrevious, EtcdTransport etcd) {
     Optional<KeyValue> incomplete =
-        etcd.isShared() && watch.includePrevious()
-            ? responses.stream()
-                .flatMap(response -> response.getEvents().stream())
-                .filter(EtcdWatch::lacksPreviousValue)
-                .map(WatchEvent::getKeyValue)
-                .findFirst()
-            : Optional.empty();
+        includePrevious ? lastWithoutPreviousValue(responses) : Optional.empty();
     if (incomplete.isEmpty()) {
-      return CompletableFuture.completedFuture(endReason);
+      return CompletableFuture.completedFuture(toJson(responses, includePrevious));
     }
     KeyValue changed = incomplete.get();
     GetOption atPreviousRevision =
         GetOption.builder().withRevision(changed.getModRevision() - 1).build();
     return etcd.call(client -> client.getKVClient().get(changed.getKey(), atPreviousRevision))
-        .handle((unused, failure) -> {
-          if (failure == null) {
-            return endReason;
-          }
-          if (CallFailure.of(failure).status().equals("OUT_OF_RANGE")) {
-            return EndReason.COMPACTED;
-          }
-          throw CallFailure.of(failure);
-        });
+        .handle((unused, failure) -> toJson(responses, failure == null));
   }
 
-  /** Version 1 is the creation of a key, which has no previous value. */
-  private static boolean lacksPreviousValue(WatchEvent event) {
-    return event.getKeyValue().getVersion() != 1
-        && (event.getPrevKV() == null || event.getPrevKV().getModRevision() == 0);
+  /**
+   * Returns the last change that lacks a previous value, although an earlier event delivered one.
+   */
+  private static Optional<KeyValue> lastWithoutPreviousValue(List<WatchResponse> responses) {
+    Set<ByteSequence> existing = new LinkedHashSet<>();
+    Optional<KeyValue> last = Optional.empty();
+    for (WatchResponse response : responses) {
+      for (WatchEvent event : response.getEvents()) {
+        ByteSequence key = event.getKeyValue().getKey();
+        boolean existed =
+            event.getEventType() == WatchEvent.EventType.DELETE
+                ? existing.remove(key)
+                : !existing.add(key);
+        if (existed && (event.getPrevKV() == null || event.getPrevKV().getModRevision() == 0)) {
+          last = Optional.of(event.getKeyValue());
+        }
+      }
+    }
+    return last;
   }
 
   /** The reason why a watch ended. */
@@ -191,10 +197,7 @@ record EtcdWatch(TimedWatch watch) {
     }
   }
 
-  /**
-   * Converts responses to the result of a watch, with the previous values if {@code
-   * includePrevious} is set.
-   */
+  /** Converts responses to JSON, with the previous values if {@code includePrevious} is set. */
   static Json toJson(List<WatchResponse> responses, boolean includePrevious) {
     List<Json> resultEntries = new ArrayList<>();
     for (WatchResponse response : responses) {

@@ -49,7 +49,7 @@ final class OpenWatches {
     reconcileWatches(poll);
     CompletableFuture<PollWatches> timer = new CompletableFuture<>();
     etcd.schedule(poll.duration(), () -> timer.complete(poll));
-    return timer.thenApply(unused -> collect());
+    return timer.thenCompose(unused -> collect());
   }
 
   synchronized void close() {
@@ -107,12 +107,12 @@ final class OpenWatches {
    * Returns what each watch has received since the last poll, and removes the watches that have
    * ended.
    */
-  private synchronized Outcome collect() {
-    List<Json> segments = new ArrayList<>();
+  private synchronized CompletionStage<Outcome> collect() {
+    List<CompletableFuture<Json>> segments = new ArrayList<>();
     CallFailure failure = null;
     for (Watch watch : List.copyOf(watches.values())) {
       if (!watch.responses.isEmpty() || watch.compactRevision != 0) {
-        segments.add(watch.takeSegment().json());
+        segments.add(watch.takeSegment(etcd).thenApply(WatchSegment::json).toCompletableFuture());
       }
       failure = watch.stream.failure == null ? failure : watch.stream.failure;
       if (watch.stream.failure != null || watch.isCancelled) {
@@ -122,7 +122,11 @@ final class OpenWatches {
     if (failure != null && segments.isEmpty()) {
       throw failure;
     }
-    return new Outcome.Ok(new Json.Array(segments), null);
+    return CompletableFuture.allOf(segments.toArray(CompletableFuture<?>[]::new))
+        .thenApply(unused ->
+            new Outcome.Ok(
+                new Json.Array(segments.stream().map(CompletableFuture::resultNow).toList()),
+                null));
   }
 
   /** One watch, from its create request until it is cancelled or its stream breaks. */
@@ -169,18 +173,26 @@ final class OpenWatches {
      * Removes the responses received since the last call, and returns them as one segment of this
      * watch.
      */
-    WatchSegment takeSegment() {
-      WatchSegment segment =
-          new WatchSegment(
-              spec.id(),
-              spec.prefix(),
-              spec.startRevision(),
-              createdRevision,
-              lastEventRevision,
-              lastProgressRevision,
-              EtcdWatch.toJson(
-                  responses.stream().map(io.etcd.jetcd.watch.WatchResponse::new).toList(), prevKv),
-              compactRevision);
+    CompletionStage<WatchSegment> takeSegment(EtcdTransport etcd) {
+      long created = createdRevision;
+      long lastEvent = lastEventRevision;
+      long lastProgress = lastProgressRevision;
+      long compacted = compactRevision;
+      CompletionStage<WatchSegment> segment =
+          EtcdWatch.toResult(
+                  responses.stream().map(io.etcd.jetcd.watch.WatchResponse::new).toList(),
+                  prevKv,
+                  etcd)
+              .thenApply(events ->
+                  new WatchSegment(
+                      spec.id(),
+                      spec.prefix(),
+                      spec.startRevision(),
+                      created,
+                      lastEvent,
+                      lastProgress,
+                      events,
+                      compacted));
       for (WatchResponse response : responses) {
         if (response.getEventsCount() == 0) {
           lastProgressRevision = Math.max(lastProgressRevision, response.getHeader().getRevision());

@@ -1,13 +1,8 @@
 package dev.faultline.workloads.etcd;
 
-import io.etcd.jetcd.options.GetOption;
-import java.util.SplittableRandom;
-import org.junit.jupiter.api.RepetitionInfo;
-import org.junit.jupiter.api.RepeatedTest;
-import com.google.common.reflect.Reflection;
-import io.etcd.jetcd.KV;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.reflect.Reflection;
 import com.google.protobuf.ByteString;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.json.Members;
@@ -15,18 +10,23 @@ import dev.faultline.checkers.revisions.WatchSegment;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.revisions.PollWatches;
 import io.etcd.jetcd.Client;
+import io.etcd.jetcd.KV;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
+import io.etcd.jetcd.options.GetOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 
 class OpenWatchesTest {
@@ -34,12 +34,16 @@ class OpenWatchesTest {
   private final List<Channel> channels = new ArrayList<>();
   private final EtcdClient client = new EtcdClient(new Transport());
   private boolean shared = true;
-  private boolean requestsProgress; private boolean includesPrevious; private long compactedRevision;
+  private boolean requestsProgress;
+  private boolean includesPrevious;
+  private long compactedRevision;
 
   /** Polls the watches {@code ids}, each of which starts at ten times its ID. */
   private Outcome poll(long... ids) {
     List<PollWatches.Watch> watches =
-        LongStream.of(ids).mapToObj(id -> new PollWatches.Watch(id, "w", 10 * id, includesPrevious)).toList();
+        LongStream.of(ids)
+            .mapToObj(id -> new PollWatches.Watch(id, "w", 10 * id, includesPrevious))
+            .toList();
     return client
         .invoke(new PollWatches(watches, shared, true, requestsProgress, Duration.ZERO))
         .toCompletableFuture()
@@ -131,27 +135,33 @@ class OpenWatchesTest {
   }
 
   /** The store compacts on its own, and a bug may lose the previous value of a later revision. */
-@RepeatedTest(40)
-void aMissingPreviousValueIsRecordedOnlyIfItWasNotCompacted(RepetitionInfo repetition) {
-SplittableRandom random = new SplittableRandom(repetition.getCurrentRepetition());
-compactedRevision = random.nextLong(10, 15);
-long lostRevision = random.nextBoolean() ? random.nextLong(compactedRevision + 1, 16) : 0;
-includesPrevious = true;
-poll(1);
-receive(response(0, 9).setCreated(true));
-KeyValue.Builder pair = KeyValue.newBuilder().setKey(ByteString.copyFromUtf8("w0")).setValue(ByteString.copyFromUtf8("5"));
-for (long revision = 10; revision < 16; revision++) {
-Event.Builder event = Event.newBuilder().setKv(pair.setModRevision(revision).setVersion(revision));
-if (revision == 10 || (revision > compactedRevision && revision != lostRevision)) { event.setPrevKv(pair.setModRevision(revision - 1)); }
-receive(response(0, revision).addEvents(event));
-}
+  @RepeatedTest(40)
+  void aMissingPreviousValueIsRecordedOnlyIfItWasNotCompacted(RepetitionInfo repetition) {
+    SplittableRandom random = new SplittableRandom(repetition.getCurrentRepetition());
+    compactedRevision = random.nextLong(10, 15);
+    long lostRevision = random.nextBoolean() ? random.nextLong(compactedRevision + 1, 16) : 0;
+    includesPrevious = true;
+    poll(1);
+    receive(response(0, 9).setCreated(true));
+    KeyValue.Builder pair =
+        KeyValue.newBuilder()
+            .setKey(ByteString.copyFromUtf8("w0"))
+            .setValue(ByteString.copyFromUtf8("5"));
+    for (long revision = 10; revision < 16; revision++) {
+      Event.Builder event =
+          Event.newBuilder().setKv(pair.setModRevision(revision).setVersion(revision));
+      if (revision == 10 || (revision > compactedRevision && revision != lostRevision)) {
+        event.setPrevKv(pair.setModRevision(revision - 1));
+      }
+      receive(response(0, revision).addEvents(event));
+    }
 
-String events = JsonWriter.toString(segments(1).getFirst().events());
+    String events = JsonWriter.toString(segments(1).getFirst().events());
 
-assertThat(events.contains(",{}]")).as(events).isEqualTo(lostRevision != 0);
-}
+    assertThat(events.contains(",{}]")).as(events).isEqualTo(lostRevision != 0);
+  }
 
-private static final class Channel implements WatchChannel {
+  private static final class Channel implements WatchChannel {
     final List<WatchRequest> requests = new ArrayList<>();
     final Listener listener;
     boolean isClosed;
@@ -178,9 +188,15 @@ private static final class Channel implements WatchChannel {
 
     @Override
     public <R> CompletionStage<R> call(Function<Client, CompletableFuture<R>> request) {
-      KV store = Reflection.newProxy(KV.class, (unused, get, arguments) -> ((GetOption) arguments[1]).getRevision() < compactedRevision
- ? CompletableFuture.failedFuture(new CallFailure("OUT_OF_RANGE", "compacted", true)) : CompletableFuture.completedFuture(null));
-return request.apply(Reflection.newProxy(Client.class, (unused, getter, none) -> store));
+      KV store =
+          Reflection.newProxy(
+              KV.class,
+              (unused, get, arguments) ->
+                  ((GetOption) arguments[1]).getRevision() < compactedRevision
+                      ? CompletableFuture.failedFuture(
+                          new CallFailure("OUT_OF_RANGE", "compacted", true))
+                      : CompletableFuture.completedFuture(null));
+      return request.apply(Reflection.newProxy(Client.class, (unused, getter, none) -> store));
     }
 
     @Override
