@@ -20,11 +20,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 
 /**
  * Executes one watch operation on etcd: opens the watch and collects responses until an end
@@ -46,29 +46,31 @@ record EtcdWatch(TimedWatch watch) {
   /**
    * Converts responses to the result of a watch. etcd omits a previous value that has been
    * compacted, and the history shows neither automatic compactions nor those of other applications.
-   * If a value is missing, the previous values are therefore recorded only if a read finds its
-   * revision.
+   * A missing value is therefore recorded as missing only if a read finds its revision.
    */
   static CompletionStage<Json> toResult(
       List<WatchResponse> responses, boolean includePrevious, EtcdTransport etcd) {
-    Optional<KeyValue> incomplete =
-        includePrevious ? lastWithoutPreviousValue(responses) : Optional.empty();
+    List<KeyValue> incomplete = includePrevious ? withoutPreviousValue(responses) : List.of();
     if (incomplete.isEmpty()) {
-      return CompletableFuture.completedFuture(toJson(responses, includePrevious));
+      return CompletableFuture.completedFuture(toJson(responses, unused -> includePrevious));
     }
-    KeyValue changed = incomplete.get();
+    Set<Long> incompleteRevisions =
+        incomplete.stream()
+            .map(KeyValue::getModRevision)
+            .collect(Collectors.toCollection(LinkedHashSet::new));
+    KeyValue changed = incomplete.getLast();
     GetOption atPreviousRevision =
         GetOption.builder().withRevision(changed.getModRevision() - 1).build();
     return etcd.call(client -> client.getKVClient().get(changed.getKey(), atPreviousRevision))
-        .handle((unused, failure) -> toJson(responses, failure == null));
+        .handle((unused, failure) ->
+            toJson(
+                responses, revision -> failure == null || !incompleteRevisions.contains(revision)));
   }
 
-  /**
-   * Returns the last change that lacks a previous value, although an earlier event delivered one.
-   */
-  private static Optional<KeyValue> lastWithoutPreviousValue(List<WatchResponse> responses) {
+  /** Returns the changes that lack a previous value, although an earlier event delivered one. */
+  private static List<KeyValue> withoutPreviousValue(List<WatchResponse> responses) {
     Set<ByteSequence> existing = new LinkedHashSet<>();
-    Optional<KeyValue> last = Optional.empty();
+    List<KeyValue> incomplete = new ArrayList<>();
     for (WatchResponse response : responses) {
       for (WatchEvent event : response.getEvents()) {
         ByteSequence key = event.getKeyValue().getKey();
@@ -77,11 +79,11 @@ record EtcdWatch(TimedWatch watch) {
                 ? existing.remove(key)
                 : !existing.add(key);
         if (existed && (event.getPrevKV() == null || event.getPrevKV().getModRevision() == 0)) {
-          last = Optional.of(event.getKeyValue());
+          incomplete.add(event.getKeyValue());
         }
       }
     }
-    return last;
+    return incomplete;
   }
 
   /** The reason why a watch ended. */
@@ -197,8 +199,8 @@ record EtcdWatch(TimedWatch watch) {
     }
   }
 
-  /** Converts responses to JSON, with the previous values if {@code includePrevious} is set. */
-  static Json toJson(List<WatchResponse> responses, boolean includePrevious) {
+  /** Converts responses to JSON, with the previous values of the selected revisions. */
+  static Json toJson(List<WatchResponse> responses, LongPredicate includePrevious) {
     List<Json> resultEntries = new ArrayList<>();
     for (WatchResponse response : responses) {
       if (response.getEvents().isEmpty()) {
@@ -213,16 +215,16 @@ record EtcdWatch(TimedWatch watch) {
         KeyValue old = event.getPrevKV();
         String key = text(current.getKey());
         if (current.getModRevision() != revision || changes.containsKey(key)) {
-          flushRevision(revision, changes, includePrevious ? previousValues : null, resultEntries);
+          flushRevision(revision, changes, previousValues, includePrevious, resultEntries);
           revision = current.getModRevision();
         }
         boolean deleted = event.getEventType() == WatchEvent.EventType.DELETE;
         changes.put(key, deleted ? Json.NULL : EtcdRevisions.parseValue(current));
-        if (includePrevious && old != null && old.getModRevision() != 0) {
+        if (old != null && old.getModRevision() != 0) {
           previousValues.put(key, EtcdRevisions.parseValue(old));
         }
       }
-      flushRevision(revision, changes, includePrevious ? previousValues : null, resultEntries);
+      flushRevision(revision, changes, previousValues, includePrevious, resultEntries);
     }
     return new Json.Array(resultEntries);
   }
@@ -233,18 +235,17 @@ record EtcdWatch(TimedWatch watch) {
   private static void flushRevision(
       long revision,
       Map<String, Json> changes,
-      @Nullable Map<String, Json> previousValues,
+      Map<String, Json> previousValues,
+      LongPredicate includePrevious,
       List<Json> resultEntries) {
     if (!changes.isEmpty()) {
       Json revisionJson = Json.of(revision);
       resultEntries.add(
-          previousValues != null
+          includePrevious.test(revision)
               ? Json.array(revisionJson, new Json.Obj(changes), new Json.Obj(previousValues))
               : Json.array(revisionJson, new Json.Obj(changes)));
       changes.clear();
-      if (previousValues != null) {
-        previousValues.clear();
-      }
+      previousValues.clear();
     }
   }
 }

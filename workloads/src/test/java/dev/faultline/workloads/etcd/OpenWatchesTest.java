@@ -147,11 +147,13 @@ class OpenWatchesTest {
         KeyValue.newBuilder()
             .setKey(ByteString.copyFromUtf8("w0"))
             .setValue(ByteString.copyFromUtf8("5"));
+    List<Long> withPreviousValue = new ArrayList<>();
     for (long revision = 10; revision < 16; revision++) {
       Event.Builder event =
           Event.newBuilder().setKv(pair.setModRevision(revision).setVersion(revision));
       if (revision == 10 || (revision > compactedRevision && revision != lostRevision)) {
         event.setPrevKv(pair.setModRevision(revision - 1));
+        withPreviousValue.add(revision);
       }
       receive(response(0, revision).addEvents(event));
     }
@@ -159,6 +161,9 @@ class OpenWatchesTest {
     String events = JsonWriter.toString(segments(1).getFirst().events());
 
     assertThat(events.contains(",{}]")).as(events).isEqualTo(lostRevision != 0);
+    for (long revision : withPreviousValue) {
+      assertThat(events).contains("[" + revision + ",{\"w0\":5},{\"w0\":5}]");
+    }
   }
 
   private static final class Channel implements WatchChannel {
