@@ -93,7 +93,7 @@ final class Leadership {
     switch (message) {
       case MultiPaxosMessage.Accepted response -> onAccepted(from, response);
       case MultiPaxosMessage.ForwardProposal(var unused, var command) -> {
-        // Retransmissions would lengthen the queue, and so cause ever more of themselves.
+        // A duplicate would delay other proposals, and so cause more retransmissions.
         if (!pendingRequests.contains(Request.of(command))) {
           propose(command);
         }

@@ -155,7 +155,7 @@ class MultiPaxosTest {
     assertThat(group.node(1).answered(1)).hasValueSatisfying(slot -> assertThat(slot).isEqualTo(2));
   }
 
-  /** Copies would lengthen the very queue whose delay causes them. */
+  /** Duplicates would delay other proposals, which would then be retransmitted too. */
   @Test
   void aRetransmittedProposalTakesNoSecondSlot() {
     group.pass(1_500);
