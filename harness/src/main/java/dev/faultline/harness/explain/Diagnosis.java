@@ -128,7 +128,7 @@ final class Diagnosis {
         .filter(Explanation.Cause::matters)
         .forEach(cause ->
             conclusions.put(cause.fault(), search.isPresent() ? GUESS : cause.conclusion()));
-    List<FaultWindow> met = trace.map(TraceAnalysis::callFaults).orElse(List.of());
+    List<FaultWindow> met = trace.map(TraceAnalysis::faultsOnPath).orElse(List.of());
     if (met.isEmpty() && conclusions.isEmpty() && damaged.isPresent()) {
       met = FindingMatcher.faultsBefore(violation).filter(damaged.get()::overlaps).toList();
     }
@@ -148,11 +148,18 @@ final class Diagnosis {
         .orElse(List.of());
   }
 
-  /** Returns {@code story} with the decisive fault, which a long story may have left out. */
+  /**
+   * Returns {@code story} with the decisive or suspected fault, which a long story may have left
+   * out.
+   */
   List<Explanation.Step> complete(List<StoryStep> story) {
     Stream<Explanation.Step> missing =
-        decisive.stream()
+        decisive
             .map(DecisiveFault::fault)
+            .or(() ->
+                path.flatMap(OperationPath::receiverCrash)
+                    .map(crash -> TimedFault.of(crash, violation)))
+            .stream()
             .filter(fault -> story.stream().noneMatch(step -> step.nanos() == fault.inPlaceNanos()))
             .map(fault ->
                 new Explanation.Step(fault.inPlaceNanos(), "fault: " + fault.description()));

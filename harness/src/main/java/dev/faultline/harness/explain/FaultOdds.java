@@ -44,13 +44,14 @@ final class FaultOdds {
   }
 
   private static Group groupOf(TimedFault fault, Optional<OperationPath> path) {
+    if (path.isPresent() && path.get().faults().stream().anyMatch(fault::is)) {
+      return Group.HIT_OPERATION;
+    }
     if (path.isEmpty()
         || !fault.overlaps(path.get().operation().startNanos(), path.get().endNanos())) {
       return fault.planned().isPresent() ? Group.PLANNED_OTHER : Group.RANDOM_OTHER;
     }
-    if (path.get().faultedCalls().stream().map(FaultedCall::fault).anyMatch(fault::is)) {
-      return Group.HIT_OPERATION;
-    }
+
     return fault.planned().isPresent() ? Group.PLANNED_DURING : Group.RANDOM_DURING;
   }
 }

@@ -1,7 +1,9 @@
 package dev.faultline.harness.explain;
 
+import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.results.explain.Message;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -12,6 +14,7 @@ import java.util.stream.Stream;
  * @param messages its requests, the calls that they caused, and the replies, in order. They include
  *     background work that mentions its identifiers, and delayed calls that it overtook.
  * @param faultedCalls the call faults that hit those messages
+ * @param receiverCrash the crash that kept its last message from arriving
  * @param decisiveCalls the requests between nodes that explain the most: those that were hit, and
  *     then the writes, the latest first
  * @param observations sentences about how it differs from successful operations
@@ -21,6 +24,7 @@ record OperationPath(
     Identifiers identifiers,
     List<Message> messages,
     List<FaultedCall> faultedCalls,
+    Optional<FaultWindow> receiverCrash,
     List<Message> decisiveCalls,
     List<String> observations) {
   /**
@@ -29,6 +33,13 @@ record OperationPath(
    */
   List<String> callers() {
     return Stream.concat(operation.nodes().stream(), decisiveCalls.stream().map(Message::from))
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the faults that hit its messages. */
+  List<FaultWindow> faults() {
+    return Stream.concat(faultedCalls.stream().map(FaultedCall::fault), receiverCrash.stream())
         .distinct()
         .toList();
   }

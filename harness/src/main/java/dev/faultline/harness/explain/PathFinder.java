@@ -2,8 +2,10 @@ package dev.faultline.harness.explain;
 
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
+import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
+import dev.faultline.harness.shrink.FindingMatcher;
 import dev.faultline.harness.shrink.Violation;
 import dev.faultline.results.explain.Message;
 import java.util.ArrayList;
@@ -21,6 +23,9 @@ import java.util.stream.Stream;
 final class PathFinder {
   /** A job can be polled or retried without end, so only its first mentions are followed. */
   private static final int MAX_MENTIONS = 12;
+
+  /** A crash can lose a message that was sent up to this long before it. */
+  private static final long MAX_TRANSIT_NANOS = 1_000_000_000;
 
   // The weights of the signs that an operation broke a rule which names none.
   private static final int MATCHES_AMOUNT = 4;
@@ -141,8 +146,10 @@ final class PathFinder {
               "%s had sent '%s' earlier, but that reached %s only after a write of this operation."
                   .formatted(delayed.from(), UsualWrites.shape(delayed), delayed.to()));
         });
+    Optional<FaultWindow> receiverCrash = Optional.empty();
     if (!background.isEmpty() && background.getLast().arrivedNanos() == null) {
       Message last = background.getLast();
+      receiverCrash = receiverCrash(operation.violation(), last);
       observations.add(
           "Its value last appears in a message from %s that never reached %s."
               .formatted(last.from(), last.to()));
@@ -163,7 +170,19 @@ final class PathFinder {
             .distinct()
             .toList();
     return new OperationPath(
-        operation, identifiers, List.copyOf(path), hits, decisive, observations);
+        operation, identifiers, List.copyOf(path), hits, receiverCrash, decisive, observations);
+  }
+
+  /** Returns the crash of a lost message's receiver, unless a call fault dropped the message. */
+  private Optional<FaultWindow> receiverCrash(Violation violation, Message lost) {
+    if (faultedCalls.stream().map(FaultedCall::message).anyMatch(lost::equals)) {
+      return Optional.empty();
+    }
+    return FindingMatcher.faultsBefore(violation)
+        .filter(fault -> fault.keepsTargetsDown() && fault.targets().contains(lost.to()))
+        .filter(fault -> fault.startNanos() <= lost.sentNanos() + MAX_TRANSIT_NANOS)
+        .filter(fault -> !fault.isStopped() || lost.sentNanos() <= fault.stopNanos())
+        .findFirst();
   }
 
   /**

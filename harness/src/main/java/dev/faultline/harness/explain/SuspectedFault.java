@@ -48,7 +48,7 @@ record SuspectedFault(String description, Branches without) {
   /** Returns the faults before the violation of a replay, with the most likely causes first. */
   static List<SuspectedFault> allIn(Replay replay, TraceAnalysis trace) {
     List<SuspectedFault> suspects =
-        new ArrayList<>(plannedFaultSuspects(replay, trace.callFaults()));
+        new ArrayList<>(plannedFaultSuspects(replay, trace.faultsOnPath()));
     suspects.addAll(threadStalls(replay));
     for (Kind kind : List.of(Kind.POWER_LOSS, Kind.LOST_WRITE, Kind.STALL, Kind.DROP, Kind.DELAY)) {
       suspects.addAll(injected(replay, kind, trace.losses()));

@@ -59,7 +59,7 @@ record TimedFault(
     return faults;
   }
 
-  private static TimedFault of(FaultWindow fault, Violation violation) {
+  static TimedFault of(FaultWindow fault, Violation violation) {
     return new TimedFault(
         FaultDescription.isCallFault(fault)
             ? fault.startNanos()

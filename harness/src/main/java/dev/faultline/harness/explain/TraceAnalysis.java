@@ -132,12 +132,9 @@ final class TraceAnalysis {
     return path;
   }
 
-  /** Returns the call faults on the path of the damaged operation. */
-  List<FaultWindow> callFaults() {
-    return path.stream()
-        .flatMap(each -> each.faultedCalls().stream())
-        .map(FaultedCall::fault)
-        .toList();
+  /** Returns the faults on the path of the damaged operation. */
+  List<FaultWindow> faultsOnPath() {
+    return path.map(OperationPath::faults).orElse(List.of());
   }
 
   List<SuspectedLoss> losses() {

@@ -29,10 +29,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -181,7 +181,7 @@ class TraceAnalysisTest {
         .singleElement()
         .asString()
         .containsSubsequence("'PUT /orders/?'", "not 'PUT /payments/?'");
-    assertThat(analysis.callFaults()).map(FaultWindow::id).containsExactly("f3");
+    assertThat(analysis.faultsOnPath()).map(FaultWindow::id).containsExactly("f3");
     assertThat(select(violation, analysis).stacks().getFirst().frames())
         .containsExactly("write_payments");
     assertThat(Story.of(violation.history(), check(violation.history()), new NodeEventCollector()))
@@ -190,37 +190,47 @@ class TraceAnalysisTest {
   }
 
   /** A queue delivers a job to one of several workers, each of which crashes at some time. */
-@RepeatedTest(12)
-void theCrashThatLostAJobIsSuspected(RepetitionInfo repetition) throws IOException {
-SplittableRandom random = new SplittableRandom(repetition.getCurrentRepetition());
-String receiver = "worker" + random.nextInt(3);
-String job = "6f1c2a9e-41d7-4b8a-9c35-0e7d5b2f8a14";
-begin(1);
-send(1, "app1", "db1", "PUT /jobs/" + job + " HTTP/1.1\r\n\r\n", "enqueue", true);
-send(1, "db1", "app1", OK, "reply", true);
-end(1, "ok");
-crash("earlier", receiver, () -> {});
-send(2, receiver, "db1", "GET /jobs HTTP/1.1\r\n\r\n", "poll", true);
-Runnable deliver = () -> send(2, "db1", receiver, "HTTP/1.1 200 \r\nContent-Length: 36\r\n\r\n" + job, "reply", false);
-if (random.nextBoolean()) {
-crash("unrelated", "worker3", () -> crash("cause", receiver, deliver));
-} else {
-crash("unrelated", "worker3", deliver);
-crash("cause", receiver, () -> {});
-}
-crash("later", receiver, () -> {});
+  @RepeatedTest(12)
+  void theCrashThatLostAJobIsSuspected(RepetitionInfo repetition) throws IOException {
+    SplittableRandom random = new SplittableRandom(repetition.getCurrentRepetition());
+    String receiver = "worker" + random.nextInt(3);
+    String job = "6f1c2a9e-41d7-4b8a-9c35-0e7d5b2f8a14";
+    begin(1);
+    send(1, "app1", "db1", "PUT /jobs/" + job + " HTTP/1.1\r\n\r\n", "enqueue", true);
+    send(1, "db1", "app1", OK, "reply", true);
+    end(1, "ok");
+    crash("earlier", receiver, () -> {});
+    send(2, receiver, "db1", "GET /jobs HTTP/1.1\r\n\r\n", "poll", true);
+    Runnable deliver =
+        () ->
+            send(
+                2,
+                "db1",
+                receiver,
+                "HTTP/1.1 200 \r\nContent-Length: 36\r\n\r\n" + job,
+                "reply",
+                false);
+    if (random.nextBoolean()) {
+      crash("unrelated", "worker3", () -> crash("cause", receiver, deliver));
+    } else {
+      crash("unrelated", "worker3", deliver);
+      crash("cause", receiver, () -> {});
+    }
+    crash("later", receiver, () -> {});
 
-assertThat(analyze(violateRule()).callFaults()).map(FaultWindow::id).containsExactly("cause");
-}
+    assertThat(analyze(violateRule()).faultsOnPath()).map(FaultWindow::id).containsExactly("cause");
+  }
 
-private void crash(String id, String node, Runnable whileDown) {
-String fault = "{'id':'%s','fault':'kill','variant':'one','targets':['%s'],'effect':'effective','down':true}".formatted(id, node);
-record("'nemesis'", "info", "start", fault);
-whileDown.run();
-record("'nemesis'", "info", "stop", fault);
-}
+  private void crash(String id, String node, Runnable whileDown) {
+    String fault =
+        "{'id':'%s','fault':'kill','variant':'one','targets':['%s'],'effect':'effective','down':true}"
+            .formatted(id, node);
+    record("'nemesis'", "info", "start", fault);
+    whileDown.run();
+    record("'nemesis'", "info", "stop", fault);
+  }
 
-@Test
+  @Test
   void aRepeatedWriteIsNamed() throws IOException {
     for (int client = 1; client <= 3; client++) {
       begin(client);
