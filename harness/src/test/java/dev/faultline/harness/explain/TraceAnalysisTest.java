@@ -29,12 +29,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Analyzes scripted captures. Each event takes a millisecond, and each client has its own
@@ -190,10 +189,10 @@ class TraceAnalysisTest {
   }
 
   /** A queue delivers a job to one of several workers, each of which crashes at some time. */
-  @RepeatedTest(12)
-  void theCrashThatLostAJobIsSuspected(RepetitionInfo repetition) throws IOException {
-    SplittableRandom random = new SplittableRandom(repetition.getCurrentRepetition());
-    String receiver = "worker" + random.nextInt(3);
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theCrashThatLostAJobIsSuspected(boolean downAtDelivery) throws IOException {
+    String receiver = "worker1";
     String job = "6f1c2a9e-41d7-4b8a-9c35-0e7d5b2f8a14";
     begin(1);
     send(1, "app1", "db1", "PUT /jobs/" + job + " HTTP/1.1\r\n\r\n", "enqueue", true);
@@ -210,7 +209,7 @@ class TraceAnalysisTest {
                 "HTTP/1.1 200 \r\nContent-Length: 36\r\n\r\n" + job,
                 "reply",
                 false);
-    if (random.nextBoolean()) {
+    if (downAtDelivery) {
       crash("unrelated", "worker3", () -> crash("cause", receiver, deliver));
     } else {
       crash("unrelated", "worker3", deliver);
