@@ -18,6 +18,9 @@
   <properties>
     <!-- No other module builds at the same time as this one. -->
     <forkCount>2</forkCount>
+    <!-- The fast integration tests are too few to gain from more forks or from ahead-of-time caches. -->
+    <integration.forks>2</integration.forks>
+    <aot.skip>true</aot.skip>
     <!-- Those that take minutes are in the package cli: none of them begins when the others are done. -->
     <failsafe.runOrder>alphabetical</failsafe.runOrder>
     <!-- Unit tests here simulate; those of real clusters are integration tests, and may be run once more. -->
@@ -237,7 +240,7 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
-      <!-- As the launcher does: one short run writes down what a command line and a node load, and the tests' begin with that. -->
+      <!-- Like the launcher, creates ahead-of-time caches with a short run, so that the tests' JVMs start faster. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -249,7 +252,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>${skipTests}</skip>
+              <skip>${aot.skip}</skip>
               <executable>${java.home}/bin/java</executable>
               <environmentVariables>
                 <FAULTLINE_NODE_FLAGS>-XX:+IgnoreUnrecognizedVMOptions -XX:AOTCacheOutput=${project.build.directory}/node.aot</FAULTLINE_NODE_FLAGS>
@@ -266,12 +269,11 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <environmentVariables>
-            <FAULTLINE_NODE_FLAGS>-XX:+IgnoreUnrecognizedVMOptions --class-path=${project.build.directory}/dist/lib/* -XX:AOTCache=${project.build.directory}/node.aot</FAULTLINE_NODE_FLAGS>
+            <FAULTLINE_NODE_FLAGS>-XX:+IgnoreUnrecognizedVMOptions --class-path=${project.build.directory}/dist/lib/* -Xlog:disable -XX:AOTCache=${project.build.directory}/node.aot</FAULTLINE_NODE_FLAGS>
             <!-- The forks already use all cores, so further workers would only repeat the JIT warm-up. -->
             <FAULTLINE_WORKERS>1</FAULTLINE_WORKERS>
           </environmentVariables>
-          <!-- Clusters that tests start spend half of their time waiting: four classes keep two processors at work. -->
-          <forkCount>4</forkCount>
+          <forkCount>${integration.forks}</forkCount>
           <!-- Where the images' recipes are, as the launcher has it. -->
           <systemPropertyVariables>
             <faultline.home>${project.basedir}/..</faultline.home>
@@ -309,6 +311,11 @@
           <name>nightly</name>
         </property>
       </activation>
+      <properties>
+        <!-- Clusters spend half of their time waiting, so four forks keep two cores busy. -->
+        <integration.forks>4</integration.forks>
+        <aot.skip>${skipTests}</aot.skip>
+      </properties>
       <build>
         <plugins>
           <plugin>

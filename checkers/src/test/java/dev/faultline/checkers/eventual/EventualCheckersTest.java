@@ -11,6 +11,7 @@ import dev.faultline.checkers.automatic.SpecialModels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sets and counters whose nodes agree in the end; each process speaks to a node of its own. */
@@ -80,6 +81,7 @@ class EventualCheckersTest {
 
   /** Nodes that hear of changes one by one, and of all in the end, unless one is lost. */
   @Test
+  @Tag("nightly")
   void gossipIsValidAndALossIsFound() {
     Random random = new Random(3);
     for (int i = 0; i < HISTORIES; i++) {

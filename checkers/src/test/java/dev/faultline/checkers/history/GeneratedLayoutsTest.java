@@ -29,6 +29,7 @@ import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Compares the verdicts on randomly composed layouts with an exhaustive search. The system
  * properties {@code layouts.seed} and {@code layouts.count} choose the files.
  */
+@Tag("nightly")
 class GeneratedLayoutsTest {
   private static final long FIRST_SEED = Long.getLong("layouts.seed", 1);
   private static final int COUNT = Integer.getInteger("layouts.count", 400);

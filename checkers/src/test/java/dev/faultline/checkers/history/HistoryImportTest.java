@@ -271,6 +271,7 @@ class HistoryImportTest {
 
   /** Builds, loggers, JVMs and continuous integration speak first on a console. */
   @Test
+  @Tag("nightly")
   void aConsoleMayBeginWithAnything() throws IOException {
     String operations =
         """

@@ -10,6 +10,7 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.kafka.SimulatedLogs.Mistake;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -38,6 +39,7 @@ class KafkaCheckerTest {
 
   @ParameterizedTest
   @EnumSource(Mistake.class)
+  @Tag("nightly")
   void everyMistakeIsFound(Mistake mistake) {
     Random random = new Random(17);
     int made = 0;

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -47,6 +48,7 @@ class ModelOracleTest {
 
   @ParameterizedTest
   @MethodSource("models")
+  @Tag("nightly")
   void agreesWithAllPermutations(String name) {
     Model<?> model = Models.named(name).orElseThrow();
     int invalid =
@@ -60,6 +62,7 @@ class ModelOracleTest {
 
   @ParameterizedTest
   @MethodSource("models")
+  @Tag("nightly")
   void agreesFromTheFileToTheFinding(String name, @TempDir Path directory) throws IOException {
     Model<?> model = Models.named(name).orElseThrow();
     Random random = new Random(name.hashCode() + 2L);

@@ -80,6 +80,7 @@ class OracleTest {
 
   /** Long enough for every reduction to be needed again and again, with some of the others. */
   @Test
+  @Tag("nightly")
   void theSearchAloneAgreesOnLongerHistories() {
     Random random = new Random(10);
     int invalid = 0;

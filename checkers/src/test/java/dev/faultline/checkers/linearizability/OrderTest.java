@@ -41,6 +41,7 @@ class OrderTest {
 
   @ParameterizedTest
   @MethodSource("models")
+  @Tag("nightly")
   void isAnOrder(String name) {
     checkOrders(Models.named(name).orElseThrow());
   }

@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -189,6 +190,7 @@ class ProgrammingErrorTest {
   @TempDir private Path logs;
 
   @Test
+  @Tag("nightly")
   void exactlyThePlantedErrorsAreReportedOnceEach() throws IOException {
     List<String> samples = List.of(SAMPLES.split("~~\n", -1));
     for (int seed = 0; seed < Integer.getInteger("logs.seeds", 200); seed++) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -43,6 +44,7 @@ class LivenessJudgeTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("nightly")
   void theJudgeRecognizesEachCondition(Condition condition) {
     for (int seed = 0; seed < SEEDS; seed++) {
       assertThat(new ToyCluster(condition, seed).run())

@@ -6,6 +6,7 @@ import dev.faultline.checkers.Script;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Instances with two seconds to live. */
@@ -146,6 +147,7 @@ class InstanceCheckerTest {
 
   /** The store may have looked at each request at any moment between its two events. */
   @Test
+  @Tag("nightly")
   void missingInstancesAgreeWithABruteForceSearchOverTimes() {
     RandomGenerator random = new SplittableRandom(1);
     int explained = 0;

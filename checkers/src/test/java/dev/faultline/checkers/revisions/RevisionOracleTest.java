@@ -34,6 +34,7 @@ class RevisionOracleTest {
    * deletion was is known of nobody.
    */
   @Test
+  @Tag("nightly")
   void whereWritesWereNotAnsweredNothingIsInvalidThatAnyOrderExplains() {
     for (int seed = 0; seed < HISTORIES; seed++) {
       judge(seed, false, false);
@@ -43,6 +44,7 @@ class RevisionOracleTest {
 
   /** Nearly half of these would be INVALID if each deletion had to have an event. */
   @Test
+  @Tag("nightly")
   void aStoreWithoutEventsForWhatIsNotThereIsNeverInvalid() {
     for (int seed = 0; seed < HISTORIES; seed++) {
       RandomStore store = RandomStore.likeEtcd(new SplittableRandom(seed));

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,6 +19,7 @@ class GoldenSetTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("nightly")
   void verdictsModelsAnomaliesAndEdgesAreElles(boolean fromElle) throws IOException {
     Map<String, String> different = new TreeMap<>();
     List<String> unproven = new ArrayList<>();

@@ -7,6 +7,7 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.transactions.graph.Deadline;
 import dev.faultline.checkers.transactions.models.Anomaly;
 import dev.faultline.checkers.transactions.models.ConsistencyModel;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -21,6 +22,7 @@ class LostWritesTest {
   /** Four hundred million anti-dependencies, of which the first two tell enough. */
   @ParameterizedTest
   @EnumSource(Workload.class)
+  @Tag("nightly")
   void lostWritesAreReportedAsOneCycleOfTwo(Workload workload) {
     Transactions transactions = new Transactions(workload);
     for (int i = 0; i < WRITES; i++) {

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -312,6 +313,7 @@ class OrderSearchTest {
   }
 
   @Test
+  @Tag("nightly")
   void aSearchThatExceedsItsBudgetSaysHowFarItGot() {
     Transactions transactions = shuffled(1, 1_000, 0);
     var history =

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +47,7 @@ class PredicateOracleTest {
       MODELS.subList(MODELS.indexOf(ConsistencyModel.SNAPSHOT_ISOLATION), MODELS.size() - 1);
 
   @Test
+  @Tag("nightly")
   void verdictsAgreeWithBruteForce(@TempDir Path directory) throws IOException {
     Map<String, Integer> counts = new TreeMap<>();
     for (int seed = 0; seed < HISTORIES; seed++) {

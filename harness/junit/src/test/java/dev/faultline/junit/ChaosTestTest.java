@@ -88,6 +88,7 @@ class ChaosTestTest {
   }
 
   @Test
+  @Tag("nightly")
   void theReportAndTheCommandThatRepeatsItArePublished() throws IOException {
     Events tests = execute(Broken.class);
     assertThat(tests.reportingEntryPublished().list())
@@ -113,6 +114,7 @@ class ChaosTestTest {
   }
 
   @Test
+  @Tag("nightly")
   void aTestWhoseNamedBuildIsMissingFails() {
     kit(WithoutItsProgram.class)
         .execute()

@@ -10,9 +10,9 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("nightly")
 class FaultlineTest {
 
-  @Tag("nightly")
   @Test
   void aRunIsReportedWhateverItsVerdict() {
     Report report =
@@ -33,14 +33,12 @@ class FaultlineTest {
         .hasMessageContaining(report.findings().getFirst().claim().substring(0, 20));
   }
 
-  @Tag("nightly")
   @Test
   void aScenarioFileIsFoundAmongTheResources() {
     Report report = Faultline.run(scenario -> scenario.file("scenarios/short.yaml").seed("1"));
     assertThat(report.assertValid().directory().getFileName().toString()).endsWith("-from-a-file");
   }
 
-  @Tag("nightly")
   @Test
   void aSystemInsideThisJvmIsNamedByItsClass() {
     Report report =
@@ -96,7 +94,6 @@ class FaultlineTest {
         .hasMessageContaining("use processes or");
   }
 
-  @Tag("nightly")
   @Test
   void aMissingProgramThrowsNotReadyException() {
     assertThatThrownBy(() ->

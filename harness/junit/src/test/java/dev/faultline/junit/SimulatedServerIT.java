@@ -31,6 +31,7 @@ import org.junit.jupiter.api.condition.JRE;
 
 /** A server that lies beside its tests runs simulated, with the client that belongs to it. */
 @EnabledOnJre(value = JRE.JAVA_25, disabledReason = "the simulator requires Java 25")
+@Tag("nightly")
 class SimulatedServerIT {
 
   /** Keeps texts in files, or in memory only. */
@@ -148,7 +149,6 @@ class SimulatedServerIT {
     }
   }
 
-  @Tag("nightly")
   @ChaosTest(
       systemClass = Store.class,
       cluster = "simulated",

@@ -132,6 +132,7 @@ class CampaignCommandTest {
   }
 
   @Test
+  @Tag("nightly")
   void aMissingShardIsReportedAndFails() throws IOException {
     campaign("part1", "--shard", "1/2");
     Ran merge =

@@ -37,7 +37,7 @@ import tools.jackson.databind.json.JsonMapper;
  * <p>Without {@code -Dchanges.cases}, this is a regression test of two changes that are known to be
  * caught. It then has no time limit, so that the load of the machine cannot decide it.
  */
-@Tag("nightly")
+@Tag("scheduled")
 class ChangedAnswersIT {
 
   private static final long SEED = Long.getLong("changes.seed", 1_003);

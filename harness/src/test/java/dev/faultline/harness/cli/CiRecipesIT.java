@@ -47,6 +47,7 @@ class CiRecipesIT {
   }
 
   @Test
+  @Tag("scheduled")
   void gitHubMergesACampaign() throws Exception {
     uploadShards("campaign chaos/nightly.yaml");
 

@@ -120,6 +120,7 @@ class ClientProgramIT {
   }
 
   @Test
+  @Tag("scheduled")
   void generatedPythonClientWorksWithASimulatedJavaServer() throws Exception {
     Ran ran =
         follow(

@@ -66,6 +66,7 @@ class CompareAnswersIT {
   }
 
   @Test
+  @Tag("scheduled")
   void aCampaignFailsUntilItsDifferencesAreAccepted() throws IOException {
     Path file =
         Files.writeString(

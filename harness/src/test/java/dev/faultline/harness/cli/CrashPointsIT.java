@@ -88,6 +88,7 @@ class CrashPointsIT {
   }
 
   @Test
+  @Tag("scheduled")
   void aHuntFindsAFileThatTheFirstStartNeverSyncs() {
     Ran ran = hunt("--program=" + store.resolve("bin/unsynced-format-file"));
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The main job on containers, as a user sees it, and everything that can go wrong around it. */
 @NeedsDocker
+@Tag("nightly")
 class DockerRunIT {
 
   /** How runs end does not depend on the system; etcd is there soonest. */
@@ -57,7 +58,6 @@ class DockerRunIT {
   }
 
   /** Each build breaks etcd in containers as it is described in a file. */
-  @Tag("nightly")
   @Test
   @Tag("scheduled")
   void etcdIsValidUnderFaults() throws Exception {
@@ -78,7 +78,6 @@ class DockerRunIT {
   }
 
   /** Each build catches the same bug in processes. */
-  @Tag("nightly")
   @Test
   @Tag("scheduled")
   void aKnownBugIsCaught() throws Exception {
@@ -102,7 +101,6 @@ class DockerRunIT {
     assertThat(harness.out()).startsWith("INVALID").contains("docker, packets");
   }
 
-  @Tag("nightly")
   @Test
   void theNextRunRemovesOnlyTheLeftoversOfAKilledRun() throws Exception {
     HarnessProcess killed = onDocker(LONG).awaitMidRun();
@@ -124,7 +122,6 @@ class DockerRunIT {
   }
 
   /** The registry is one of this test's, which has nothing. */
-  @Tag("nightly")
   @Test
   void anImageThatCannotBeHadIsNamedWithWhatToDo() throws Exception {
     HttpServer registry =
@@ -147,7 +144,6 @@ class DockerRunIT {
   }
 
   /** etcd does not know the flags of the bundled server, and says so. */
-  @Tag("nightly")
   @Test
   void aContainerThatEndsAtOnceIsShownWithItsLastWords() throws Exception {
     HarnessProcess harness =
@@ -157,7 +153,6 @@ class DockerRunIT {
     assertNothingLeft(harness.runId());
   }
 
-  @Tag("nightly")
   @ParameterizedTest
   @CsvSource({"INT, 130", "TERM, 143"})
   void aRunThatIsInterruptedIsEndedInOrderAndJudged(String signal, int status) throws Exception {
@@ -172,7 +167,6 @@ class DockerRunIT {
     assertNothingLeft(harness.runId());
   }
 
-  @Tag("nightly")
   @Test
   @Tag("scheduled")
   void anEngineThatGoesAwayInMidRunEndsItAsUnknownAndTheHistoryIsKept() throws Exception {

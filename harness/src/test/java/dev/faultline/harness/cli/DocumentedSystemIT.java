@@ -63,6 +63,7 @@ class DocumentedSystemIT {
   }
 
   @Test
+  @Tag("scheduled")
   void thePageLeadsToAVerdictAndToAFinding() throws Exception {
     DocumentedProject page = DocumentedProject.of("how-to/java-driver.md", "kv", project);
     assertThat(page.files()).containsExactly("kv/KvServer.java", "kv/KvDriver.java", "kv/kv.yaml");

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows {@code docs/how-to/custom-workload.md} to the letter. */
-@Tag("nightly")
+@Tag("scheduled")
 class DocumentedWorkloadIT {
 
   @TempDir Path project;

@@ -45,6 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs against an etcd that holds another application's data, which must stay unchanged. */
+@Tag("nightly")
 class ExistingClusterIT {
 
   private static final Pattern KEY = Pattern.compile("\"key\":\"([^\"]*)\"");
@@ -166,7 +167,6 @@ class ExistingClusterIT {
   }
 
   /** A plugin's workload can make any call, and need not declare that it is cluster-wide. */
-  @Tag("nightly")
   @Test
   void clientsDoNotSendRequestsThatReachBeyondTheRun() throws Exception {
     addHistoryAndLease();
@@ -200,7 +200,6 @@ class ExistingClusterIT {
     assertUnchanged();
   }
 
-  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(strings = {"register", "watch", "discovery", "lock", "fenced-lock", "election"})
   @Tag("scheduled")
@@ -208,7 +207,6 @@ class ExistingClusterIT {
     assertLeavesNoTrace(workload, "5s");
   }
 
-  @Tag("nightly")
   @Test
   void writesAndCompactionsOfAnotherApplicationAreNotViolations() throws Exception {
     HarnessProcess harness = run("5s", "--workload=watch");
@@ -230,7 +228,6 @@ class ExistingClusterIT {
     assertThat(keys()).containsExactly("k1", "w0");
   }
 
-  @Tag("nightly")
   @Test
   void theNextRunRemovesTheKeysAndLeasesOfOneThatWasKilled() throws Exception {
     addHistoryAndLease();
@@ -243,7 +240,6 @@ class ExistingClusterIT {
     assertUnchanged();
   }
 
-  @Tag("nightly")
   @Test
   void faultsOfAnExternalToolAreRecorded() throws Exception {
     String tool =

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Explains a run of the bundled server. {@link ExplainIT} does that for a Linux program. */
+@Tag("nightly")
 class ExplainCommandTest {
 
   private static final Path STORY = Path.of("src/test/resources/stories/acknowledge-before-flush");
@@ -63,7 +64,6 @@ class ExplainCommandTest {
     Files.writeString(scenario, Files.readString(scenario).replaceAll(regex, replacement));
   }
 
-  @Tag("nightly")
   @Test
   void replaysTheRunAndBranchesFromIt() throws IOException {
     Explanation explanation = explain("10m");
@@ -119,7 +119,6 @@ class ExplainCommandTest {
         .containsIgnoringWhitespaces("was recorded with a different server.");
   }
 
-  @Tag("nightly")
   @Test
   void aRunOfRealProcessesGetsThePartsThatNeedNoReplay() throws IOException {
     editScenario("cluster: simulated", "cluster: process");

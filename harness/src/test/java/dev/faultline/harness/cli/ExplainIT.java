@@ -145,6 +145,7 @@ class ExplainIT {
   }
 
   @Test
+  @Tag("scheduled")
   void twoWorkersGiveTheSameResults() throws Exception {
     List<String> progress = new ArrayList<>();
     try (Workers workers = new Workers(Optional.of(2), PatchedJvm.Compilers.FIRST, progress::add)) {

@@ -33,7 +33,7 @@ final class HarnessProcess {
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
           "-XX:+UseTransparentHugePages",
-          "-Xlog:pagesize=off",
+          "-Xlog:disable", // The cache and huge pages are optional.
           "-XX:AOTCache=" + BUILT.resolve("harness.aot"),
           "-Dfaultline.home=" + System.getProperty("faultline.home", ".."),
           "-cp",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -36,6 +37,7 @@ class HelpTest {
 
   @ParameterizedTest
   @MethodSource("commands")
+  @Tag("nightly")
   void fitsEightyColumnsAndHasExamplesThatParse(String name, CommandSpec command) {
     assertThat(help(name, "--help-all").lines()).allMatch(line -> line.length() <= 80);
     List<String> examples = new CommandHelp(command).examples();
@@ -50,6 +52,7 @@ class HelpTest {
 
   @ParameterizedTest
   @MethodSource("commands")
+  @Tag("nightly")
   void helpIsShortAndLeadsToEveryOption(String name, CommandSpec command) {
     String brief = help(name, "--help");
     String full = help(name, "--help-all");

@@ -89,6 +89,7 @@ class HuntCommandTest {
   }
 
   @Test
+  @Tag("nightly")
   void aHuntGoesOnWhereItEnded() {
     String[] options = {"--duration", "1s", "--rate", "50", "--seed", "1", "--threads", "1"};
     assertThat(hunt(options, "--runs", "2").status()).isZero();
@@ -146,6 +147,7 @@ class HuntCommandTest {
 
   /** They take another JVM, and perhaps jars that are not there. */
   @Test
+  @Tag("nightly")
   void regressionRunsOfOtherServersAreSkipped() throws Exception {
     Files.writeString(
         directory.resolve("regressions.txt"),
@@ -248,6 +250,7 @@ class HuntCommandTest {
   }
 
   @Test
+  @Tag("nightly")
   void anIncompleteMergeIsNotCalledValid() {
     String part = directory.resolve("first").toString();
     run(

@@ -128,6 +128,7 @@ class HuntSummaryTest {
   }
 
   @Test
+  @Tag("nightly")
   void aDamagedStateIsIgnoredAndAUsersFileIsKept() throws IOException {
     Path mine = Files.writeString(directory.resolve("summary.md"), "mine");
     hunt(SHORT + " --runs=1 --faults=none");
@@ -143,6 +144,7 @@ class HuntSummaryTest {
   }
 
   @Test
+  @Tag("nightly")
   void exclusionsSurviveResume() {
     hunt(SHORT + " --runs=1 --exclude=register,append");
     JsonNode tried = json(hunt("--resume --runs=6 --json")).get("exercised");

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +72,7 @@ class LauncherTest {
   }
 
   @Test
+  @Tag("nightly")
   void saysHowItWasCalledSoThatMessagesRepeatThat() throws Exception {
     assertThat(start(launcher, Map.of()).output())
         .contains("<-Dfaultline.launcher=" + launcher + ">");
@@ -189,6 +191,7 @@ class LauncherTest {
   }
 
   @Test
+  @Tag("nightly")
   void aCheckoutThatJava21BuiltIsRebuiltOnlyForJava25() throws Exception {
     Files.writeString(installed.resolve("harness/target/dist/lib/faultline-linux-1.jar"), "");
     script(installed.resolve("mvnw"), "#!/bin/sh\n");

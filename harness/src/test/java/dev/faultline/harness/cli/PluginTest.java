@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,6 +65,7 @@ class PluginTest {
   }
 
   @Test
+  @Tag("nightly")
   void aSystemThatTakesTheNameOfAnotherIsRefused() throws IOException {
     Path jar = plugin("Twin", PluginFixture.system("Twin", "raft"), true);
     Ran ran = runWith(jar.toString(), "raft");

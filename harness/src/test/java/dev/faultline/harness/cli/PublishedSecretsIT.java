@@ -139,6 +139,7 @@ class PublishedSecretsIT {
   }
 
   @Test
+  @Tag("scheduled")
   void seriesPublishNoSecret() throws Exception {
     action(1, "hunt --system compose.yaml --seed 1 --runs 2 --faults kill --threads 2");
     shell(0, "rm -r out");

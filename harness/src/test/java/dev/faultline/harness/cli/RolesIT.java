@@ -142,6 +142,7 @@ class RolesIT {
   }
 
   @Test
+  @Tag("scheduled")
   void aJavaServerAndALinuxProgramShareADeterministicRun() throws IOException {
     assumeTrue(new Program("etcdctl", "").onPath().isPresent());
     for (String out : List.of("runs", "again")) {

@@ -71,8 +71,8 @@ class ShrinkCommandTest {
   }
 
   /** This one takes five times as long. */
-  @Tag("nightly")
   @Test
+  @Tag("scheduled")
   void aStaleReadIsShrunkAndItsStoryNamesTheLeader() throws Exception {
     aFindingIsMadeSmallAndStillShows("raft", "leader-local-read", " leads term ");
   }
@@ -87,6 +87,7 @@ class ShrinkCommandTest {
   }
 
   @Test
+  @Tag("nightly")
   void aRunWithoutAFindingIsRefused() {
     Ran valid =
         run(

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests whole runs on SSH hosts, including failures of Faultline, the hosts and the setup. */
+@Tag("nightly")
 class SshRunIT {
 
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -76,7 +77,6 @@ class SshRunIT {
     return Files.readString(harness.directory().resolve("logs").resolve(node).resolve("node.log"));
   }
 
-  @Tag("nightly")
   @Test
   void theBundledServerIsValidUnderFaults() throws Exception {
     String[] options = {
@@ -92,7 +92,6 @@ class SshRunIT {
     assertThat(machines.left()).isEmpty();
   }
 
-  @Tag("nightly")
   @Test
   void eachNodeOfASystemWithRolesGetsAHost() throws Exception {
     assumeTrue(new Program("etcdctl", "").onPath().isPresent(), "etcdctl is not installed");
@@ -155,7 +154,6 @@ class SshRunIT {
     }
   }
 
-  @Tag("nightly")
   @Test
   void clocksOfHostsThatShareAKernelAreNotSet() throws Exception {
     String own = Files.readString(machines.bootId("n2"));
@@ -169,7 +167,6 @@ class SshRunIT {
     }
   }
 
-  @Tag("nightly")
   @Test
   void anUploadThatIsTooLargeIsRefusedBeforeAnyHostIsContacted() throws Exception {
     HarnessProcess harness =
@@ -185,7 +182,6 @@ class SshRunIT {
     assertThat(harness.err()).contains("but the limit is").doesNotContain("connecting to");
   }
 
-  @Tag("nightly")
   @Test
   void hostsCleanUpWhenFaultlineIsKilled() throws Exception {
     HarnessProcess harness =
@@ -195,8 +191,8 @@ class SshRunIT {
     assertNothingLeft();
   }
 
-  @Tag("nightly")
   @Test
+  @Tag("scheduled")
   void aServerThatAnswersBeforeItSyncsLosesWritesOnAHostsDisk() throws Exception {
     assumeTrue(DiskFaultSupport.mayMount(), "no disks can be mounted here");
     String[] options = {
@@ -213,7 +209,6 @@ class SshRunIT {
   }
 
   /** A node that exits because of a disk fault is restarted, and that is no finding. */
-  @Tag("nightly")
   @Test
   @Tag("scheduled")
   void faultyDisksAreUnmountedWhenFaultlineIsKilled() throws Exception {
@@ -228,7 +223,6 @@ class SshRunIT {
   }
 
   /** The hosts have a stand-in for {@code date}, and cannot set the real clock. */
-  @Tag("nightly")
   @Test
   void clocksAreSetBackEvenIfTheHarnessStops() throws Exception {
     HarnessProcess harness =
@@ -245,7 +239,6 @@ class SshRunIT {
     assertThat(machines.clocksAhead()).isLessThan(MUCH);
   }
 
-  @Tag("nightly")
   @Test
   void clocksAreLeftAloneUnlessThatIsAskedFor() throws Exception {
     HarnessProcess harness = run("--system=etcd", "--faults=clock");
@@ -253,7 +246,6 @@ class SshRunIT {
     assertThat(harness.err()).contains("--set-clocks");
   }
 
-  @Tag("nightly")
   @Test
   void linksAreSlowWhereTheKernelHasTheMeans() throws Exception {
     HarnessProcess harness =
@@ -263,7 +255,6 @@ class SshRunIT {
     assertThat(status).as(harness.said()).isZero();
   }
 
-  @Tag("nightly")
   @Test
   void machinesMayBeRestartedOnPurpose() throws Exception {
     Path system = directory.resolve("etcd.yaml");
@@ -279,7 +270,6 @@ class SshRunIT {
   }
 
   /** The assertion fails when the node starts for the second time. */
-  @Tag("nightly")
   @Test
   @Tag("scheduled")
   void assertionsOfNodesAreChecked() throws Exception {
@@ -308,7 +298,6 @@ class SshRunIT {
   }
 
   /** An unexpected reboot of a host is not a bug in the system, so the verdict is UNKNOWN. */
-  @Tag("nightly")
   @Test
   @Tag("scheduled")
   void aPowerFailureEndsTheRunAndTheNextRunCleansUp() throws Exception {
@@ -322,7 +311,6 @@ class SshRunIT {
     assertThat(next.err()).contains("cleaned up after an interrupted run on n2");
   }
 
-  @Tag("nightly")
   @Test
   void aHostThatCannotBeReachedIsNamed() throws Exception {
     HarnessProcess harness = run("n1,n2," + machines.nowhere(), machines.config(), "--faults=kill");
@@ -330,7 +318,6 @@ class SshRunIT {
     assertThat(harness.err()).contains("cannot use host " + machines.nowhere());
   }
 
-  @Tag("nightly")
   @Test
   void aRejectedKeyIsReported() throws Exception {
     Path config = directory.resolve("config");
@@ -342,7 +329,6 @@ class SshRunIT {
     assertThat(harness.err()).contains("cannot use host n1", "Permission denied");
   }
 
-  @Tag("nightly")
   @Test
   void aFullDiskIsReportedAndAllHostsAreCleanedUp() throws Exception {
     machines.setRoom(3, false);
@@ -356,7 +342,6 @@ class SshRunIT {
     }
   }
 
-  @Tag("nightly")
   @Test
   void oneMachineUnderTwoNamesIsNoCluster() throws Exception {
     Path config = directory.resolve("config");

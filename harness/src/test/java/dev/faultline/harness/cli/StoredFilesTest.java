@@ -62,6 +62,7 @@ class StoredFilesTest {
     "3/run-members, run-members, 2",
     "4/stored, run-watch, 0"
   })
+  @Tag("nightly")
   void aStoredRunKeepsItsVerdict(String archive, String name, int exitCode) throws Exception {
     Ran ran = run("analyze", StoredData.unpack(archive, scratch).resolve(name).toString());
 
@@ -69,6 +70,7 @@ class StoredFilesTest {
   }
 
   @Test
+  @Tag("nightly")
   void aScenarioWithEarlierOptionNamesStillRuns() {
     Ran ran = run("run", "-f", "" + StoredData.file("4/old-words.yaml"), "--out", "" + scratch);
 

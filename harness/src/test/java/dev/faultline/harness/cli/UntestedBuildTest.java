@@ -35,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A command exits with 0 only if it has tested the build and the faults that were asked for. */
+@Tag("nightly")
 class UntestedBuildTest {
 
   private static final String SMALL =
@@ -137,7 +138,6 @@ class UntestedBuildTest {
     assertThat(ran.out()).contains("--duration is too short for these faults: kill");
   }
 
-  @Tag("nightly")
   @Test
   void faultsWaitForTheFirstWrite() {
     Ran ran =
@@ -146,7 +146,6 @@ class UntestedBuildTest {
     assertThat(ran.status()).as(ran.out()).isZero();
   }
 
-  @Tag("nightly")
   @Test
   void aComparisonReplacesInconclusiveRounds() throws IOException {
     Ran ran =
@@ -214,7 +213,6 @@ class UntestedBuildTest {
     assertThat(cells.subList(0, 3)).extracting(CampaignCell::cluster).doesNotHaveDuplicates();
   }
 
-  @Tag("nightly")
   @Test
   void inconclusiveRunsAreReplacedABoundedNumberOfTimes() throws IOException {
     Ran ran = campaign(SMALL, "--plan=" + lateFault());
@@ -227,7 +225,6 @@ class UntestedBuildTest {
     assertThat(last().campaign().cells().getFirst().attempts()).hasSize(1);
   }
 
-  @Tag("nightly")
   @ParameterizedTest
   @CsvSource({
     "--label=B, another label",
@@ -243,7 +240,6 @@ class UntestedBuildTest {
     assertThat(last().directory()).isNotEqualTo(first.directory());
   }
 
-  @Tag("nightly")
   @Test
   void aSeriesIsResumedOnlyWithTheSameBuild() throws IOException {
     String plugin = "--plugin=" + jar("one");
@@ -274,7 +270,6 @@ class UntestedBuildTest {
     assertThat(ran.err()).contains("ignoring an earlier campaign");
   }
 
-  @Tag("nightly")
   @Test
   void aHuntWhoseFaultNeverHappensIsUnknown() throws IOException {
     Ran ran = start(HUNT + "--plan=" + lateFault());

@@ -83,6 +83,7 @@ class VariedRunsIT {
   }
 
   @Test
+  @Tag("scheduled")
   void theMinimizedRunKeepsItsOneNodeAndTestsAFixThatMovesTheCall() throws Exception {
     findTheBug("", 60);
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The workload that {@code docs/how-to/custom-workload.md} shows, and mistakes in it. */
+@Tag("nightly")
 class WorkloadPluginTest {
 
   @TempDir Path directory;
@@ -60,7 +61,6 @@ class WorkloadPluginTest {
     assertThat(run("check", kept).err()).contains("JAR file not found", "--plugin", "--model");
   }
 
-  @Tag("nightly")
   @Test
   void aRunThatWasKilledIsJudgedAsFarAsItCanBeWithoutItsWorkload() throws IOException {
     Path jar = Path.of(jar(source));
@@ -106,7 +106,6 @@ class WorkloadPluginTest {
     assertThat(ran.err()).contains("--seats is ignored: nothing is sold");
   }
 
-  @Tag("nightly")
   @Test
   void aWorkloadThatTakesTheNameOfOursIsRefused() throws IOException {
     Ran ran = tickets(jar(source.replace("\"tickets\",", "\"register\",")));

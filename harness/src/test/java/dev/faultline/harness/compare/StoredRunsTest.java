@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ class StoredRunsTest {
   @TempDir Path scratch;
 
   @Test
+  @Tag("nightly")
   void runsOfTheFirstReleaseCanStillBeCompared() throws Exception {
     ComparedRun.Checked good = stored("good", "run-valid");
     ComparedRun.Checked bad = stored("bad", "run-invalid");
@@ -43,6 +45,7 @@ class StoredRunsTest {
 
   /** They were told apart by their sentences. */
   @Test
+  @Tag("nightly")
   void findingsOfAnEarlierHuntHaveTodaysKinds() throws Exception {
     Path hunt = unpacked("3", "hunt");
     assertThat(HuntFile.read(hunt).record().findings())

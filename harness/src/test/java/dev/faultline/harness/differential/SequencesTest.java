@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SequencesTest {
@@ -23,6 +24,7 @@ class SequencesTest {
   }
 
   @Test
+  @Tag("nightly")
   void theFixedSequencesTryEveryOptionThatTheGeneratorSets() {
     SplittableRandom random = new SplittableRandom(1);
     Set<String> generated =
@@ -46,6 +48,7 @@ class SequencesTest {
   }
 
   @Test
+  @Tag("nightly")
   void noRandomTransactionCanCrashEtcdByOverwritingAnUnboundedDeletion() {
     SplittableRandom random = new SplittableRandom(1);
     assertThat(

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests with generated servers that an intermittent bug is told apart from a late answer. */
@@ -51,6 +52,7 @@ class TriageTest {
   }
 
   @Test
+  @Tag("nightly")
   void lateAnswersAreNotReported() throws Exception {
     assertThat(countReported(Cause.LATE_SERVER)).isZero();
     assertThat(countReported(Cause.LATE_REFERENCE)).isZero();

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Disks as nodes see them: whatever is done here goes through the kernel. */
+@Tag("nightly")
 class NodeDiskIT {
 
   private static final Duration NONE = Duration.ZERO;
@@ -191,7 +192,6 @@ class NodeDiskIT {
   }
 
   /** Blocks of the disk are written in any order; lost ones are zeros if the size survives. */
-  @Tag("nightly")
   @Test
   void aPowerCutCanLeaveAnyPartOfWhatWasNotSynced() throws IOException {
     int block = 4096;
@@ -249,7 +249,6 @@ class NodeDiskIT {
    * The reference is a copy of the expected files at each syncfs(2). Later changes may survive too,
    * because the kernel can write data back at any time, but that must be rare.
    */
-  @Tag("nightly")
   @Test
   void syncfsMakesAllEarlierChangesDurable() throws IOException, InterruptedException {
     RandomGenerator random = new SplittableRandom(Long.getLong("disk.seed", 1));

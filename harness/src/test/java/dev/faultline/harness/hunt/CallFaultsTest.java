@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -54,6 +55,7 @@ class CallFaultsTest {
 
   @Test
   @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
+  @Tag("nightly")
   void anApplicationGetsEveryCallFaultAndOthersToo() throws IOException {
     assertThat(faults(""))
         .contains("lost-reply", "failed-call", "slow-call", "call-crash")

@@ -38,6 +38,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Hunts in a fake program, which keeps its own record of the failpoints that have acted. */
+@Tag("nightly")
 class CrashPointSearchTest {
   private static final List<String> CALLS = List.of("write", "fsync", "rename", "unlink", "create");
   private static final int MAX_RUNS = 500;

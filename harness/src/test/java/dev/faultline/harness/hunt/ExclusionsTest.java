@@ -33,6 +33,7 @@ class ExclusionsTest {
   }
 
   @Test
+  @Tag("nightly")
   void excludedWorkloadsAndFaultsAreNeverChosen() {
     List<Map<ScenarioKey<?>, String>> runs = runs(GivenOptions.NONE, "register", "kill", "member");
     assertThat(runs)

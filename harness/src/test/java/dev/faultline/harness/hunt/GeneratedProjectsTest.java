@@ -30,8 +30,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Plans hunts for generated Compose files. The generator knows which of its services keep running.
  * Larger samples: {@code -Dprojects.seed} and {@code -Dprojects.count}.
  */
-@Tag("nightly")
 @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
+@Tag("nightly")
 class GeneratedProjectsTest {
   private static final int RUNS = 25;
 

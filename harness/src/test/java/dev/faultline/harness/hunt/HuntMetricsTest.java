@@ -6,6 +6,7 @@ import dev.faultline.results.compare.RunMetric;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HuntMetricsTest {
@@ -38,6 +39,7 @@ class HuntMetricsTest {
   }
 
   @Test
+  @Tag("nightly")
   void chanceRaisesNoAlarm() {
     RandomGenerator random = new SplittableRandom(2);
     for (int i = 0; i < 2_000; i++) {

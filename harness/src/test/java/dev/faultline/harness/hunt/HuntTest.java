@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hunts for bugs that are there, and for those that are not. */
+@Tag("nightly")
 class HuntTest {
 
   private static final Duration LONG_ENOUGH = Duration.ofMinutes(5);
@@ -66,7 +67,6 @@ class HuntTest {
   }
 
   /** The first election is held before clients begin. */
-  @Tag("nightly")
   @Test
   void aPromiseMayBeBrokenBeforeTheClusterIsUp() throws Exception {
     HuntedRun run =
@@ -88,7 +88,6 @@ class HuntTest {
     assertThat(runs).isEmpty();
   }
 
-  @Tag("nightly")
   @Test
   void drawnOptionsNeverContradictGivenOnes() throws Exception {
     ScenarioKey<?> keys = Scenario.key("keys").orElseThrow();
@@ -98,7 +97,6 @@ class HuntTest {
             assertThat(run.generatedOptions()).containsEntry(LoadSettings.CONCURRENCY, "40"));
   }
 
-  @Tag("nightly")
   @Test
   void findsNothingInASoundServer() throws Exception {
     List<HuntedRun> runs = hunt(SHORT, 12, false, 2);
@@ -115,13 +113,11 @@ class HuntTest {
     assertThat(run.generatedOptions()).containsEntry(ClusterSettings.CLUSTER, "simulated");
   }
 
-  @Tag("nightly")
   @Test
   void aRunFollowsFromItsNumberInWhateverThread() throws Exception {
     assertThat(histories(hunt(SHORT, 3, false, 2))).isEqualTo(histories(hunt(SHORT, 3, false, 1)));
   }
 
-  @Tag("nightly")
   @Test
   void runsAreReportedInOrderAndCanBeResumed() throws Exception {
     List<HuntedRun> all = hunt(SHORT, 5, false, 3);
@@ -131,7 +127,6 @@ class HuntTest {
     assertThat(histories(rest)).isEqualTo(histories(all.subList(3, 5)));
   }
 
-  @Tag("nightly")
   @Test
   void aShardExecutesItsShareOfTheRuns() throws Exception {
     List<HuntedRun> whole = hunt(SHORT, 4, false, 2);
@@ -140,7 +135,6 @@ class HuntTest {
     assertThat(histories(second)).isEqualTo(histories(List.of(whole.get(1), whole.get(3))));
   }
 
-  @Tag("nightly")
   @Test
   void runsFollowEarlierOnesWhateverIsMadeSideBySide() throws Exception {
     Map<ScenarioKey<?>, String> tiny =
@@ -181,7 +175,6 @@ class HuntTest {
     assertThat(histories(repeated)).isEqualTo(histories(List.of(made)));
   }
 
-  @Tag("nightly")
   @Test
   void aRunFollowsFromItsSeedInAnotherJvm() throws Exception {
     Process other =

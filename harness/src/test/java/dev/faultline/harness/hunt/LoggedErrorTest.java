@@ -29,6 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,6 +44,7 @@ class LoggedErrorTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 5, 8})
+  @Tag("nightly")
   void onlyTheFirstRunOfEachErrorIsKeptAcrossWorkersResumesAndShards(int workers)
       throws IOException {
     Random random = new Random(workers);

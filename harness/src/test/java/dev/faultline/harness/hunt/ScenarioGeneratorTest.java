@@ -30,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The generated options give a valid run, whichever options the user gave. */
+@Tag("nightly")
 class ScenarioGeneratorTest {
 
   private static final int DRAWS = 100;
@@ -47,7 +48,6 @@ class ScenarioGeneratorTest {
         Map.of("values", "small"));
   }
 
-  @Tag("nightly")
   @ParameterizedTest
   @MethodSource("fixed")
   void generatedOptionsFitTheGivenOnes(Map<String, String> fixed) throws Exception {
@@ -99,7 +99,6 @@ class ScenarioGeneratorTest {
         .contains("without flicker,outage,decay");
   }
 
-  @Tag("nightly")
   @Test
   void runDefaultsOfTheSystemFileRestrictTheHunt(@TempDir Path directory) throws Exception {
     Scenario alone = drawnFor(directory, "{nodes: 1, faults: none}").getFirst();
@@ -129,7 +128,6 @@ class ScenarioGeneratorTest {
         });
   }
 
-  @Tag("nightly")
   @Test
   void corruptionIsChosenOnlyIfTheSystemFileListsIt(@TempDir Path directory) throws Exception {
     assertThat(drawnFor(directory, "{nodes: 3}")).noneMatch(ScenarioGeneratorTest::corrupts);
@@ -171,7 +169,6 @@ class ScenarioGeneratorTest {
     assertThat(runsThatReplaceMembers(Map.of(ClusterSettings.NODES, "1"))).isZero();
   }
 
-  @Tag("nightly")
   @Test
   void concurrentReconfigurationIsChosenWhereItIsPossible() throws Exception {
     assertThat(runs(Map.of(), SimulatorFaultOptions.WITH, "operators"))
@@ -197,7 +194,6 @@ class ScenarioGeneratorTest {
     return runs;
   }
 
-  @Tag("nightly")
   @Test
   void runsOfALinuxProgramAreSpreadOverFaultsAndWorkloads() throws Exception {
     GivenOptions given = GivenOptions.ofOptions(Map.of(ClusterSettings.SYSTEM, "etcd"));

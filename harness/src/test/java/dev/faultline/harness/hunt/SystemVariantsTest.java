@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -180,6 +181,7 @@ hunt:
   }
 
   @Test
+  @Tag("nightly")
   void noThemeChoosesAWorkloadThatTheSystemFileLeavesOut() throws IOException {
     GivenOptions given =
         system("program: '{java}'\narguments: [Store]\nhunt: {workloads: {append: 1, lock: 1}}");

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ class RecordedRunTest {
   private final ConcurrentLinkedQueue<Throwable> defects = new ConcurrentLinkedQueue<>();
 
   @Test
+  @Tag("nightly")
   void theFileMatchesTheExecutedOperations(@TempDir Path directory) throws Exception {
     Path file = directory.resolve("history.ndjson");
     RegisterWorkload workload =

@@ -40,6 +40,7 @@ class LockWorkloadsTest {
 
   /** In this run, every client that wins the lock during the faults loses the response. */
   @Test
+  @Tag("nightly")
   void aLockThatWasOrphanedThroughoutTheFaultsChangesHandsAfterRecovery() throws Exception {
     Map<ScenarioKey<?>, String> options = new HashMap<>();
     """

@@ -22,6 +22,7 @@ class LogWorkloadsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"log", "log-transactions"})
+  @Tag("nightly")
   void showMessagesThatWereAcknowledgedAndLost(String workload) throws Exception {
     HuntedRun last =
         ShortHunt.of(

@@ -23,9 +23,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Nodes that are watched do what they would have done. */
+@Tag("scheduled")
 class WatchedRunTest {
 
-  @Tag("nightly")
   @ParameterizedTest
   @EnumSource(SimulatorFault.class)
   void observingDoesNotChangeARunWith(SimulatorFault fault) throws Exception {

@@ -12,6 +12,7 @@ import dev.faultline.results.series.Reproducer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ConfigurationsTest {
@@ -21,6 +22,7 @@ class ConfigurationsTest {
           .with(FaultSettings.FAULTS, "disk:lost-writes,pause");
 
   @Test
+  @Tag("nightly")
   void aReplayWithoutPowerLossesStillRestartsTheNodes() {
     assertThat(kindsWithout("power-loss")).containsExactly("kill", "pause");
     assertThat(kindsWithout("kill")).containsExactly("pause");

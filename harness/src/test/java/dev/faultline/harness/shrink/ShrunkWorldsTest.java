@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What is made small shows the same bug, whatever goes wrong in its world and whoever watches. */
-@Tag("nightly")
+@Tag("scheduled")
 class ShrunkWorldsTest {
 
   @ParameterizedTest

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,6 +56,7 @@ class PlanGeneratorTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 3, 4, 5, 6, 7})
+  @Tag("nightly")
   void everyPlanSuitsItsClusterHoldsEveryKindAndLeavesQuietAtBothEnds(int nodes) {
     for (int total : new int[] {10, 20, 60, 300}) {
       for (long seed = 0; seed < 25; seed++) {

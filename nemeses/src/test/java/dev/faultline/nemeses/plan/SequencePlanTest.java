@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +44,7 @@ class SequencePlanTest {
 
   @ParameterizedTest
   @ValueSource(ints = {3, 4, 5, 6, 7})
+  @Tag("nightly")
   void plansAreValidSurviveJsonAndStayValidWithoutAStep(int nodes) {
     PlanJson json = new PlanJson();
     for (int seed = 0; seed < 25; seed++) {

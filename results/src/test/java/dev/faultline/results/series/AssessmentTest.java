@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class AssessmentTest {
@@ -83,6 +84,7 @@ class AssessmentTest {
   }
 
   @Test
+  @Tag("nightly")
   void aConstantRateIsRarelyWorse() {
     SplittableRandom random = new SplittableRandom(1);
     int worse = 0;

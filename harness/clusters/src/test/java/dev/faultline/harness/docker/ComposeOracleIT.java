@@ -36,12 +36,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares how Faultline reads Compose files with the output of {@code docker compose config}. */
+@Tag("nightly")
 class ComposeOracleIT {
 
   private static final Path FILES = Path.of("src/test/resources/compose");

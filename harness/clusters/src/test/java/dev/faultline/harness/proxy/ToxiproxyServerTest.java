@@ -15,6 +15,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Statuses, bodies and content types, as a real Toxiproxy answers them. */
@@ -140,6 +141,7 @@ class ToxiproxyServerTest {
   }
 
   @Test
+  @Tag("nightly")
   void theClientLibraryShowsErrorsAsExceptions() throws Exception {
     ToxiproxyClient client = new ToxiproxyClient("127.0.0.1", server.port());
     client.createProxy("a", "127.0.0.1:0", "127.0.0.1:1");

@@ -236,7 +236,7 @@ final class Commands {
               "-XX:+UseSerialGC",
               "-XX:TieredStopAtLevel=1",
               "-XX:+UseTransparentHugePages",
-              "-Xlog:pagesize=off",
+              "-Xlog:disable", // The cache and huge pages are optional.
               "-XX:AOTCache=" + HARNESS.resolve("harness.aot"),
               "-cp",
               HARNESS.resolve("dist/lib/*").toString(),

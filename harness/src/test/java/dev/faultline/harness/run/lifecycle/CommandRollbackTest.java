@@ -36,6 +36,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +57,7 @@ class CommandRollbackTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("nightly")
   void aFullRollbackHidesNoBugAndFailsNoCorrectUpgrade() throws Exception {
     Files.writeString(
         directory.resolve("store.yaml"),

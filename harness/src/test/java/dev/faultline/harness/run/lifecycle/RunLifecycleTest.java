@@ -67,6 +67,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -162,6 +163,7 @@ class RunLifecycleTest {
 
   @ParameterizedTest
   @CsvSource({"WEE, true", "EWE, false", "WWE, false"})
+  @Tag("nightly")
   void finalReadsSkipRefusingFollowersUnlessTheRolesChange(String later, boolean skips) {
     options = options.with(Workloads.WORKLOAD, "write-once");
     cluster.tellsStatus = false;

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tests that {@link HangCheck} tells dropped requests from those that wait for something. The
  * system properties {@code waits.seed} and {@code waits.cases} select the stores.
  */
+@Tag("nightly")
 class GeneratedWaitsTest {
   private static final long FIRST_SEED = Long.getLong("waits.seed", 1);
   private static final int CASES = Integer.getInteger("waits.cases", 10);

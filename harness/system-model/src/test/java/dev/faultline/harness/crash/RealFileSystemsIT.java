@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * state that they leave, and must name that file system as one on which it can happen. This cannot
  * show that a state is impossible.
  */
-@Tag("nightly")
+@Tag("scheduled")
 class RealFileSystemsIT {
   private static final long FIRST_SEED = Long.getLong("filesystems.seed", 1);
   private static final int PROGRAMS = Integer.getInteger("filesystems.programs", 40);

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -65,6 +66,7 @@ class SecuredHealthCheckTest {
 
   @ParameterizedTest
   @MethodSource("checks")
+  @Tag("nightly")
   void anAnswerCountsWithinTlsAlone(HealthCheck check) {
     assertThat(check.probe(secured.getAddress(), 1_000, PATIENCE)).succeedsWithin(PATIENCE);
     assertThat(check.probe(plain.getAddress(), 0, SHORT)).failsWithin(PATIENCE);

@@ -56,6 +56,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nothing that is simulated reaches a real socket, name server, program or file of others. */
+@Tag("nightly")
 class IsolationIT {
 
   @TempDir Path directory;
@@ -143,7 +144,6 @@ class IsolationIT {
     }
   }
 
-  @Tag("nightly")
   @Test
   void aSimulatedProcessReachesNothingOutside() throws Exception {
     Path foreign = Files.writeString(directory.resolve("foreign"), "as it was");
@@ -300,7 +300,6 @@ class IsolationIT {
     }
   }
 
-  @Tag("nightly")
   @Test
   void aMonitorThatIsTakenOutsideDecidesNothing() throws Exception {
     List<String> first = printed(Disturbed.class, "first", 1);
@@ -333,7 +332,6 @@ class IsolationIT {
     }
   }
 
-  @Tag("nightly")
   @Test
   void theNextRunHasTheMemoryOfTheLast() throws Exception {
     assertThat(SimulatedProgram.runTwice(Keeper.class, 1, directory))
@@ -342,7 +340,6 @@ class IsolationIT {
   }
 
   /** As a hunt makes them; what it finds is run again in a JVM that is new. */
-  @Tag("nightly")
   @Test
   void aRunIsTheSameAfterAnotherInOneJvm() throws Exception {
     List<String> both = SimulatedProgram.runTwice(Race.class, 1, directory);
@@ -387,7 +384,6 @@ class IsolationIT {
     }
   }
 
-  @Tag("nightly")
   @Test
   void theNextRunIsAnsweredToo() throws Exception {
     List<String> both = SimulatedProgram.runTwice(Asker.class, 1, directory);
@@ -437,7 +433,6 @@ class IsolationIT {
     }
   }
 
-  @Tag("nightly")
   @Test
   void aProgramSeesNothingOfTheJvmThatSimulatesIt() throws Exception {
     assertThat(SimulatedProgram.run(Observer.class, 1, directory))

@@ -201,6 +201,7 @@ class ConformanceIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"load", "call", "exchange", "backoff", "gettimeofday", "time"})
+  @Tag("nightly")
   void aSpinningThreadIsPreemptedDeterministically(String loop) throws Exception {
     String program = compile("loop").toString();
 

@@ -27,12 +27,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs shell scripts in an image that is made of the host's programs. */
+@Tag("nightly")
 class ContainerIT {
   private static final DiskState POWER_LOSS = new DiskState(Duration.ZERO, false, false, true);
   private static final DiskState FULL = new DiskState(Duration.ZERO, true, false, false);

@@ -31,6 +31,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests {@link BlockingClients} with client libraries whose calls pile up during an outage. */
 @Timeout(120)
+@Tag("nightly")
 class GeneratedLibrariesTest {
 
   private static final int OPERATIONS = 1_500;
