@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
-import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Script;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
@@ -351,9 +350,7 @@ class LargeHistoryTest {
   private static String whole(Path file) throws IOException {
     try {
       History history = HistoryReader.read(file);
-      return describe(
-              checker(Models.suggestedFor(history))
-                  .checkWithEvidence(new Recording(history, null), BUDGET))
+      return describe(checker(Models.suggestedFor(history)).check(history, BUDGET))
           + (history.isCutOff() ? " cut off after " + history.size() : "");
     } catch (HistoryFormatException e) {
       return "malformed " + e.getMessage();
