@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.history.History;
@@ -29,7 +30,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -262,6 +266,73 @@ class TraceAnalysisTest {
     assertThat(trace.powerLosses().getFirst().files())
         .map(Explanation.LostFile::file)
         .containsExactly("wal", "spare");
+  }
+
+  /** Concurrent operations each change a file without a sync. The evidence names one of them. */
+  @RepeatedTest(40)
+  void aLostChangeOfAnyKindIsAttributedToItsOperation(RepetitionInfo repetition)
+      throws IOException {
+    SplittableRandom random = new SplittableRandom(repetition.getCurrentRepetition());
+    int clients = random.nextInt(1, 5);
+    int victim = random.nextInt(clients) + 1;
+    int position = -1;
+    List<Integer> responses = new ArrayList<>();
+    List<TraceEvent.FileLoss> losses = new ArrayList<>();
+    for (int client = 1; client <= clients; client++) {
+      int invocation = begin(client);
+      position = client == victim ? invocation : position;
+      losses.add(changeFile("file" + client, random));
+      responses.add(entries.size());
+      send(client, "app1", ClientHost.NAME, OK, "respond", false);
+    }
+    for (int client = 1; client <= clients; client++) {
+      capture(
+          new TraceEvent.SegmentArrived(now(), ClientHost.NAME, responses.get(client - 1)),
+          client,
+          "");
+      record(client, "ok", "pay", "null");
+      capture(
+          new TraceEvent.BytesRead(now(), ClientHost.NAME, client, false, OK.length()), client, "");
+    }
+    capture(new TraceEvent.PowerLost(now(), "app1", losses.reversed()), 0, "");
+    int read = begin(9);
+    end(9, "ok");
+    Violation rule = violateRule();
+    Finding lost =
+        new Finding(
+            Finding.Severity.VIOLATION,
+            "lost write",
+            null,
+            List.of(position, read, read + 1),
+            List.of());
+    Violation violation = new Violation(rule.history(), rule.kind(), lost);
+
+    TraceAnalysis analysis = analyze(violation);
+
+    Optional<SuspectedLoss> loss =
+        new Diagnosis(violation, Optional.of(analysis), Optional.empty(), Optional.empty())
+            .decisiveLoss();
+    assertThat(loss.map(each -> each.loss().file().file())).contains("file" + victim);
+    assertThat(loss.flatMap(analysis::operationThatWrote)).contains(position);
+  }
+
+  /** Makes a random change to {@code file}, and returns the effect of losing it. */
+  private TraceEvent.FileLoss changeFile(String file, SplittableRandom random) {
+    String call = List.of("write", "rename", "create", "remove", "resize").get(random.nextInt(5));
+    capture(
+        call.equals("rename")
+            ? new TraceEvent.FileRenamed(now(), "app1", "tmp", file)
+            : new TraceEvent.FileChanged(now(), "app1", call, file, 0, 1),
+        0,
+        call);
+    return switch (call) {
+      case "write" ->
+          new TraceEvent.FileLoss(
+              file, 1, 0, List.of(new TraceEvent.ByteRange(0, 1)), new byte[] {1});
+      case "remove" -> new TraceEvent.FileLoss(file, -1, 1, List.of(), new byte[0]);
+      case "resize" -> new TraceEvent.FileLoss(file, 0, 1, List.of(), new byte[0]);
+      default -> new TraceEvent.FileLoss(file, 0, -1, List.of(), new byte[0]);
+    };
   }
 
   private void write(String node, String file, String function) {
