@@ -107,6 +107,11 @@ record OperationTrace(
     return readOrSentNanos(request);
   }
 
+  /** Returns whether the node made {@code lostChange}, and responded before that was durable. */
+  boolean respondedWithoutSyncing(DiskLog.Call lostChange) {
+    return (lostChange.isWrite() ? unsynced : diskCalls).contains(lostChange);
+  }
+
   String node() {
     return response.from();
   }

@@ -102,7 +102,7 @@ final class TraceAnalysis {
       OperationTrace.of(index, messages, log, disk)
           .ifPresent(trace -> operations.put(index, trace));
     }
-    this.losses = SuspectedLoss.rank(violation, invocations, disk, errorText);
+    this.losses = SuspectedLoss.rank(violation, invocations, operations, disk, errorText);
   }
 
   /**
@@ -142,13 +142,13 @@ final class TraceAnalysis {
   }
 
   /**
-   * Returns the position of the operation that was acknowledged although its write was part of
+   * Returns the position of the operation that was acknowledged although its change was part of
    * {@code loss}.
    */
   Optional<Integer> operationThatWrote(SuspectedLoss loss) {
     return operations.entrySet().stream()
         .filter(each ->
-            loss.acknowledgedWrite().filter(each.getValue().unsynced()::contains).isPresent())
+            loss.acknowledgedChange().filter(each.getValue()::respondedWithoutSyncing).isPresent())
         .map(Map.Entry::getKey)
         .findFirst();
   }
