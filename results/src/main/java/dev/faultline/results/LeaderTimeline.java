@@ -173,13 +173,14 @@ public record LeaderTimeline(List<Term> terms) {
     }
     int end = Math.min(startedTerms.size() + 1, terms.size());
     int omitted = Math.max(0, end - first - MAX_SHOWN);
-    boolean noLeaderSince =
+    // The killed node itself may lead again: without a new term, that is not recorded.
+    boolean hasNoSuccessor =
         end == startedTerms.size() && startedTerms.getLast().killedNanos() <= toNanos;
     return terms.subList(first, end - omitted).stream()
             .map(term -> describe(term, fromNanos, toNanos))
             .collect(Collectors.joining("; "))
         + (omitted == 0 ? "" : "; … and " + omitted + " more")
-        + (noLeaderSince ? "; no new leader was seen since" : "");
+        + (hasNoSuccessor ? "; no other leader was seen since" : "");
   }
 
   /**

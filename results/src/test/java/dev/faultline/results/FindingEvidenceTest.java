@@ -145,7 +145,7 @@ class FindingEvidenceTest {
         new Finding(Finding.Severity.VIOLATION, "no recovery", null, List.of(2, 3), List.of());
 
     assertThat(lines(told, recovery))
-        .containsExactly("  leader: n3, term 2, killed at 2.0 s; no new leader was seen since");
+        .containsExactly("  leader: n3, term 2, killed at 2.0 s; no other leader was seen since");
   }
 
   @Test
