@@ -2,7 +2,7 @@
 # Creates SSH hosts from namespaces of this machine. Each has its own network, processes, boot id and /var/tmp. Requires root.
 #
 #   machines.sh up DIR ID COUNT   creates n1 … nCOUNT, and DIR/config for ssh -F
-#   machines.sh boot DIR ID I     starts sshd on nI, with a new boot id
+#   machines.sh boot DIR ID I     starts sshd on nI, with a new boot id, and waits until it listens
 #   machines.sh halt DIR ID I     simulates a power failure of nI: kills its processes and flushes its packet filter
 #   machines.sh shrink DIR ID I   gives nI a disk that is too small for a run; `grow` undoes that
 #   machines.sh down DIR ID       removes everything
@@ -15,6 +15,16 @@ set -eu
 verb=$1 dir=$2 id=$3
 subnet=198.18.$id
 space() { echo "flm$id-$1"; }
+is_halted() { [ -z "$(ip netns pids "$(space "$1")")" ]; }
+
+# Repeats a command until it succeeds, for about a minute.
+await() {
+  attempts=0
+  until "$@"; do
+    [ $((attempts += 1)) -lt 1200 ] || { echo "timed out waiting for: $*" >&2; exit 1; }
+    sleep 0.05
+  done
+}
 
 up() {
   count=$1
@@ -77,11 +87,12 @@ KbdInteractiveAuthentication no
 UsePAM no
 UseDNS no
 StrictModes no
-PidFile none
+PidFile $dir/n$1.listening
 PermitRootLogin yes
 Subsystem sftp internal-sftp
 SetEnv PATH=$dir/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin AHEAD=$dir/n$1.ahead
 END
+  rm -f "$dir/n$1.listening"
   echo 0 >"$dir/n$1.ahead"
   cat /proc/sys/kernel/random/uuid >"$dir/n$1.boot"
   # shellcheck disable=SC2016 # The inner shell expands these.
@@ -93,11 +104,13 @@ END
     mount --bind "$1/$2" /var/tmp
     exec setpriv --bounding-set=-sys_time --inh-caps=-sys_time /usr/sbin/sshd -D -e -f "$1/$2.sshd"' sh "$dir" "n$1" >>"$dir/n$1.log" 2>&1 </dev/null &
   echo $! >"$dir/n$1.pid"
+  # If halt killed unshare before its child had set the parent-death signal, sshd would survive.
+  await test -e "$dir/n$1.listening"
 }
 
 halt() {
   kill -9 "$(cat "$dir/n$1.pid")" 2>/dev/null || true
-  while [ -n "$(ip netns pids "$(space "$1")")" ]; do sleep 0.05; done
+  await is_halted "$1"
   ip netns exec "$(space "$1")" nft flush ruleset
 }
 
