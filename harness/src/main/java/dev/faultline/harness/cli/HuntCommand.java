@@ -107,7 +107,9 @@ final class HuntCommand extends FaultlineCommand {
           "Number of runs, across all shards. Up to ten are added if none was conclusive.")
   long runs = Long.MAX_VALUE;
 
-  @Option(names = "--until-found", description = "Stop at the first violation.")
+  @Option(
+      names = "--until-found",
+      description = "Stop at the first violation that is not accepted.")
   boolean untilFound;
 
   @Option(

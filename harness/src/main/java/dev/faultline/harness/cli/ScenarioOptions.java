@@ -133,9 +133,6 @@ final class ScenarioOptions {
     if (command.equals("doctor") && key.equals(ClusterSettings.SYSTEM)) {
       return "Test the set-up of this system, system file or Docker Compose file instead of the machine.";
     }
-    if (command.equals("hunt") && key.equals(ClusterSettings.SYSTEM)) {
-      return key.help().replace("system or Docker Compose file", "system file");
-    }
     if (command.equals("hunt") && key.word().equals("stalled-holders")) {
       return key.description() + " Default: 0.";
     }

@@ -83,7 +83,7 @@ public record ClusterSettings(
           "cluster",
           "KIND",
           ClusterKind.PROCESS,
-          "Where the nodes run: process (local processes), docker, simulated (deterministic simulation), ssh (on --hosts) or existing (already running at --endpoints).",
+          "Where the nodes run: process (local processes), docker, simulated (deterministic simulation), ssh (on --hosts) or existing (already running at --endpoints). A Compose file implies docker.",
           ClusterKind.values(),
           ClusterKind::label);
 
