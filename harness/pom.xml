@@ -295,6 +295,8 @@
             <configuration>
               <groups>deterministic</groups>
               <rerunFailingTestsCount>0</rerunFailingTestsCount>
+              <!-- A class with tests in both executions must not overwrite its first report; .ci/skips reads both. -->
+              <reportsDirectory>${project.build.directory}/deterministic-reports</reportsDirectory>
             </configuration>
           </execution>
         </executions>
