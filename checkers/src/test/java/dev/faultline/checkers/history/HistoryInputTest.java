@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.zip.GZIPOutputStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -141,6 +142,7 @@ class HistoryInputTest {
 
   /** Each reader would get a part of a pipe, and take it for the whole. */
   @Test
+  @Tag("nightly")
   void refusesWhatGivesItsContentOnlyOnce() {
     Path device = Path.of("/dev/null");
     assumeThat(device).exists();

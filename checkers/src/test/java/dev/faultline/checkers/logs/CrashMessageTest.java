@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -136,6 +137,7 @@ class CrashMessageTest {
   }
 
   @Test
+  @Tag("nightly")
   void aCrashIsNotNamedAfterItsShutdown(@TempDir Path logs) throws IOException {
     List<String> log = new ArrayList<>(List.of("ERROR roll", "java.io.IOException: no segment"));
     for (int i = 0; i < 10_000; i++) {

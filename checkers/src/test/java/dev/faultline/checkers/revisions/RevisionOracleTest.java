@@ -22,6 +22,7 @@ class RevisionOracleTest {
   private int invalid;
 
   @Test
+  @Tag("nightly")
   void verdictsAreThoseOfTryingEveryOrder() {
     for (int seed = 0; seed < HISTORIES; seed++) {
       judge(seed, true, true);

@@ -125,6 +125,7 @@ class ChaosTestTest {
   }
 
   @Test
+  @Tag("nightly")
   void aTestThatThisMachineCannotRunIsSkippedWithTheReason() {
     kit(WithoutItsProgram.class)
         .execute()

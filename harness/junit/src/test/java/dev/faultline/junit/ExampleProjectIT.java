@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compiles the example project as it stands, and runs its tests in a JVM as a build does. */
-@Tag("nightly")
+@Tag("scheduled")
 class ExampleProjectIT {
 
   private static final Path PROJECT = Path.of("../examples/junit").toAbsolutePath().normalize();
@@ -39,7 +39,6 @@ class ExampleProjectIT {
   /** Files of tests are kept since 5.12. */
   @ParameterizedTest
   @CsvSource({"5.10, 0", "5.13, 2"})
-  @Tag("scheduled")
   void theExamplePassesWithEarlierReleasesOfJunit(String release, int files) throws Exception {
     Path junit = Path.of("target", "junit-" + release).toAbsolutePath();
     assumeThat(junit).as("the build has fetched JUnit " + release).isDirectory();

@@ -20,7 +20,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Follows a finding through the recipes in {@code docs/ci}, with a directory for each machine. */
-@Tag("nightly")
+@Tag("scheduled")
 class CiRecipesIT {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath();
@@ -47,7 +47,6 @@ class CiRecipesIT {
   }
 
   @Test
-  @Tag("scheduled")
   void gitHubMergesACampaign() throws Exception {
     uploadShards("campaign chaos/nightly.yaml");
 
@@ -58,7 +57,6 @@ class CiRecipesIT {
   }
 
   @Test
-  @Tag("scheduled")
   void gitHubMergesAHuntWithoutTheSystem() throws Exception {
     buildTheStore("-DMAX_REQUESTS=20");
     shell(worker, 0, "touch upload-unmasked ../merger/upload-unmasked");
@@ -86,7 +84,6 @@ class CiRecipesIT {
   }
 
   @Test
-  @Tag("scheduled")
   void gitLabMergesACampaign() throws Exception {
     JsonNode recipe = new YAMLMapper().readTree(recipe("gitlab-ci.yml"));
     for (int shard : SHARDS) {
@@ -108,7 +105,6 @@ class CiRecipesIT {
   }
 
   @Test
-  @Tag("scheduled")
   void jenkinsMergesACampaign() throws Exception {
     String recipe = recipe("Jenkinsfile");
     for (int shard : SHARDS) {
@@ -130,7 +126,6 @@ class CiRecipesIT {
   }
 
   @Test
-  @Tag("scheduled")
   void kubernetesMergesACampaign() throws Exception {
     String recipe =
         recipe("kubernetes.yaml").replace("/results/", "../merger/").replace("/4", "/2");

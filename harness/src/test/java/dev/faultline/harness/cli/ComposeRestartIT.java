@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @NeedsDocker
-@Tag("nightly")
+@Tag("scheduled")
 class ComposeRestartIT {
   private static final String SERVICES =
       """

@@ -83,6 +83,7 @@ class ConfirmCommandTest {
   }
 
   @Test
+  @Tag("nightly")
   void anUnchangedBuildIsRefused() {
     Ran refused = confirm();
     assertThat(refused.err()).containsIgnoringWhitespaces("name the new build with --program");

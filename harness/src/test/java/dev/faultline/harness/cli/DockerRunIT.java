@@ -123,6 +123,7 @@ class DockerRunIT {
 
   /** The registry is one of this test's, which has nothing. */
   @Test
+  @Tag("scheduled")
   void anImageThatCannotBeHadIsNamedWithWhatToDo() throws Exception {
     HttpServer registry =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -145,6 +146,7 @@ class DockerRunIT {
 
   /** etcd does not know the flags of the bundled server, and says so. */
   @Test
+  @Tag("scheduled")
   void aContainerThatEndsAtOnceIsShownWithItsLastWords() throws Exception {
     HarnessProcess harness =
         onDocker("--system", "raft", "--image", "faultline/etcd:latest", "--duration", "5s");

@@ -31,6 +31,7 @@ class HuntSummaryTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("nightly")
   void countsWorkloadsAndFaultsAcrossResume() {
     hunt(
         "--duration=6s --rate=20 --seed=1 --workload=set --faults=kill --every=2s --fault-duration=500ms --runs=1");

@@ -209,6 +209,7 @@ class LauncherTest {
   }
 
   @Test
+  @Tag("nightly")
   void aJvmThatFailsToStartExitsWithFour() throws Exception {
     Ended ended = start(launcher, Map.of("FAULTLINE_HEAP", "nonsense"));
     assertThat(ended.code()).isEqualTo(4);
@@ -316,6 +317,7 @@ class LauncherTest {
   }
 
   @Test
+  @Tag("nightly")
   void aBuildWorksWithTheSetprivOfBusyBox() throws Exception {
     script(directory.resolve("bin/setpriv"), "#!/bin/sh\nexit 1\n");
     script(installed.resolve("mvnw"), "#!/bin/sh\n");

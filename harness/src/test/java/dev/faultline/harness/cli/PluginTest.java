@@ -126,6 +126,7 @@ class PluginTest {
   }
 
   @Test
+  @Tag("nightly")
   void jarsAreLoadedOnceForARunAndClosedAfterIt() throws Exception {
     Path jar = plugin("Counted", PluginFixture.system("Counted", "counted"), true);
     Scenario scenario =

@@ -45,6 +45,7 @@ class ReportCommandTest {
   }
 
   @Test
+  @Tag("nightly")
   void judgesARunThatWasNeverJudged() throws IOException {
     run(
         "run",

@@ -64,6 +64,7 @@ class RunIT {
 
   @Test
   @Tag("deterministic")
+  @Tag("nightly")
   void aStoredPlanIsRepeatedWithAnotherSeed() throws IOException {
     runWith(
         "--cluster=simulated",

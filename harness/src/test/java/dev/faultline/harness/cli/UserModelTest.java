@@ -40,6 +40,7 @@ class UserModelTest {
   }
 
   @Test
+  @Tag("nightly")
   void aModelOfTheUsersOwnDecides() throws IOException {
     Path overdrawn = write(OVERDRAWN.formatted("ok"));
     Ran ran = run("check", "--plugin", plugin, "--model", "Account", overdrawn.toString());

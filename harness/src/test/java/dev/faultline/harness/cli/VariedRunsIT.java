@@ -39,6 +39,7 @@ class VariedRunsIT {
   }
 
   @Test
+  @Tag("scheduled")
   void renamingAFunctionIsNoFix() throws Exception {
     findTheBug("", 30);
 

@@ -10,6 +10,7 @@ import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,6 +19,7 @@ class SimulatedFaultEffectsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"reset", "lossy", "partition"})
+  @Tag("nightly")
   void aFaultThatIsTooShortForProbesIsEffectiveIfItHitsMessages(String fault) throws Exception {
     GivenOptions options = GivenOptions.NONE;
     for (String option :

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -81,6 +82,7 @@ class RolePlansTest {
     "backup, db1 db2 db3",
     "kill, db1 db2 db3 my-cache1 app1 app2"
   })
+  @Tag("nightly")
   void aFaultHitsOnlyItsTarget(String spec, String nodes) {
     assertThat(faults(PROXIED, spec).stream().flatMap(fault -> fault.targets().stream()).distinct())
         .containsExactlyInAnyOrder(nodes.split(" "));

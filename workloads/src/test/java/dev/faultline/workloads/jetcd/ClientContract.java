@@ -38,6 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -92,6 +93,7 @@ abstract class ClientContract {
   }
 
   @Test
+  @Tag("nightly")
   void aWatcherThatDoesNotReadBlocksTheServerAndLosesNothing() {
     ScriptedServer server = server();
     Client client = client(server.address(), LONG);
@@ -196,6 +198,7 @@ abstract class ClientContract {
   }
 
   @Test
+  @Tag("nightly")
   void aWriteWithoutAnswerIsUnknownAtTheDeadline() {
     ScriptedServer server = server();
     Client client = client(server.address(), Duration.ofSeconds(1));

@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -170,6 +171,7 @@ class SegmentedStorageTest {
   }
 
   @Test
+  @Tag("nightly")
   void cutsOffATailThatIsTornAtAnyByte() throws IOException {
     write(persist(new HardState(1, N1), entry(1, 1, "kept")));
     byte[] before = Files.readAllBytes(segment(1));

@@ -145,6 +145,7 @@ class NodeRuntimeTest {
   }
 
   @Test
+  @Tag("nightly")
   void goesOnWithoutItsLeaderAndTakesItBack() throws Exception {
     startGroup(3);
     propose(group.nodes().getFirst(), "before");
@@ -179,6 +180,7 @@ class NodeRuntimeTest {
   }
 
   @Test
+  @Tag("nightly")
   void aLeaderWhoseMessagesAreStalledIsReplacedAndCatchesUp() throws Exception {
     startGroup(3);
     propose(group.nodes().getFirst(), "before");

@@ -53,6 +53,7 @@ class SteppedClusterTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
+  @Tag("nightly")
   void nothingIsLostWithAnotherProtocol(long seed) {
     assertNothingIsLost(new SteppedCluster(5, seed, new FixedLeaderProtocol()), seed);
   }

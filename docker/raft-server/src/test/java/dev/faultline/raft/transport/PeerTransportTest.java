@@ -42,6 +42,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PeerTransportTest {
@@ -186,6 +187,7 @@ class PeerTransportTest {
 
   /** Else a follower that lacks much would never get it. */
   @Test
+  @Tag("nightly")
   void bringsAMessageThatTakesLongerThanSilenceMayLast() {
     awaitTraffic();
     link12.slowDown(1 << 20);

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -129,6 +130,7 @@ class LinkProxiesTest {
   }
 
   @Test
+  @Tag("nightly")
   void aLossyLinkStallsNowAndThen() throws IOException {
     LinkState lossy = LinkState.lossy(0.5, Duration.ofMillis(100), Duration.ZERO);
     shape(Map.of(THERE, lossy));

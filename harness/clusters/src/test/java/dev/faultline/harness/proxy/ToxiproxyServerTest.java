@@ -69,6 +69,7 @@ class ToxiproxyServerTest {
   }
 
   @Test
+  @Tag("nightly")
   void aClientOfAServerThatRefusesIsReset() throws Exception {
     try (Socket refusing = new Socket()) {
       // A port that is held and not listened on refuses, and belongs to nobody else meanwhile.

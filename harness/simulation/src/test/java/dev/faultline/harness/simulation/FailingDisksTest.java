@@ -44,6 +44,7 @@ class FailingDisksTest {
   private final List<NodeEvent.Started> lives = new ArrayList<>();
 
   @Test
+  @Tag("nightly")
   void aServerThatStopsAsItShouldBreaksNoPromiseAndComesBack() {
     SimulatedCluster cluster = cluster(BAD_DISKS);
     cluster.startAll();

@@ -10,6 +10,7 @@ import dev.faultline.workloads.coordination.LockOperation;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -51,6 +52,7 @@ class PersistentFailuresTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("nightly")
   void onlyBrokenServicesAreReported(Behavior behavior) {
     long wrong =
         LongStream.range(0, 100)

@@ -20,6 +20,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -188,6 +189,7 @@ class CrashModelTest {
   }
 
   @Test
+  @Tag("nightly")
   void overwrittenBlocksAreReorderedOnlyIfAsked() throws IOException {
     Scenario overwrite =
         random -> {
@@ -202,6 +204,7 @@ class CrashModelTest {
   }
 
   @Test
+  @Tag("nightly")
   void aRenameIsAtomicAndIsLostUnlessTheDirectoryIsSynced() throws IOException {
     for (boolean syncsDirectory : new boolean[] {false, true}) {
       assertThat(
@@ -509,6 +512,7 @@ class CrashModelTest {
   }
 
   @Test
+  @Tag("nightly")
   void thePowerLossesOfARunAreAllPossibleOnOneFileSystem() throws IOException {
     for (long seed = 0; seed < 20; seed++) {
       model = new CrashModel(root, CrashRules.standard(), DataFile::new);

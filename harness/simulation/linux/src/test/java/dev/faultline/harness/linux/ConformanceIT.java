@@ -187,6 +187,7 @@ class ConformanceIT {
   }
 
   @Test
+  @Tag("nightly")
   void aPowerLossUndoesOnlyAsynchronousWritesThatWereNotSynced() throws Exception {
     String program = compile("aio").toString();
     Path data = Files.createDirectory(folder.resolve("data"));
@@ -215,6 +216,7 @@ class ConformanceIT {
   }
 
   @Test
+  @Tag("nightly")
   void aLongComputationIsNotPreempted() throws Exception {
     assertThat(OneProgram.run(folder, 1, compile("loop").toString(), "compute").output())
         .startsWith("flag 0, ");

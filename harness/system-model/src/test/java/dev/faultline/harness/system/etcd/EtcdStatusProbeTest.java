@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EtcdStatusProbeTest {
@@ -91,6 +92,7 @@ class EtcdStatusProbeTest {
   }
 
   @Test
+  @Tag("nightly")
   void aNodeThatIsNotThereDoesNotAnswer() {
     EtcdStatusProbe probe = probe();
     server.shutdownNow();
