@@ -11,10 +11,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -97,6 +102,36 @@ class VariedRunsIT {
         .hasSize(3);
     JsonNode result = confirm("-Dsave=persist -DATOMIC", 10, 2);
     assertThat(result.at("/newBuild/passed").asInt()).isPositive();
+  }
+
+  /**
+   * The server aborts at its Nth request. A higher N spares a minimized run, which ends soon after
+   * the crash, but not the original one. The seed chooses both limits, and how the run is named.
+   */
+  @ParameterizedTest
+  @MethodSource("fixSeeds")
+  void aChangeThatOnlyRaisesALimitIsNoFix(int seed) throws Exception {
+    RandomGenerator random = new SplittableRandom(seed);
+    compile("kv -DMAX_REQUESTS=" + random.nextInt(15, 30));
+    compile("changed -DMAX_REQUESTS=" + random.nextInt(150, 200));
+    faultline(
+        1,
+        "run --system=kv.yaml --cluster=simulated --without=power-loss --recovery=1s --duration=10s",
+        "--seed=" + seed);
+    Path original = latest().path();
+    shrink(10);
+    Path named = seed % 2 == 0 ? original : latest().path();
+    String out = seed % 4 < 2 ? "--out=elsewhere" : "--out=results/runs";
+
+    JsonNode result = faultline(1, "confirm --program=./changed --runs=20", out, named.toString());
+
+    assertThat(result.get("reason").asString()).startsWith("Not fixed");
+    faultline(1, "run", "--file=" + result.get("failure").asString() + "/scenario.yaml");
+  }
+
+  static IntStream fixSeeds() {
+    return IntStream.iterate(Integer.getInteger("fixes.seed", 1), seed -> seed + 1)
+        .limit(Integer.getInteger("fixes.count", 1));
   }
 
   @Test
