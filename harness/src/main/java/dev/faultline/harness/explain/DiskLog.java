@@ -1,5 +1,9 @@
 package dev.faultline.harness.explain;
 
+import static com.google.common.collect.Range.closedOpen;
+
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
 import dev.faultline.harness.ByteText;
 import dev.faultline.harness.simulation.MachineEvent;
 import dev.faultline.harness.simulation.TraceEvent;
@@ -78,6 +82,15 @@ final class DiskLog {
 
     boolean isRename() {
       return name.equals(RENAME);
+    }
+
+    private boolean changesName() {
+      return isRename() || name.equals("create") || name.equals("remove");
+    }
+
+    private String directory() {
+      int slash = file.lastIndexOf('/');
+      return slash < 0 ? "." : file.substring(0, slash);
     }
 
     /** Returns whether this is a sync that had succeeded by the time {@code deadlineNanos}. */
@@ -187,8 +200,6 @@ final class DiskLog {
    * rename is also covered by a sync of its directory.
    */
   boolean isSyncedBy(Call change, long nanos) {
-    int slash = change.file.lastIndexOf('/');
-    String directory = slash < 0 ? "." : change.file.substring(0, slash);
     String name = change.file;
     for (Call call : between(change.node, change.nanos, nanos)) {
       if (call.order <= change.order) {
@@ -197,7 +208,8 @@ final class DiskLog {
       if (call.isRename()) {
         name = renamed(name, call.oldName, call.file).orElse(name);
       } else if (call.hasSucceededBy(nanos)
-          && (call.file.equals(name) || (change.isRename() && call.file.equals(directory)))) {
+          && (call.file.equals(name)
+              || (change.isRename() && call.file.equals(change.directory())))) {
         return true;
       }
     }
@@ -265,11 +277,16 @@ final class DiskLog {
     for (int i = 0; i < fileCalls.size(); i++) {
       durable = fileCalls.get(i).hasSucceededBy(powerLossNanos) ? i + 1 : durable;
     }
+    List<Call> unsynced = fileCalls.subList(durable, fileCalls.size());
+    boolean mayHaveLostName = !isExplainedByWrites(file, unsynced);
     // A later sync does not save data whose sync has failed, so then look further back.
     Optional<Call> change =
-        fileCalls.stream()
-            .skip(durable)
+        unsynced.stream()
             .filter(call -> isUndoneBy(call, file))
+            .filter(call ->
+                !call.changesName()
+                    || (mayHaveLostName
+                        && !isDirectorySyncedAfter(call, callsSincePowerLoss, powerLossNanos)))
             .findFirst()
             .or(() ->
                 fileCalls.reversed().stream()
@@ -299,6 +316,27 @@ final class DiskLog {
     boolean beginsWithZeros =
         file.sample().length > 0 && Arrays.equals(file.sample(), new byte[file.sample().length]);
     return new Loss(lost, change, sync, writes, file.sizeBefore() >= 0 && !beginsWithZeros);
+  }
+
+  /** Returns whether the file still exists, and lost only bytes that these calls wrote. */
+  private static boolean isExplainedByWrites(FileLoss file, List<Call> calls) {
+    RangeSet<Long> unexplained = TreeRangeSet.create();
+    file.ranges().forEach(range -> unexplained.add(closedOpen(range.from(), range.to())));
+    calls.stream()
+        .filter(Call::isWrite)
+        .forEach(call -> unexplained.remove(closedOpen(call.offset, call.offset + call.length)));
+    return file.sizeAfter() >= 0
+        && file.sizeAfter() <= file.sizeBefore()
+        && !file.ranges().isEmpty()
+        && unexplained.isEmpty();
+  }
+
+  private static boolean isDirectorySyncedAfter(Call change, List<Call> calls, long deadlineNanos) {
+    return calls.stream()
+        .anyMatch(call ->
+            call.order > change.order
+                && call.file.equals(change.directory())
+                && call.hasSucceededBy(deadlineNanos));
   }
 
   private static boolean isUndoneBy(Call call, FileLoss fileLoss) {
