@@ -1,6 +1,7 @@
 /*
  * A key-value store with one file per key. The bug: save() truncates the file before it writes the new value.
- * -DATOMIC fixes that. -DMAX_REQUESTS=N adds an unrelated crash. -DFORGETS ignores the files of other builds.
+ * -DATOMIC fixes that. -DMAX_REQUESTS=N adds an unrelated crash, and -DPANICS its message.
+ * -DFORGETS ignores the files of other builds.
  */
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -42,7 +43,12 @@ int main(int count, char **arguments) {
     read(client, request, sizeof request - 1);
 #ifdef MAX_REQUESTS
     static int requests;
-    if (++requests == MAX_REQUESTS) abort();
+    if (++requests == MAX_REQUESTS) {
+#ifdef PANICS
+      fputs("panic: too many requests\n", stderr);
+#endif
+      abort();
+    }
 #endif
     if (sscanf(request, "PUT /%63[a-z0-9]?%63s", key, value) == 2) {
       save(key, value);

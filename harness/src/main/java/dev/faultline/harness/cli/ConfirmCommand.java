@@ -5,6 +5,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cli.FaultlineCommand.GracefulExit;
 import dev.faultline.harness.confirm.Confirmation;
 import dev.faultline.harness.confirm.FailureRates;
+import dev.faultline.harness.confirm.KnownFailures;
 import dev.faultline.harness.confirm.NearbyRuns;
 import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.report.RunReport;
@@ -18,21 +19,27 @@ import dev.faultline.harness.scenario.StoredScenario;
 import dev.faultline.harness.scenario.UpgradeSettings;
 import dev.faultline.harness.shrink.StoredFinding;
 import dev.faultline.harness.system.file.BuiltInSystems;
+import dev.faultline.harness.vary.Candidate;
 import dev.faultline.harness.vary.Tally;
 import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.plan.HumanDuration;
+import dev.faultline.results.ExitCode;
 import dev.faultline.results.FindingKind;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.text.ResultScreen;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -159,9 +166,11 @@ final class ConfirmCommand extends FaultlineCommand {
     StoredFinding finding =
         StoredFinding.read(run.toString().equals(RunDirectory.LATEST) ? out.resolve(run) : run);
     RunOutput output = new RunOutput(err());
+    Optional<Path> origin = finding.origin();
     Optional<Path> minimized = finding.findMinimized(out);
     if (minimized.isPresent()) {
       output.note("using the minimized run " + ShellCommand.portablePath(minimized.get()));
+      origin = Optional.of(finding.report().directory().path());
       finding = StoredFinding.read(minimized.get());
     }
     RunDirectory originalRun = finding.report().directory();
@@ -172,13 +181,8 @@ final class ConfirmCommand extends FaultlineCommand {
       StoredScenario.requireSystemFile(finding.candidate().options());
     }
     GivenOptions recorded = finding.candidate().options();
-    // The old build keeps the recorded images, even if their tags now name the new ones.
-    Map<ScenarioKey<?>, String> changes =
-        finding.scenario().upgrade().target().isPresent()
-            ? changesOfUpgrade(finding.scenario(), lackedSystemFile)
-            : changes();
-    GivenOptions newOptions =
-        recorded.withNewSystemCache().overlaidWith(GivenOptions.ofOptions(changes));
+    Map<ScenarioKey<?>, String> changes = changes(finding, lackedSystemFile);
+    GivenOptions newOptions = newOptions(finding, lackedSystemFile);
 
     NearbyRuns nearby = new NearbyRuns(finding.scenario(), finding.candidate().plan());
 
@@ -197,6 +201,7 @@ final class ConfirmCommand extends FaultlineCommand {
     Confirmation confirmation =
         new Confirmation(kind, nearby, Optional.of(out), workers, stopSignal);
     confirmation.addOriginal(finding.outcome());
+    confirmation.alsoRun(knownFailures(finding, origin, lackedSystemFile, output));
     try (GracefulExit unused = new GracefulExit(() -> stopSignal.complete(true));
         workers) {
       FailureRates rates =
@@ -211,6 +216,9 @@ final class ConfirmCommand extends FaultlineCommand {
                           sites.stream()
                               .map(SitePattern::toString)
                               .collect(Collectors.joining(" and ")))));
+      if (confirmation.hasKnownFailureRecurred() && origin.isPresent()) {
+        output.note("the new build failed in a replay, or in the scenario before it was minimized");
+      }
       Optional<RunDirectory> failure = confirmation.storeFailure(rates).map(RunReport::directory);
       if (failure.isEmpty()) {
         finding.restoreLatest(out);
@@ -221,6 +229,55 @@ final class ConfirmCommand extends FaultlineCommand {
               : renderScreen(rates, failure, originalRun, output));
       return rates.exitCode().status();
     }
+  }
+
+  /**
+   * Returns {@code finding} and the runs that it was minimized from, the last of which is {@code
+   * parent}, for the new build.
+   */
+  private KnownFailures knownFailures(
+      StoredFinding finding, Optional<Path> parent, boolean lackedSystemFile, RunOutput output)
+      throws IOException {
+    List<StoredFinding> largestFirst = new ArrayList<>(List.of(finding));
+    Set<Path> visited = new HashSet<>();
+    for (Optional<Path> origin = parent;
+        origin.isPresent() && visited.add(origin.get());
+        origin = largestFirst.getFirst().origin()) {
+      if (!Files.isDirectory(origin.get())) {
+        output.note(
+            "the run was minimized from %s, which no longer exists and is not tested"
+                .formatted(ShellCommand.portablePath(origin.get())));
+        break;
+      }
+      largestFirst.addFirst(StoredFinding.read(origin.get(), lackedSystemFile ? system : null));
+    }
+    StoredFinding original = largestFirst.getFirst();
+    return new KnownFailures(
+        largestFirst.stream()
+            .filter(StoredFinding::isSimulated)
+            .map(each -> new Candidate(newOptions(each, lackedSystemFile), each.candidate().plan()))
+            .toList(),
+        largestFirst.size() == 1
+            ? Optional.empty()
+            : Optional.of(
+                new KnownFailures.Unminimized(
+                    new NearbyRuns(original.scenario(), original.candidate().plan()),
+                    newOptions(original, lackedSystemFile))));
+  }
+
+  /** The old build keeps the recorded images, even if their tags now name the new ones. */
+  private GivenOptions newOptions(StoredFinding finding, boolean lackedSystemFile) {
+    return finding
+        .candidate()
+        .options()
+        .withNewSystemCache()
+        .overlaidWith(GivenOptions.ofOptions(changes(finding, lackedSystemFile)));
+  }
+
+  private Map<ScenarioKey<?>, String> changes(StoredFinding finding, boolean lackedSystemFile) {
+    return finding.scenario().upgrade().target().isPresent()
+        ? changesOfUpgrade(finding.scenario(), lackedSystemFile)
+        : changes();
   }
 
   /** Returns the options in which the new build differs from the run. */
@@ -242,7 +299,7 @@ final class ConfirmCommand extends FaultlineCommand {
   }
 
   /**
-   * Like {@link #changes}, but the new build replaces the version that the run upgrades to. If it
+   * Like {@link #changes()}, but the new build replaces the version that the run upgrades to. If it
    * replaced the first version, the run would no longer test the upgrade that failed.
    */
   private Map<ScenarioKey<?>, String> changesOfUpgrade(Scenario upgrade, boolean lackedSystemFile) {
@@ -342,6 +399,9 @@ final class ConfirmCommand extends FaultlineCommand {
     screen.text("new build", rates.newBuild().describe());
     listViolations(rates.newBuild(), screen);
     rates.describeInconclusiveRuns().forEach(line -> screen.text("", line));
+    if (rates.exitCode() == ExitCode.VALID) {
+      screen.text("next", "hunt the new build, in case other scenarios still fail");
+    }
     return screen.endWith(
         failingRun.isPresent() ? "report" : "original",
         ShellCommand.portablePath(failingRun.orElse(originalRun).reportHtml()));

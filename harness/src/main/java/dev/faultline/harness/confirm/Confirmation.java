@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
@@ -55,6 +56,9 @@ public final class Confirmation {
 
   /** The first run of the new build that was UNKNOWN, and could not be replaced. */
   private Optional<RunOutcome> unknownExample = Optional.empty();
+
+  private KnownFailures knownFailures = KnownFailures.NONE;
+  private boolean hasKnownFailureRecurred;
 
   /**
    * Creates a confirmation.
@@ -92,6 +96,16 @@ public final class Confirmation {
     evidence.addTrigger(original);
   }
 
+  /** Lets these runs refute the fix too. */
+  public void alsoRun(KnownFailures failures) {
+    knownFailures = failures;
+  }
+
+  /** Returns whether the finding recurred in a run that {@link #alsoRun} has added. */
+  public boolean hasKnownFailureRecurred() {
+    return hasKnownFailureRecurred;
+  }
+
   /**
    * Runs both builds until the evidence suffices or a limit is reached.
    *
@@ -108,12 +122,16 @@ public final class Confirmation {
       throws IOException, EnvironmentException {
     AlternatingBuilds experiment =
         new AlternatingBuilds(
-            oldOptions.map(options -> new Build(options, false)),
-            new Build(newOptions, true),
+            oldOptions.map(options -> new Build(variations(options), false)),
+            new Build(variations(newOptions), true),
             maxRuns,
             progress);
     runner.run(experiment);
     return experiment.rates;
+  }
+
+  private IntFunction<Candidate> variations(GivenOptions build) {
+    return number -> nearbyRuns.candidate(build, number);
   }
 
   /**
@@ -151,18 +169,18 @@ public final class Confirmation {
 
   /** The old or the new build, as a source of variations of the failing run. */
   private final class Build implements Variation {
-    private final GivenOptions options;
+    private final IntFunction<Candidate> candidates;
     private final boolean isNewBuild;
     private int finishedRuns;
 
-    Build(GivenOptions options, boolean isNewBuild) {
-      this.options = options;
+    Build(IntFunction<Candidate> candidates, boolean isNewBuild) {
+      this.candidates = candidates;
       this.isNewBuild = isNewBuild;
     }
 
     @Override
     public Candidate run(int number) {
-      Candidate candidate = nearbyRuns.candidate(options, number);
+      Candidate candidate = candidates.apply(number);
       return isNewBuild
           ? evidence.retargetFailpoints(
               candidate, nearbyRuns.scenario().seed().fork("sites " + number).random())
@@ -174,6 +192,7 @@ public final class Confirmation {
   private final class AlternatingBuilds implements Experiment<Build> {
     private final Optional<Build> oldBuild;
     private final Build newBuild;
+    private final Build retest = new Build(knownFailures::candidate, true);
     private final int maxRuns;
     private final Consumer<FailureRates> progress;
     private final long startNanos = System.nanoTime();
@@ -219,8 +238,13 @@ public final class Confirmation {
               ? Math.min(maxRuns, RUNS_IF_REFUTED)
               : maxRuns;
 
-      return Stream.concat(Stream.of(newBuild), oldBuild.stream())
-          .filter(build -> needsRuns(build) || deservesExtraRuns(build, limit))
+      boolean needsRetest =
+          !rates.isRefuted() && runs.applyAsInt(retest) < knownFailures.runs(hasThoroughTime());
+
+      return Stream.concat(
+              Stream.of(retest).filter(unused -> needsRetest),
+              Stream.concat(Stream.of(newBuild), oldBuild.stream())
+                  .filter(build -> needsRuns(build) || deservesExtraRuns(build, limit)))
           .filter(build -> runs.applyAsInt(build) < limit)
           .min(Comparator.comparingInt(runs));
     }
@@ -233,13 +257,26 @@ public final class Confirmation {
 
     /** Extra runs of the old build wait until the new one has had those that it needs. */
     private boolean deservesExtraRuns(Build build, int limit) {
-      return System.nanoTime() - startNanos < THOROUGH_TIME.toNanos()
+      return hasThoroughTime()
           && (build.isNewBuild || newBuild.finishedRuns >= limit || !rates.needsNewRuns())
           && rates.benefitsFromRuns(build.isNewBuild);
     }
 
+    private boolean hasThoroughTime() {
+      return System.nanoTime() - startNanos < THOROUGH_TIME.toNanos();
+    }
+
+    /** The old build makes no retests, so only the finding itself can be blamed on the new one. */
+    private boolean counts(Build build, RunOutcome outcome) {
+      return build != retest
+          || FindingKind.allIn(outcome.results()).stream().anyMatch(finding::resembles);
+    }
+
     @Override
     public boolean shouldRetain(Build build, RunOutcome outcome) {
+      if (!counts(build, outcome)) {
+        return false;
+      }
       if (outcome.verdict() instanceof Verdict.Unknown) {
         return build.isNewBuild
             && rates.obstacle().isEmpty()
@@ -259,7 +296,10 @@ public final class Confirmation {
           examples.add(outcome);
         }
       }
-      evidence.add(outcome, build.isNewBuild);
+      if (counts(build, outcome)) {
+        evidence.add(outcome, build.isNewBuild);
+        hasKnownFailureRecurred |= build == retest;
+      }
       updateRatesAndReportProgress(build);
     }
 

@@ -122,9 +122,7 @@ public final class FindingShrinker {
     for (String warning : warnings(smallest)) {
       report = report.withWarning(WARNING_SOURCE, warning);
     }
-    if (matcher.caveats(smallest.violation()).isEmpty()) {
-      original.markAsOriginOf(report.directory());
-    }
+    original.markAsOriginOf(report.directory(), matcher.caveats(smallest.violation()).isEmpty());
     return MinimizedFinding.of(report, stored.story());
   }
 

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** The finding of a stored run, with the configuration needed to run it again. */
 public record StoredFinding(RunReport report, Candidate candidate) {
   private static final String ORIGIN_FILE = "minimized-from.txt";
+  private static final String MAY_DIFFER = "may be a different bug";
 
   /**
    * Reads the finding of the run in {@code directory}.
@@ -56,28 +57,60 @@ public record StoredFinding(RunReport report, Candidate candidate) {
     return new StoredFinding(report, new Candidate(options.with(FaultSettings.PLAN, ""), plan));
   }
 
-  /** Records that {@code minimized} is a smaller run with the same bug. */
-  void markAsOriginOf(RunDirectory minimized) throws IOException {
-    Files.writeString(minimized.path().resolve(ORIGIN_FILE), originLine());
+  /**
+   * Records that {@code minimized} was derived from this run. The file's first line identifies this
+   * run, and the second is its path relative to {@code minimized}. A third line means that the two
+   * may show different bugs.
+   */
+  void markAsOriginOf(RunDirectory minimized, boolean isSameBug) throws IOException {
+    String path = minimized.path().toRealPath().relativize(realPath()).toString();
+    Files.write(
+        minimized.path().resolve(ORIGIN_FILE),
+        isSameBug ? List.of(identity(), path) : List.of(identity(), path, MAY_DIFFER));
   }
 
-  /** Returns the newest run in {@code runsDirectory} that was minimized from this one. */
+  /**
+   * Returns the newest run that was minimized from this one and shows the same bug, in {@code
+   * runsDirectory} or else next to this one.
+   */
   public Optional<Path> findMinimized(Path runsDirectory) throws IOException {
-    List<Path> runs =
-        Files.isDirectory(runsDirectory) ? MoreFiles.listFiles(runsDirectory) : List.of();
-    for (Path run : runs.stream().sorted(Comparator.reverseOrder()).toList()) {
-      Path origin = run.resolve(ORIGIN_FILE);
-      if (!Files.isSymbolicLink(run)
-          && Files.isRegularFile(origin)
-          && Files.readString(origin).equals(originLine())) {
-        return Optional.of(run);
+    for (Path parent : List.of(runsDirectory, realPath().resolveSibling(""))) {
+      List<Path> runs = Files.isDirectory(parent) ? MoreFiles.listFiles(parent) : List.of();
+      for (Path run : runs.stream().sorted(Comparator.reverseOrder()).toList()) {
+        List<String> lines = originLines(run);
+        if (!Files.isSymbolicLink(run)
+            && lines.contains(identity())
+            && !lines.contains(MAY_DIFFER)) {
+          return Optional.of(run);
+        }
       }
     }
     return Optional.empty();
   }
 
-  private String originLine() {
-    return report.directory().path().getFileName() + " " + scenario().seed() + "\n";
+  /** Returns where the run was that this one was minimized from. It may have been deleted. */
+  public Optional<Path> origin() throws IOException {
+    List<String> lines = originLines(realPath());
+    if (lines.isEmpty()) {
+      return Optional.empty();
+    }
+    // Older files have no path.
+    String path =
+        lines.size() > 1 ? lines.get(1) : "../" + lines.getFirst().replaceFirst(" \\S*$", "");
+    return Optional.of(realPath().resolve(path).normalize());
+  }
+
+  private static List<String> originLines(Path run) throws IOException {
+    Path file = run.resolve(ORIGIN_FILE);
+    return Files.isRegularFile(file) ? Files.readAllLines(file) : List.of();
+  }
+
+  private String identity() {
+    return report.directory().path().getFileName() + " " + scenario().seed();
+  }
+
+  private Path realPath() throws IOException {
+    return report.directory().path().toRealPath();
   }
 
   /** Returns the scenario of the run. */

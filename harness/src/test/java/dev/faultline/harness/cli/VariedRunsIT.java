@@ -112,8 +112,10 @@ class VariedRunsIT {
   @MethodSource("fixSeeds")
   void aChangeThatOnlyRaisesALimitIsNoFix(int seed) throws Exception {
     RandomGenerator random = new SplittableRandom(seed);
-    compile("kv -DMAX_REQUESTS=" + random.nextInt(15, 30));
-    compile("changed -DMAX_REQUESTS=" + random.nextInt(150, 200));
+    // Without a message, the minimized run's crash may be another bug.
+    String limit = (seed % 8 < 4 ? "-DPANICS " : "") + "-DMAX_REQUESTS=";
+    compile("kv " + limit + random.nextInt(15, 30));
+    compile("changed " + limit + random.nextInt(150, 200));
     faultline(
         1,
         "run --system=kv.yaml --cluster=simulated --without=power-loss --recovery=1s --duration=10s",
