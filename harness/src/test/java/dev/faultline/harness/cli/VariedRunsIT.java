@@ -1,5 +1,6 @@
 package dev.faultline.harness.cli;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -122,7 +123,11 @@ class VariedRunsIT {
         "--seed=" + seed);
     Path original = latest().path();
     shrink(10);
-    Path named = seed % 2 == 0 ? original : latest().path();
+    Path named = original;
+    if (seed % 2 == 1) { // Only the minimized run is kept, as in a ticket.
+      named = Files.move(latest().path(), directory.resolve("ticket"));
+      MoreFiles.deleteRecursively(original);
+    }
     String out = seed % 4 < 2 ? "--out=elsewhere" : "--out=results/runs";
 
     JsonNode result = faultline(1, "confirm --program=./changed --runs=20", out, named.toString());
@@ -134,6 +139,23 @@ class VariedRunsIT {
   static IntStream fixSeeds() {
     return IntStream.iterate(Integer.getInteger("fixes.seed", 1), seed -> seed + 1)
         .limit(Integer.getInteger("fixes.count", 1));
+  }
+
+  @Test
+  @Tag("scheduled")
+  void aRunThatWasMinimizedWithAnotherBuildDoesNotReplaceItsOriginal() throws Exception {
+    compile("kv -DPANICS -DMAX_REQUESTS=20");
+    faultline(1, "run --system=kv.yaml --cluster=simulated --without=power-loss --seed=1");
+    Path original = latest().path();
+    Files.move(directory.resolve("kv"), directory.resolve("before"));
+    compile("kv -DPANICS -DMAX_REQUESTS=25");
+    shrink(10);
+    Files.move(directory.resolve("before"), directory.resolve("kv"), REPLACE_EXISTING);
+    compile("changed");
+
+    JsonNode result = faultline(2, "confirm --program=./changed --runs=2", original.toString());
+
+    assertThat(result.at("/oldBuild/failed").asInt()).isEqualTo(2);
   }
 
   @Test
