@@ -30,16 +30,12 @@ import dev.faultline.results.RunDirectory;
 import dev.faultline.results.text.ResultScreen;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -166,11 +162,9 @@ final class ConfirmCommand extends FaultlineCommand {
     StoredFinding finding =
         StoredFinding.read(run.toString().equals(RunDirectory.LATEST) ? out.resolve(run) : run);
     RunOutput output = new RunOutput(err());
-    Optional<Path> origin = finding.origin();
     Optional<Path> minimized = finding.findMinimized(out);
     if (minimized.isPresent()) {
       output.note("using the minimized run " + ShellCommand.portablePath(minimized.get()));
-      origin = Optional.of(finding.report().directory().path());
       finding = StoredFinding.read(minimized.get());
     }
     RunDirectory originalRun = finding.report().directory();
@@ -181,8 +175,10 @@ final class ConfirmCommand extends FaultlineCommand {
       StoredScenario.requireSystemFile(finding.candidate().options());
     }
     GivenOptions recorded = finding.candidate().options();
-    Map<ScenarioKey<?>, String> changes = changes(finding, lackedSystemFile);
-    GivenOptions newOptions = newOptions(finding, lackedSystemFile);
+    Map<ScenarioKey<?>, String> changes = changes(finding.scenario(), lackedSystemFile);
+    Candidate replay = withNewBuild(finding.candidate(), lackedSystemFile);
+    Optional<Candidate> unminimized =
+        finding.unminimized().map(original -> withNewBuild(original, lackedSystemFile));
 
     NearbyRuns nearby = new NearbyRuns(finding.scenario(), finding.candidate().plan());
 
@@ -201,11 +197,12 @@ final class ConfirmCommand extends FaultlineCommand {
     Confirmation confirmation =
         new Confirmation(kind, nearby, Optional.of(out), workers, stopSignal);
     confirmation.addOriginal(finding.outcome());
-    confirmation.alsoRun(knownFailures(finding, origin, lackedSystemFile, output));
+    confirmation.alsoRun(KnownFailures.of(replay, unminimized));
     try (GracefulExit unused = new GracefulExit(() -> stopSignal.complete(true));
         workers) {
       FailureRates rates =
-          confirmation.compare(oldOptions, newOptions, runs, soFar -> showProgress(soFar, output));
+          confirmation.compare(
+              oldOptions, replay.options(), runs, soFar -> showProgress(soFar, output));
       confirmation
           .movedFailpoints()
           .forEach((id, sites) ->
@@ -216,7 +213,7 @@ final class ConfirmCommand extends FaultlineCommand {
                           sites.stream()
                               .map(SitePattern::toString)
                               .collect(Collectors.joining(" and ")))));
-      if (confirmation.hasKnownFailureRecurred() && origin.isPresent()) {
+      if (confirmation.hasKnownFailureRecurred() && unminimized.isPresent()) {
         output.note("the new build failed in a replay, or in the scenario before it was minimized");
       }
       Optional<RunDirectory> failure = confirmation.storeFailure(rates).map(RunReport::directory);
@@ -231,52 +228,16 @@ final class ConfirmCommand extends FaultlineCommand {
     }
   }
 
-  /**
-   * Returns {@code finding} and the runs that it was minimized from, the last of which is {@code
-   * parent}, for the new build.
-   */
-  private KnownFailures knownFailures(
-      StoredFinding finding, Optional<Path> parent, boolean lackedSystemFile, RunOutput output)
-      throws IOException {
-    List<StoredFinding> largestFirst = new ArrayList<>(List.of(finding));
-    Set<Path> visited = new HashSet<>();
-    for (Optional<Path> origin = parent;
-        origin.isPresent() && visited.add(origin.get());
-        origin = largestFirst.getFirst().origin()) {
-      if (!Files.isDirectory(origin.get())) {
-        output.note(
-            "the run was minimized from %s, which no longer exists and is not tested"
-                .formatted(ShellCommand.portablePath(origin.get())));
-        break;
-      }
-      largestFirst.addFirst(StoredFinding.read(origin.get(), lackedSystemFile ? system : null));
-    }
-    StoredFinding original = largestFirst.getFirst();
-    return new KnownFailures(
-        largestFirst.stream()
-            .filter(StoredFinding::isSimulated)
-            .map(each -> new Candidate(newOptions(each, lackedSystemFile), each.candidate().plan()))
-            .toList(),
-        largestFirst.size() == 1
-            ? Optional.empty()
-            : Optional.of(
-                new KnownFailures.Unminimized(
-                    new NearbyRuns(original.scenario(), original.candidate().plan()),
-                    newOptions(original, lackedSystemFile))));
-  }
-
   /** The old build keeps the recorded images, even if their tags now name the new ones. */
-  private GivenOptions newOptions(StoredFinding finding, boolean lackedSystemFile) {
-    return finding
-        .candidate()
-        .options()
-        .withNewSystemCache()
-        .overlaidWith(GivenOptions.ofOptions(changes(finding, lackedSystemFile)));
+  private Candidate withNewBuild(Candidate failure, boolean lackedSystemFile) {
+    GivenOptions changes = GivenOptions.ofOptions(changes(failure.scenario(), lackedSystemFile));
+    return new Candidate(
+        failure.options().withNewSystemCache().overlaidWith(changes), failure.plan());
   }
 
-  private Map<ScenarioKey<?>, String> changes(StoredFinding finding, boolean lackedSystemFile) {
-    return finding.scenario().upgrade().target().isPresent()
-        ? changesOfUpgrade(finding.scenario(), lackedSystemFile)
+  private Map<ScenarioKey<?>, String> changes(Scenario scenario, boolean lackedSystemFile) {
+    return scenario.upgrade().target().isPresent()
+        ? changesOfUpgrade(scenario, lackedSystemFile)
         : changes();
   }
 

@@ -8,6 +8,7 @@ import dev.faultline.harness.run.replay.Divergence;
 import dev.faultline.harness.run.replay.ReplayCheck;
 import dev.faultline.harness.run.report.Reanalysis;
 import dev.faultline.harness.run.report.RunReport;
+import dev.faultline.harness.run.setup.ProgramChecksums;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -29,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 /** The finding of a stored run, with the configuration needed to run it again. */
 public record StoredFinding(RunReport report, Candidate candidate) {
   private static final String ORIGIN_FILE = "minimized-from.txt";
-  private static final String MAY_DIFFER = "may be a different bug";
 
   /**
    * Reads the finding of the run in {@code directory}.
@@ -57,30 +57,29 @@ public record StoredFinding(RunReport report, Candidate candidate) {
     return new StoredFinding(report, new Candidate(options.with(FaultSettings.PLAN, ""), plan));
   }
 
-  /**
-   * Records that {@code minimized} was derived from this run. The file's first line identifies this
-   * run, and the second is its path relative to {@code minimized}. A third line means that the two
-   * may show different bugs.
-   */
+  /** Records that {@code minimized} is a smaller version of this run, perhaps with another bug. */
   void markAsOriginOf(RunDirectory minimized, boolean isSameBug) throws IOException {
-    String path = minimized.path().toRealPath().relativize(realPath()).toString();
-    Files.write(
-        minimized.path().resolve(ORIGIN_FILE),
-        isSameBug ? List.of(identity(), path) : List.of(identity(), path, MAY_DIFFER));
+    UnminimizedRun.write(unminimized().orElse(candidate), minimized);
+    if (isSameBug) {
+      Files.writeString(minimized.path().resolve(ORIGIN_FILE), originLine());
+    }
+  }
+
+  /** Returns this run as it was before any minimization; empty if it was not minimized. */
+  public Optional<Candidate> unminimized() throws IOException {
+    return UnminimizedRun.read(report.directory(), candidate.options());
   }
 
   /**
-   * Returns the newest run that was minimized from this one and shows the same bug, in {@code
-   * runsDirectory} or else next to this one.
+   * Returns the newest run that was minimized from this one, with the same bug and programs. It is
+   * in {@code runsDirectory}, or else next to this one.
    */
   public Optional<Path> findMinimized(Path runsDirectory) throws IOException {
-    for (Path parent : List.of(runsDirectory, realPath().resolveSibling(""))) {
+    Path ownParent = report.directory().path().toRealPath().resolveSibling("");
+    for (Path parent : List.of(runsDirectory, ownParent)) {
       List<Path> runs = Files.isDirectory(parent) ? MoreFiles.listFiles(parent) : List.of();
       for (Path run : runs.stream().sorted(Comparator.reverseOrder()).toList()) {
-        List<String> lines = originLines(run);
-        if (!Files.isSymbolicLink(run)
-            && lines.contains(identity())
-            && !lines.contains(MAY_DIFFER)) {
+        if (!Files.isSymbolicLink(run) && isOriginOf(new RunDirectory(run))) {
           return Optional.of(run);
         }
       }
@@ -88,29 +87,18 @@ public record StoredFinding(RunReport report, Candidate candidate) {
     return Optional.empty();
   }
 
-  /** Returns where the run was that this one was minimized from. It may have been deleted. */
-  public Optional<Path> origin() throws IOException {
-    List<String> lines = originLines(realPath());
-    if (lines.isEmpty()) {
-      return Optional.empty();
-    }
-    // Older files have no path.
-    String path =
-        lines.size() > 1 ? lines.get(1) : "../" + lines.getFirst().replaceFirst(" \\S*$", "");
-    return Optional.of(realPath().resolve(path).normalize());
+  private boolean isOriginOf(RunDirectory run) throws IOException {
+    Path origin = run.path().resolve(ORIGIN_FILE);
+    return Files.isRegularFile(origin)
+        && Files.readString(origin).equals(originLine())
+        && UnminimizedRun.isIn(run)
+        && ProgramChecksums.read(run)
+            .missingFrom(ProgramChecksums.read(report.directory()))
+            .isEmpty();
   }
 
-  private static List<String> originLines(Path run) throws IOException {
-    Path file = run.resolve(ORIGIN_FILE);
-    return Files.isRegularFile(file) ? Files.readAllLines(file) : List.of();
-  }
-
-  private String identity() {
-    return report.directory().path().getFileName() + " " + scenario().seed();
-  }
-
-  private Path realPath() throws IOException {
-    return report.directory().path().toRealPath();
+  private String originLine() {
+    return report.directory().path().getFileName() + " " + scenario().seed() + "\n";
   }
 
   /** Returns the scenario of the run. */
