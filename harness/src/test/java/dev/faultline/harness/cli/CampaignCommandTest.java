@@ -202,6 +202,7 @@ class CampaignCommandTest {
   }
 
   @Test
+  @Tag("nightly")
   void aKnownBugIsSwitchedOnWhereItIsKnownAndTheOtherPlacesAreNamed() throws IOException {
     Files.writeString(
         file,

@@ -61,6 +61,7 @@ class LauncherTest {
   }
 
   @Test
+  @Tag("nightly")
   void aLinkToALinkFindsTheInstallation() throws Exception {
     Path far = Files.createSymbolicLink(directory.resolve("far"), launcher);
     Path near = Files.createSymbolicLink(directory.resolve("near"), directory.relativize(far));

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -226,6 +227,7 @@ class MainTest {
         "run --cluster dokcer",
         "run --cluster docker --faults slow --links packets"
       })
+  @Tag("nightly")
   void invalidComparisonsAndRunsAreRefused(String line) {
     Ran ran = run(line.split(" "));
     assertThat(ran.status()).as(ran.err()).isEqualTo(254);

@@ -106,6 +106,7 @@ class PluginTest {
   }
 
   @Test
+  @Tag("nightly")
   void aLeaderFaultIsRefusedIfNodesReportNoLeader() throws IOException {
     Path jar = plugin("Silent", PluginFixture.SILENT_DRIVER, false);
     Path system =

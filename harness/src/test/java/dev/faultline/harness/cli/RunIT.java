@@ -28,6 +28,7 @@ class RunIT {
   @TempDir Path directory;
 
   @Test
+  @Tag("nightly")
   void theBundledServerKeepsItsPromisesUnderFaults() throws IOException {
     Ran ran = runUntilKnown("--nodes", "3", "--duration", "12s", "--every", "3s", "--for", "2s");
     assertThat(ran.out()).as(ran.err()).startsWith("VALID");

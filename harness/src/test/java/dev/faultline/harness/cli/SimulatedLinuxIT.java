@@ -84,6 +84,7 @@ class SimulatedLinuxIT {
   }
 
   @Test
+  @Tag("nightly")
   void aViolationNamesWhatTheSimulatorIgnored() throws IOException {
     String warning = "the simulator ignored SO_KEEPALIVE";
 

@@ -80,6 +80,7 @@ class LockWorkloadsTest {
   }
 
   @Test
+  @Tag("nightly")
   void doNotHoldForThoseWhoSleepAndGoOn() throws Exception {
     HuntedRun last = hunt("lock", Map.of("sleepers", "20"), 10).getLast();
 

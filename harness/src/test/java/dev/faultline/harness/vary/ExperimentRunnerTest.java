@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -54,6 +55,7 @@ class ExperimentRunnerTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
+  @Tag("nightly")
   void runsInAdvanceDoNotChangeAnExperiment(int count) throws Exception {
     Adaptive experiment = new Adaptive();
     try (Workers workers =
