@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.cli.CommandLineFixture.Ran;
 import dev.faultline.results.RunDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,5 +100,19 @@ class ConfirmCommandTest {
     Ran ran = run("confirm", original.toString(), "--deviation=", "--runs=1", "--out=" + directory);
     assertThat(ran.err()).containsIgnoringWhitespaces("using the minimized run");
     assertThat(ran.out()).containsIgnoringWhitespaces(minimized.getFileName() + "/report.html");
+  }
+
+  @Tag("nightly")
+  @Tag("scheduled")
+  @Test
+  void aMinimizedRunWithoutItsOriginalConfirmsNoFixEvenIfItIsMinimizedAgain() throws IOException {
+    assertThat(run("shrink", "latest", "--out=" + directory).status()).isEqualTo(1);
+    Files.delete(latest().resolve("unminimized.json"));
+    assertThat(run("shrink", "latest", "--out=" + directory).status()).isEqualTo(1);
+
+    Ran weak = confirm("--deviation=");
+
+    assertThat(weak.out()).containsIgnoringWhitespaces("name the original run");
+    assertThat(weak.status()).isEqualTo(2);
   }
 }

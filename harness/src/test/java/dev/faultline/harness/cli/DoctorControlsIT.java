@@ -7,16 +7,17 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DoctorControlsIT {
 
   @TempDir Path out;
 
+  /** With seed 30, a disk fault would stop the only node before the second control can kill it. */
   @Tag("nightly")
   @ParameterizedTest
-  @ValueSource(strings = {"process", "simulated"})
-  void theBundledServerPassesBothControls(String cluster) {
+  @CsvSource({"process, 1", "simulated, 30"})
+  void theBundledServerPassesBothControls(String cluster, String seed) {
     Ran ran =
         CommandLineFixture.run(
             "doctor",
@@ -26,6 +27,8 @@ class DoctorControlsIT {
             cluster,
             "--nodes",
             "1",
+            "--seed",
+            seed,
             "--out",
             out.toString());
 

@@ -107,7 +107,8 @@ class VariedRunsIT {
 
   /**
    * The server aborts at its Nth request. A higher N spares a minimized run, which ends soon after
-   * the crash, but not the original one. The seed chooses both limits, and how the run is named.
+   * the crash, but not the original one. The seed chooses both limits, how the run is named, and
+   * whether it was minimized by a version that did not store the original scenario.
    */
   @ParameterizedTest
   @MethodSource("fixSeeds")
@@ -123,6 +124,10 @@ class VariedRunsIT {
         "--seed=" + seed);
     Path original = latest().path();
     shrink(10);
+    boolean lacksOriginal = seed % 3 == 0;
+    if (lacksOriginal) {
+      Files.delete(latest().path().resolve("unminimized.json"));
+    }
     Path named = original;
     if (seed % 2 == 1) { // Only the minimized run is kept, as in a ticket.
       named = Files.move(latest().path(), directory.resolve("ticket"));
@@ -130,8 +135,15 @@ class VariedRunsIT {
     }
     String out = seed % 4 < 2 ? "--out=elsewhere" : "--out=results/runs";
 
-    JsonNode result = faultline(1, "confirm --program=./changed --runs=20", out, named.toString());
+    Finished confirmation =
+        execute(command("confirm --program=./changed --runs=20", out, named.toString()));
 
+    // How far the search got in its time decides whether the minimized run alone still fails.
+    if (lacksOriginal && !named.equals(original) && confirmation.status() != 1) {
+      assertThat(confirmation.assertStatus(2).out()).contains("name the original run");
+      return;
+    }
+    JsonNode result = confirmation.assertStatus(1).json();
     assertThat(result.get("reason").asString()).startsWith("Not fixed");
     faultline(1, "run", "--file=" + result.get("failure").asString() + "/scenario.yaml");
   }
