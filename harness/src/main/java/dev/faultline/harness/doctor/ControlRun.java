@@ -1,9 +1,15 @@
 package dev.faultline.harness.doctor;
 
+import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.harness.simulation.SimulatorFault;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
 
 /** A short run whose verdict is known in advance if the system under test is set up correctly. */
 public enum ControlRun {
@@ -37,10 +43,25 @@ public enum ControlRun {
     return switch (this) {
       case NO_FAULTS -> withoutFaults.with(LoadSettings.DURATION, "5s");
       case DATA_LOSS ->
-          withoutFaults
+          withoutFaultsThatStopNodes(withoutFaults)
               .with(LoadSettings.DURATION, "7s")
               .with(FaultSettings.PLAN, KILL_ALL_PLAN_JSON)
               .with(FaultSettings.WIPE_ON_RESTART, "true");
     };
+  }
+
+  /** A node that a simulator fault has stopped could not be killed, and would keep its data. */
+  private static GivenOptions withoutFaultsThatStopNodes(GivenOptions given) {
+    if (Scenario.resolve(given).cluster().kind() != ClusterKind.SIMULATED) {
+      return given;
+    }
+    Set<SimulatorFault> disabled =
+        EnumSet.of(
+            SimulatorFault.POWER_LOSS,
+            SimulatorFault.CRASH_AFTER_WRITE,
+            SimulatorFault.TARGETED_FAULTS,
+            SimulatorFault.DISK_ERRORS);
+    disabled.addAll(given.value(SimulatorFaultOptions.WITHOUT));
+    return given.withValue(SimulatorFaultOptions.WITHOUT, List.copyOf(disabled));
   }
 }
