@@ -176,9 +176,12 @@ final class ConfirmCommand extends FaultlineCommand {
     }
     GivenOptions recorded = finding.candidate().options();
     Map<ScenarioKey<?>, String> changes = changes(finding.scenario(), lackedSystemFile);
-    Candidate replay = withNewBuild(finding.candidate(), lackedSystemFile);
+    Candidate replay = withNewBuild(finding.candidate(), changes);
     Optional<Candidate> unminimized =
-        finding.unminimized().map(original -> withNewBuild(original, lackedSystemFile));
+        finding
+            .unminimized()
+            .map(
+                original -> withNewBuild(original, changes(original.scenario(), lackedSystemFile)));
 
     NearbyRuns nearby = new NearbyRuns(finding.scenario(), finding.candidate().plan());
 
@@ -203,6 +206,11 @@ final class ConfirmCommand extends FaultlineCommand {
       FailureRates rates =
           confirmation.compare(
               oldOptions, replay.options(), runs, soFar -> showProgress(soFar, output));
+      if (finding.lacksOriginal()) {
+        rates =
+            rates.unconfirmedBecause(
+                "only the minimized scenario was tested, because an earlier version did not store its original; name the original run");
+      }
       confirmation
           .movedFailpoints()
           .forEach((id, sites) ->
@@ -229,10 +237,10 @@ final class ConfirmCommand extends FaultlineCommand {
   }
 
   /** The old build keeps the recorded images, even if their tags now name the new ones. */
-  private Candidate withNewBuild(Candidate failure, boolean lackedSystemFile) {
-    GivenOptions changes = GivenOptions.ofOptions(changes(failure.scenario(), lackedSystemFile));
+  private static Candidate withNewBuild(Candidate failure, Map<ScenarioKey<?>, String> changes) {
     return new Candidate(
-        failure.options().withNewSystemCache().overlaidWith(changes), failure.plan());
+        failure.options().withNewSystemCache().overlaidWith(GivenOptions.ofOptions(changes)),
+        failure.plan());
   }
 
   private Map<ScenarioKey<?>, String> changes(Scenario scenario, boolean lackedSystemFile) {

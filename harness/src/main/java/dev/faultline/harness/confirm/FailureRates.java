@@ -128,6 +128,19 @@ public record FailureRates(
     return weakEvidenceReason().isPresent() ? ExitCode.UNKNOWN : ExitCode.VALID;
   }
 
+  /** Returns a copy that cannot confirm the fix, for the given {@link #obstacle} if it would. */
+  public FailureRates unconfirmedBecause(String reason) {
+    return exitCode() == ExitCode.VALID
+        ? new FailureRates(
+            oldBuild,
+            runsToFifthFailure,
+            newBuild,
+            passesBySite,
+            inconclusiveReasons,
+            Optional.of(reason))
+        : this;
+  }
+
   /**
    * Returns whether the old build's failures may only have turned into other runs that do not pass.
    * That is so if these have become significantly more frequent, by at least half the failure rate.

@@ -1,9 +1,9 @@
 package dev.faultline.harness.confirm;
 
-import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.vary.Candidate;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /**
@@ -21,11 +21,16 @@ public final class KnownFailures {
   private static final int THOROUGH_RUNS = 20;
 
   private final List<Candidate> replays;
-  private final Optional<Candidate> unminimized;
+  private final Optional<IntFunction<Candidate>> variationsOfOriginal;
 
   private KnownFailures(List<Candidate> replays, Optional<Candidate> unminimized) {
     this.replays = replays;
-    this.unminimized = unminimized;
+    this.variationsOfOriginal = unminimized.map(KnownFailures::variationsOf);
+  }
+
+  private static IntFunction<Candidate> variationsOf(Candidate run) {
+    NearbyRuns nearby = new NearbyRuns(run.scenario(), run.plan());
+    return number -> nearby.candidate(run.options(), number);
   }
 
   /**
@@ -36,14 +41,14 @@ public final class KnownFailures {
   public static KnownFailures of(Candidate failure, Optional<Candidate> unminimized) {
     return new KnownFailures(
         Stream.concat(unminimized.stream(), Stream.of(failure))
-            .filter(run -> run.scenario().cluster().kind() == ClusterKind.SIMULATED)
+            .filter(Candidate::isSimulated)
             .toList(),
         unminimized);
   }
 
   /** Returns how many runs to make; more if there is time to be thorough. */
   int runs(boolean isThorough) {
-    if (unminimized.isEmpty()) {
+    if (variationsOfOriginal.isEmpty()) {
       return replays.size();
     }
     return isThorough ? THOROUGH_RUNS : REQUIRED_RUNS;
@@ -53,8 +58,6 @@ public final class KnownFailures {
     if (number < replays.size()) {
       return replays.get(number);
     }
-    Candidate original = unminimized.orElseThrow();
-    return new NearbyRuns(original.scenario(), original.plan())
-        .candidate(original.options(), number);
+    return variationsOfOriginal.orElseThrow().apply(number);
   }
 }

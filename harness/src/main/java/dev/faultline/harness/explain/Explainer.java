@@ -129,7 +129,7 @@ public final class Explainer {
     if (stored.isSimulated()) {
       stored.changedPrograms().ifPresent(notes::add);
     }
-    boolean isMinimized = Files.exists(stored.report().directory().story());
+    boolean isMinimized = stored.isMinimized();
     boolean isSlow =
         Damage.of(stored.matcher().original()).isPresent()
             && Duration.ofNanos(stored.report().summary().durationNanos())

@@ -3,7 +3,6 @@ package dev.faultline.harness.shrink;
 import com.google.common.io.MoreFiles;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.run.replay.Divergence;
 import dev.faultline.harness.run.replay.ReplayCheck;
 import dev.faultline.harness.run.report.Reanalysis;
@@ -59,15 +58,30 @@ public record StoredFinding(RunReport report, Candidate candidate) {
 
   /** Records that {@code minimized} is a smaller version of this run, perhaps with another bug. */
   void markAsOriginOf(RunDirectory minimized, boolean isSameBug) throws IOException {
-    UnminimizedRun.write(unminimized().orElse(candidate), minimized);
+    if (!lacksOriginal()) {
+      UnminimizedRun.write(unminimized().orElse(candidate), minimized);
+    }
     if (isSameBug) {
       Files.writeString(minimized.path().resolve(ORIGIN_FILE), originLine());
     }
   }
 
-  /** Returns this run as it was before any minimization; empty if it was not minimized. */
+  /**
+   * Returns this run as it was before any minimization; empty if it was not minimized, or {@link
+   * #lacksOriginal}.
+   */
   public Optional<Candidate> unminimized() throws IOException {
     return UnminimizedRun.read(report.directory(), candidate.options());
+  }
+
+  /** Returns whether this run is the result of {@code shrink}. */
+  public boolean isMinimized() {
+    return Files.exists(report.directory().story());
+  }
+
+  /** Returns whether this run was minimized by a release that did not store the original. */
+  public boolean lacksOriginal() {
+    return isMinimized() && !UnminimizedRun.isIn(report.directory());
   }
 
   /**
@@ -107,7 +121,7 @@ public record StoredFinding(RunReport report, Candidate candidate) {
   }
 
   public boolean isSimulated() {
-    return scenario().cluster().kind() == ClusterKind.SIMULATED;
+    return candidate.isSimulated();
   }
 
   /** Returns a sentence that names the programs that have changed since the run, if any have. */

@@ -89,8 +89,7 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
   /** Returns a copy that ends after {@code duration}, without the steps that are due later. */
   public Candidate shortenedTo(Duration duration) {
     List<String> late = plan.stepsDueAfter(duration);
-    boolean isSimulated = scenario().cluster().kind() == ClusterKind.SIMULATED;
-    return (isSimulated ? withoutStepsInSameSetup(late) : withoutSteps(late))
+    return (isSimulated() ? withoutStepsInSameSetup(late) : withoutSteps(late))
         .with(LoadSettings.DURATION, duration);
   }
 
@@ -151,6 +150,10 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
     arguments.addAll(
         List.of("--" + FaultSettings.PLAN.word(), new PlanJson().writeSingleLine(plan)));
     return List.of(ShellCommand.of(arguments));
+  }
+
+  public boolean isSimulated() {
+    return scenario().cluster().kind() == ClusterKind.SIMULATED;
   }
 
   /** Returns the resolved scenario. Its plan option may differ from this candidate's plan. */
