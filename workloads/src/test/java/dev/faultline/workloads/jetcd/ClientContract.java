@@ -208,7 +208,11 @@ abstract class ClientContract {
 
     OperationError error = unknown(invoke(client, WRITE));
 
-    assertThat(error.code()).isEqualTo("timeout");
+    // The server knows the deadline too, and its timer may expire first.
+    assertThat(error)
+        .satisfiesAnyOf(
+            byClient -> assertThat(byClient.code()).isEqualTo("timeout"),
+            byServer -> assertThat(byServer.message()).endsWith("the server reset the stream: 8"));
     assertThat(server.received()).hasSize(before + 1);
   }
 
