@@ -148,6 +148,53 @@ class VariedRunsIT {
     faultline(1, "run", "--file=" + result.get("failure").asString() + "/scenario.yaml");
   }
 
+  /**
+   * Each partial fix still loses writes, but not at the call or the time of the original fault. The
+   * seed chooses the bug, the fault, and the partial fix; log.c says which builds are correct.
+   */
+  @ParameterizedTest
+  @MethodSource("fixSeeds")
+  void aChangeThatOnlyMovesTheBugIsNoFix(int seed) throws Exception {
+    record Case(String bug, String fault, String partialFix, String fix) {}
+    RandomGenerator random = new SplittableRandom(seed);
+    String failpoint = "--failpoint=%s call " + random.nextInt(2, 9) + " for 10ms then check";
+    String powerLoss = failpoint.formatted("power-loss after write leaving old-data");
+    String timedPowerLoss =
+        """
+        --plan={"version":1,"steps":[{"id":"f1","at":"1s","for":"100ms","fault":"disk:lost-writes","nodes":["n1"]}]}""";
+    String limit = "-DSYNCS_FIRST=" + random.nextInt(50, 100);
+    List<Case> cases =
+        List.of(
+            new Case("", powerLoss, limit, "-DSYNCS"),
+            new Case("", powerLoss, "-DSYNCS_LATE", "-DSYNCS"),
+            new Case("", powerLoss, "-DSKIPS_EVERY=" + random.nextInt(12, 20), "-DSYNCS"),
+            new Case("", timedPowerLoss, limit, "-DSYNCS"),
+            new Case(
+                "-DREWRITES",
+                failpoint.formatted("crash after resize"),
+                "-DRENAMES -DUNLINKS",
+                "-DRENAMES"));
+    Case chosen = cases.get(seed % cases.size());
+    Files.copy(
+        Path.of("src/test/resources/confirm/log.c"), directory.resolve("kv.c"), REPLACE_EXISTING);
+    compile("kv " + chosen.bug());
+    faultline(
+        1,
+        "run --system=kv.yaml --cluster=simulated --workload=write-once --recovery=1s",
+        "--without=power-loss,disk-errors,targeted-faults",
+        "--seed=" + seed,
+        chosen.fault());
+    String original = latest().path().toString();
+    compile("partial " + chosen.partialFix());
+    compile("fixed " + chosen.fix());
+
+    JsonNode result = faultline(1, "confirm --program=./partial --runs=40", original);
+
+    assertThat(result.get("reason").asString()).startsWith("Not fixed");
+    faultline(1, "run", "--file=" + result.get("failure").asString() + "/scenario.yaml");
+    faultline(0, "confirm --program=./fixed --runs=40", original);
+  }
+
   static IntStream fixSeeds() {
     return IntStream.iterate(Integer.getInteger("fixes.seed", 1), seed -> seed + 1)
         .limit(Integer.getInteger("fixes.count", 1));

@@ -1,0 +1,87 @@
+/*
+ * A key-value store with an append-only log, for the system file kv.yaml. It syncs the log
+ *   never                       by default, which loses writes in a power loss;
+ *   before it replies           with -DSYNCS, which is correct;
+ *   after it has replied        with -DSYNCS_LATE;
+ *   for its first N writes      with -DSYNCS_FIRST=N;
+ *   for all but every Nth write with -DSKIPS_EVERY=N.
+ * -DREWRITES truncates the log before it writes all records again, which loses them in a crash. -DRENAMES writes them to
+ * another file instead, which is correct unless -DUNLINKS removes the log before the rename.
+ */
+#include <arpa/inet.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+static struct record {
+  char key[32], value[32];
+} records[65536];
+static int count, writes, file, directory;
+
+static int syncs_before_reply(void) {
+#if defined SYNCS
+  return 1;
+#elif defined SYNCS_FIRST
+  return writes <= SYNCS_FIRST;
+#elif defined SKIPS_EVERY
+  return writes % SKIPS_EVERY != 0;
+#else
+  return 0;
+#endif
+}
+
+static void save(void) {
+#if defined REWRITES
+  ftruncate(file, 0);
+  write(file, records, count * sizeof *records);
+#elif defined RENAMES
+  close(file);
+  file = open("next", O_RDWR | O_CREAT | O_APPEND, 0600);
+  ftruncate(file, 0);
+  write(file, records, count * sizeof *records);
+#ifdef UNLINKS
+  unlink("log");
+#endif
+  rename("next", "log");
+#else
+  write(file, &records[count - 1], sizeof *records);
+#endif
+  writes++;
+  if (syncs_before_reply()) fsync(file);
+}
+
+int main(int unused, char **arguments) {
+  struct sockaddr_in address = {AF_INET, htons(atoi(arguments[1])), {htonl(INADDR_LOOPBACK)}};
+  int server = socket(AF_INET, SOCK_STREAM, 0), on = 1;
+  signal(SIGPIPE, SIG_IGN);
+  setsockopt(server, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+  if (chdir(arguments[2])) return 1;
+  directory = open(".", O_RDONLY);
+  file = open("log", O_RDWR | O_CREAT | O_APPEND, 0600);
+  while (read(file, &records[count], sizeof *records) == sizeof *records && *records[count].value) count++;
+  if (ftruncate(file, count * sizeof *records) || fsync(file) || fsync(directory)) return 1;
+  if (bind(server, (void *)&address, sizeof address) || listen(server, 64)) return 1;
+  for (;;) {
+    char request[1024] = "";
+    struct record next = {0};
+    const char *value = "";
+    int client = accept(server, NULL, NULL);
+    read(client, request, sizeof request - 1);
+    if (sscanf(request, "PUT /%31[a-z0-9]?%31s", next.key, next.value) == 2) {
+      records[count++] = next;
+      save();
+    } else if (sscanf(request, "GET /%31[a-z0-9]", next.key) == 1) {
+      for (int i = 0; i < count; i++) {
+        if (!strcmp(records[i].key, next.key)) value = records[i].value;
+      }
+    }
+    dprintf(client, "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: %zu\r\n\r\n%s", strlen(value), value);
+    close(client);
+#ifdef SYNCS_LATE
+    fsync(file);
+#endif
+  }
+}
