@@ -5,8 +5,8 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cli.FaultlineCommand.GracefulExit;
 import dev.faultline.harness.confirm.Confirmation;
 import dev.faultline.harness.confirm.FailureRates;
-import dev.faultline.harness.confirm.KnownFailures;
 import dev.faultline.harness.confirm.NearbyRuns;
+import dev.faultline.harness.confirm.Retest;
 import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.run.setup.ProgramChecksums;
@@ -200,7 +200,7 @@ final class ConfirmCommand extends FaultlineCommand {
     Confirmation confirmation =
         new Confirmation(kind, nearby, Optional.of(out), workers, stopSignal);
     confirmation.addOriginal(finding.outcome());
-    confirmation.alsoRun(KnownFailures.of(replay, unminimized));
+    confirmation.alsoRun(Retest.allFor(replay, unminimized));
     try (GracefulExit unused = new GracefulExit(() -> stopSignal.complete(true));
         workers) {
       FailureRates rates =
@@ -221,9 +221,9 @@ final class ConfirmCommand extends FaultlineCommand {
                           sites.stream()
                               .map(SitePattern::toString)
                               .collect(Collectors.joining(" and ")))));
-      if (confirmation.hasKnownFailureRecurred() && unminimized.isPresent()) {
-        output.note("the new build failed in a replay, or in the scenario before it was minimized");
-      }
+      confirmation
+          .failedRetest()
+          .ifPresent(retest -> output.note("the new build failed " + retest.description()));
       Optional<RunDirectory> failure = confirmation.storeFailure(rates).map(RunReport::directory);
       if (failure.isEmpty()) {
         finding.restoreLatest(out);

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,8 +58,8 @@ public final class Confirmation {
   /** The first run of the new build that was UNKNOWN, and could not be replaced. */
   private Optional<RunOutcome> unknownExample = Optional.empty();
 
-  private KnownFailures knownFailures = KnownFailures.NONE;
-  private boolean hasKnownFailureRecurred;
+  private List<Retest> retests = List.of();
+  private Optional<Retest> failedRetest = Optional.empty();
 
   /**
    * Creates a confirmation.
@@ -97,13 +98,13 @@ public final class Confirmation {
   }
 
   /** Lets these runs refute the fix too. */
-  public void alsoRun(KnownFailures failures) {
-    knownFailures = failures;
+  public void alsoRun(List<Retest> additional) {
+    retests = additional;
   }
 
-  /** Returns whether the finding recurred in a run that {@link #alsoRun} has added. */
-  public boolean hasKnownFailureRecurred() {
-    return hasKnownFailureRecurred;
+  /** Returns the retest in which the finding first recurred; empty if another run was first. */
+  public Optional<Retest> failedRetest() {
+    return failedRetest;
   }
 
   /**
@@ -192,7 +193,7 @@ public final class Confirmation {
   private final class AlternatingBuilds implements Experiment<Build> {
     private final Optional<Build> oldBuild;
     private final Build newBuild;
-    private final Build retest = new Build(knownFailures::candidate, true);
+    private final Map<Build, Retest> retestsByBuild = new LinkedHashMap<>();
     private final int maxRuns;
     private final Consumer<FailureRates> progress;
     private final long startNanos = System.nanoTime();
@@ -205,6 +206,7 @@ public final class Confirmation {
       this.maxRuns = maxRuns;
       this.progress = progress;
       this.rates = evidence.rates(oldBuild.isPresent());
+      retests.forEach(retest -> retestsByBuild.put(new Build(retest.candidates(), true), retest));
     }
 
     @Override
@@ -238,15 +240,21 @@ public final class Confirmation {
               ? Math.min(maxRuns, RUNS_IF_REFUTED)
               : maxRuns;
 
-      boolean needsRetest =
-          !rates.isRefuted() && runs.applyAsInt(retest) < knownFailures.runs(hasThoroughTime());
-
       return Stream.concat(
-              Stream.of(retest).filter(unused -> needsRetest),
+              retestsByBuild.entrySet().stream()
+                  .filter(entry -> runs.applyAsInt(entry.getKey()) < runsOf(entry.getValue()))
+                  .map(Map.Entry::getKey),
               Stream.concat(Stream.of(newBuild), oldBuild.stream())
                   .filter(build -> needsRuns(build) || deservesExtraRuns(build, limit)))
           .filter(build -> runs.applyAsInt(build) < limit)
           .min(Comparator.comparingInt(runs));
+    }
+
+    private int runsOf(Retest retest) {
+      if (rates.isRefuted()) {
+        return 0;
+      }
+      return hasThoroughTime() ? retest.thoroughRuns() : retest.requiredRuns();
     }
 
     private boolean needsRuns(Build build) {
@@ -268,7 +276,7 @@ public final class Confirmation {
 
     /** The old build makes no retests, so only the finding itself can be blamed on the new one. */
     private boolean counts(Build build, RunOutcome outcome) {
-      return build != retest
+      return !retestsByBuild.containsKey(build)
           || FindingKind.allIn(outcome.results()).stream().anyMatch(finding::resembles);
     }
 
@@ -298,7 +306,9 @@ public final class Confirmation {
       }
       if (counts(build, outcome)) {
         evidence.add(outcome, build.isNewBuild);
-        hasKnownFailureRecurred |= build == retest;
+        if (rates.newBuild().failed() == 0 && retestsByBuild.containsKey(build)) {
+          failedRetest = Optional.of(retestsByBuild.get(build));
+        }
       }
       updateRatesAndReportProgress(build);
     }

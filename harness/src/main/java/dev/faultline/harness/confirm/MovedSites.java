@@ -7,8 +7,6 @@ import dev.faultline.harness.simulation.sites.StackFrame;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.SiteCall;
 import dev.faultline.nemeses.SitePattern;
-import dev.faultline.nemeses.fault.Fault;
-import dev.faultline.nemeses.fault.FaultAction.ArmFailpoint;
 import dev.faultline.nemeses.plan.FaultStep;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -68,8 +66,7 @@ final class MovedSites {
 
   /** Returns {@code step} with its failpoint, if any, at a random one of its successors. */
   FaultStep retarget(FaultStep step, RandomGenerator random) {
-    Fault fault = step.fault();
-    Failpoint failpoint = fault.failpoint();
+    Failpoint failpoint = step.fault().failpoint();
     if (failpoint == null) {
       return step;
     }
@@ -80,10 +77,7 @@ final class MovedSites {
     }
     // The calls of one site may now be spread over several.
     long calls = Collections.max(Objects.requireNonNull(newSites.get(site)).calls().values());
-    Failpoint moved = failpoint.at(site, Math.clamp(calls, 1, failpoint.call()));
-    Fault retargeted =
-        new Fault(new ArmFailpoint(moved), fault.variant(), fault.nodes(), fault.target());
-    return new FaultStep(step.id(), step.trigger(), step.duration(), retargeted, step.until());
+    return step.withFailpoint(failpoint.at(site, Math.clamp(calls, 1, failpoint.call())));
   }
 
   private static List<CallSite> sitesOnlyIn(

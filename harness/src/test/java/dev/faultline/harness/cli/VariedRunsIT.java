@@ -161,7 +161,8 @@ class VariedRunsIT {
     String powerLoss = failpoint.formatted("power-loss after write leaving old-data");
     String timedPowerLoss =
         """
-        --plan={"version":1,"steps":[{"id":"f1","at":"1s","for":"100ms","fault":"disk:lost-writes","nodes":["n1"]}]}""";
+        --plan={"version":1,"steps":[{"id":"f1","at":"1s","for":"100ms","fault":"disk:lost-writes","nodes":["n1"]}]}\
+        """;
     String limit = "-DSYNCS_FIRST=" + random.nextInt(50, 100);
     List<Case> cases =
         List.of(

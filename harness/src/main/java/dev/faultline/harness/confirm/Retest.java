@@ -1,0 +1,60 @@
+package dev.faultline.harness.confirm;
+
+import dev.faultline.harness.vary.Candidate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+
+/**
+ * Runs of the new build that can refute a fix, but do not count towards it.
+ *
+ * @param description completes the sentence "the new build failed"
+ * @param thoroughRuns the number of runs if there is time for more than the required ones
+ * @param candidates returns the run with a number
+ */
+public record Retest(
+    String description, int requiredRuns, int thoroughRuns, IntFunction<Candidate> candidates) {
+
+  /**
+   * Returns the retests for a failure and its original, both with the options of the new build.
+   *
+   * @param unminimized empty if the failure was not minimized
+   */
+  public static List<Retest> allFor(Candidate failure, Optional<Candidate> unminimized) {
+    List<Retest> retests = new ArrayList<>();
+    if (failure.isSimulated()) {
+      retests.add(replays(Stream.concat(unminimized.stream(), Stream.of(failure)).toList()));
+      retests.add(movedFaults(unminimized.filter(Candidate::isSimulated).orElse(failure)));
+    }
+    unminimized.map(Retest::variationsOfOriginal).ifPresent(retests::add);
+    return retests;
+  }
+
+  private static Retest replays(List<Candidate> failures) {
+    List<Candidate> exact = failures.stream().filter(Candidate::isSimulated).toList();
+    return new Retest("in a replay", exact.size(), exact.size(), exact::get);
+  }
+
+  private static Retest movedFaults(Candidate failure) {
+    return new Retest(
+        "when the faults came later or at other calls; 'explain' shows whether the cause is the same",
+        /* requiredRuns= */ 2,
+        MovedFaults.CYCLE,
+        new MovedFaults(failure)::candidate);
+  }
+
+  /**
+   * A minimized run barely reaches its bug. Its variations therefore pass after a change that only
+   * raises a timeout or a limit, although the original run still fails.
+   */
+  private static Retest variationsOfOriginal(Candidate original) {
+    NearbyRuns nearby = new NearbyRuns(original.scenario(), original.plan());
+    return new Retest(
+        "in the scenario before it was minimized",
+        /* requiredRuns= */ original.isSimulated() ? 3 : 5,
+        /* thoroughRuns= */ 20,
+        number -> nearby.candidate(original.options(), number));
+  }
+}
