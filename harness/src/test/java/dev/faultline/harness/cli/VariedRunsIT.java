@@ -174,7 +174,8 @@ class VariedRunsIT {
                 "-DREWRITES",
                 failpoint.formatted("crash after resize"),
                 "-DRENAMES -DUNLINKS",
-                "-DRENAMES"));
+                "-DRENAMES"),
+            new Case("", timedPowerLoss, "-DSKIPS_EVERY=" + random.nextInt(80, 120), "-DSYNCS"));
     Case chosen = cases.get(seed % cases.size());
     Files.copy(
         Path.of("src/test/resources/confirm/log.c"), directory.resolve("kv.c"), REPLACE_EXISTING);
