@@ -1,5 +1,6 @@
 package dev.faultline.harness.confirm;
 
+import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.nemeses.CrashState;
@@ -7,6 +8,11 @@ import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.Failpoint.Action;
 import dev.faultline.nemeses.SiteCall;
 import dev.faultline.nemeses.SitePattern;
+import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.FaultSpec;
+import dev.faultline.nemeses.fault.StandardFault;
+import dev.faultline.nemeses.fault.Variant.DiskShape;
+import dev.faultline.nemeses.fault.Variant.FailpointShape;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.Trigger;
@@ -15,12 +21,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Generates variations of a simulated run whose faults come later, and whose failpoints stop a node
- * at other calls. They expose a change that only moves a bug, such as a sync after the reply.
+ * Generates longer variations of a simulated run, whose faults come later, or whose crashes and
+ * power losses happen at other calls. They expose a change that only moves a bug, such as a sync
+ * after the reply.
  *
  * <p>They add no kind of fault, because the system may not be meant to tolerate others.
  */
-record MovedFaults(Candidate failure) {
+final class MovedFaults {
 
   private static final Duration DELAY = Duration.ofSeconds(10);
 
@@ -38,14 +45,26 @@ record MovedFaults(Candidate failure) {
    */
   static final int CYCLE = 2 * (2 + FILE_CALLS.size());
 
+  private final Candidate failure;
+  private final boolean hasFailpoints;
+
+  MovedFaults(Candidate failure) {
+    this.failure = failure;
+    this.hasFailpoints =
+        RunSetup.supportedFaults(failure.scenario())
+            .includes(new FaultSpec(StandardFault.FAILPOINT, FailpointShape.CRASH));
+  }
+
   Candidate candidate(int number) {
     Candidate longer =
         failure.with(LoadSettings.DURATION, failure.scenario().load().duration().plus(DELAY));
     Optional<SiteCall> call = callOf(number % (CYCLE / 2));
+    // Each call is tried from the original time too, because a failpoint may have to wait long.
+    boolean isDelayed = call.isEmpty() || number >= CYCLE / 2;
     FaultPlan plan =
         new FaultPlan(
             failure.plan().steps().stream()
-                .map(MovedFaults::delayed)
+                .map(step -> isDelayed ? delayed(step) : step)
                 .map(step -> call.map(each -> movedTo(each, step)).orElse(step))
                 .toList());
     return new NearbyRuns(longer.scenario(), plan).candidate(longer.options(), number);
@@ -66,25 +85,44 @@ record MovedFaults(Candidate failure) {
         : step;
   }
 
-  private static FaultStep movedTo(SiteCall call, FaultStep step) {
-    Failpoint old = step.fault().failpoint();
-    if (old == null || (old.action() != Action.CRASH && old.action() != Action.POWER_LOSS)) {
+  private FaultStep movedTo(SiteCall call, FaultStep step) {
+    Optional<Action> action = stopAction(step);
+    if (action.isEmpty()) {
       return step;
     }
-    // With a state, the failpoint waits for a send at which the node has unsynced writes.
-    Optional<CrashState> state =
-        call == SiteCall.SEND && old.action() == Action.POWER_LOSS
-            ? old.state().or(() -> Optional.of(CrashState.OLD_DATA))
-            : old.state();
-    Failpoint moved =
+    Optional<Failpoint> old = Optional.ofNullable(step.fault().failpoint());
+    Optional<CrashState> state = old.flatMap(Failpoint::state);
+    if (state.isEmpty() && call == SiteCall.SEND && action.get() == Action.POWER_LOSS) {
+      state = Optional.of(CrashState.OLD_DATA); // Waits until the node has unsynced writes.
+    }
+    return step.withFailpoint(
         new Failpoint(
-            old.action(),
+            action.get(),
             Failpoint.Timing.AFTER,
             SitePattern.any(call),
             /* call= */ 1,
             /* isOptional= */ true,
             state,
-            old.check());
-    return step.withFailpoint(moved);
+            old.flatMap(Failpoint::check)));
+  }
+
+  /** Returns how a step stops a node; empty if it does not, or no failpoint can replace it. */
+  private Optional<Action> stopAction(FaultStep step) {
+    Fault fault = step.fault();
+    Failpoint failpoint = fault.failpoint();
+    if (failpoint != null) {
+      return Optional.of(failpoint.action())
+          .filter(action -> action == Action.CRASH || action == Action.POWER_LOSS);
+    }
+    // A failpoint stops only one node, and cannot look for the leader.
+    boolean namesOneNode = fault.nodes().size() == 1 && fault.selectors().isEmpty();
+    if (!hasFailpoints || !namesOneNode || step.until().isPresent()) {
+      return Optional.empty();
+    }
+    if (fault.kind() == StandardFault.KILL) {
+      return Optional.of(Action.CRASH);
+    }
+    return Optional.of(Action.POWER_LOSS)
+        .filter(unused -> fault.variant() == DiskShape.LOST_WRITES);
   }
 }

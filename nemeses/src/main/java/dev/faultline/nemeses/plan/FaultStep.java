@@ -3,7 +3,6 @@ package dev.faultline.nemeses.plan;
 import dev.faultline.nemeses.CrashCheck;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.fault.Fault;
-import dev.faultline.nemeses.fault.FaultAction.ArmFailpoint;
 import dev.faultline.nemeses.fault.NodeSelector;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,11 +34,11 @@ public record FaultStep(
     return new FaultStep(id, trigger, duration, fault, Optional.of(condition));
   }
 
-  /** Returns a copy of this failpoint step that arms {@code other}, which has the same action. */
-  public FaultStep withFailpoint(Failpoint other) {
-    Fault armsOther =
-        new Fault(new ArmFailpoint(other), fault.variant(), fault.nodes(), fault.target());
-    return new FaultStep(id, trigger, duration, armsOther, until);
+  /** Returns a copy whose fault is {@code failpoint}, on the same nodes. */
+  public FaultStep withFailpoint(Failpoint failpoint) {
+    Fault armed = Fault.of(failpoint, fault.nodes());
+    Fault targeted = new Fault(armed.action(), armed.variant(), armed.nodes(), fault.target());
+    return new FaultStep(id, trigger, duration, targeted, until);
   }
 
   /** Returns the protocol event that starts this step, if one does. */
