@@ -7,6 +7,7 @@
  *   for all but every Nth write with -DSKIPS_EVERY=N.
  * -DREWRITES truncates the log before it writes all records again, which loses them in a crash. -DRENAMES writes them to
  * another file instead, which is correct unless -DUNLINKS removes the log before the rename.
+ * -DARCHIVES_EVERY=N moves the log to an archive after N writes, which is correct only with -DSYNCS_ARCHIVE.
  */
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -19,7 +20,7 @@
 static struct record {
   char key[32], value[32];
 } records[65536];
-static int count, writes, file, directory;
+static int count, writes, file, archive, directory;
 
 static int syncs_before_reply(void) {
 #if defined SYNCS
@@ -51,6 +52,25 @@ static void save(void) {
 #endif
   writes++;
   if (syncs_before_reply()) fsync(file);
+#ifdef ARCHIVES_EVERY
+  int archived = lseek(archive, 0, SEEK_END) / sizeof *records;
+  if (count - archived >= ARCHIVES_EVERY) {
+    write(archive, &records[archived], (count - archived) * sizeof *records);
+#ifdef SYNCS_ARCHIVE
+    fsync(archive);
+#endif
+    ftruncate(file, 0);
+    fsync(file);
+  }
+#endif
+}
+
+/* Opens a file, reads its complete records, and removes the rest. */
+static int load(const char *name) {
+  int descriptor = open(name, O_RDWR | O_CREAT | O_APPEND, 0600), first = count;
+  while (read(descriptor, &records[count], sizeof *records) == sizeof *records && *records[count].value) count++;
+  if (ftruncate(descriptor, (count - first) * sizeof *records) || fsync(descriptor)) exit(1);
+  return descriptor;
 }
 
 int main(int unused, char **arguments) {
@@ -60,9 +80,9 @@ int main(int unused, char **arguments) {
   setsockopt(server, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
   if (chdir(arguments[2])) return 1;
   directory = open(".", O_RDONLY);
-  file = open("log", O_RDWR | O_CREAT | O_APPEND, 0600);
-  while (read(file, &records[count], sizeof *records) == sizeof *records && *records[count].value) count++;
-  if (ftruncate(file, count * sizeof *records) || fsync(file) || fsync(directory)) return 1;
+  archive = load("archive");
+  file = load("log");
+  if (fsync(directory)) return 1;
   if (bind(server, (void *)&address, sizeof address) || listen(server, 64)) return 1;
   for (;;) {
     char request[1024] = "";

@@ -30,6 +30,10 @@ class VariedRunsIT {
 
   private static final int MAX_SEARCH_SECONDS = 330;
 
+  private static final String TIMED_POWER_LOSS =
+      """
+      --plan={"version":1,"steps":[{"id":"f1","at":"1s","for":"100ms","fault":"disk:lost-writes","nodes":["n1"]}]}""";
+
   @TempDir Path directory;
 
   @BeforeEach
@@ -159,34 +163,21 @@ class VariedRunsIT {
     RandomGenerator random = new SplittableRandom(seed);
     String failpoint = "--failpoint=%s call " + random.nextInt(2, 9) + " for 10ms then check";
     String powerLoss = failpoint.formatted("power-loss after write leaving old-data");
-    String timedPowerLoss =
-        """
-        --plan={"version":1,"steps":[{"id":"f1","at":"1s","for":"100ms","fault":"disk:lost-writes","nodes":["n1"]}]}\
-        """;
     String limit = "-DSYNCS_FIRST=" + random.nextInt(50, 100);
     List<Case> cases =
         List.of(
             new Case("", powerLoss, limit, "-DSYNCS"),
             new Case("", powerLoss, "-DSYNCS_LATE", "-DSYNCS"),
             new Case("", powerLoss, "-DSKIPS_EVERY=" + random.nextInt(12, 20), "-DSYNCS"),
-            new Case("", timedPowerLoss, limit, "-DSYNCS"),
+            new Case("", TIMED_POWER_LOSS, limit, "-DSYNCS"),
             new Case(
                 "-DREWRITES",
                 failpoint.formatted("crash after resize"),
                 "-DRENAMES -DUNLINKS",
                 "-DRENAMES"),
-            new Case("", timedPowerLoss, "-DSKIPS_EVERY=" + random.nextInt(80, 120), "-DSYNCS"));
+            new Case("", TIMED_POWER_LOSS, "-DSKIPS_EVERY=" + random.nextInt(80, 120), "-DSYNCS"));
     Case chosen = cases.get(seed % cases.size());
-    Files.copy(
-        Path.of("src/test/resources/confirm/log.c"), directory.resolve("kv.c"), REPLACE_EXISTING);
-    compile("kv " + chosen.bug());
-    faultline(
-        1,
-        "run --system=kv.yaml --cluster=simulated --workload=write-once --recovery=1s",
-        "--without=power-loss,disk-errors,targeted-faults",
-        "--seed=" + seed,
-        chosen.fault());
-    String original = latest().path().toString();
+    String original = findLostWriteOfLog(chosen.bug(), chosen.fault(), seed);
     compile("partial " + chosen.partialFix());
     compile("fixed " + chosen.fix());
 
@@ -195,6 +186,38 @@ class VariedRunsIT {
     assertThat(result.get("reason").asString()).startsWith("Not fixed");
     faultline(1, "run", "--file=" + result.get("failure").asString() + "/scenario.yaml");
     faultline(0, "confirm --program=./fixed --runs=40", original);
+  }
+
+  /** The seed chooses how often the old build archives its log. The new one does not get to it. */
+  @ParameterizedTest
+  @MethodSource("fixSeeds")
+  @Tag("scheduled")
+  void aChangeThatPostponesTheFaultyCodeBeyondTheRunIsNotConfirmed(int seed) throws Exception {
+    RandomGenerator random = new SplittableRandom(seed);
+    String archives = "-DSYNCS -DARCHIVES_EVERY=";
+    String bug = archives + random.nextInt(3, 7);
+    String original = findLostWriteOfLog(bug, TIMED_POWER_LOSS, seed);
+    compile("partial " + archives + random.nextInt(1_000, 10_000));
+    compile("fixed -DSYNCS_ARCHIVE " + bug);
+
+    JsonNode result = faultline(2, "confirm --program=./partial --runs=25", original);
+
+    assertThat(result.get("reason").asString()).contains("archive");
+    faultline(0, "confirm --program=./fixed --runs=25", original);
+  }
+
+  /** Returns the directory of the failing run. */
+  private String findLostWriteOfLog(String flags, String fault, int seed) throws Exception {
+    Files.copy(
+        Path.of("src/test/resources/confirm/log.c"), directory.resolve("kv.c"), REPLACE_EXISTING);
+    compile("kv " + flags);
+    faultline(
+        1,
+        "run --system=kv.yaml --cluster=simulated --workload=write-once --recovery=1s",
+        "--without=power-loss,disk-errors,targeted-faults",
+        "--seed=" + seed,
+        fault);
+    return latest().path().toString();
   }
 
   static IntStream fixSeeds() {
