@@ -109,7 +109,8 @@ public record Diagnosis(boolean passed, List<String> advice) {
               ? pair.getLast()
               : value; // A compare-and-set stores its second value.
       List<Object> entry = List.of(history.keyNumber(event), stored);
-      if (history.type(event) == EventType.INVOKE && OutcomeCounts.isWrite(history, event)) {
+      boolean mayStore = OutcomeCounts.isWrite(history, event) || history.f(event).equals("cas");
+      if (history.type(event) == EventType.INVOKE && mayStore) {
         writers.computeIfAbsent(entry, unused -> new LinkedHashSet<>()).add(node);
       } else if (history.type(event) == EventType.OK && history.f(event).equals("read")) {
         readers.add(node);

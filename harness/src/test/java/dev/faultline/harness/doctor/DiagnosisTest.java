@@ -100,7 +100,8 @@ class DiagnosisTest {
     write("n1", 1);
     write("n2", 2);
     read("n1", "1");
-    read("n2", "2");
+    operation("n2", "cas", "[2,3]", "\"type\":\"ok\",\"value\":[2,3]");
+    read("n2", "3");
     assertFails(ControlRun.NO_FAULTS, "do not form one cluster");
   }
 
