@@ -128,7 +128,14 @@ public final class Confirmation {
             maxRuns,
             progress);
     runner.run(experiment);
-    return experiment.rates;
+    // Known only now, because any run may have been the first to write the file.
+    return evidence
+        .untestedFile()
+        .map(file ->
+            experiment.rates.unconfirmedBecause(
+                "no run wrote to %s, which every failing run did; the faulty code may not have run"
+                    .formatted(file)))
+        .orElse(experiment.rates);
   }
 
   private IntFunction<Candidate> variations(GivenOptions build) {

@@ -68,6 +68,7 @@ final class Evidence {
   private final FindingKind finding;
   private final FaultPlan plan;
   private final MovedSites sites = new MovedSites();
+  private final WrittenFiles files = new WrittenFiles();
 
   /** The trigger of each failure of the old build. */
   private final Set<Trigger> triggers = new LinkedHashSet<>();
@@ -130,9 +131,12 @@ final class Evidence {
   void add(RunOutcome run, boolean isNewBuild) {
     if (!isNewBuild) {
       addTrigger(run);
+      files.addOldRun(
+          run.sites(), FindingKind.allIn(run.results()).stream().anyMatch(finding::resembles));
     }
     sites.add(run.sites(), isNewBuild);
     if (isNewBuild) {
+      files.addNewRun(run.sites());
       newEvidence =
           newEvidence.merge(
               SeriesEvidence.of(
@@ -245,6 +249,11 @@ final class Evidence {
 
   private static Optional<SitePattern> failpointSite(FaultStep step) {
     return Optional.ofNullable(step.fault().failpoint()).map(Failpoint::site);
+  }
+
+  /** Returns a file that the old build wrote in every failure, and the new build in no run. */
+  Optional<String> untestedFile() {
+    return files.untested();
   }
 
   /** Counts the runs so far. */

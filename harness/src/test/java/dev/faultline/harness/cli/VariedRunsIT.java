@@ -32,7 +32,8 @@ class VariedRunsIT {
 
   private static final String TIMED_POWER_LOSS =
       """
-      --plan={"version":1,"steps":[{"id":"f1","at":"1s","for":"100ms","fault":"disk:lost-writes","nodes":["n1"]}]}""";
+      --plan={"version":1,"steps":[{"id":"f1","at":"1s","for":"100ms","fault":"disk:lost-writes","nodes":["n1"]}]}\
+      """;
 
   @TempDir Path directory;
 
