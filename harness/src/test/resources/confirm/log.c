@@ -7,7 +7,8 @@
  *   for all but every Nth write with -DSKIPS_EVERY=N.
  * -DREWRITES truncates the log before it writes all records again, which loses them in a crash. -DRENAMES writes them to
  * another file instead, which is correct unless -DUNLINKS removes the log before the rename.
- * -DARCHIVES_EVERY=N moves the log to an archive after N writes, which is correct only with -DSYNCS_ARCHIVE.
+ * -DARCHIVES_EVERY=N moves the log to an archive at each start, and after N writes. The latter is correct only with
+ * -DSYNCS_ARCHIVE.
  */
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -34,6 +35,15 @@ static int syncs_before_reply(void) {
 #endif
 }
 
+static void move_to_archive(int minimum, int syncs) {
+  int archived = lseek(archive, 0, SEEK_END) / sizeof *records;
+  if (count - archived < minimum) return;
+  write(archive, &records[archived], (count - archived) * sizeof *records);
+  if (syncs) fsync(archive);
+  ftruncate(file, 0);
+  fsync(file);
+}
+
 static void save(void) {
 #if defined REWRITES
   ftruncate(file, 0);
@@ -53,15 +63,11 @@ static void save(void) {
   writes++;
   if (syncs_before_reply()) fsync(file);
 #ifdef ARCHIVES_EVERY
-  int archived = lseek(archive, 0, SEEK_END) / sizeof *records;
-  if (count - archived >= ARCHIVES_EVERY) {
-    write(archive, &records[archived], (count - archived) * sizeof *records);
 #ifdef SYNCS_ARCHIVE
-    fsync(archive);
+  move_to_archive(ARCHIVES_EVERY, 1);
+#else
+  move_to_archive(ARCHIVES_EVERY, 0);
 #endif
-    ftruncate(file, 0);
-    fsync(file);
-  }
 #endif
 }
 
@@ -83,6 +89,9 @@ int main(int unused, char **arguments) {
   archive = load("archive");
   file = load("log");
   if (fsync(directory)) return 1;
+#ifdef ARCHIVES_EVERY
+  move_to_archive(1, 1);
+#endif
   if (bind(server, (void *)&address, sizeof address) || listen(server, 64)) return 1;
   for (;;) {
     char request[1024] = "";

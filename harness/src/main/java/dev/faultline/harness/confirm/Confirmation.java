@@ -133,7 +133,7 @@ public final class Confirmation {
         .untestedFile()
         .map(file ->
             experiment.rates.unconfirmedBecause(
-                "no run wrote to %s, which every failing run did; the faulty code may not have run"
+                "no run wrote to %s outside a recovery, as every failing run did; the faulty code may not have run"
                     .formatted(file)))
         .orElse(experiment.rates);
   }

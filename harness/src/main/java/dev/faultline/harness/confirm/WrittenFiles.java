@@ -2,6 +2,7 @@ package dev.faultline.harness.confirm;
 
 import com.google.common.collect.Sets;
 import dev.faultline.harness.simulation.sites.SiteCount;
+import dev.faultline.harness.simulation.sites.SiteReach;
 import dev.faultline.nemeses.SiteCall;
 import dev.faultline.nemeses.SitePattern;
 import java.util.List;
@@ -13,6 +14,9 @@ import java.util.stream.Collectors;
 /**
  * Compares the files that two builds write. A change that makes snapshots rarer, for example,
  * passes only because the runs no longer reach the code that writes them.
+ *
+ * <p>Writes during the recovery from a crash do not count. They take other paths through the code,
+ * and may be a consequence of the bug.
  */
 final class WrittenFiles {
 
@@ -47,6 +51,7 @@ final class WrittenFiles {
 
   private static Set<String> filesOf(List<SiteCount> sites) {
     return sites.stream()
+        .filter(each -> each.reaches().stream().anyMatch(SiteReach::isOrdinary))
         .map(each -> each.site().name())
         .filter(site -> site.call() == SiteCall.WRITE)
         .map(SitePattern::target)
