@@ -212,12 +212,19 @@ class VariedRunsIT {
     Files.copy(
         Path.of("src/test/resources/confirm/log.c"), directory.resolve("kv.c"), REPLACE_EXISTING);
     compile("kv " + flags);
-    faultline(
-        1,
-        "run --system=kv.yaml --cluster=simulated --workload=write-once --recovery=1s",
-        "--without=power-loss,disk-errors,targeted-faults",
-        "--seed=" + seed,
-        fault);
+    Finished run;
+    int attempt = 0;
+    do { // A timed power loss keeps a random part of the unsynced writes, and sometimes all.
+      run =
+          execute(
+              command(
+                  "run --system=kv.yaml --cluster=simulated --workload=write-once --recovery=1s",
+                  // A stalled sync can outlast the time for recovery.
+                  "--without=power-loss,disk-errors,targeted-faults,stall",
+                  "--seed=" + (seed + 1_000 * attempt),
+                  fault));
+    } while (run.status() == 0 && ++attempt < 5);
+    run.assertStatus(1);
     return latest().path().toString();
   }
 
