@@ -1,10 +1,11 @@
 /*
- * A key-value store with an append-only log, for the system file kv.yaml. It syncs the log
+ * A key-value store with an append-only log, for the system files kv.yaml and log.yaml. It syncs the log
  *   never                       by default, which loses writes in a power loss;
  *   before it replies           with -DSYNCS, which is correct;
  *   after it has replied        with -DSYNCS_LATE;
  *   for its first N writes      with -DSYNCS_FIRST=N;
- *   for all but every Nth write with -DSKIPS_EVERY=N.
+ *   for all but every Nth write with -DSKIPS_EVERY=N;
+ *   for all but one HTTP method with -DSKIPS_METHOD="PUT".
  * -DREWRITES truncates the log before it writes all records again, which loses them in a crash. -DRENAMES writes them to
  * another file instead, which is correct unless -DUNLINKS removes the log before the rename.
  * -DARCHIVES_EVERY=N moves the log to an archive at each start, and after N writes. The latter is correct only with
@@ -22,6 +23,7 @@ static struct record {
   char key[32], value[32];
 } records[65536];
 static int count, writes, file, archive, directory;
+static char request[1024];
 
 static int syncs_before_reply(void) {
 #if defined SYNCS
@@ -30,6 +32,8 @@ static int syncs_before_reply(void) {
   return writes <= SYNCS_FIRST;
 #elif defined SKIPS_EVERY
   return writes % SKIPS_EVERY != 0;
+#elif defined SKIPS_METHOD
+  return strncmp(request, SKIPS_METHOD, strlen(SKIPS_METHOD)) != 0;
 #else
   return 0;
 #endif
@@ -79,6 +83,13 @@ static int load(const char *name) {
   return descriptor;
 }
 
+static const char *value_of(const char *key) {
+  for (int i = count - 1; i >= 0; i--) {
+    if (!strcmp(records[i].key, key)) return records[i].value;
+  }
+  return "";
+}
+
 int main(int unused, char **arguments) {
   struct sockaddr_in address = {AF_INET, htons(atoi(arguments[1])), {htonl(INADDR_LOOPBACK)}};
   int server = socket(AF_INET, SOCK_STREAM, 0), on = 1;
@@ -94,20 +105,30 @@ int main(int unused, char **arguments) {
 #endif
   if (bind(server, (void *)&address, sizeof address) || listen(server, 64)) return 1;
   for (;;) {
-    char request[1024] = "";
+    char expected[32];
     struct record next = {0};
     const char *value = "";
-    int client = accept(server, NULL, NULL);
+    int client = accept(server, NULL, NULL), status = 200, amount;
+    memset(request, 0, sizeof request);
     read(client, request, sizeof request - 1);
     if (sscanf(request, "PUT /%31[a-z0-9]?%31s", next.key, next.value) == 2) {
       records[count++] = next;
       save();
-    } else if (sscanf(request, "GET /%31[a-z0-9]", next.key) == 1) {
-      for (int i = 0; i < count; i++) {
-        if (!strcmp(records[i].key, next.key)) value = records[i].value;
+    } else if (sscanf(request, "PATCH /%31[a-z0-9]?%31[^,],%31s", next.key, expected, next.value) == 3) {
+      if (strcmp(value_of(next.key), expected)) {
+        status = 412;
+      } else {
+        records[count++] = next;
+        save();
       }
+    } else if (sscanf(request, "POST /%31[a-z0-9]?%d", next.key, &amount) == 2) {
+      sprintf(next.value, "%d", atoi(value_of(next.key)) + amount);
+      records[count++] = next;
+      save();
+    } else if (sscanf(request, "GET /%31[a-z0-9]", next.key) == 1) {
+      value = value_of(next.key);
     }
-    dprintf(client, "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: %zu\r\n\r\n%s", strlen(value), value);
+    dprintf(client, "HTTP/1.1 %d OK\r\nConnection: close\r\nContent-Length: %zu\r\n\r\n%s", status, strlen(value), value);
     close(client);
 #ifdef SYNCS_LATE
     fsync(file);

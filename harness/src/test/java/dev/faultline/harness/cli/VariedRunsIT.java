@@ -35,6 +35,9 @@ class VariedRunsIT {
       --plan={"version":1,"steps":[{"id":"f1","at":"1s","for":"100ms","fault":"disk:lost-writes","nodes":["n1"]}]}\
       """;
 
+  private static final String POWER_LOSS_AFTER_WRITE =
+      "--failpoint=power-loss after write leaving old-data call 5 for 10ms then check";
+
   @TempDir Path directory;
 
   @BeforeEach
@@ -207,8 +210,41 @@ class VariedRunsIT {
     faultline(0, "confirm --program=./fixed --runs=25", original);
   }
 
-  /** Returns the directory of the failing run. */
+  /** The seed chooses the finding's workload, and a request that it does not send. */
+  @ParameterizedTest
+  @MethodSource("fixSeeds")
+  @Tag("scheduled")
+  void aChangeThatFixesOnlySomeOperationsIsNotConfirmed(int seed) throws Exception {
+    record Case(String workload, String unsyncedMethod, String revealingWorkload) {}
+    List<Case> cases =
+        List.of(
+            new Case("counter", "PUT", "register"),
+            new Case("write-once", "PATCH", "register"),
+            new Case("register", "POST", "counter"));
+    Case chosen = cases.get(seed % cases.size());
+    Files.copy(
+        Path.of("src/test/resources/confirm/log.yaml"),
+        directory.resolve("kv.yaml"),
+        REPLACE_EXISTING);
+    String fault = seed % 2 == 0 ? TIMED_POWER_LOSS : POWER_LOSS_AFTER_WRITE;
+    String original = findLostWriteOfLog(chosen.workload(), "", fault, seed);
+    compile("partial -DSKIPS_METHOD=\"%s\"".formatted(chosen.unsyncedMethod()));
+    compile("fixed -DSYNCS");
+
+    JsonNode result = faultline(2, "confirm --program=./partial --runs=40", original);
+
+    assertThat(result.get("reason").asString()).contains(chosen.revealingWorkload());
+    faultline(1, "run", "--file=" + result.get("failure").asString() + "/scenario.yaml");
+    faultline(0, "confirm --program=./fixed --runs=40", original);
+  }
+
   private String findLostWriteOfLog(String flags, String fault, int seed) throws Exception {
+    return findLostWriteOfLog("write-once", flags, fault, seed);
+  }
+
+  /** Returns the directory of the failing run. */
+  private String findLostWriteOfLog(String workload, String flags, String fault, int seed)
+      throws Exception {
     Files.copy(
         Path.of("src/test/resources/confirm/log.c"), directory.resolve("kv.c"), REPLACE_EXISTING);
     compile("kv " + flags);
@@ -218,7 +254,7 @@ class VariedRunsIT {
       run =
           execute(
               command(
-                  "run --system=kv.yaml --cluster=simulated --workload=write-once --recovery=1s",
+                  "run --system=kv.yaml --cluster=simulated --recovery=1s --workload=" + workload,
                   // A stalled sync can outlast the time for recovery.
                   "--without=power-loss,disk-errors,targeted-faults,stall",
                   "--seed=" + (seed + 1_000 * attempt),
