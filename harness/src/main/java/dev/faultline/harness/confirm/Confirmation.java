@@ -55,7 +55,7 @@ public final class Confirmation {
   /** The first run of the new build with each kind of violation. */
   private final List<RunOutcome> examples = new ArrayList<>();
 
-  /** The first run of the new build that was UNKNOWN, and could not be replaced. */
+  /** The first run of the new build that makes the verdict UNKNOWN. */
   private Optional<RunOutcome> unknownExample = Optional.empty();
 
   private List<Retest> retests = List.of();
@@ -97,7 +97,7 @@ public final class Confirmation {
     evidence.addTrigger(original);
   }
 
-  /** Lets these runs refute the fix too. */
+  /** Lets these runs count against the fix too. */
   public void alsoRun(List<Retest> additional) {
     retests = additional;
   }
@@ -151,8 +151,8 @@ public final class Confirmation {
 
   /**
    * Stores a run of the new build with the finding, or else with a violation that the old build did
-   * not show, or else an UNKNOWN one that counts. Returns empty if there is none. Called once, with
-   * the result of {@link #compare}.
+   * not show, or else one that makes the verdict UNKNOWN. Returns empty if there is none. Called
+   * once, with the result of {@link #compare}.
    */
   public Optional<RunReport> storeFailure(FailureRates rates)
       throws IOException, EnvironmentException {
@@ -258,7 +258,7 @@ public final class Confirmation {
     }
 
     private int runsOf(Retest retest) {
-      if (rates.isRefuted()) {
+      if (rates.isRefuted() || (retest.hasOtherWorkload() && rates.obstacle().isPresent())) {
         return 0;
       }
       return hasThoroughTime() ? retest.thoroughRuns() : retest.requiredRuns();
@@ -283,12 +283,18 @@ public final class Confirmation {
 
     /** The old build makes no retests, so only the finding itself can be blamed on the new one. */
     private boolean counts(Build build, RunOutcome outcome) {
-      return !retestsByBuild.containsKey(build)
-          || FindingKind.allIn(outcome.results()).stream().anyMatch(finding::resembles);
+      return !retestsByBuild.containsKey(build) || finding.isIn(outcome.results());
+    }
+
+    private Optional<Retest> retestWithOtherWorkload(Build build) {
+      return Optional.ofNullable(retestsByBuild.get(build)).filter(Retest::hasOtherWorkload);
     }
 
     @Override
     public boolean shouldRetain(Build build, RunOutcome outcome) {
+      if (retestWithOtherWorkload(build).isPresent()) {
+        return outcome.verdict() instanceof Verdict.Invalid && unknownExample.isEmpty();
+      }
       if (!counts(build, outcome)) {
         return false;
       }
@@ -304,6 +310,19 @@ public final class Confirmation {
 
     @Override
     public void record(Build build, RunOutcome outcome) {
+      Optional<Retest> other = retestWithOtherWorkload(build);
+      if (other.isEmpty()) {
+        recordWithSameWorkload(build, outcome);
+      } else if (outcome.verdict() instanceof Verdict.Invalid) {
+        unknownExample = unknownExample.or(() -> Optional.of(outcome));
+        evidence.addMisbehavior(
+            "a run %s fails; 'explain' shows whether the cause is the same"
+                .formatted(other.get().description()));
+      }
+      updateRatesAndReportProgress(build);
+    }
+
+    private void recordWithSameWorkload(Build build, RunOutcome outcome) {
       if (shouldRetain(build, outcome)) {
         if (outcome.verdict() instanceof Verdict.Unknown) {
           unknownExample = Optional.of(outcome);
@@ -317,7 +336,6 @@ public final class Confirmation {
           failedRetest = Optional.of(retestsByBuild.get(build));
         }
       }
-      updateRatesAndReportProgress(build);
     }
 
     /** A build that never starts is a set-up error. One that rarely fails to is inconclusive. */

@@ -131,8 +131,7 @@ final class Evidence {
   void add(RunOutcome run, boolean isNewBuild) {
     if (!isNewBuild) {
       addTrigger(run);
-      files.addOldRun(
-          run.sites(), FindingKind.allIn(run.results()).stream().anyMatch(finding::resembles));
+      files.addOldRun(run.sites(), finding.isIn(run.results()));
     }
     sites.add(run.sites(), isNewBuild);
     if (isNewBuild) {

@@ -70,6 +70,11 @@ final class MovedFaults {
     return new NearbyRuns(longer.scenario(), plan).candidate(longer.options(), number);
   }
 
+  /** Like {@link #candidate}, but alternates between only the original calls and a send. */
+  Candidate candidateAtCommonCalls(int number) {
+    return candidate(number / 2 * (CYCLE / 2) + number % 2);
+  }
+
   /** Returns empty for the original calls. They and a send are first, since most bugs need them. */
   private static Optional<SiteCall> callOf(int position) {
     return switch (position) {

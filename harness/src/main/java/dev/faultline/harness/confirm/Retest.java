@@ -8,14 +8,25 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /**
- * Runs of the new build that can refute a fix, but do not count towards it.
+ * Runs of the new build that count against a fix if they fail, but not towards it if they pass.
  *
  * @param description completes the sentence "the new build failed"
+ * @param hasOtherWorkload whether a failure may be another bug, and so only makes the verdict
+ *     UNKNOWN
  * @param thoroughRuns the number of runs if there is time for more than the required ones
  * @param candidates returns the run with a number
  */
 public record Retest(
-    String description, int requiredRuns, int thoroughRuns, IntFunction<Candidate> candidates) {
+    String description,
+    boolean hasOtherWorkload,
+    int requiredRuns,
+    int thoroughRuns,
+    IntFunction<Candidate> candidates) {
+
+  private Retest(
+      String description, int requiredRuns, int thoroughRuns, IntFunction<Candidate> candidates) {
+    this(description, /* hasOtherWorkload= */ false, requiredRuns, thoroughRuns, candidates);
+  }
 
   /**
    * Returns the retests for a failure and its original, both with the options of the new build.
@@ -29,6 +40,8 @@ public record Retest(
       retests.add(movedFaults(unminimized.filter(Candidate::isSimulated).orElse(failure)));
     }
     unminimized.map(Retest::variationsOfOriginal).ifPresent(retests::add);
+    OtherOperations.of(unminimized.orElse(failure))
+        .forEach(other -> retests.add(otherWorkload(other)));
     return retests;
   }
 
@@ -43,6 +56,18 @@ public record Retest(
         /* requiredRuns= */ 2,
         MovedFaults.CYCLE,
         new MovedFaults(failure)::candidate);
+  }
+
+  private static Retest otherWorkload(Candidate other) {
+    NearbyRuns nearby = new NearbyRuns(other.scenario(), other.plan());
+    return new Retest(
+        "with the workload '%s'".formatted(other.scenario().workload()),
+        /* hasOtherWorkload= */ true,
+        /* requiredRuns= */ 2,
+        /* thoroughRuns= */ 8,
+        other.isSimulated()
+            ? new MovedFaults(other)::candidateAtCommonCalls
+            : number -> nearby.candidate(other.options(), number));
   }
 
   /**
