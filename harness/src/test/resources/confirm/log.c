@@ -7,7 +7,8 @@
  *   for all but every Nth write with -DSKIPS_EVERY=N;
  *   for all but one HTTP method with -DSKIPS_METHOD="PUT".
  * -DREWRITES truncates the log before it writes all records again, which loses them in a crash. -DRENAMES writes them to
- * another file instead, which is correct unless -DUNLINKS removes the log before the rename.
+ * another file instead, which is correct unless -DUNLINKS removes the log before the rename. To survive a power
+ * loss, it needs -DSYNCS_NEXT and -DSYNCS_DIRECTORY.
  * -DARCHIVES_EVERY=N moves the log to an archive at each start, and after N writes. The latter is correct only with
  * -DSYNCS_ARCHIVE.
  */
@@ -57,10 +58,22 @@ static void save(void) {
   file = open("next", O_RDWR | O_CREAT | O_APPEND, 0600);
   ftruncate(file, 0);
   write(file, records, count * sizeof *records);
+#ifdef SYNCS_NEXT
+  fsync(file);
+#endif
 #ifdef UNLINKS
   unlink("log");
 #endif
   rename("next", "log");
+#ifdef SYNCS_OTHER /* Commits the rename on ext4 and XFS, but not on btrfs. */
+  int other = open("other", O_WRONLY | O_CREAT | O_APPEND, 0600);
+  write(other, "x", 1);
+  fsync(other);
+  close(other);
+#endif
+#ifdef SYNCS_DIRECTORY
+  fsync(directory);
+#endif
 #else
   write(file, &records[count - 1], sizeof *records);
 #endif

@@ -192,6 +192,25 @@ class VariedRunsIT {
     faultline(0, "confirm --program=./fixed --runs=40", original);
   }
 
+  /** The seed chooses the call, and whether only btrfs can lose the rename. */
+  @ParameterizedTest
+  @MethodSource("fixSeeds")
+  @Tag("scheduled")
+  void aChangeThatSyncsTheFileButNotItsDirectoryIsNoFix(int seed) throws Exception {
+    String fault =
+        "--failpoint=power-loss after rename leaving old-data call %d for 10ms optional then check"
+            .formatted(new SplittableRandom(seed).nextInt(2, 9));
+    String original = findLostWriteOfLog("-DRENAMES", fault, seed);
+    compile("partial -DRENAMES -DSYNCS_NEXT" + (seed % 2 == 1 ? " -DSYNCS_OTHER" : ""));
+    compile("fixed -DRENAMES -DSYNCS_NEXT -DSYNCS_DIRECTORY");
+
+    JsonNode result = faultline(1, "confirm --program=./partial --runs=25", original);
+
+    assertThat(result.get("reason").asString()).startsWith("Not fixed");
+    faultline(1, "run", "--file=" + result.get("failure").asString() + "/scenario.yaml");
+    faultline(0, "confirm --program=./fixed --runs=25", original);
+  }
+
   /** The seed chooses how often the old build archives its log. The new one does not get to it. */
   @ParameterizedTest
   @MethodSource("fixSeeds")
