@@ -2,6 +2,7 @@ package dev.faultline.harness.confirm;
 
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.LoadSettings;
+import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.nemeses.CrashState;
 import dev.faultline.nemeses.Failpoint;
@@ -19,11 +20,12 @@ import dev.faultline.nemeses.plan.Trigger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * Generates longer variations of a simulated run, whose faults come later, or whose crashes and
  * power losses happen at other calls. They expose a change that only moves a bug, such as a sync
- * after the reply.
+ * after the reply, or of a file but not its directory.
  *
  * <p>They add no kind of fault, because the system may not be meant to tolerate others.
  */
@@ -45,29 +47,66 @@ final class MovedFaults {
    */
   static final int CYCLE = 2 * (2 + FILE_CALLS.size());
 
-  private final Candidate failure;
+  /** A lost name shows after a reply that relies on it, or a sync that discards the old data. */
+  private static final List<SiteCall> CALLS_AFTER_NAME_CHANGES =
+      List.of(SiteCall.SEND, SiteCall.FSYNC);
+
+  /** The number of variations that tries each of those calls twice with one state. */
+  static final int RUNS_PER_NAME_STATE = 2 * CALLS_AFTER_NAME_CHANGES.size();
+
+  private final Candidate longer;
+  private final Scenario scenario;
   private final boolean hasFailpoints;
 
   MovedFaults(Candidate failure) {
-    this.failure = failure;
+    this.longer =
+        failure.with(LoadSettings.DURATION, failure.scenario().load().duration().plus(DELAY));
+    this.scenario = longer.scenario();
     this.hasFailpoints =
-        RunSetup.supportedFaults(failure.scenario())
+        RunSetup.supportedFaults(scenario)
             .includes(new FaultSpec(StandardFault.FAILPOINT, FailpointShape.CRASH));
   }
 
   Candidate candidate(int number) {
-    Candidate longer =
-        failure.with(LoadSettings.DURATION, failure.scenario().load().duration().plus(DELAY));
     Optional<SiteCall> call = callOf(number % (CYCLE / 2));
     // Each call is tried from the original time too, because a failpoint may have to wait long.
     boolean isDelayed = call.isEmpty() || number >= CYCLE / 2;
+    return variation(
+        number,
+        isDelayed,
+        step -> call.map(each -> movedTo(each, Optional.empty(), step)).orElse(step));
+  }
+
+  /** Returns the states in which the plan's power losses can lose changes to names. */
+  List<CrashState> nameStates() {
+    if (longer.plan().steps().stream().noneMatch(this::isMovablePowerLoss)) {
+      return List.of();
+    }
+    return switch (scenario.simulatorFaults().diskModel()) {
+      case ALL, BTRFS -> List.of(CrashState.OLD_NAMES, CrashState.BTRFS_NAMES);
+      case EXT4, XFS -> List.of(CrashState.OLD_NAMES);
+      case V1 -> List.of();
+    };
+  }
+
+  /** Returns a variation whose power losses leave each of the {@link #nameStates} in turn. */
+  Candidate candidateThatLosesNames(int number) {
+    List<CrashState> states = nameStates();
+    Optional<CrashState> state = Optional.of(states.get(number % states.size()));
+    int round = number / states.size();
+    SiteCall call = CALLS_AFTER_NAME_CHANGES.get(round % CALLS_AFTER_NAME_CHANGES.size());
+    boolean isDelayed = round >= CALLS_AFTER_NAME_CHANGES.size();
+    return variation(
+        number, isDelayed, step -> isMovablePowerLoss(step) ? movedTo(call, state, step) : step);
+  }
+
+  private Candidate variation(int number, boolean isDelayed, UnaryOperator<FaultStep> move) {
     FaultPlan plan =
         new FaultPlan(
-            failure.plan().steps().stream()
-                .map(step -> isDelayed ? delayed(step) : step)
-                .map(step -> call.map(each -> movedTo(each, step)).orElse(step))
+            longer.plan().steps().stream()
+                .map(step -> move.apply(isDelayed ? delayed(step) : step))
                 .toList());
-    return new NearbyRuns(longer.scenario(), plan).candidate(longer.options(), number);
+    return new NearbyRuns(scenario, plan).candidate(longer.options(), number);
   }
 
   /** Like {@link #candidate}, but alternates between only the original calls and a send. */
@@ -90,13 +129,17 @@ final class MovedFaults {
         : step;
   }
 
-  private FaultStep movedTo(SiteCall call, FaultStep step) {
+  private boolean isMovablePowerLoss(FaultStep step) {
+    return stopAction(step).equals(Optional.of(Action.POWER_LOSS));
+  }
+
+  private FaultStep movedTo(SiteCall call, Optional<CrashState> newState, FaultStep step) {
     Optional<Action> action = stopAction(step);
     if (action.isEmpty()) {
       return step;
     }
     Optional<Failpoint> old = Optional.ofNullable(step.fault().failpoint());
-    Optional<CrashState> state = old.flatMap(Failpoint::state);
+    Optional<CrashState> state = newState.or(() -> old.flatMap(Failpoint::state));
     if (state.isEmpty() && call == SiteCall.SEND && action.get() == Action.POWER_LOSS) {
       state = Optional.of(CrashState.OLD_DATA); // Waits until the node has unsynced writes.
     }

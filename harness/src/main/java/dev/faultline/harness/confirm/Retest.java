@@ -37,7 +37,10 @@ public record Retest(
     List<Retest> retests = new ArrayList<>();
     if (failure.isSimulated()) {
       retests.add(replays(Stream.concat(unminimized.stream(), Stream.of(failure)).toList()));
-      retests.add(movedFaults(unminimized.filter(Candidate::isSimulated).orElse(failure)));
+      MovedFaults moved =
+          new MovedFaults(unminimized.filter(Candidate::isSimulated).orElse(failure));
+      retests.add(movedFaults(moved));
+      retests.add(lostNames(moved));
     }
     unminimized.map(Retest::variationsOfOriginal).ifPresent(retests::add);
     OtherOperations.of(unminimized.orElse(failure))
@@ -50,12 +53,21 @@ public record Retest(
     return new Retest("in a replay", exact.size(), exact.size(), exact::get);
   }
 
-  private static Retest movedFaults(Candidate failure) {
+  private static Retest movedFaults(MovedFaults moved) {
     return new Retest(
         "when the faults came later or at other calls; 'explain' shows whether the cause is the same",
         /* requiredRuns= */ 2,
         MovedFaults.CYCLE,
-        new MovedFaults(failure)::candidate);
+        moved::candidate);
+  }
+
+  private static Retest lostNames(MovedFaults moved) {
+    int states = moved.nameStates().size();
+    return new Retest(
+        "when a power loss undid changes to file names; a sync of a directory may be missing",
+        /* requiredRuns= */ states,
+        /* thoroughRuns= */ states * MovedFaults.RUNS_PER_NAME_STATE,
+        moved::candidateThatLosesNames);
   }
 
   private static Retest otherWorkload(Candidate other) {
