@@ -194,7 +194,7 @@ class VariedRunsIT {
 
   /** The seed chooses the call, and whether only btrfs can lose the rename. */
   @ParameterizedTest
-  @MethodSource("fixSeeds")
+  @MethodSource("fewFixSeeds")
   @Tag("scheduled")
   void aChangeThatSyncsTheFileButNotItsDirectoryIsNoFix(int seed) throws Exception {
     String fault =
@@ -213,7 +213,7 @@ class VariedRunsIT {
 
   /** The seed chooses how often the old build archives its log. The new one does not get to it. */
   @ParameterizedTest
-  @MethodSource("fixSeeds")
+  @MethodSource("fewFixSeeds")
   @Tag("scheduled")
   void aChangeThatPostponesTheFaultyCodeBeyondTheRunIsNotConfirmed(int seed) throws Exception {
     RandomGenerator random = new SplittableRandom(seed);
@@ -231,7 +231,7 @@ class VariedRunsIT {
 
   /** The seed chooses the finding's workload, and a request that it does not send. */
   @ParameterizedTest
-  @MethodSource("fixSeeds")
+  @MethodSource("fewFixSeeds")
   @Tag("scheduled")
   void aChangeThatFixesOnlySomeOperationsIsNotConfirmed(int seed) throws Exception {
     record Case(String workload, String unsyncedMethod, String revealingWorkload) {}
@@ -286,6 +286,11 @@ class VariedRunsIT {
   static IntStream fixSeeds() {
     return IntStream.iterate(Integer.getInteger("fixes.seed", 1), seed -> seed + 1)
         .limit(Integer.getInteger("fixes.count", 1));
+  }
+
+  /** For tests that have at most three kinds of case. */
+  static IntStream fewFixSeeds() {
+    return fixSeeds().limit(3);
   }
 
   @Test
