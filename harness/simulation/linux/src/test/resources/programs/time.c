@@ -53,7 +53,10 @@ int main(void) {
   gettimeofday(&day, 0);
   int64_t difference = look(CLOCK_REALTIME) - (day.tv_sec * 1000000000 + day.tv_usec * 1000);
   printf("gettimeofday shows the same: %d\n", difference >= 0 && difference < 1000000000);
-  printf("time too: %d\n", (int) (look(CLOCK_REALTIME) / 1000000000 - time(0)));
+  // time() shows the second of the latest tick, so the clock may already be in the next one.
+  time_t second = time(0);
+  difference = look(CLOCK_REALTIME) - second * 1000000000;
+  printf("time too: %d\n", difference >= 0 && difference < 2000000000);
 
   signal(SIGALRM, ring);
   struct itimerval alarm = {{0, 0}, {0, 30000}}, left;
