@@ -11,9 +11,11 @@
  * loss, it needs -DSYNCS_NEXT and -DSYNCS_DIRECTORY.
  * -DARCHIVES_EVERY=N moves the log to an archive at each start, and after N writes. The latter is correct only with
  * -DSYNCS_ARCHIVE.
+ * -DTHREADS serves each request in a thread of its own, so one can reply while another has not synced yet.
  */
 #include <arpa/inet.h>
 #include <fcntl.h>
+#include <pthread.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -24,7 +26,8 @@ static struct record {
   char key[32], value[32];
 } records[65536];
 static int count, writes, file, archive, directory;
-static char request[1024];
+static __thread char request[1024];
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 
 static int syncs_before_reply(void) {
 #if defined SYNCS
@@ -103,6 +106,40 @@ static const char *value_of(const char *key) {
   return "";
 }
 
+static void *serve(void *argument) {
+  char expected[32];
+  struct record next = {0};
+  const char *value = "";
+  int client = (long)argument, status = 200, amount;
+  memset(request, 0, sizeof request);
+  read(client, request, sizeof request - 1);
+  pthread_mutex_lock(&lock);
+  if (sscanf(request, "PUT /%31[a-z0-9]?%31s", next.key, next.value) == 2) {
+    records[count++] = next;
+    save();
+  } else if (sscanf(request, "PATCH /%31[a-z0-9]?%31[^,],%31s", next.key, expected, next.value) == 3) {
+    if (strcmp(value_of(next.key), expected)) {
+      status = 412;
+    } else {
+      records[count++] = next;
+      save();
+    }
+  } else if (sscanf(request, "POST /%31[a-z0-9]?%d", next.key, &amount) == 2) {
+    sprintf(next.value, "%d", atoi(value_of(next.key)) + amount);
+    records[count++] = next;
+    save();
+  } else if (sscanf(request, "GET /%31[a-z0-9]", next.key) == 1) {
+    value = value_of(next.key);
+  }
+  pthread_mutex_unlock(&lock);
+  dprintf(client, "HTTP/1.1 %d OK\r\nConnection: close\r\nContent-Length: %zu\r\n\r\n%s", status, strlen(value), value);
+  close(client);
+#ifdef SYNCS_LATE
+  fsync(file);
+#endif
+  return NULL;
+}
+
 int main(int unused, char **arguments) {
   struct sockaddr_in address = {AF_INET, htons(atoi(arguments[1])), {htonl(INADDR_LOOPBACK)}};
   int server = socket(AF_INET, SOCK_STREAM, 0), on = 1;
@@ -118,33 +155,12 @@ int main(int unused, char **arguments) {
 #endif
   if (bind(server, (void *)&address, sizeof address) || listen(server, 64)) return 1;
   for (;;) {
-    char expected[32];
-    struct record next = {0};
-    const char *value = "";
-    int client = accept(server, NULL, NULL), status = 200, amount;
-    memset(request, 0, sizeof request);
-    read(client, request, sizeof request - 1);
-    if (sscanf(request, "PUT /%31[a-z0-9]?%31s", next.key, next.value) == 2) {
-      records[count++] = next;
-      save();
-    } else if (sscanf(request, "PATCH /%31[a-z0-9]?%31[^,],%31s", next.key, expected, next.value) == 3) {
-      if (strcmp(value_of(next.key), expected)) {
-        status = 412;
-      } else {
-        records[count++] = next;
-        save();
-      }
-    } else if (sscanf(request, "POST /%31[a-z0-9]?%d", next.key, &amount) == 2) {
-      sprintf(next.value, "%d", atoi(value_of(next.key)) + amount);
-      records[count++] = next;
-      save();
-    } else if (sscanf(request, "GET /%31[a-z0-9]", next.key) == 1) {
-      value = value_of(next.key);
-    }
-    dprintf(client, "HTTP/1.1 %d OK\r\nConnection: close\r\nContent-Length: %zu\r\n\r\n%s", status, strlen(value), value);
-    close(client);
-#ifdef SYNCS_LATE
-    fsync(file);
+    void *client = (void *)(long)accept(server, NULL, NULL);
+#ifdef THREADS
+    pthread_t thread;
+    if (pthread_create(&thread, NULL, serve, client) || pthread_detach(thread)) return 1;
+#else
+    serve(client);
 #endif
   }
 }

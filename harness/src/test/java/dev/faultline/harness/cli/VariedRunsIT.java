@@ -192,6 +192,29 @@ class VariedRunsIT {
     faultline(0, "confirm --program=./fixed --runs=40", original);
   }
 
+  /**
+   * Other threads reply between a write and its sync, which uses up a failpoint long before the
+   * write that is never synced. The seed chooses the fault, and how rare that write is.
+   */
+  @ParameterizedTest
+  @MethodSource("fewFixSeeds")
+  @Tag("scheduled")
+  void aChangeThatRarelySkipsTheSyncOfAThreadedServerIsNoFix(int seed) throws Exception {
+    String threads = "-pthread -DTHREADS";
+    String fault = seed % 2 == 0 ? TIMED_POWER_LOSS : POWER_LOSS_AFTER_WRITE;
+    String original = findLostWriteOfLog(threads, fault, seed);
+    compile(
+        "partial %s -DSKIPS_EVERY=%d"
+            .formatted(threads, new SplittableRandom(seed).nextInt(150, 300)));
+    compile("fixed -DSYNCS " + threads);
+
+    JsonNode result = faultline(1, "confirm --program=./partial --runs=40", original);
+
+    assertThat(result.get("reason").asString()).startsWith("Not fixed");
+    faultline(1, "run", "--file=" + result.get("failure").asString() + "/scenario.yaml");
+    faultline(0, "confirm --program=./fixed --runs=40", original);
+  }
+
   /** The seed chooses the call, and whether only btrfs can lose the rename. */
   @ParameterizedTest
   @MethodSource("fewFixSeeds")
