@@ -79,10 +79,20 @@ final class FailpointInjector extends Injector {
     checks.remove(this);
     context.access.cluster.disarm(definition.id());
     step.endWithoutTarget(
-        failpoint.isOptional() ? Effect.SKIPPED : Effect.INEFFECTIVE,
-        failpoint.timing() == Failpoint.Timing.INSIDE
-            ? "no node made the call with a write that crosses a block boundary"
-            : "no node made the call");
+        failpoint.isOptional() ? Effect.SKIPPED : Effect.INEFFECTIVE, describeMiss());
+  }
+
+  /** Names every condition for acting, because a call that misses one is still in sites.txt. */
+  private String describeMiss() {
+    return "no node made the call"
+        + (failpoint.call() == 1 ? "" : " " + failpoint.call() + " times")
+        + (failpoint.timing() == Failpoint.Timing.INSIDE
+            ? " with a write that crosses a block boundary"
+            : "")
+        + failpoint
+            .state()
+            .map(state -> " while it had unsynced changes that " + state.label() + " would lose")
+            .orElse("");
   }
 
   @Override

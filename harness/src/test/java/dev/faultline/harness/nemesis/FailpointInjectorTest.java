@@ -78,6 +78,25 @@ class FailpointInjectorTest extends PlansOnACluster {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "crash after write, the call",
+    "crash after write call 7, the call 7 times",
+    "crash inside write call 2, the call 2 times with a write that crosses a block boundary",
+    "power-loss after write leaving old-names, the call while it had unsynced changes that old-names would lose"
+  })
+  void aFailpointThatNeverActsNamesAllItsConditions(String text, String conditions) {
+    PlanRunner runner = runner(step(text));
+    var finished = runner.begin().toCompletableFuture();
+    loop.runFor(Duration.ofSeconds(4));
+
+    var unused = runner.healAll();
+    loop.runFor(Duration.ofSeconds(4));
+
+    assertThat(finished).isCompleted();
+    assertThat(finished.join().getFirst().detail()).isEqualTo("no node made " + conditions);
+  }
+
+  @ParameterizedTest
   @CsvSource({"'', ineffective", "optional, skipped"})
   void aCallThatIsNeverMadeIsReported(String optional, String effect) {
     PlanRunner runner = runner(step("crash after fsync " + optional));

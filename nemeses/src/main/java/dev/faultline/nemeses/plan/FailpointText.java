@@ -21,7 +21,7 @@ import java.util.Optional;
  * CrashCheck}.
  *
  * @param node a node or a role; empty for whichever node makes the call first
- * @param from when it is armed, since the start of the main phase
+ * @param from when it is armed, since the plan began
  * @param duration how long the node stays down or the thread stalls; after an error, how long until
  *     the node is restarted
  */

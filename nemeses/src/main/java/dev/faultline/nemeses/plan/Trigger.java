@@ -10,7 +10,7 @@ public sealed interface Trigger {
   /**
    * Starts a step at a fixed time.
    *
-   * @param sinceStart the time since the start of the main phase
+   * @param sinceStart the time since the plan began, after the first successful operation
    */
   record At(Duration sinceStart) implements Trigger {}
 
