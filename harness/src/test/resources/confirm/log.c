@@ -12,6 +12,7 @@
  * -DARCHIVES_EVERY=N moves the log to an archive at each start, and after N writes. The latter is correct only with
  * -DSYNCS_ARCHIVE.
  * -DTHREADS serves each request in a thread of its own, so one can reply while another has not synced yet.
+ * -DTWO_WRITES appends the key and the value separately.
  */
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -77,6 +78,9 @@ static void save(void) {
 #ifdef SYNCS_DIRECTORY
   fsync(directory);
 #endif
+#elif defined TWO_WRITES
+  write(file, records[count - 1].key, sizeof records->key);
+  write(file, records[count - 1].value, sizeof records->value);
 #else
   write(file, &records[count - 1], sizeof *records);
 #endif
@@ -113,7 +117,8 @@ static void *serve(void *argument) {
   int client = (long)argument, status = 200, amount;
   memset(request, 0, sizeof request);
   read(client, request, sizeof request - 1);
-  pthread_mutex_lock(&lock);
+  int is_poll = !strncmp(request, "GET /leader ", 12);
+  if (!is_poll) pthread_mutex_lock(&lock);
   if (sscanf(request, "PUT /%31[a-z0-9]?%31s", next.key, next.value) == 2) {
     records[count++] = next;
     save();
@@ -128,10 +133,10 @@ static void *serve(void *argument) {
     sprintf(next.value, "%d", atoi(value_of(next.key)) + amount);
     records[count++] = next;
     save();
-  } else if (sscanf(request, "GET /%31[a-z0-9]", next.key) == 1) {
+  } else if (!is_poll && sscanf(request, "GET /%31[a-z0-9]", next.key) == 1) {
     value = value_of(next.key);
   }
-  pthread_mutex_unlock(&lock);
+  if (!is_poll) pthread_mutex_unlock(&lock);
   dprintf(client, "HTTP/1.1 %d OK\r\nConnection: close\r\nContent-Length: %zu\r\n\r\n%s", status, strlen(value), value);
   close(client);
 #ifdef SYNCS_LATE

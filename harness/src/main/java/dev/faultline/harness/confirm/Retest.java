@@ -41,6 +41,7 @@ public record Retest(
           new MovedFaults(unminimized.filter(Candidate::isSimulated).orElse(failure));
       retests.add(movedFaults(moved));
       retests.add(lostNames(moved));
+      moved.withOneClient().forEach(run -> retests.add(skippedSyncs(run)));
     }
     unminimized.map(Retest::variationsOfOriginal).ifPresent(retests::add);
     OtherOperations.of(unminimized.orElse(failure))
@@ -68,6 +69,15 @@ public record Retest(
         /* requiredRuns= */ states,
         /* thoroughRuns= */ states * MovedFaults.RUNS_PER_NAME_STATE,
         moved::candidateThatLosesNames);
+  }
+
+  private static Retest skippedSyncs(Candidate run) {
+    NearbyRuns nearby = new NearbyRuns(run.scenario(), run.plan());
+    return new Retest(
+        "in a longer run with one client; it may skip a sync now and then",
+        /* requiredRuns= */ 1,
+        /* thoroughRuns= */ 2,
+        number -> nearby.candidate(run.options(), number));
   }
 
   private static Retest otherWorkload(Candidate other) {

@@ -194,18 +194,25 @@ class VariedRunsIT {
 
   /**
    * Other threads reply between a write and its sync, which uses up a failpoint long before the
-   * write that is never synced. The seed chooses the fault, and how rare that write is.
+   * write that is never synced. The seed chooses the fault, how rare that write is, and whether the
+   * server answers leader polls or makes two writes before each sync.
    */
   @ParameterizedTest
   @MethodSource("fewFixSeeds")
   @Tag("scheduled")
   void aChangeThatRarelySkipsTheSyncOfAThreadedServerIsNoFix(int seed) throws Exception {
-    String threads = "-pthread -DTHREADS";
-    String fault = seed % 2 == 0 ? TIMED_POWER_LOSS : POWER_LOSS_AFTER_WRITE;
+    boolean isPolled = seed % 2 == 1;
+    if (isPolled) {
+      Path system = directory.resolve("kv.yaml");
+      Files.writeString(
+          system, Files.readString(system).replace("http:\n", "http:\n  leads: GET /leader\n"));
+    }
+    String threads = "-pthread -DTHREADS" + (isPolled ? "" : " -DTWO_WRITES");
+    String fault = seed % 3 == 1 ? POWER_LOSS_AFTER_WRITE : TIMED_POWER_LOSS;
     String original = findLostWriteOfLog(threads, fault, seed);
     compile(
         "partial %s -DSKIPS_EVERY=%d"
-            .formatted(threads, new SplittableRandom(seed).nextInt(150, 300)));
+            .formatted(threads, new SplittableRandom(seed).nextInt(300, 400)));
     compile("fixed -DSYNCS " + threads);
 
     JsonNode result = faultline(1, "confirm --program=./partial --runs=40", original);
