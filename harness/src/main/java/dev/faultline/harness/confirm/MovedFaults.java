@@ -1,14 +1,9 @@
 package dev.faultline.harness.confirm;
 
-import com.google.common.collect.Comparators;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.scenario.SimulatorFaultOptions;
-import dev.faultline.harness.scenario.Workloads;
-import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.vary.Candidate;
-import dev.faultline.nemeses.CrashCheck;
 import dev.faultline.nemeses.CrashState;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.Failpoint.Action;
@@ -22,12 +17,10 @@ import dev.faultline.nemeses.fault.Variant.FailpointShape;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.Trigger;
-import dev.faultline.workloads.Option;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /**
  * Generates longer variations of a simulated run, whose faults come later, or whose crashes and
@@ -39,12 +32,6 @@ import java.util.stream.Stream;
 final class MovedFaults {
 
   private static final Duration DELAY = Duration.ofSeconds(10);
-
-  /** In operations per second. One client seldom achieves more. */
-  private static final double BUSY_RATE = 400;
-
-  /** Enough for 2,000 operations of one client, even if the seed chooses long latencies. */
-  private static final Duration BUSY_TIME = Duration.ofSeconds(35);
 
   private static final List<SiteCall> FILE_CALLS =
       List.of(
@@ -113,59 +100,13 @@ final class MovedFaults {
         number, isDelayed, step -> isMovablePowerLoss(step) ? movedTo(call, state, step) : step);
   }
 
-  /**
-   * Returns runs with one busy client, whose only fault is a power loss at the first sign of a
-   * skipped sync. With more clients, another request's sync would use up the failpoint first.
-   *
-   * <p>The sign is unsynced data before a write, or after a reply. Neither suits every system: one
-   * may write twice before it syncs, and another may answer a leader poll during a sync.
-   *
-   * @return empty if the plan has no power loss, or the workload needs more clients
-   */
+  /** Returns the runs of {@link OneClientRuns}; none if the plan has no timed power loss. */
   List<Candidate> withOneClient() {
-    return Stream.of(
-            withOneClient(Failpoint.Timing.BEFORE, SitePattern.any(SiteCall.WRITE)),
-            withOneClient(Failpoint.Timing.AFTER, SitePattern.parse("send:client")))
-        .flatMap(Optional::stream)
-        .toList();
-  }
-
-  private Optional<Candidate> withOneClient(Failpoint.Timing timing, SitePattern site) {
-    Failpoint powerLoss =
-        new Failpoint(
-            Action.POWER_LOSS,
-            timing,
-            site,
-            /* call= */ 1,
-            /* isOptional= */ true,
-            Optional.of(CrashState.OLD_DATA),
-            Optional.of(
-                new CrashCheck(
-                    CrashCheck.Kind.CHECK,
-                    /* inRecovery= */ false,
-                    /* withBareMajority= */ false)));
-    // Simulator faults would slow the client down, or restart the node.
-    List<SimulatorFault> disabled =
-        Stream.of(SimulatorFault.values())
-            .filter(fault ->
-                !SimulatorFault.OPT_IN.contains(fault)
-                    || scenario.simulatorFaults().disabled().contains(fault))
-            .toList();
-    Candidate busy =
-        longer
-            .with(SimulatorFaultOptions.WITHOUT, disabled)
-            .with(LoadSettings.CONCURRENCY, 1)
-            .with(LoadSettings.DURATION, Comparators.max(BUSY_TIME, scenario.load().duration()))
-            .with(LoadSettings.RATE, Math.max(BUSY_RATE, scenario.load().rate()));
     return longer.plan().steps().stream()
         .filter(step -> step.trigger() instanceof Trigger.At && isMovablePowerLoss(step))
-        .limit(1)
-        .map(step ->
-            new FaultStep(step.id(), new Trigger.At(Duration.ZERO), step.duration(), step.fault()))
-        .map(step -> busy.with(new FaultPlan(List.of(step.withFailpoint(powerLoss)))))
-        .flatMap(run -> Stream.of(run, run.with(Workloads.keyOf(Option.KEYS), 1)))
-        .filter(run -> RunSetup.supportsWorkload(run.scenario().withPlan(run.plan())))
-        .findFirst();
+        .findFirst()
+        .map(step -> OneClientRuns.of(longer, step))
+        .orElse(List.of());
   }
 
   private Candidate variation(int number, boolean isDelayed, UnaryOperator<FaultStep> move) {

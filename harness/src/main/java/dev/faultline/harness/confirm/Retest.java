@@ -72,24 +72,20 @@ public record Retest(
   }
 
   private static Retest skippedSyncs(Candidate run) {
-    NearbyRuns nearby = new NearbyRuns(run.scenario(), run.plan());
     return new Retest(
         "in a longer run with one client; it may skip a sync now and then",
         /* requiredRuns= */ 1,
         /* thoroughRuns= */ 2,
-        number -> nearby.candidate(run.options(), number));
+        nearbyRuns(run));
   }
 
   private static Retest otherWorkload(Candidate other) {
-    NearbyRuns nearby = new NearbyRuns(other.scenario(), other.plan());
     return new Retest(
         "with the workload '%s'".formatted(other.scenario().workload()),
         /* hasOtherWorkload= */ true,
         /* requiredRuns= */ 2,
         /* thoroughRuns= */ 8,
-        other.isSimulated()
-            ? new MovedFaults(other)::candidateAtCommonCalls
-            : number -> nearby.candidate(other.options(), number));
+        other.isSimulated() ? new MovedFaults(other)::candidateAtCommonCalls : nearbyRuns(other));
   }
 
   /**
@@ -97,11 +93,15 @@ public record Retest(
    * raises a timeout or a limit, although the original run still fails.
    */
   private static Retest variationsOfOriginal(Candidate original) {
-    NearbyRuns nearby = new NearbyRuns(original.scenario(), original.plan());
     return new Retest(
         "in the scenario before it was minimized",
         /* requiredRuns= */ original.isSimulated() ? 3 : 5,
         /* thoroughRuns= */ 20,
-        number -> nearby.candidate(original.options(), number));
+        nearbyRuns(original));
+  }
+
+  private static IntFunction<Candidate> nearbyRuns(Candidate run) {
+    NearbyRuns nearby = new NearbyRuns(run.scenario(), run.plan());
+    return number -> nearby.candidate(run.options(), number);
   }
 }

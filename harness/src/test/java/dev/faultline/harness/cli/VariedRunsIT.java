@@ -185,11 +185,7 @@ class VariedRunsIT {
     compile("partial " + chosen.partialFix());
     compile("fixed " + chosen.fix());
 
-    JsonNode result = faultline(1, "confirm --program=./partial --runs=40", original);
-
-    assertThat(result.get("reason").asString()).startsWith("Not fixed");
-    faultline(1, "run", "--file=" + result.get("failure").asString() + "/scenario.yaml");
-    faultline(0, "confirm --program=./fixed --runs=40", original);
+    assertOnlyTheRealFixIsConfirmed(original, /* runs= */ 40);
   }
 
   /**
@@ -215,11 +211,7 @@ class VariedRunsIT {
             .formatted(threads, new SplittableRandom(seed).nextInt(300, 400)));
     compile("fixed -DSYNCS " + threads);
 
-    JsonNode result = faultline(1, "confirm --program=./partial --runs=40", original);
-
-    assertThat(result.get("reason").asString()).startsWith("Not fixed");
-    faultline(1, "run", "--file=" + result.get("failure").asString() + "/scenario.yaml");
-    faultline(0, "confirm --program=./fixed --runs=40", original);
+    assertOnlyTheRealFixIsConfirmed(original, /* runs= */ 40);
   }
 
   /** The seed chooses the call, and whether only btrfs can lose the rename. */
@@ -234,11 +226,7 @@ class VariedRunsIT {
     compile("partial -DRENAMES -DSYNCS_NEXT" + (seed % 2 == 1 ? " -DSYNCS_OTHER" : ""));
     compile("fixed -DRENAMES -DSYNCS_NEXT -DSYNCS_DIRECTORY");
 
-    JsonNode result = faultline(1, "confirm --program=./partial --runs=25", original);
-
-    assertThat(result.get("reason").asString()).startsWith("Not fixed");
-    faultline(1, "run", "--file=" + result.get("failure").asString() + "/scenario.yaml");
-    faultline(0, "confirm --program=./fixed --runs=25", original);
+    assertOnlyTheRealFixIsConfirmed(original, /* runs= */ 25);
   }
 
   /** The seed chooses how often the old build archives its log. The new one does not get to it. */
@@ -285,6 +273,15 @@ class VariedRunsIT {
     assertThat(result.get("reason").asString()).contains(chosen.revealingWorkload());
     faultline(1, "run", "--file=" + result.get("failure").asString() + "/scenario.yaml");
     faultline(0, "confirm --program=./fixed --runs=40", original);
+  }
+
+  /** The partial fix must be refuted by a stored run that fails again. */
+  private void assertOnlyTheRealFixIsConfirmed(String original, int runs) throws Exception {
+    JsonNode result = faultline(1, "confirm --program=./partial --runs=" + runs, original);
+
+    assertThat(result.get("reason").asString()).startsWith("Not fixed");
+    faultline(1, "run", "--file=" + result.get("failure").asString() + "/scenario.yaml");
+    faultline(0, "confirm --program=./fixed --runs=" + runs, original);
   }
 
   private String findLostWriteOfLog(String flags, String fault, int seed) throws Exception {
