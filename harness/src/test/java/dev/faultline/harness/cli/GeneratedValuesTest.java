@@ -1,0 +1,264 @@
+package dev.faultline.harness.cli;
+
+import static dev.faultline.harness.cli.CommandLineFixture.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Checks sequential histories whose keys, values and sums are easy to misread. The generator knows
+ * each verdict, because it identifies keys and values by number, and adds without overflow.
+ */
+class GeneratedValuesTest {
+
+  private static final int SEEDS = Integer.getInteger("values.count", 50);
+
+  private static final List<String> EDN_LOOKALIKES = List.of(":a", "\"a\"", "a", "\\a", ":b");
+  private static final List<String> JSON_LOOKALIKES = List.of("1", "\"1\"", "2");
+
+  /** The arguments are the type, function, key, value and time of an event. */
+  private enum Layout {
+    EDN("{:process 0 :type :%s :f :%s :key %s :value %s}"),
+    EDN_PAIRS("{:process 0 :type :%s :f :%s :value [%s %s]}"),
+    JEPSEN_LOG("INFO  jepsen.util - 0\t:%s\t:%s\t[%s %s]"),
+    JSON("{`process`:0,`type`:`%s`,`f`:`%s`,`key`:%s,`value`:%s}"),
+    JSON_PAIRS("{`process`:0,`type`:`%s`,`f`:`%s`,`value`:[%s,%s]}"),
+    JSON_RECORDS("{`client`:0,`op`:`%2$s`,`key`:%3$s,`value`:%4$s,`call`:%5$d1,`return`:%5$d2}");
+
+    private final String format;
+
+    Layout(String format) {
+      this.format = format.replace('`', '"') + "\n";
+    }
+
+    boolean isEdn() {
+      return !name().startsWith("JSON");
+    }
+
+    String operation(String f, String key, String value, int time) {
+      String argument = !f.equals("read") ? value : isEdn() ? "nil" : "null";
+      return (this == JSON_RECORDS ? "" : format.formatted("invoke", f, key, argument, time))
+          + format.formatted("ok", f, key, value, time);
+    }
+  }
+
+  /**
+   * A history and its right verdict.
+   *
+   * @param mayBeUnknown whether the history is ambiguous, or beyond a documented limit
+   */
+  private record Case(String history, boolean isValid, boolean mayBeUnknown) {}
+
+  @TempDir Path directory;
+
+  @ParameterizedTest
+  @EnumSource(names = {"EDN", "EDN_PAIRS", "JEPSEN_LOG"})
+  void theOrderWithinASetDoesNotMatter(Layout layout) throws IOException {
+    assertRight(
+        "register",
+        random ->
+            registers(random, layout, Integer::toString, value -> nestedSet(random, value), false));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"EDN", "JSON", "JSON_RECORDS"})
+  void theOrderOfTheMembersOfAKeyDoesNotMatter(Layout layout) throws IOException {
+    String colon = layout.isEdn() ? " " : ":";
+    assertRight(
+        "register",
+        random -> {
+          IntFunction<String> keys =
+              key -> "{%s}".formatted(shuffled(random, "\"a\"" + colon + key, "\"b\"" + colon + 0));
+          return registers(random, layout, keys, Integer::toString, false);
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void keysThatDifferOnlyInTypeAreNotMerged(Layout layout) throws IOException {
+    List<String> spellings = layout.isEdn() ? EDN_LOOKALIKES : JSON_LOOKALIKES;
+    assertRight(
+        "register",
+        random -> {
+          List<String> keys = shuffledCopy(random, spellings);
+          return registers(random, layout, keys::get, Integer::toString, hasLookalikes(keys));
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"EDN", "EDN_PAIRS", "JEPSEN_LOG"})
+  void valuesThatDifferOnlyInTypeAreNotMerged(Layout layout) throws IOException {
+    assertRight(
+        "register",
+        random -> {
+          List<String> values = shuffledCopy(random, EDN_LOOKALIKES);
+          String wrapper = List.of("%s", "[%s]", "{:x %s}", "#{%s}").get(random.nextInt(4));
+          return registers(
+              random,
+              layout,
+              Integer::toString,
+              value -> wrapper.formatted(values.get(value)),
+              hasLookalikes(values));
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"counter", "number-register", "pn-counter"})
+  void theSumOfACounterDoesNotWrap(String model) throws IOException {
+    assertRight(
+        model,
+        random -> {
+          StringBuilder history = new StringBuilder();
+          BigInteger sum = BigInteger.ZERO;
+          for (int i = 0; i < 3; i++) {
+            long amount = random.nextLong();
+            sum = sum.add(BigInteger.valueOf(amount));
+            history.append(timed(i, "add", "ok", amount));
+          }
+          BigInteger read = random.nextBoolean() ? sum : BigInteger.valueOf(sum.longValue());
+          boolean asText = model.equals("number-register") && random.nextBoolean();
+          history.append(finalReads(asText ? "\"" + read + "\"" : read));
+          return new Case(history.toString(), read.equals(sum), model.equals("pn-counter"));
+        });
+  }
+
+  @Test
+  void aFinalReadMustBeASumOfLargeIndeterminateAdditions() throws IOException {
+    assertRight(
+        "pn-counter",
+        random -> {
+          StringBuilder history = new StringBuilder(timed(0, "add", "ok", 1));
+          long read = 1;
+          for (int i = 1; i < 5; i++) {
+            long amount = 2 * random.nextLong(-1L << 40, 1L << 40);
+            read += random.nextBoolean() ? amount : 0;
+            history.append(timed(i, "add", "info", amount));
+          }
+          boolean isValid = random.nextBoolean(); // Every possible sum is odd.
+          return new Case(history + finalReads(isValid ? read : read + 1), isValid, false);
+        });
+  }
+
+  @Test
+  void theTotalOfABankDoesNotWrap() throws IOException {
+    assertRight(
+        "overdraft-bank=100",
+        random -> {
+          long first = random.nextLong();
+          long second = random.nextLong();
+          long third = 100 - first - second;
+          BigInteger total =
+              BigInteger.valueOf(first)
+                  .add(BigInteger.valueOf(second))
+                  .add(BigInteger.valueOf(third));
+          String history =
+              timed(0, "transfer", "ok", "{\"from\":0,\"to\":1,\"amount\":1}")
+                  + timed(1, "read", "ok", List.of(first, second, third));
+          return new Case(history, total.equals(BigInteger.valueOf(100)), false);
+        });
+  }
+
+  /** Writes two keys, and then overwrites and reads them. Some reads return the other value. */
+  private static Case registers(
+      RandomGenerator random,
+      Layout layout,
+      IntFunction<String> keys,
+      IntFunction<String> values,
+      boolean mayBeUnknown) {
+    StringBuilder history = new StringBuilder();
+    Map<Integer, Integer> store = new HashMap<>();
+    boolean isValid = true;
+    for (int i = 0; i < 8; i++) {
+      int key = i < 2 ? i : random.nextInt(2);
+      boolean isRead = i >= 2 && (i == 7 || random.nextBoolean());
+      int value = random.nextInt(2);
+      if (isRead) {
+        value = random.nextInt(4) == 0 ? value : store.get(key);
+        isValid &= value == store.get(key);
+      } else {
+        store.put(key, value);
+      }
+      history.append(
+          layout.operation(isRead ? "read" : "write", keys.apply(key), values.apply(value), i + 1));
+    }
+    return new Case(history.toString(), isValid, mayBeUnknown);
+  }
+
+  private static String nestedSet(RandomGenerator random, int value) {
+    return "#{%s}"
+        .formatted(
+            shuffled(
+                random,
+                "7",
+                "10",
+                ":x",
+                "#{%s}".formatted(shuffled(random, "2", "" + value)),
+                "{%s}".formatted(shuffled(random, ":a 1", ":c 2")),
+                "{%s}".formatted(shuffled(random, ":b 1", ":d 2"))));
+  }
+
+  /** Only the first two spellings are used. */
+  private static boolean hasLookalikes(List<String> spellings) {
+    return spellings.get(0).replaceAll("\\W", "").equals(spellings.get(1).replaceAll("\\W", ""));
+  }
+
+  private static String shuffled(RandomGenerator random, String... parts) {
+    return String.join(", ", shuffledCopy(random, List.of(parts)));
+  }
+
+  private static List<String> shuffledCopy(RandomGenerator random, List<String> parts) {
+    List<String> copy = new ArrayList<>(parts);
+    Collections.shuffle(copy, random);
+    return copy;
+  }
+
+  /** Returns reads that are late enough for every replica to have converged. */
+  private static String finalReads(Object value) {
+    return timed(100, "read", "ok", value) + timed(200, "read", "ok", value);
+  }
+
+  private static String timed(int second, String f, String outcome, Object value) {
+    String event =
+        "{`time`:%d,`process`:%d,`type`:`%s`,`f`:`%s`,`value`:%s}\n".replace('`', '"');
+    long nanos = second * 1_000_000_000L;
+    return event.formatted(nanos, second, "invoke", f, f.equals("read") ? null : value)
+        + event.formatted(nanos + 1_000_000, second, outcome, f, value);
+  }
+
+  private void assertRight(String model, Function<RandomGenerator, Case> generator)
+      throws IOException {
+    List<String> wrong = new ArrayList<>();
+    Set<Boolean> validities = new HashSet<>();
+    for (int seed = 0; seed < SEEDS; seed++) {
+      Case each = generator.apply(new SplittableRandom(seed));
+      validities.add(each.isValid());
+      Path file = Files.writeString(directory.resolve("history" + seed), each.history());
+      var result = run("check", "--model", model, file.toString());
+      if (!result.out().startsWith(each.isValid() ? "VALID" : "INVALID")
+          && !(each.mayBeUnknown() && result.out().startsWith("UNKNOWN"))) {
+        wrong.add(each.history() + result.out() + result.err());
+      }
+    }
+    assertThat(validities).hasSize(2);
+    assertThat(wrong.stream().limit(1)).as("%d of %d are wrong", wrong.size(), SEEDS).isEmpty();
+  }
+}

@@ -1,0 +1,30 @@
+package dev.faultline.harness.cli;
+
+import static dev.faultline.harness.cli.CommandLineFixture.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class JarCommandTest {
+
+  @TempDir Path directory;
+
+  @Test
+  void replacesAnEarlierJarButNoOtherFile() throws IOException {
+    Path source = Files.writeString(directory.resolve("A.java"), "class A {}");
+    Path jar = directory.resolve("plugin");
+
+    assertThat(run("jar", directory.toString(), "--out", source.toString()).err())
+        .contains("is not a jar");
+    assertThat(source).hasContent("class A {}");
+
+    for (int i = 0; i < 2; i++) {
+      assertThat(run("jar", directory.toString(), "--out", jar.toString()).out())
+          .contains(jar.toString());
+    }
+  }
+}
