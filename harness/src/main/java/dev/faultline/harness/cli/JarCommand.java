@@ -2,8 +2,10 @@ package dev.faultline.harness.cli;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
+import dev.faultline.harness.UserError;
 import dev.faultline.results.ExitCode;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -41,6 +43,9 @@ final class JarCommand extends FaultlineCommand {
   public Integer call() throws IOException, EnvironmentException {
     List<String> sources = findJavaSourcePaths();
     Path jar = out != null ? out : folder.resolve(folder.toRealPath().getFileName() + ".jar");
+    if (Files.isRegularFile(jar) && Files.size(jar) > 0 && !isZip(jar)) {
+      throw new UserError("--out", jar + " exists, and is not a jar; name another file");
+    }
     Path classes = Files.createTempDirectory("faultline-jar");
     try {
       List<String> arguments =
@@ -64,6 +69,12 @@ final class JarCommand extends FaultlineCommand {
     }
     out().println(jar);
     return ExitCode.VALID.status();
+  }
+
+  private static boolean isZip(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return in.read() == 'P' && in.read() == 'K';
+    }
   }
 
   private List<String> findJavaSourcePaths() throws IOException {
