@@ -8,8 +8,13 @@ import dev.faultline.checkers.history.StructuredValues;
 import dev.faultline.checkers.history.Synonyms;
 import dev.faultline.checkers.json.Json;
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class CounterTracker extends StateTracker {
 
-  /** If the range of possible sums is wider than this, only its bounds are checked. */
+  /** If the range of possible sums is wider than this, they are enumerated without a bit set. */
   private static final long MAX_RANGE_WIDTH = 10_000_000;
+
+  private static final int MAX_ENUMERATED_SUMS = 100_000;
 
   private static final class Sums {
     private long acknowledgedSum;
@@ -48,13 +55,37 @@ final class CounterTracker extends StateTracker {
 
     /**
      * Returns whether {@code sum} equals the acknowledged sum plus some subset of the indeterminate
-     * additions.
+     * additions; empty if they have too many sums to tell.
      */
-    boolean allows(long sum) {
-      return sum >= minFinal
-          && sum <= maxFinal
-          && (maxFinal - minFinal > MAX_RANGE_WIDTH
-              || possibleFinalValues().testBit((int) (sum - minFinal)));
+    Optional<Boolean> allows(long sum) {
+      if (sum < minFinal || sum > maxFinal) {
+        return Optional.of(false);
+      }
+      if (maxFinal - minFinal <= MAX_RANGE_WIDTH) {
+        return Optional.of(possibleFinalValues().testBit((int) (sum - minFinal)));
+      }
+      Set<Long> sums = new HashSet<>(Set.of(acknowledgedSum));
+      for (long amount : amountsOfGroups()) {
+        sums.addAll(sums.stream().map(each -> each + amount).toList());
+        if (sums.size() > MAX_ENUMERATED_SUMS) {
+          return sums.contains(sum) ? Optional.of(true) : Optional.empty();
+        }
+      }
+      return Optional.of(sums.contains(sum));
+    }
+
+    /**
+     * Splits the indeterminate additions of each amount into groups of 1, 2, 4, … and a remainder,
+     * and returns the sum of each group. Subsets of the groups give every number of additions.
+     */
+    private List<Long> amountsOfGroups() {
+      List<Long> amounts = new ArrayList<>();
+      indeterminateCountByAmount.forEach((amount, count) -> {
+        for (int times = 1, left = count; left > 0; left -= times, times *= 2) {
+          amounts.add(amount * Math.min(times, left));
+        }
+      });
+      return amounts;
     }
 
     /**
@@ -64,15 +95,8 @@ final class CounterTracker extends StateTracker {
     private BigInteger possibleFinalValues() {
       if (possibleFinalValues == null) {
         BigInteger sums = BigInteger.ONE;
-        for (Map.Entry<Long, Integer> one : indeterminateCountByAmount.entrySet()) {
-          // Split the count into groups of 1, 2, 4, … and a remainder. Subsets of these groups give
-          // every number up to the count.
-          int left = one.getValue();
-          for (int times = 1; left > 0; times *= 2) {
-            int taken = Math.min(times, left);
-            sums = sums.or(sums.shiftLeft((int) (Math.abs(one.getKey()) * taken)));
-            left -= taken;
-          }
+        for (long amount : amountsOfGroups()) {
+          sums = sums.or(sums.shiftLeft((int) Math.abs(amount)));
         }
         possibleFinalValues = sums;
       }
@@ -135,6 +159,11 @@ final class CounterTracker extends StateTracker {
     if (outcome == EventType.FAIL) {
       return;
     }
+    long headroom = Long.MAX_VALUE - (sums.maxReadable - sums.minReadable);
+    if (amount > headroom || amount < -headroom) {
+      unsupportedReason = "the additions to a " + checker.name() + " must total less than 2^63";
+      return;
+    }
     sums.minReadable += Math.min(0, amount);
     sums.maxReadable += Math.max(0, amount);
     if (outcome == EventType.OK) {
@@ -165,7 +194,11 @@ final class CounterTracker extends StateTracker {
   void checkFinalRead(int event) {
     String key = findingFactory.key(event);
     Sums sums = counters.getOrDefault(key, new Sums());
-    if (sums.allows(value(event))) {
+    Optional<Boolean> isAllowed = sums.allows(value(event));
+    if (isAllowed.isEmpty()) {
+      undecidedReason = "the large additions of unknown outcome have too many possible sums";
+    }
+    if (isAllowed.orElse(true)) {
       return;
     }
     long indeterminateCount =

@@ -83,7 +83,7 @@ public record EventualChecker(String name, Duration convergenceTime) implements 
     String unknownReason =
         tracker.acknowledgedAdditionCount() == 0
             ? "no addition was ever acknowledged"
-            : noFinalReadsReason;
+            : noFinalReadsReason != null ? noFinalReadsReason : tracker.undecidedReason;
     String claim =
         "each of %s %s %s"
             .formatted(
@@ -171,6 +171,9 @@ public record EventualChecker(String name, Duration convergenceTime) implements 
     final List<Finding> findings = new ArrayList<>();
 
     @Nullable String unsupportedReason;
+
+    /** Why a final read could not be checked. The findings still hold. */
+    @Nullable String undecidedReason;
 
     StateTracker(EventualChecker checker, History history) {
       this.checker = checker;

@@ -5,6 +5,7 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.linearizability.operations.Operations;
+import java.math.BigInteger;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +43,7 @@ record Bank(String name, Json total, boolean overdraft)
     if (balancesAsJson(call).isEmpty()) {
       return knownTotal instanceof Json.Null ? knownTotal : null;
     }
-    Json readTotal = Json.of(totalBalance(call));
+    Json readTotal = Integers.toJson(totalBalance(call));
     return hasLegalBalances(call)
             && (knownTotal instanceof Json.Null || knownTotal.equals(readTotal))
         ? readTotal
@@ -141,8 +142,8 @@ record Bank(String name, Json total, boolean overdraft)
     return overdraft || balances(read).allMatch(balance -> balance >= 0);
   }
 
-  private static long totalBalance(Call read) {
-    return balances(read).sum();
+  private static BigInteger totalBalance(Call read) {
+    return balances(read).mapToObj(BigInteger::valueOf).reduce(BigInteger.ZERO, BigInteger::add);
   }
 
   private static LongStream balances(Call read) {

@@ -4,6 +4,7 @@ import dev.faultline.checkers.history.StructuredValues;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.operations.Operations;
+import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param answer how to interpret a number returned by {@code add}
  */
-record Counter(Answer answer) implements BuiltInModel<Long>, ObjectAlgorithm {
+record Counter(Answer answer) implements BuiltInModel<BigInteger>, ObjectAlgorithm {
 
   /**
    * What {@code add} returns: nothing meaningful, the sum before the addition, or the sum after it.
@@ -45,14 +46,14 @@ record Counter(Answer answer) implements BuiltInModel<Long>, ObjectAlgorithm {
   }
 
   @Override
-  public Long initial() {
-    return 0L;
+  public BigInteger initial() {
+    return BigInteger.ZERO;
   }
 
   @Override
   public Json observed(Json value, Json.@Nullable Obj meta) {
     Json content = StructuredValues.unwrapped(value);
-    return content instanceof Json.Int ? content : value;
+    return Integers.fromJson(content) != null ? content : value;
   }
 
   @Override
@@ -63,19 +64,19 @@ record Counter(Answer answer) implements BuiltInModel<Long>, ObjectAlgorithm {
   }
 
   @Override
-  public @Nullable Long step(Long state, Call call) {
-    long next =
+  public @Nullable BigInteger step(BigInteger state, Call call) {
+    BigInteger next =
         call.argument() instanceof Json.Int(long amount) && !isReadOnly(call)
-            ? state + amount
+            ? state.add(BigInteger.valueOf(amount))
             : state;
-    return revealsSum(call) && !sum(call).equals(Json.of(next)) ? null : (Long) next;
+    return revealsSum(call) && !next.equals(Integers.fromJson(sum(call))) ? null : next;
   }
 
   /** Returns whether the result of {@code call} reveals the counter's value. */
   boolean revealsSum(Call call) {
     return call.answer() == Call.Answer.OK
         && (!call.f().equals(ADD)
-            || (answer != Answer.NOTHING && call.result() instanceof Json.Int));
+            || (answer != Answer.NOTHING && Integers.fromJson(call.result()) != null));
   }
 
   /**
@@ -83,11 +84,12 @@ record Counter(Answer answer) implements BuiltInModel<Long>, ObjectAlgorithm {
    * reveal} it.
    */
   Json sum(Call call) {
-    return call.f().equals(ADD)
-            && answer == Answer.SUM_BEFORE
-            && call.argument() instanceof Json.Int(long amount)
-            && call.result() instanceof Json.Int(long before)
-        ? Json.of(before + amount)
+    BigInteger before =
+        call.f().equals(ADD) && answer == Answer.SUM_BEFORE
+            ? Integers.fromJson(call.result())
+            : null;
+    return before != null && call.argument() instanceof Json.Int(long amount)
+        ? Integers.toJson(before.add(BigInteger.valueOf(amount)))
         : call.result();
   }
 
@@ -128,6 +130,6 @@ record Counter(Answer answer) implements BuiltInModel<Long>, ObjectAlgorithm {
   /** Choosing the plain model declares that the numbers which additions return mean nothing. */
   @Override
   public boolean usesResult(Call call) {
-    return call.result() instanceof Json.Int || BuiltInModel.super.usesResult(call);
+    return Integers.fromJson(call.result()) != null || BuiltInModel.super.usesResult(call);
   }
 }

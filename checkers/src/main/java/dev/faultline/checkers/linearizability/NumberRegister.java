@@ -2,6 +2,7 @@ package dev.faultline.checkers.linearizability;
 
 import dev.faultline.checkers.history.Synonyms;
 import dev.faultline.checkers.json.Json;
+import java.math.BigInteger;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 record NumberRegister(Counter counter) implements BuiltInModel<Json> {
 
   private static final Register REGISTER = new Register("number-register", true, Json.of(0));
-  private static final int MAX_DIGITS = 18;
 
   @Override
   public String name() {
@@ -49,8 +49,8 @@ record NumberRegister(Counter counter) implements BuiltInModel<Json> {
       case Json.Null unused -> Json.of(0);
       case Json.Text(String text) when text.isEmpty() -> Json.of(0);
       case Json.Text(String text)
-          when text.length() <= MAX_DIGITS && text.matches("0|-?[1-9][0-9]*") ->
-          Json.of(Long.parseLong(text));
+          when text.length() <= Integers.MAX_DIGITS && text.matches("0|-?[1-9][0-9]*") ->
+          Integers.toJson(new BigInteger(text));
       case Json.Array(List<Json> values) ->
           new Json.Array(values.stream().map(NumberRegister::coerceToNumberIfPossible).toList());
       default -> value;
@@ -62,8 +62,9 @@ record NumberRegister(Counter counter) implements BuiltInModel<Json> {
     if (!isAddition(call)) {
       return REGISTER.step(state, call);
     }
-    Long sum = state instanceof Json.Int(long value) ? counter.step(value, call) : null;
-    return sum == null ? null : Json.of(sum);
+    BigInteger value = Integers.fromJson(state);
+    BigInteger sum = value == null ? null : counter.step(value, call);
+    return sum == null ? null : Integers.toJson(sum);
   }
 
   private boolean isAddition(Call call) {
