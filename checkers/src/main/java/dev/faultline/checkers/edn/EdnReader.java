@@ -1,12 +1,13 @@
 package dev.faultline.checkers.edn;
 
+import dev.faultline.checkers.json.CanonicalOrder;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.json.SyntaxException;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ public final class EdnReader extends EdnScanner {
   private int valueColumn;
   private int enteredSequenceDepth;
   private final Set<String> lastValueTags = new HashSet<>();
+  private final IdentityHashMap<Json, Character> lastValueTypeMarkers = new IdentityHashMap<>();
 
   /** Creates a reader for {@code in}, which the caller must close. */
   public EdnReader(Reader in) {
@@ -40,9 +42,9 @@ public final class EdnReader extends EdnScanner {
   }
 
   /**
-   * Creates a reader that lets {@code editor} modify the elements of each sequence. The editor also
-   * receives the first character of each element, such as {@code :} or {@code "}, which indicates
-   * its EDN type.
+   * Creates a reader that lets {@code editor} modify the elements of each list or vector. The
+   * editor also receives the first character of each element, such as {@code :} or {@code "}, which
+   * indicates its EDN type.
    */
   public EdnReader(Reader in, BiConsumer<List<Json>, CharSequence> editor) {
     super(in);
@@ -74,6 +76,14 @@ public final class EdnReader extends EdnScanner {
   }
 
   /**
+   * Returns the EDN type of a string in the last value: {@code "} for a string, {@code :} for a
+   * keyword, a backslash for a character, and {@code '} for a symbol or a ratio.
+   */
+  public char typeMarkerOf(Json.Text text) {
+    return lastValueTypeMarkers.getOrDefault(text, '"');
+  }
+
+  /**
    * Enters the next value if it is a list or vector, so that {@link #next} returns its elements.
    * Otherwise returns false without consuming the value.
    */
@@ -97,6 +107,7 @@ public final class EdnReader extends EdnScanner {
     skipWhitespaceCommentsAndDiscards(0);
     lastValueTags.clear(); // Ignore tags and errors in discarded (#_) forms.
     literalErrors.clear();
+    lastValueTypeMarkers.clear();
     int c = peek();
     if (c == END) {
       if (enteredSequenceDepth > 0) {
@@ -145,7 +156,13 @@ public final class EdnReader extends EdnScanner {
         yield readValue(nestingDepth + 1);
       }
       case ')', ']', '}' -> throw error("unmatched '" + (char) c + "'", "a value");
-      default -> readAtom();
+      default -> {
+        Json atom = readAtom();
+        if (atom instanceof Json.Text && c != '"') {
+          lastValueTypeMarkers.put(atom, c == ':' || c == '\\' ? (char) c : '\'');
+        }
+        yield atom;
+      }
     };
   }
 
@@ -163,7 +180,11 @@ public final class EdnReader extends EdnScanner {
       values.add(readValue(nestingDepth + 1));
     }
     skip();
-    editor.accept(values, typeMarkers);
+    if (closingDelimiter == '}') {
+      values.sort(CanonicalOrder.ELEMENTS); // Equal sets can be printed in different orders.
+    } else {
+      editor.accept(values, typeMarkers);
+    }
     return new Json.Array(values);
   }
 
@@ -185,10 +206,10 @@ public final class EdnReader extends EdnScanner {
       if (peek() == '}') {
         throw error("a map's last key has no value", "as many values as keys");
       }
-      String text = key instanceof Json.Text(String string) ? string : JsonWriter.toString(key);
+      String text = key instanceof Json.Text(String string) ? string : CanonicalOrder.text(key);
       String name = text;
       while (members.containsKey(name)) {
-        if (typeMarkerOf(name, members, typeMarkers) == typeMarker) {
+        if (typeMarkerOfKey(name, members, typeMarkers) == typeMarker) {
           throw new SyntaxException(
               keyLine,
               keyColumn,
@@ -208,7 +229,7 @@ public final class EdnReader extends EdnScanner {
   }
 
   /** Returns the first character, or type marker, of a previously read key. */
-  private static char typeMarkerOf(
+  private static char typeMarkerOfKey(
       String name, Map<String, Json> members, CharSequence typeMarkers) {
     return typeMarkers.charAt(List.copyOf(members.keySet()).indexOf(name));
   }

@@ -1,6 +1,7 @@
 package dev.faultline.checkers.history;
 
 import dev.faultline.checkers.edn.EdnReader;
+import dev.faultline.checkers.json.CanonicalOrder;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.json.SyntaxException;
@@ -45,6 +46,7 @@ final class EdnEvents {
   private final List<LocatedEvent> events = new ArrayList<>();
   private final KeyNames keyNames = new KeyNames();
   private final IndependentKeys embeddedKeyDetector = new IndependentKeys();
+  private final EdnTypes types;
   private boolean hasExplicitKeys;
 
   /**
@@ -58,7 +60,9 @@ final class EdnEvents {
 
   EdnEvents(String remedy, FieldUsage usage) {
     this.remedy = remedy;
-    this.eventFactory = new EventFactory(usage, this::uniqueKeyName, word -> word);
+    this.eventFactory =
+        new EventFactory(usage, new Ambiguities(), this::uniqueKeyName, word -> word);
+    this.types = new EdnTypes(usage.mapping, eventFactory.ambiguities());
   }
 
   /** Adds {@code value}, which must be the last value that {@code edn} read. */
@@ -69,20 +73,20 @@ final class EdnEvents {
       throw new SyntaxException(
           line, column, JsonWriter.toString(value) + " is not an operation", remedy);
     }
-    add(map, edn.hasTag(TUPLE_TAG), edn.literalErrors(), line, column);
+    add(map, edn, edn.literalErrors(), line, column);
   }
 
   /**
    * Adds the operation at {@code line} and {@code column}.
    *
-   * @param isTuple whether its value is tagged as a key-value tuple
+   * @param edn the reader that has just read its value
    * @param literalErrors the errors for invalid EDN literals, by member name
    * @throws SyntaxException if the map is not an operation, or a member that checkers read has an
    *     invalid literal
    */
   void add(
       Map<String, Json> map,
-      boolean isTuple,
+      EdnReader edn,
       Map<String, SyntaxException> literalErrors,
       long line,
       int column) {
@@ -99,9 +103,11 @@ final class EdnEvents {
           throw error;
         }
       });
+      types.addEvent(map, edn);
       embeddedKeyDetector.observeEvent(event.process(), event.type(), event.f(), event.value());
     }
-    boolean tagged = isTuple || !(map.getOrDefault(EXPLICIT_KEY, Json.NULL) instanceof Json.Null);
+    boolean tagged =
+        edn.hasTag(TUPLE_TAG) || !(map.getOrDefault(EXPLICIT_KEY, Json.NULL) instanceof Json.Null);
     hasExplicitKeys |= tagged || map.containsKey(EXPLICIT_KEY);
     LocatedEvent located = new LocatedEvent(event, line, column);
     events.add(
@@ -156,7 +162,7 @@ final class EdnEvents {
     return switch (key) {
       case Json.Null() -> null;
       case Json.Text(String text) -> keyNames.uniqueName(text, KeyNames.STRING);
-      default -> keyNames.uniqueName(JsonWriter.toString(key), KeyNames.NONE);
+      default -> keyNames.uniqueName(CanonicalOrder.text(key), KeyNames.NONE);
     };
   }
 }

@@ -41,7 +41,7 @@ final class EventFactory {
   private final MemberResolver memberResolver;
   private final LayoutCache layouts;
 
-  private final Ambiguities ambiguities = new Ambiguities();
+  private final Ambiguities ambiguities;
   private final Function<Json, @Nullable String> keyNamer;
   private final UnaryOperator<String> nameNormalizer;
   private final UnrecognizedMembers unrecognized = new UnrecognizedMembers();
@@ -79,11 +79,13 @@ final class EventFactory {
    */
   EventFactory(
       FieldUsage usage,
+      Ambiguities ambiguities,
       Function<Json, @Nullable String> keyNamer,
       UnaryOperator<String> nameNormalizer) {
     this.memberResolver = new MemberResolver(usage);
     this.layouts = new LayoutCache(members -> memberResolver.resolve(members, true));
     this.usage = usage;
+    this.ambiguities = ambiguities;
     this.reader = new OperationReader(usage, ambiguities);
     this.keyNamer = keyNamer;
     this.nameNormalizer = nameNormalizer;

@@ -25,7 +25,10 @@ final class EventParser {
    */
   EventParser(boolean isIndexed, FieldUsage usage) {
     this.isIndexed = isIndexed;
-    this.eventFactory = new EventFactory(usage, IndependentKeys::name, EventSyntax::normalize);
+    Ambiguities ambiguities = new Ambiguities();
+    this.eventFactory =
+        new EventFactory(
+            usage, ambiguities, new JsonKeys(ambiguities)::name, EventSyntax::normalize);
   }
 
   /**

@@ -168,13 +168,17 @@ public final class HistoryImport {
       @Nullable Doubt ambiguity,
       Optional<EventOrder> order)
       throws HistoryFormatException {
-    var resolver = new EventOrderResolver(file, events, truncated, processNames, ambiguity);
-    History history = resolver.history(order);
+    History history =
+        new EventOrderResolver(file, events, truncated, processNames, ambiguity).history(order);
     if (!IndependentKeys.areEmbeddedIn(history)) {
       return history;
     }
-    IndependentKeys.extractKeys(events, IndependentKeys::name);
-    return resolver.history(order);
+    Ambiguities ambiguities = new Ambiguities();
+    Optional.ofNullable(ambiguity).ifPresent(ambiguities::add);
+    IndependentKeys.extractKeys(events, new JsonKeys(ambiguities)::name);
+    return new EventOrderResolver(
+            file, events, truncated, processNames, ambiguities.strongest().orElse(null))
+        .history(order);
   }
 
   /**

@@ -1,7 +1,7 @@
 package dev.faultline.checkers.history;
 
+import dev.faultline.checkers.json.CanonicalOrder;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.json.JsonWriter;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -113,7 +113,7 @@ final class IndependentKeys {
     if (key instanceof Json.Text(String text)) {
       return text;
     }
-    return key instanceof Json.Null ? null : JsonWriter.toString(key);
+    return key instanceof Json.Null ? null : CanonicalOrder.text(key);
   }
 
   /** Splits a value into its key and its plain value. The key is JSON null if none is embedded. */

@@ -211,7 +211,7 @@ final class JepsenLog {
         .values()
         .forEach(error -> literalErrors.putIfAbsent("value", toFilePosition(line, matcher, error)));
     int column = matcher.start("process") + 1;
-    events.add(map, edn.hasTag(EdnEvents.TUPLE_TAG), literalErrors, line.line(), column);
+    events.add(map, edn, literalErrors, line.line(), column);
     if (List.of("invoke", "ok").contains(matcher.group("type"))
         && !matcher.group("process").endsWith(HistoryLines.NEMESIS)
         && hasTrailingText(edn)) {

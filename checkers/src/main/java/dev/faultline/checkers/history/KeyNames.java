@@ -47,12 +47,15 @@ final class KeyNames implements BiConsumer<List<Json>, CharSequence> {
     return name;
   }
 
+  static boolean isMicroOperation(List<Json> values) {
+    return values.size() == 3
+        && values.getFirst() instanceof Json.Text(String f)
+        && MICRO_OPERATIONS.contains(f);
+  }
+
   @Override
   public void accept(List<Json> values, CharSequence typeMarkers) {
-    if (values.size() == 3
-        && values.getFirst() instanceof Json.Text(String f)
-        && MICRO_OPERATIONS.contains(f)
-        && values.get(1) instanceof Json.Text(String key)) {
+    if (isMicroOperation(values) && values.get(1) instanceof Json.Text(String key)) {
       values.set(1, Json.of(uniqueName(key, typeMarkers.charAt(1))));
     }
   }

@@ -1,7 +1,7 @@
 package dev.faultline.checkers.history;
 
+import dev.faultline.checkers.json.CanonicalOrder;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.json.JsonWriter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -136,7 +136,7 @@ final class MemberResolver {
     if (!keys.isEmpty()) {
       fields.put(
           EventMember.KEY,
-          keys.size() == 1 ? keys.getFirst() : Json.of(JsonWriter.toString(new Json.Array(keys))));
+          keys.size() == 1 ? keys.getFirst() : Json.of(CanonicalOrder.text(new Json.Array(keys))));
     }
     Json type = fields.get(EventMember.TYPE);
     if (!fields.has(EventMember.F)

@@ -43,6 +43,7 @@ final class OperationRecords {
   private final LayoutCache layouts;
   private final FieldUsage usage;
   private final Ambiguities ambiguities = new Ambiguities();
+  private final JsonKeys keys = new JsonKeys(ambiguities);
   private final UnrecognizedMembers unrecognized = new UnrecognizedMembers();
   private final OperationReader reader;
   private final EtcdRecord etcd;
@@ -260,7 +261,7 @@ final class OperationRecords {
               "a " + function.name + " has no value; name its member with --member NAME=value",
               true));
     }
-    String key = IndependentKeys.name(members.get(EventMember.KEY));
+    String key = keys.name(members.get(EventMember.KEY));
     Event completion =
         reader.complete(
             new Event(

@@ -77,9 +77,10 @@ class EdnReaderTest {
             values.set(0, Json.NULL);
           }
         };
-    String edn = "[:a \"b\" c #_d \\e #t f #{7}] ()";
+    String edn = "[:a \"b\" c #_d \\e #t f #{8 [7]}] ()";
     EdnReader reader = new EdnReader(new StringReader(edn), editor);
-    assertThat(reader.next()).isEqualTo(JsonReader.parse("[\"a\",\"b\",\"c\",\"e\",\"f\",[null]]"));
+    assertThat(reader.next())
+        .isEqualTo(JsonReader.parse("[\"a\",\"b\",\"c\",\"e\",\"f\",[8,[null]]]"));
     assertThat(reader.next()).isEqualTo(Json.array());
     assertThat(marks).containsExactly("7", ":\"c\\##", "");
   }

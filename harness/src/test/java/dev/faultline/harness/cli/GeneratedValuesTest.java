@@ -9,10 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Function;
@@ -185,17 +183,17 @@ class GeneratedValuesTest {
       IntFunction<String> values,
       boolean mayBeUnknown) {
     StringBuilder history = new StringBuilder();
-    Map<Integer, Integer> store = new HashMap<>();
+    int[] store = new int[2];
     boolean isValid = true;
     for (int i = 0; i < 8; i++) {
       int key = i < 2 ? i : random.nextInt(2);
       boolean isRead = i >= 2 && (i == 7 || random.nextBoolean());
       int value = random.nextInt(2);
       if (isRead) {
-        value = random.nextInt(4) == 0 ? value : store.get(key);
-        isValid &= value == store.get(key);
+        value = random.nextInt(4) == 0 ? value : store[key];
+        isValid &= value == store[key];
       } else {
-        store.put(key, value);
+        store[key] = value;
       }
       history.append(
           layout.operation(isRead ? "read" : "write", keys.apply(key), values.apply(value), i + 1));
@@ -237,8 +235,7 @@ class GeneratedValuesTest {
   }
 
   private static String timed(int second, String f, String outcome, Object value) {
-    String event =
-        "{`time`:%d,`process`:%d,`type`:`%s`,`f`:`%s`,`value`:%s}\n".replace('`', '"');
+    String event = "{`time`:%d,`process`:%d,`type`:`%s`,`f`:`%s`,`value`:%s}\n".replace('`', '"');
     long nanos = second * 1_000_000_000L;
     return event.formatted(nanos, second, "invoke", f, f.equals("read") ? null : value)
         + event.formatted(nanos + 1_000_000, second, outcome, f, value);
