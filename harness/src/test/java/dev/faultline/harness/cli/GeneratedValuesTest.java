@@ -34,7 +34,7 @@ class GeneratedValuesTest {
   private static final List<String> JSON_LOOKALIKES = List.of("1", "\"1\"", "2");
 
   /** The arguments are the type, function, key, value and time of an event. */
-  private enum Layout {
+  enum Layout {
     EDN("{:process 0 :type :%s :f :%s :key %s :value %s}"),
     EDN_PAIRS("{:process 0 :type :%s :f :%s :value [%s %s]}"),
     JEPSEN_LOG("INFO  jepsen.util - 0\t:%s\t:%s\t[%s %s]"),
