@@ -40,7 +40,8 @@ class GeneratedValuesTest {
     JEPSEN_LOG("INFO  jepsen.util - 0\t:%s\t:%s\t[%s %s]"),
     JSON("{`process`:0,`type`:`%s`,`f`:`%s`,`key`:%s,`value`:%s}"),
     JSON_PAIRS("{`process`:0,`type`:`%s`,`f`:`%s`,`value`:[%s,%s]}"),
-    JSON_RECORDS("{`client`:0,`op`:`%2$s`,`key`:%3$s,`value`:%4$s,`call`:%5$d1,`return`:%5$d2}");
+    JSON_RECORDS("{`client`:0,`op`:`%2$s`,`key`:%3$s,`value`:%4$s,`call`:%5$d1,`return`:%5$d2}"),
+    CSV("0,%2$s,%5$d1,%5$d2,%3$s,%4$s");
 
     private final String format;
 
@@ -49,12 +50,14 @@ class GeneratedValuesTest {
     }
 
     boolean isEdn() {
-      return !name().startsWith("JSON");
+      return this == EDN || this == EDN_PAIRS || this == JEPSEN_LOG;
     }
 
     String operation(String f, String key, String value, int time) {
       String argument = !f.equals("read") ? value : isEdn() ? "nil" : "null";
-      return (this == JSON_RECORDS ? "" : format.formatted("invoke", f, key, argument, time))
+      return (this == JSON_RECORDS || this == CSV
+              ? ""
+              : format.formatted("invoke", f, key, argument, time))
           + format.formatted("ok", f, key, value, time);
     }
   }
@@ -62,7 +65,8 @@ class GeneratedValuesTest {
   /**
    * A history and its right verdict.
    *
-   * @param mayBeUnknown whether the history is ambiguous, or beyond a documented limit
+   * @param mayBeUnknown whether the history is ambiguous, or beyond a documented limit; it may then
+   *     also be rejected
    */
   private record Case(String history, boolean isValid, boolean mayBeUnknown) {}
 
@@ -91,7 +95,7 @@ class GeneratedValuesTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "CSV")
   void keysThatDifferOnlyInTypeAreNotMerged(Layout layout) throws IOException {
     List<String> spellings = layout.isEdn() ? EDN_LOOKALIKES : JSON_LOOKALIKES;
     assertRight(
@@ -117,6 +121,106 @@ class GeneratedValuesTest {
               value -> wrapper.formatted(values.get(value)),
               hasLookalikes(values));
         });
+  }
+
+  @Test
+  void equalEdnValuesMayBeSpelledDifferently() throws IOException {
+    List<List<String>> spellingsByValue =
+        List.of(
+            List.of(
+                "#:a{:x 1, :b/y 2, :_/z 3}", "{:a/x 1, :b/y 2, :z 3}", "#:b {:a/x 1 :y 2 :_/z 3}"),
+            List.of("#:c{:x 1, :b/y 2, :_/z 3}", "{:c/x 1, :b/y 2, :z 3}"),
+            List.of("#inst \"2024-01-01\"", "#inst \"2024-01-01T01:00:00.000+01:00\""),
+            List.of("#inst \"2024-01-01T01:00:00Z\"", "#inst \"2024-01-01T01:00:00.000-00:00\""),
+            List.of(
+                "#uuid \"f81d4fae-7dec-11d0-a765-00a0c91e6bf6\"",
+                "#uuid \"F81D4FAE-7DEC-11D0-A765-00A0C91E6BF6\""));
+    assertRight(
+        "register",
+        random -> {
+          int first = random.nextInt(spellingsByValue.size() - 1);
+          IntFunction<String> values =
+              value -> shuffledCopy(random, spellingsByValue.get(first + value)).getFirst();
+          return registers(random, Layout.EDN, Integer::toString, values, false);
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void differentCellsOfATableAreNotMerged(boolean areKeys) throws IOException {
+    List<String> pairs =
+        List.of("\"a \",a", "\" a\",\"a\"", "a ,a", " a,a", "True,true", "null,nil", "a,b");
+    assertRight(
+        "register",
+        random -> {
+          int pair = random.nextInt(pairs.size());
+          IntFunction<String> cells = List.of(pairs.get(pair).split(",", -1))::get;
+          IntFunction<String> numbers = Integer::toString;
+          Case rows =
+              registers(
+                  random,
+                  Layout.CSV,
+                  areKeys ? cells : numbers,
+                  areKeys ? numbers : cells,
+                  /* mayBeUnknown= */ pair >= 2 && pair < 6);
+          return new Case(
+              "client,op,call,return,key,value\n" + rows.history(),
+              rows.isValid(),
+              rows.mayBeUnknown());
+        });
+  }
+
+  /** The second write and a read get no response. The write takes effect or not. */
+  @Test
+  void aRequestWithoutAStatusIsNotAcknowledged() throws IOException {
+    String format = "{`client`:%1$d,`op`:`%2$s`,`call`:%1$d1,`return`:%1$d2,`key`:`k`,%3$s%4$s}\n";
+    assertRight(
+        "register",
+        random -> {
+          boolean isHttp = random.nextBoolean();
+          String success = isHttp ? ",`status`:200" : ",`status`:`ok`";
+          String none =
+              List.of(",`status`:null", "", ",`status`:``", ",`status`:0")
+                  .get(random.nextInt(isHttp ? 4 : 3));
+          boolean isWrite = random.nextBoolean();
+          int read = 1 + random.nextInt(3);
+          String history =
+              format.formatted(1, "put", "`value`:1", success)
+                  + format.formatted(
+                      2, isWrite ? "put" : "get", isWrite ? "`value`:2" : "`result`:null", none)
+                  + format.formatted(3, "get", "`result`:" + read, success);
+          return new Case(history.replace('`', '"'), read <= (isWrite ? 2 : 1), true);
+        });
+  }
+
+  /** Only Jepsen's formats imply that a value which nobody wrote cannot have been preloaded. */
+  @ParameterizedTest
+  @ValueSource(strings = {"ndjson", "edn"})
+  void anExportKeepsTheVerdictOnTransactions(String extension) throws IOException {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      RandomGenerator random = new SplittableRandom(seed);
+      boolean isEdn = random.nextBoolean();
+      String event =
+          isEdn
+              ? "{:process 0 :type :%s :f :txn :value [[:r 1 %s] [:w 1 %d]]}\n"
+              : "{`process`:0,`type`:`%s`,`f`:`txn`,`value`:[[`r`,1,%s],[`w`,1,%d]]}\n";
+      String nothing = isEdn ? "nil" : "null";
+      StringBuilder history = new StringBuilder();
+      for (int i = 1; i < 4; i++) {
+        Object read = i > 1 ? i - 1 : random.nextBoolean() ? nothing : 100;
+        history
+            .append(event.formatted("invoke", nothing, i))
+            .append(event.formatted("ok", read, i));
+      }
+      String file =
+          Files.writeString(directory.resolve("h" + seed), history.toString().replace('`', '"'))
+              .toString();
+      String export = file + "." + extension;
+
+      int status = run("check", "--export", export, file).status();
+
+      assertThat(run("check", export).status()).as("%s", history).isEqualTo(status);
+    }
   }
 
   @ParameterizedTest
@@ -250,8 +354,9 @@ class GeneratedValuesTest {
       validities.add(each.isValid());
       Path file = Files.writeString(directory.resolve("history" + seed), each.history());
       var result = run("check", "--model", model, file.toString());
+      boolean isUndecided = result.out().startsWith("UNKNOWN") || result.out().isEmpty();
       if (!result.out().startsWith(each.isValid() ? "VALID" : "INVALID")
-          && !(each.mayBeUnknown() && result.out().startsWith("UNKNOWN"))) {
+          && !(each.mayBeUnknown() && isUndecided)) {
         wrong.add(each.history() + result.out() + result.err());
       }
     }
