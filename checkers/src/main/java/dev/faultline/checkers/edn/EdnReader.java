@@ -148,7 +148,7 @@ public final class EdnReader extends EdnScanner {
       case END -> throw error("the file ends where a value should be", "a value");
       case '(' -> readSequence(')', nestingDepth);
       case '[' -> readSequence(']', nestingDepth);
-      case '{' -> readMap(nestingDepth);
+      case '{' -> readMap("", nestingDepth);
       case '#' -> dispatch(nestingDepth);
       case '^' -> {
         skip();
@@ -188,7 +188,8 @@ public final class EdnReader extends EdnScanner {
     return new Json.Array(values);
   }
 
-  private Json readMap(int nestingDepth) throws IOException {
+  /** Reads a map. {@code namespace} is that of {@code #:namespace{...}}, or empty. */
+  private Json readMap(String namespace, int nestingDepth) throws IOException {
     skip();
     Map<String, Json> members = new LinkedHashMap<>();
     StringBuilder typeMarkers = new StringBuilder();
@@ -207,6 +208,14 @@ public final class EdnReader extends EdnScanner {
         throw error("a map's last key has no value", "as many values as keys");
       }
       String text = key instanceof Json.Text(String string) ? string : CanonicalOrder.text(key);
+      if (!namespace.isEmpty()
+          && key instanceof Json.Text
+          && (typeMarker == ':' || Character.isLetter(typeMarker))) {
+        text =
+            text.startsWith("_/")
+                ? text.substring(2)
+                : text.contains("/") ? text : namespace + "/" + text;
+      }
       String name = text;
       while (members.containsKey(name)) {
         if (typeMarkerOfKey(name, members, typeMarkers) == typeMarker) {
@@ -263,13 +272,16 @@ public final class EdnReader extends EdnScanner {
       skip();
       return readAtom(); // A var is read as its name.
     }
-    // A tag does not change its value: #jepsen.history.Op{...} is a map.
+    // Most tags do not change their value: #jepsen.history.Op{...} is a map.
     String tag = readToken();
     if (tag.isEmpty()) {
       throw error("unknown syntax after '#'", "a tag or a set");
     }
     lastValueTags.add(tag);
-    return readValue(nestingDepth + 1);
+    skipWhitespaceCommentsAndDiscards(nestingDepth);
+    return tag.startsWith(":") && peek() == '{'
+        ? readMap(tag.substring(1), nestingDepth)
+        : TaggedLiterals.normalize(tag, readValue(nestingDepth + 1));
   }
 
   private void skipValue(int nestingDepth) throws IOException {

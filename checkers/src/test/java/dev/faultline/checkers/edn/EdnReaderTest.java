@@ -41,7 +41,7 @@ class EdnReaderTest {
           #"a\\"b|c\\d"                      | "a\\\\"b|c\\\\d"
           [#'ns/x 1]                        | ["ns/x",1]
           ^{:line 3} [1 ^:a b]              | [1,"b"]
-          #inst "2018-01-01"                | "2018-01-01"
+          #inst "2018-01-01"                | "2018-01-01T00:00:00Z"
           {:n1 1, "n1" 2, n1 3}             | {"n1":1,"\\"n1\\"":2,"'n1":3}
           :timed-out                        | "timed-out"
           :jepsen.os/debian                 | "jepsen.os/debian"
