@@ -58,6 +58,7 @@ final class OperationReader {
 
   private final FieldUsage usage;
   private final Ambiguities ambiguities;
+  private final Statuses statuses = new Statuses();
 
   // Values that were written or expected, and results of reads that were taken for outcomes.
   private final Set<Json> argumentsLikeOutcomes = new HashSet<>();
@@ -155,10 +156,14 @@ final class OperationReader {
 
   /** Returns {@code event} with the outcome and the result that {@code fields} give it. */
   Event complete(Event event, Json argument, RecordedFunction function, EventFields fields) {
+    boolean resultStatesOutcome = fields.has(RESULT) && hasOutcomeAsResult(fields);
     Statement stated = statement(event, function, fields);
     if (event.type() == EventType.INFO
         || (event.type() == EventType.FAIL && !revealsState(stated, function))) {
       return event;
+    }
+    if (stated.outcome == ReportedOutcome.OK && !resultStatesOutcome) {
+      statuses.addSuccess(function, fields);
     }
     boolean isCas = function.canonical.equals("cas");
     Event completion =
@@ -514,6 +519,7 @@ final class OperationReader {
 
   /** Reports the interpretations that later operations have put in doubt. */
   void finish() {
+    statuses.doubt(usage).ifPresent(ambiguities::add);
     String result = usage.nameOf(RESULT);
     if (!usage.initialValueName.isEmpty()) {
       ambiguities.addUnchecked(

@@ -1,9 +1,7 @@
 package dev.faultline.checkers.history;
 
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.json.JsonReader;
 import dev.faultline.checkers.json.JsonWriter;
-import dev.faultline.checkers.json.SyntaxException;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,8 +9,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,17 +42,19 @@ final class OperationTable extends GeneratedTextStream {
   private static final List<EventMember> PROCESS_OR_TIME_COLUMNS =
       List.of(EventMember.PROCESS, EventMember.TIME, EventMember.CALL);
 
-  /** Omits spellings such as 1.10 and 1e5, which as numbers would equal other keys and values. */
-  private static final Pattern NUMBER =
-      Pattern.compile("-?(0|[1-9]\\d*)(\\.0+|\\.\\d*[1-9]|(\\.\\d+[eE][+-]?|[eE][+-])\\d+)?");
-
-  private static final List<String> NULL_LITERALS = List.of("null", "nil", "NULL", "None");
-
   /** A cell and the character position in its line at which it starts, counting from 1. */
-  private record Cell(String text, int column) {}
+  private record Cell(String text, int column, boolean isQuoted) {
+    boolean hasPadding() {
+      return !isQuoted && !text.equals(text.strip());
+    }
+  }
 
-  /** The column names and the delimiter. */
-  private record Header(List<String> names, char delimiter) {}
+  /**
+   * The column names and the delimiter.
+   *
+   * @param isPadded whether there are spaces around its cells
+   */
+  private record Header(List<String> names, char delimiter, boolean isPadded, TableValues values) {}
 
   private final Path file;
   private final LineInput lines;
@@ -110,11 +112,13 @@ final class OperationTable extends GeneratedTextStream {
       while (!names.isEmpty() && names.getLast().isEmpty()) {
         names = names.subList(0, names.size() - 1);
       }
-      if (names.size() >= MIN_COLUMNS
+      if (cells != null
+          && names.size() >= MIN_COLUMNS
           && names.stream().allMatch(name -> name.isEmpty() || COLUMN_NAME.matcher(name).matches())
           && hasAnyColumn(names, OPERATION_COLUMNS)
           && hasAnyColumn(names, PROCESS_OR_TIME_COLUMNS)) {
-        return new Header(names, delimiter);
+        return new Header(
+            names, delimiter, cells.stream().anyMatch(Cell::hasPadding), new TableValues(names));
       }
     }
     return null;
@@ -138,7 +142,7 @@ final class OperationTable extends GeneratedTextStream {
       rejectDuplicateColumns(header);
       return "\n";
     }
-    List<Cell> cells = cells(line.stripTrailing(), currentHeader.delimiter());
+    List<Cell> cells = cells(withoutLineEnd(line), currentHeader.delimiter());
     StringBuilder row = new StringBuilder(cells == null ? line : "");
     while (cells == null) {
       if (!lines.next()) {
@@ -156,7 +160,7 @@ final class OperationTable extends GeneratedTextStream {
       String nextLine = lines.text();
       row.append('\n').append(nextLine);
       if (nextLine.indexOf('"') >= 0) {
-        cells = cells(row.toString().stripTrailing(), currentHeader.delimiter());
+        cells = cells(withoutLineEnd(row.toString()), currentHeader.delimiter());
       }
     }
     if (cells.size() > MAX_COLUMNS) {
@@ -173,10 +177,24 @@ final class OperationTable extends GeneratedTextStream {
         + (lines.isTerminated() ? "\n" : "");
   }
 
+  private static String withoutLineEnd(String row) {
+    int end = row.length();
+    while (end > 0 && row.charAt(end - 1) == '\r') {
+      end--;
+    }
+    return row.substring(0, end);
+  }
+
   private String rowToJson(Header header, List<Cell> cells, long line) throws IOException {
     StringBuilder object = new StringBuilder();
+    TableValues values = header.values();
+    boolean isPadded =
+        header.isPadded()
+            || IntStream.range(0, cells.size())
+                .anyMatch(i -> !values.holdsData(i) && cells.get(i).hasPadding());
     for (int i = 0; i < cells.size(); i++) {
-      String text = cells.get(i).text().strip();
+      Cell cell = cells.get(i);
+      String text = cell.isQuoted() && values.holdsData(i) ? cell.text() : cell.text().strip();
       String name = i < header.names().size() ? header.names().get(i) : "";
       if (text.isEmpty()) {
         continue; // An empty cell is an absent member.
@@ -184,7 +202,7 @@ final class OperationTable extends GeneratedTextStream {
       if (name.isEmpty()) {
         throw malformed(
             line,
-            cells.get(i).column(),
+            cell.column(),
             "'" + text + "' is in a column that has no header",
             "the header has "
                 + header.names().size()
@@ -193,24 +211,38 @@ final class OperationTable extends GeneratedTextStream {
                 + "'");
       }
       JsonWriter.appendString(object.append(object.isEmpty() ? "{" : ","), name);
-      JsonWriter.append(object.append(':'), parseCellValue(text));
+      JsonWriter.append(
+          object.append(':'),
+          values.holdsData(i)
+              ? dataOf(cell, text, isPadded, values, line)
+              : TableValues.parse(text));
     }
     return object.isEmpty() ? "" : object.append('}').toString();
   }
 
-  private static Json parseCellValue(String text) {
-    if (NULL_LITERALS.contains(text)) {
-      return Json.NULL;
+  /** Returns the value of a cell that may hold a key or a value. */
+  private Json dataOf(Cell cell, String text, boolean isPadded, TableValues values, long line)
+      throws IOException {
+    if (text.indexOf('\ufffd') >= 0) {
+      throw HistoryInput.notUtf8(file);
     }
-    if (text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false")) {
-      return Json.of(text.equalsIgnoreCase("true"));
+    Json value = TableValues.parse(text);
+    if (value instanceof Json.Text && !isPadded && cell.hasPadding()) {
+      throw malformed(
+          line,
+          cell.column(),
+          "the spaces around '" + text + "' may or may not belong to it",
+          "remove them, or put the cell in quotes");
     }
-    boolean isJson = NUMBER.matcher(text).matches() || "[{\"".indexOf(text.charAt(0)) >= 0;
-    try {
-      return isJson ? JsonReader.parse(text) : Json.of(text);
-    } catch (SyntaxException unused) {
-      return Json.of(text);
+    Optional<String> other = values.otherSpelling(text, value);
+    if (other.isPresent()) {
+      throw malformed(
+          line,
+          cell.column(),
+          "'%s' and '%s' may be one value or two".formatted(other.get(), text),
+          "use one spelling, or record the history as JSON");
     }
+    return value;
   }
 
   private void rejectDuplicateColumns(@Nullable Header header) throws IOException {
@@ -239,6 +271,7 @@ final class OperationTable extends GeneratedTextStream {
     StringBuilder cell = new StringBuilder();
     int start = 0;
     boolean isQuoted = false;
+    int quotedLength = -1;
     for (int i = 0; i <= row.length() && cells.size() <= MAX_COLUMNS; i++) {
       char c = i == row.length() ? delimiter : row.charAt(i);
       if (isQuoted) {
@@ -250,13 +283,19 @@ final class OperationTable extends GeneratedTextStream {
           cell.append(c);
         } else if (c == '"') {
           isQuoted = false;
+          quotedLength = cell.length();
         } else {
           cell.append(c);
         }
       } else if (c == '"' && cell.chars().allMatch(Character::isWhitespace)) {
         isQuoted = true;
+        cell.setLength(0);
       } else if (c == delimiter) {
-        cells.add(new Cell(cell.toString(), start + 1));
+        boolean wasQuoted = quotedLength >= 0 && cell.substring(quotedLength).isBlank();
+        cells.add(
+            new Cell(
+                cell.substring(0, wasQuoted ? quotedLength : cell.length()), start + 1, wasQuoted));
+        quotedLength = -1;
         cell.setLength(0);
         start = i + 1;
       } else {

@@ -178,7 +178,10 @@ class GeneratedValuesTest {
         "register",
         random -> {
           boolean isHttp = random.nextBoolean();
-          String success = isHttp ? ",`status`:200" : ",`status`:`ok`";
+          String success =
+              isHttp
+                  ? ",`status`:200"
+                  : List.of(",`status`:`ok`", ",`status`:`Success`").get(random.nextInt(2));
           String none =
               List.of(",`status`:null", "", ",`status`:``", ",`status`:0")
                   .get(random.nextInt(isHttp ? 4 : 3));

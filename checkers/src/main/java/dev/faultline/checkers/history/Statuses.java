@@ -1,0 +1,75 @@
+package dev.faultline.checkers.history;
+
+import static dev.faultline.checkers.history.EventMember.OUTCOME;
+
+import dev.faultline.checkers.json.Json;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Detects statuses that usually mean success, but that in this file may mean "no response": 0 among
+ * the codes of HTTP, and none where other operations of the function state their success.
+ */
+final class Statuses {
+
+  private final Set<String> functionsWithStatus = new HashSet<>();
+  private final Set<String> functionsWithoutStatus = new TreeSet<>();
+  private boolean hasZero;
+  private boolean hasHttpCodes;
+
+  /** Adds an operation that is taken to have succeeded. */
+  void addSuccess(RecordedFunction function, EventFields fields) {
+    Json status = fields.get(OUTCOME);
+    if (status instanceof Json.Int(long code)) {
+      hasZero |= code == 0;
+      hasHttpCodes |= code / 100 == 2;
+    }
+    // In a record, a status such as "ok" is taken for the type.
+    if (ReportedOutcome.ofStatus(status) == ReportedOutcome.OK
+        || (fields.has(EventMember.CALL)
+            && ReportedOutcome.of(fields.get(EventMember.TYPE)) == ReportedOutcome.OK)) {
+      functionsWithStatus.add(function.name);
+    } else if (StructuredValues.isZero(status)
+        && !showsResponse(function, fields)
+        && !isPending(fields)) {
+      functionsWithoutStatus.add(function.name);
+    }
+  }
+
+  private static boolean showsResponse(RecordedFunction function, EventFields fields) {
+    return fields.get(EventMember.TYPE).equals(Json.of("ok"))
+        || fields.get(EventMember.SUCCESS).equals(Json.of(true))
+        || !StructuredValues.isZero(fields.get(EventMember.RESULT))
+        || (function.role == RecordedFunction.Role.READ
+            && !StructuredValues.isZero(fields.get(EventMember.VALUE)));
+  }
+
+  private static boolean isPending(EventFields fields) {
+    Json returned = fields.get(EventMember.RETURN);
+    return fields.has(EventMember.CALL)
+        && (returned instanceof Json.Null
+            || (returned instanceof Json.Int(long time) && (time <= 0 || time == Long.MAX_VALUE)));
+  }
+
+  /** A success constrains more than an unknown outcome does, so VALID holds either way. */
+  Optional<Doubt> doubt(FieldUsage usage) {
+    String name = usage.nameOf(OUTCOME);
+    if (hasZero && hasHttpCodes) {
+      return Optional.of(
+          new Doubt(
+              "%1$s:0 may mean no response; declare it with --member %1$s:0=info, or =ok"
+                  .formatted(name),
+              /* ofValid= */ false));
+    }
+    return functionsWithoutStatus.stream()
+        .filter(functionsWithStatus::contains)
+        .findFirst()
+        .map(function ->
+            new Doubt(
+                "a %s without a status may have had no response; record ok or info for each"
+                    .formatted(function),
+                /* ofValid= */ false));
+  }
+}
