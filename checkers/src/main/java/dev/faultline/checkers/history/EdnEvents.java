@@ -93,7 +93,7 @@ final class EdnEvents {
     Event event;
     try {
       event = eventFactory.create(withValue(map));
-      ambiguities().readLine(map);
+      eventFactory.readExported(map);
     } catch (IllegalHistoryException e) {
       throw new SyntaxException(line, column, e.problem(), e.remedy());
     }

@@ -244,6 +244,12 @@ final class EventFactory {
     return ambiguities;
   }
 
+  /** Reads what an export has recorded about the whole history, if {@code members} have it. */
+  void readExported(Map<String, Json> members) {
+    ambiguities.readLine(members);
+    usage.readInitialState(members);
+  }
+
   static boolean needsArgument(String f) {
     return WITH_ARGUMENT.contains(f);
   }

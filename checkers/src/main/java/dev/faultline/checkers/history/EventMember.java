@@ -75,7 +75,7 @@ public enum EventMember {
       "host hostname addr address ip port pid threadname debug clock localtime latency duration"
           + " elapsed rtt took retry retries attempt attempts link via trace traceid span spanid"
           + " correlationid log logger level line seed run runid test testid rebalancelog"
-          + " faultlinekey faultlinedoubt ofvalid metadata final tries term leader"),
+          + " faultlinekey faultlinedoubt faultlineempty ofvalid metadata final tries term leader"),
   /**
    * How the operation ended, in a word such as {@code ok}, {@code timeout} or {@code not-found}.
    */

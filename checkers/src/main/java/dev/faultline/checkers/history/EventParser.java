@@ -51,7 +51,7 @@ final class EventParser {
       if (eventFactory.isEvent(members)) {
         throw e;
       }
-      eventFactory.ambiguities().readLine(members);
+      eventFactory.readExported(members);
       return null;
     }
   }

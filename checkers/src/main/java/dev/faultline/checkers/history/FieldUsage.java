@@ -27,6 +27,9 @@ final class FieldUsage {
 
   boolean hasFractionalTimes;
 
+  /** What an export states about the initial database, instead of what its format implies. */
+  Optional<Boolean> startsEmpty = Optional.empty();
+
   /** The member of the header that declares an initial value; empty if there is none. */
   String initialValueName = "";
 
@@ -53,8 +56,15 @@ final class FieldUsage {
 
   void add(String name, EventMember meaning) {
     Set<String> all = names.computeIfAbsent(meaning, unused -> new LinkedHashSet<>());
-    if (all.size() < MAX_LISTED_NAMES) {
+    if (all.size() < MAX_LISTED_NAMES && !name.equals(HistoryExport.STARTS_EMPTY)) {
       all.add(name);
+    }
+  }
+
+  /** Takes the statement about the initial database from {@code members}, if they have one. */
+  void readInitialState(Map<String, Json> members) {
+    if (members.get(HistoryExport.STARTS_EMPTY) instanceof Json.Bool(boolean isEmpty)) {
+      startsEmpty = Optional.of(isEmpty);
     }
   }
 

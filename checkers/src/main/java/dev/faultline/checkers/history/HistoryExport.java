@@ -9,10 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes histories to files. */
 public final class HistoryExport {
+
+  /** The member that states whether the database starts empty, if the format implies otherwise. */
+  static final String STARTS_EMPTY = "faultline/empty";
 
   private HistoryExport() {}
 
@@ -51,9 +55,24 @@ public final class HistoryExport {
         out.append(line);
       }
       if (format == HistoryFormat.NDJSON) {
+        if (startsEmpty(history) && hasTransactions(history)) {
+          out.append("{\"" + STARTS_EMPTY + "\":true}\n");
+        }
         out.append(history.doubt().map(Ambiguities::toLine).orElse(""));
       }
     }
+  }
+
+  private static boolean startsEmpty(History history) {
+    return history.origin().filter(Origin::startsEmpty).isPresent();
+  }
+
+  /** Only the check of transactions depends on {@link #startsEmpty}. */
+  private static boolean hasTransactions(History history) {
+    return IntStream.range(0, history.size())
+        .anyMatch(i ->
+            history.value(i) instanceof Json.Array(List<Json> values)
+                && values.stream().anyMatch(EdnLines::isMicroOperation));
   }
 
   /**
@@ -147,6 +166,9 @@ public final class HistoryExport {
         Doubt doubt = history.doubt().get();
         JsonWriter.appendString(out.append(", :" + Ambiguities.MEMBER + " "), doubt.what());
         out.append(", :" + Ambiguities.AFFECTS_VALID + " ").append(doubt.ofValid());
+      }
+      if (index == history.size() - 1 && !startsEmpty(history) && hasTransactions(history)) {
+        out.append(", :" + STARTS_EMPTY + " false");
       }
       out.append("}\n");
     }

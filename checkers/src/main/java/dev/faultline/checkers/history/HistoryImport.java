@@ -97,7 +97,8 @@ public final class HistoryImport {
           history,
           new Origin(
               usage.describe(),
-              actual == HistoryFormat.EDN || actual == HistoryFormat.JEPSEN_LOG,
+              usage.startsEmpty.orElse(
+                  actual == HistoryFormat.EDN || actual == HistoryFormat.JEPSEN_LOG),
               usage.hasFractionalTimes));
       return history;
     } catch (OutOfMemoryError e) {

@@ -136,6 +136,7 @@ public final class HistoryReader {
           && !summary.hasPartialTimes()
           && ambiguities.strongest().isEmpty()
           && usage.describe().isEmpty()
+          && usage.startsEmpty.isEmpty()
           && summary.scale().equals(TimeScale.NANOS);
     } catch (OutOfMemoryError e) {
       throw new HistoryTooLargeException(file, e);

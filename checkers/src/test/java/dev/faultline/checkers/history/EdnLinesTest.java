@@ -127,7 +127,8 @@ class EdnLinesTest {
     EdnLines.append(lines, builder.build(), 0, false);
     assertThat(lines)
         .asString()
-        .contains(":value [[:append \"x\" 1] [:r 7 nil] [:r \"y\" [1 2]]]}");
+        .contains(
+            ":value [[:append \"x\" 1] [:r 7 nil] [:r \"y\" [1 2]]], :faultline/empty false}");
   }
 
   /** Else the two values of a compare-and-set would be a key and a value. */

@@ -337,7 +337,8 @@ record HistoryCheck(
       throw new UserError("--export", "the directory " + directory + " does not exist");
     }
     for (Path history : histories) {
-      if (isSameFile(target, history)) {
+      if (isSameFile(
+          target, history.equals(HistorySource.STANDARD_INPUT) ? Path.of("/dev/stdin") : history)) {
         throw new UserError("--export", target + " is the input history; export to another file");
       }
     }
