@@ -149,7 +149,16 @@ class GeneratedValuesTest {
   @ValueSource(booleans = {false, true})
   void differentCellsOfATableAreNotMerged(boolean areKeys) throws IOException {
     List<String> pairs =
-        List.of("\"a \",a", "\" a\",\"a\"", "a ,a", " a,a", "True,true", "null,nil", "a,b");
+        List.of(
+            "\"a \",a",
+            "\" a\",\"a\"",
+            "a ,a",
+            " a,a",
+            "True,true",
+            "null,nil",
+            "\"1\",\"1.0\"",
+            "\"0\",\"-0\"",
+            "a,b");
     assertRight(
         "register",
         random -> {
@@ -162,11 +171,45 @@ class GeneratedValuesTest {
                   Layout.CSV,
                   areKeys ? cells : numbers,
                   areKeys ? numbers : cells,
-                  /* mayBeUnknown= */ pair >= 2 && pair < 6);
+                  /* mayBeUnknown= */ pair >= 2 && pair < 8);
           return new Case(
               "client,op,call,return,key,value\n" + rows.history(),
               rows.isValid(),
               rows.mayBeUnknown());
+        });
+  }
+
+  @Test
+  void aDecimalInATableMayBeReadWithMoreDigits() throws IOException {
+    assertRight(
+        "register",
+        random -> {
+          IntFunction<String> decimals =
+              value -> "19." + (value + 1) + "0".repeat(random.nextInt(2));
+          Case rows = registers(random, Layout.CSV, Integer::toString, decimals, true);
+          return new Case(
+              "client,op,call,return,key,value\n" + rows.history(), rows.isValid(), true);
+        });
+  }
+
+  @Test
+  void ednCollectionsThatDifferOnlyInTypeAreNotMerged() throws IOException {
+    List<List<String>> pairs =
+        List.of(
+            List.of("{:a 1}", "{\"a\" 1}"),
+            List.of("{1 2}", "{\"1\" 2}"),
+            List.of("#{1 2}", "[1 2]"),
+            List.of("#a.B{:x 1}", "#a.C{:x 1}"),
+            List.of("#a/b \"x\"", "\"x\""),
+            List.of("{:a 1 \"b\" #{2}}", "{\"b\" #{3} :a 1}"));
+    assertRight(
+        "register",
+        random -> {
+          int pair = random.nextInt(pairs.size());
+          IntFunction<String> spellings = pairs.get(pair)::get;
+          return random.nextBoolean()
+              ? registers(random, Layout.EDN, spellings, Integer::toString, pair < 5)
+              : registers(random, Layout.EDN, Integer::toString, spellings, pair < 5);
         });
   }
 
