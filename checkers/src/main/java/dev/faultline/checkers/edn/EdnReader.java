@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EdnReader extends EdnScanner {
 
+  /** The {@linkplain #formOf form} of a set. */
+  public static final String SET = "set";
+
   private static final int MAX_DEPTH = 256;
 
   private final BiConsumer<List<Json>, CharSequence> editor;
@@ -35,6 +39,7 @@ public final class EdnReader extends EdnScanner {
   private int enteredSequenceDepth;
   private final Set<String> lastValueTags = new HashSet<>();
   private final IdentityHashMap<Json, Character> lastValueTypeMarkers = new IdentityHashMap<>();
+  private final IdentityHashMap<Json, String> lastValueForms = new IdentityHashMap<>();
 
   /** Creates a reader for {@code in}, which the caller must close. */
   public EdnReader(Reader in) {
@@ -84,6 +89,14 @@ public final class EdnReader extends EdnScanner {
   }
 
   /**
+   * Returns what a part of the last value lost in its conversion to JSON: its tag, that it is a
+   * set, or the types of its keys. This is empty for a list, a vector or a map of keywords.
+   */
+  public String formOf(Json part) {
+    return lastValueForms.getOrDefault(part, "");
+  }
+
+  /**
    * Enters the next value if it is a list or vector, so that {@link #next} returns its elements.
    * Otherwise returns false without consuming the value.
    */
@@ -108,6 +121,7 @@ public final class EdnReader extends EdnScanner {
     lastValueTags.clear(); // Ignore tags and errors in discarded (#_) forms.
     literalErrors.clear();
     lastValueTypeMarkers.clear();
+    lastValueForms.clear();
     int c = peek();
     if (c == END) {
       if (enteredSequenceDepth > 0) {
@@ -234,7 +248,20 @@ public final class EdnReader extends EdnScanner {
       member = outermost ? "" : member;
     }
     skip();
-    return new Json.Obj(members);
+    Json map = new Json.Obj(members);
+    if (typeMarkers.chars().anyMatch(marker -> marker != ':')) {
+      lastValueForms.put(map, typesOfKeys(members, typeMarkers));
+    }
+    return map;
+  }
+
+  private static String typesOfKeys(Map<String, Json> members, CharSequence typeMarkers) {
+    Map<String, Character> markerByName = new TreeMap<>();
+    for (String name : members.keySet()) {
+      char marker = typeMarkers.charAt(markerByName.size());
+      markerByName.put(name, marker == ':' || marker == '"' ? marker : '\'');
+    }
+    return markerByName.values().toString();
   }
 
   /** Returns the first character, or type marker, of a previously read key. */
@@ -257,7 +284,9 @@ public final class EdnReader extends EdnScanner {
     skip();
     int c = peek();
     if (c == '{') {
-      return readSequence('}', nestingDepth);
+      Json set = readSequence('}', nestingDepth);
+      lastValueForms.put(set, SET);
+      return set;
     }
     if (c == '#') {
       return symbolic();
@@ -279,9 +308,12 @@ public final class EdnReader extends EdnScanner {
     }
     lastValueTags.add(tag);
     skipWhitespaceCommentsAndDiscards(nestingDepth);
-    return tag.startsWith(":") && peek() == '{'
-        ? readMap(tag.substring(1), nestingDepth)
-        : TaggedLiterals.normalize(tag, readValue(nestingDepth + 1));
+    if (tag.startsWith(":") && peek() == '{') {
+      return readMap(tag.substring(1), nestingDepth);
+    }
+    Json value = TaggedLiterals.normalize(tag, readValue(nestingDepth + 1));
+    lastValueForms.put(value, "#" + tag + formOf(value));
+    return value;
   }
 
   private void skipValue(int nestingDepth) throws IOException {

@@ -103,7 +103,7 @@ final class EdnEvents {
           throw error;
         }
       });
-      types.addEvent(map, edn);
+      types.addEvent(event, map, edn);
       embeddedKeyDetector.observeEvent(event.process(), event.type(), event.f(), event.value());
     }
     boolean tagged =

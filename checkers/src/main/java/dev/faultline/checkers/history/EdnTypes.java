@@ -2,6 +2,8 @@ package dev.faultline.checkers.history;
 
 import dev.faultline.checkers.edn.EdnReader;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.checkers.json.Members;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +12,9 @@ import java.util.Set;
 /**
  * Reports values such as {@code :a} and {@code "a"} as ambiguous. They differ in EDN, but are read
  * as the same string, and a system may also return one for the other without losing data.
+ *
+ * <p>So it does for collections and tagged values, such as {@code #{1 2}} and {@code [1 2]}, if one
+ * of them is an argument.
  */
 final class EdnTypes {
 
@@ -17,14 +22,17 @@ final class EdnTypes {
   private static final Set<String> FUNCTIONS =
       Set.of("r", "w", "append", "insert", "delete", "scan", "rp", "send", "poll");
 
+  private static final Set<String> REGISTER_FUNCTIONS = Set.of("read", "write", "cas");
+
   private static final List<EventMember> COMPARED_MEMBERS =
       List.of(
           EventMember.KEY, EventMember.VALUE, EventMember.RESULT, EventMember.OLD, EventMember.NEW);
 
   private final Ambiguities ambiguities;
   private final Map<String, EventMember> meaningByName;
-  private final Map<String, Character> typeMarkerByKey = new HashMap<>();
-  private final Map<String, Character> typeMarkerByValue = new HashMap<>();
+  private final Seen seenKeys = new Seen();
+  private final Seen seenValues = new Seen();
+  private boolean isRegister = true;
 
   EdnTypes(FieldMapping mapping, Ambiguities ambiguities) {
     this.ambiguities = ambiguities;
@@ -32,11 +40,13 @@ final class EdnTypes {
   }
 
   /** Adds the keys and values of a client's event, which {@code edn} has just read. */
-  void addEvent(Map<String, Json> members, EdnReader edn) {
+  void addEvent(Event event, Map<String, Json> members, EdnReader edn) {
+    boolean isInvocation = event.type() == EventType.INVOKE;
+    isRegister = isRegister && REGISTER_FUNCTIONS.contains(Synonyms.canonical(event.f()));
     members.forEach((name, value) -> {
       EventMember meaning = meaningByName.computeIfAbsent(name, EdnTypes::meaningOf);
       if (COMPARED_MEMBERS.contains(meaning)) {
-        add(value, edn, meaning == EventMember.KEY ? typeMarkerByKey : typeMarkerByValue);
+        (meaning == EventMember.KEY ? seenKeys : seenValues).add(value, isInvocation, edn);
       }
     });
   }
@@ -48,35 +58,70 @@ final class EdnTypes {
         .orElse(EventMember.IGNORED);
   }
 
-  private void add(Json value, EdnReader edn, Map<String, Character> typeMarkerByText) {
-    switch (value) {
-      case Json.Text text -> add(text.value(), edn.typeMarkerOf(text), typeMarkerByText);
-      case Json.Obj(Map<String, Json> members) ->
-          members.values().forEach(each -> add(each, edn, typeMarkerByText));
-      case Json.Array(List<Json> values) ->
-          values
-              .subList(firstArgument(values), values.size())
-              .forEach(each -> add(each, edn, typeMarkerByText));
-      default -> {}
+  /** The keys or the values that have occurred so far. */
+  private final class Seen {
+    private final Map<String, Character> typeMarkerByText = new HashMap<>();
+    private final Map<Json, String> formByArgument = new HashMap<>();
+
+    void add(Json value, boolean isArgument, EdnReader edn) {
+      if (mayHaveForm(value)) {
+        addForm(value, isArgument, edn.formOf(value));
+      }
+      switch (value) {
+        case Json.Text text -> addText(text.value(), edn.typeMarkerOf(text));
+        case Json.Obj(Map<String, Json> members) ->
+            members.values().forEach(each -> add(each, isArgument, edn));
+        case Json.Array(List<Json> values) ->
+            values
+                .subList(firstArgument(values), values.size())
+                .forEach(each -> add(each, isArgument, edn));
+        default -> {}
+      }
+    }
+
+    private void addText(String text, char typeMarker) {
+      char first = typeMarkerByText.computeIfAbsent(text, unused -> typeMarker);
+      if (first != typeMarker) {
+        report(
+            EdnReader.withTypeMarker(text, first)
+                + " and "
+                + EdnReader.withTypeMarker(text, typeMarker));
+      }
+    }
+
+    private void addForm(Json value, boolean isArgument, String form) {
+      // A set that was read often has the elements of an earlier key-value pair or batch.
+      boolean mayBeCollected = !isArgument && !isRegister && form.equals(EdnReader.SET);
+      if (mayBeCollected || form.equals("#" + EdnEvents.TUPLE_TAG)) {
+        return;
+      }
+      String first =
+          isArgument ? formByArgument.putIfAbsent(value, form) : formByArgument.get(value);
+      if (first != null && !first.equals(form)) {
+        report("values of different types with the content " + JsonWriter.toString(value));
+      }
     }
   }
 
-  private void add(String text, char typeMarker, Map<String, Character> typeMarkerByText) {
-    char first = typeMarkerByText.computeIfAbsent(text, unused -> typeMarker);
-    if (first != typeMarker) {
-      ambiguities.add(
-          new Doubt(
-              "%s and %s may be one value or two; record one type for both, or another name for one"
-                  .formatted(
-                      EdnReader.withTypeMarker(text, first),
-                      EdnReader.withTypeMarker(text, typeMarker)),
-              /* ofValid= */ true));
+  private void report(String values) {
+    ambiguities.add(
+        new Doubt(
+            values + " may or may not be the same; give them one type, or different contents",
+            /* ofValid= */ true));
+  }
+
+  /** Omits transactions and their micro-operations, which would only take memory. */
+  private static boolean mayHaveForm(Json value) {
+    if (value instanceof Json.Array(List<Json> values)) {
+      return firstArgument(values) == 0
+          && (values.isEmpty() || firstArgument(Members.elements(values.getFirst())) == 0);
     }
+    return value instanceof Json.Obj || value instanceof Json.Text;
   }
 
   /** Skips the function of a micro-operation, and a key that {@link KeyNames} keeps distinct. */
   private static int firstArgument(List<Json> values) {
-    if (KeyNames.isMicroOperation(values)) {
+    if (KeyNames.isMicroOperation(values) && values.get(1) instanceof Json.Text) {
       return 2;
     }
     return values.size() > 1

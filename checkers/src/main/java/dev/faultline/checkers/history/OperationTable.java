@@ -214,14 +214,15 @@ final class OperationTable extends GeneratedTextStream {
       JsonWriter.append(
           object.append(':'),
           values.holdsData(i)
-              ? dataOf(cell, text, isPadded, values, line)
+              ? dataOf(i, cell, text, isPadded, values, line)
               : TableValues.parse(text));
     }
     return object.isEmpty() ? "" : object.append('}').toString();
   }
 
   /** Returns the value of a cell that may hold a key or a value. */
-  private Json dataOf(Cell cell, String text, boolean isPadded, TableValues values, long line)
+  private Json dataOf(
+      int column, Cell cell, String text, boolean isPadded, TableValues values, long line)
       throws IOException {
     if (text.indexOf('\ufffd') >= 0) {
       throw HistoryInput.notUtf8(file);
@@ -234,7 +235,7 @@ final class OperationTable extends GeneratedTextStream {
           "the spaces around '" + text + "' may or may not belong to it",
           "remove them, or put the cell in quotes");
     }
-    Optional<String> other = values.otherSpelling(text, value);
+    Optional<String> other = values.otherSpelling(column, text, cell.isQuoted(), value);
     if (other.isPresent()) {
       throw malformed(
           line,

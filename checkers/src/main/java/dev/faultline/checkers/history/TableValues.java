@@ -18,6 +18,8 @@ final class TableValues {
   private static final Pattern NUMBER =
       Pattern.compile("-?(0|[1-9]\\d*)(\\.0+|\\.\\d*[1-9]|(\\.\\d+[eE][+-]?|[eE][+-])\\d+)?");
 
+  private static final Pattern DECIMAL = Pattern.compile("-?(0|[1-9]\\d*)\\.\\d+");
+
   private static final List<String> NULL_LITERALS = List.of("null", "nil", "NULL", "None");
 
   private static final List<EventMember> DATA =
@@ -26,11 +28,15 @@ final class TableValues {
 
   private final List<Boolean> holdsData = new ArrayList<>();
 
-  /** The first spelling of null, true and false among the keys and values. */
-  private final Map<Json, String> spellingByLiteral = new HashMap<>();
+  private final List<Boolean> holdsKeys = new ArrayList<>();
+  private final Map<Json, String> spellingByKey = new HashMap<>();
+  private final Map<Json, String> spellingByValue = new HashMap<>();
 
   TableValues(List<String> columnNames) {
-    columnNames.forEach(name -> holdsData.add(mayHoldData(name)));
+    for (String name : columnNames) {
+      holdsData.add(mayHoldData(name));
+      holdsKeys.add(EventMember.KEY.rank(name) >= 0);
+    }
   }
 
   /** A column without a known meaning may be given one with {@code --member}. */
@@ -47,11 +53,24 @@ final class TableValues {
     return column < holdsData.size() && holdsData.get(column);
   }
 
-  /** Returns an earlier, different spelling of the key or value {@code text}, if it had one. */
-  Optional<String> otherSpelling(String text, Json value) {
-    return value instanceof Json.Null || value instanceof Json.Bool
-        ? Optional.of(spellingByLiteral.computeIfAbsent(value, unused -> text))
-            .filter(first -> !first.equals(text))
+  /**
+   * Returns an earlier cell that may or may not have the same value as {@code text}, if there is
+   * one. Unquoted values such as 1 and 1.0 are the same number, but 1.1 and 1.10 may be versions.
+   */
+  Optional<String> otherSpelling(int column, String text, boolean isQuoted, Json value) {
+    boolean isKey = holdsKeys.get(column);
+    boolean mayBeString = isKey || isQuoted;
+    Json meaning =
+        value instanceof Json.Text && DECIMAL.matcher(text).matches() ? Json.decimal(text) : value;
+    boolean isLiteral = meaning instanceof Json.Null || meaning instanceof Json.Bool;
+    boolean isFraction = meaning instanceof Json.Real || meaning instanceof Json.Decimal;
+    if (!isLiteral && !isFraction && !(meaning instanceof Json.Int && mayBeString)) {
+      return Optional.empty();
+    }
+    String first =
+        (isKey ? spellingByKey : spellingByValue).computeIfAbsent(meaning, unused -> text);
+    return !first.equals(text) && (isLiteral || mayBeString || !parse(first).equals(value))
+        ? Optional.of(first)
         : Optional.empty();
   }
 
