@@ -59,6 +59,7 @@ final class OperationReader {
   private final FieldUsage usage;
   private final Ambiguities ambiguities;
   private final Statuses statuses = new Statuses();
+  private final Decimals decimals = new Decimals();
 
   // Values that were written or expected, and results of reads that were taken for outcomes.
   private final Set<Json> argumentsLikeOutcomes = new HashSet<>();
@@ -104,6 +105,9 @@ final class OperationReader {
         && (value instanceof Json.Int || value instanceof Json.Text)) {
       usage.omitsExpectedValue = true;
       value = Json.array(usage.emptyValue, value);
+    }
+    if (isInvocation && function.role != Role.READ) {
+      decimals.addArgument(value);
     }
     if (isInvocation && function.role == Role.WRITE) {
       writesObjects |=
@@ -193,6 +197,9 @@ final class OperationReader {
                               : FALSE)
                       : refused(event, argument);
         };
+    if (completion.type() == EventType.OK) {
+      decimals.addResult(completion.value());
+    }
     boolean saysNothing =
         completion.type() == EventType.INFO
             || (completion.type() == EventType.FAIL && function.canonical.equals("read"));
@@ -519,6 +526,7 @@ final class OperationReader {
 
   /** Reports the interpretations that later operations have put in doubt. */
   void finish() {
+    decimals.doubt().ifPresent(ambiguities::add);
     statuses.doubt(usage).ifPresent(ambiguities::add);
     String result = usage.nameOf(RESULT);
     if (!usage.initialValueName.isEmpty()) {

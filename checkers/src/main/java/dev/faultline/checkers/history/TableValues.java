@@ -18,8 +18,6 @@ final class TableValues {
   private static final Pattern NUMBER =
       Pattern.compile("-?(0|[1-9]\\d*)(\\.0+|\\.\\d*[1-9]|(\\.\\d+[eE][+-]?|[eE][+-])\\d+)?");
 
-  private static final Pattern DECIMAL = Pattern.compile("-?(0|[1-9]\\d*)\\.\\d+");
-
   private static final List<String> NULL_LITERALS = List.of("null", "nil", "NULL", "None");
 
   private static final List<EventMember> DATA =
@@ -54,23 +52,21 @@ final class TableValues {
   }
 
   /**
-   * Returns an earlier cell that may or may not have the same value as {@code text}, if there is
-   * one. Unquoted values such as 1 and 1.0 are the same number, but 1.1 and 1.10 may be versions.
+   * Returns an earlier cell that is read as {@code value} too, but may differ from {@code text}.
+   * Values such as 1 and 1.0 are the same number, unless they are keys or in quotes.
    */
   Optional<String> otherSpelling(int column, String text, boolean isQuoted, Json value) {
     boolean isKey = holdsKeys.get(column);
-    boolean mayBeString = isKey || isQuoted;
-    Json meaning =
-        value instanceof Json.Text && DECIMAL.matcher(text).matches() ? Json.decimal(text) : value;
-    boolean isLiteral = meaning instanceof Json.Null || meaning instanceof Json.Bool;
-    boolean isFraction = meaning instanceof Json.Real || meaning instanceof Json.Decimal;
-    if (!isLiteral && !isFraction && !(meaning instanceof Json.Int && mayBeString)) {
-      return Optional.empty();
-    }
-    String first =
-        (isKey ? spellingByKey : spellingByValue).computeIfAbsent(meaning, unused -> text);
-    return !first.equals(text) && (isLiteral || mayBeString || !parse(first).equals(value))
-        ? Optional.of(first)
+    boolean isNumber =
+        value instanceof Json.Int || value instanceof Json.Real || value instanceof Json.Decimal;
+    boolean mayBeString =
+        value instanceof Json.Null
+            || value instanceof Json.Bool
+            || (isNumber && (isKey || isQuoted));
+    Map<Json, String> spellings = isKey ? spellingByKey : spellingByValue;
+    return mayBeString
+        ? Optional.of(spellings.computeIfAbsent(value, unused -> text))
+            .filter(first -> !first.equals(text))
         : Optional.empty();
   }
 

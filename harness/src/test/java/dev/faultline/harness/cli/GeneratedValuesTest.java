@@ -184,11 +184,12 @@ class GeneratedValuesTest {
     assertRight(
         "register",
         random -> {
-          IntFunction<String> decimals =
-              value -> "19." + (value + 1) + "0".repeat(random.nextInt(2));
-          Case rows = registers(random, Layout.CSV, Integer::toString, decimals, true);
+          Case rows =
+              registers(random, Layout.CSV, Integer::toString, value -> "19." + (value + 1), false);
+          String zeros = "0".repeat(random.nextInt(3));
+          String padded = rows.history().replaceAll("(?m)(?<=^0,read,.{1,40})$", zeros);
           return new Case(
-              "client,op,call,return,key,value\n" + rows.history(), rows.isValid(), true);
+              "client,op,call,return,key,value\n" + padded, rows.isValid(), !zeros.isEmpty());
         });
   }
 
