@@ -3,6 +3,7 @@ package dev.faultline.harness.cli;
 import static dev.faultline.harness.cli.CommandLineFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.math.BigDecimal;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -240,6 +241,37 @@ class GeneratedValuesTest {
         });
   }
 
+  /** Two writes and a read follow each other, at times that are fractions of a second. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{`client`:%1$d,`op`:`%2$s`,`value`:%3$d,`call`:%4$s,`return`:%5$s}\n",
+        "{`client`:%1$d,`op`:`%2$s`,`value`:%3$d,`call`:`%4$s`,`return`:`%5$s`}\n",
+        "{`process`:%1$d,`type`:`invoke`,`f`:`%2$s`,`value`:%3$d,`time`:%4$s}\n"
+            + "{`process`:%1$d,`type`:`ok`,`f`:`%2$s`,`value`:%3$d,`time`:%5$s}\n"
+      })
+  void timesWithinOneNanosecondDoNotHideAStaleRead(String format) throws IOException {
+    assertRight(
+        "register",
+        random -> {
+          int digits = random.nextInt(3, 14);
+          BigDecimal start = BigDecimal.valueOf(random.nextInt(3));
+          IntFunction<String> time =
+              step -> start.add(BigDecimal.valueOf(step, digits)).toPlainString();
+          int read = random.nextInt(1, 3);
+          List<String> operations =
+              List.of(
+                  format.formatted(0, "write", 1, time.apply(1), time.apply(2)),
+                  format.formatted(1, "write", 2, time.apply(3), time.apply(4)),
+                  format.formatted(2, "read", read, time.apply(5), time.apply(6)));
+          boolean isShuffled = random.nextBoolean();
+          String history =
+              String.join("", isShuffled ? shuffledCopy(random, operations) : operations);
+          boolean hasTwoOrders = isShuffled && format.contains("invoke");
+          return new Case(history.replace('`', '"'), read == 2, digits > 9 || hasTwoOrders);
+        });
+  }
+
   /** Only Jepsen's formats imply that a value which nobody wrote cannot have been preloaded. */
   @ParameterizedTest
   @ValueSource(strings = {"ndjson", "edn"})
@@ -401,7 +433,7 @@ class GeneratedValuesTest {
       validities.add(each.isValid());
       Path file = Files.writeString(directory.resolve("history" + seed), each.history());
       var result = run("check", "--model", model, file.toString());
-      boolean isUndecided = result.out().startsWith("UNKNOWN") || result.out().isEmpty();
+      boolean isUndecided = result.status() == 2 || result.status() == 254;
       if (!result.out().startsWith(each.isValid() ? "VALID" : "INVALID")
           && !(each.mayBeUnknown() && isUndecided)) {
         wrong.add(each.history() + result.out() + result.err());
