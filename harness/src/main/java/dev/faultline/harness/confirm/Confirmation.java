@@ -254,12 +254,7 @@ public final class Confirmation {
               Stream.concat(Stream.of(newBuild), oldBuild.stream())
                   .filter(build -> needsRuns(build) || deservesExtraRuns(build, limit)))
           .filter(build -> runs.applyAsInt(build) < limit)
-          .min(Comparator.comparingInt(build -> firstRoundOf(build) + runs.applyAsInt(build)));
-    }
-
-    private int firstRoundOf(Build build) {
-      Retest retest = retestsByBuild.get(build);
-      return retest == null ? 0 : retest.firstRound();
+          .min(Comparator.comparingInt(runs));
     }
 
     private int runsOf(Retest retest) {

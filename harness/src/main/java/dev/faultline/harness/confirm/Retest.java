@@ -13,27 +13,19 @@ import java.util.stream.Stream;
  * @param description completes the sentence "the new build failed"
  * @param hasOtherWorkload whether a failure may be another bug, and so only makes the verdict
  *     UNKNOWN
- * @param firstRound the number of runs that each other build and retest makes before its first
  * @param thoroughRuns the number of runs if there is time for more than the required ones
  * @param candidates returns the run with a number
  */
 public record Retest(
     String description,
     boolean hasOtherWorkload,
-    int firstRound,
     int requiredRuns,
     int thoroughRuns,
     IntFunction<Candidate> candidates) {
 
   private Retest(
       String description, int requiredRuns, int thoroughRuns, IntFunction<Candidate> candidates) {
-    this(
-        description,
-        /* hasOtherWorkload= */ false,
-        /* firstRound= */ 0,
-        requiredRuns,
-        thoroughRuns,
-        candidates);
+    this(description, /* hasOtherWorkload= */ false, requiredRuns, thoroughRuns, candidates);
   }
 
   /**
@@ -79,15 +71,9 @@ public record Retest(
         moved::candidateThatLosesNames);
   }
 
-  /**
-   * These runs wait for those of {@link #lostNames}, because they are very slow for a build that
-   * never syncs its directory. They still start before a fix can have enough passes.
-   */
   private static Retest skippedSyncs(Candidate run) {
     return new Retest(
         "in a longer run with one client; it may skip a sync now and then",
-        /* hasOtherWorkload= */ false,
-        /* firstRound= */ 2 * MovedFaults.RUNS_PER_NAME_STATE,
         /* requiredRuns= */ 1,
         /* thoroughRuns= */ 2,
         nearbyRuns(run));
@@ -97,7 +83,6 @@ public record Retest(
     return new Retest(
         "with the workload '%s'".formatted(other.scenario().workload()),
         /* hasOtherWorkload= */ true,
-        /* firstRound= */ 0,
         /* requiredRuns= */ 2,
         /* thoroughRuns= */ 8,
         other.isSimulated() ? new MovedFaults(other)::candidateAtCommonCalls : nearbyRuns(other));

@@ -7,13 +7,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The undo record of one atomic change to directory entries. */
@@ -72,10 +69,13 @@ final class NameChange {
   /** Whether {@link #movesInto} a directory that has been synced. The new name is then durable. */
   boolean hasDurableTarget;
 
-  /** What a later change may depend on. */
-  private final List<Object> provides = new ArrayList<>();
+  /** The entries and the targets that it involves. */
+  final List<Object> subjects = new ArrayList<>();
 
-  private final List<Object> requires = new ArrayList<>();
+  /** What a later change may depend on. */
+  final List<Object> provides = new ArrayList<>();
+
+  final List<Object> requires = new ArrayList<>();
 
   NameChange(
       Kind kind,
@@ -90,6 +90,11 @@ final class NameChange {
     this.targets = targets;
     this.backup = backup;
     this.sequence = sequence;
+    subjects.addAll(entries);
+    subjects.addAll(targets);
+    if (backup != null) {
+      subjects.add(backup.target);
+    }
     for (Target target : targets) {
       if (target.directory != null) {
         provides.add(target.inode);
@@ -129,16 +134,6 @@ final class NameChange {
 
   boolean removes(long inode) {
     return backup != null && backup.target.inode == inode;
-  }
-
-  /** Returns the entries and the targets that it involves. */
-  List<Object> subjects() {
-    List<Object> subjects = new ArrayList<>(entries);
-    subjects.addAll(targets);
-    if (backup != null) {
-      subjects.add(backup.target);
-    }
-    return subjects;
   }
 
   boolean isIn(Directory directory) {
@@ -182,21 +177,5 @@ final class NameChange {
       case RENAME -> index == 0 ? null : targets.getFirst();
       case EXCHANGE -> targets.get(1 - index);
     };
-  }
-
-  /** Returns the selected changes of a log, and those that their directories need. */
-  static Set<NameChange> withDependencies(List<NameChange> log, Predicate<NameChange> isSelected) {
-    Set<NameChange> selected = new HashSet<>();
-    Set<Object> required = new HashSet<>();
-    for (NameChange change : log.reversed()) {
-      if (isSelected.test(change)
-          || (!required.isEmpty() && !Collections.disjoint(required, change.provides))) {
-        selected.add(change);
-        required.addAll(change.requires);
-      } else if (change.hasDurableTarget) {
-        required.add(change.entries.getLast().parent());
-      }
-    }
-    return selected;
   }
 }

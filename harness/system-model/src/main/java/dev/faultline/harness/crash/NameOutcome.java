@@ -1,5 +1,6 @@
 package dev.faultline.harness.crash;
 
+import java.util.ArrayList;
 import dev.faultline.harness.crash.Directory.Entry;
 import dev.faultline.harness.crash.NameChange.Kind;
 import dev.faultline.harness.crash.NameChange.Target;
@@ -27,7 +28,7 @@ final class NameOutcome {
   private record Link(Entry entry, Target target) {}
 
   private final List<NameChange> log;
-  private final Set<NameChange> kept;
+  private final KeptChanges kept;
 
   /** What each entry that the log mentions refers to now, and after the power loss. */
   private final Map<Entry, @Nullable Target> current = new LinkedHashMap<>();
@@ -37,33 +38,54 @@ final class NameOutcome {
   /** Keeps the selected changes of {@code log}, and those that they need. */
   NameOutcome(List<NameChange> log, Predicate<NameChange> isSelected) {
     this.log = log;
-    Map<Entry, @Nullable Target> initial = new HashMap<>();
     for (NameChange change : log) {
       for (int i = 0; i < change.entries.size(); i++) {
-        if (!initial.containsKey(change.entries.get(i))) {
-          initial.put(change.entries.get(i), change.before(i));
+        if (!outcome.containsKey(change.entries.get(i))) {
+          outcome.put(change.entries.get(i), change.before(i));
         }
         current.put(change.entries.get(i), change.after(i));
       }
     }
-    Set<NameChange> selected = new HashSet<>(log.stream().filter(isSelected).toList());
-    Set<NameChange> closure;
-    NameChange needed;
-    do {
-      closure = NameChange.withDependencies(log, selected::contains);
-      outcome.putAll(initial);
-      needed = replay(closure);
-    } while (needed != null && selected.add(needed));
-    this.kept = closure;
+    this.kept = new KeptChanges(log, isSelected);
+    new Replay().run();
   }
 
-  /** Applies the kept changes. Stops at a lost rename without which a file would vanish. */
-  private @Nullable NameChange replay(Set<NameChange> keeps) {
-    // Where a file still is if the rename that gave it a name was lost, and the first such rename.
-    Map<Link, Entry> locations = new HashMap<>();
-    Map<Link, NameChange> lostRenames = new HashMap<>();
-    for (NameChange change : log) {
-      boolean isKept = keeps.contains(change);
+  /**
+   * Applies the kept changes. If a file would vanish without a lost rename, it keeps that rename,
+   * and backtracks only as far as needed, because this can happen for every rename in the log.
+   */
+  private final class Replay {
+
+    /** Where a file still is if the rename that gave it a name was lost. */
+    private final Map<Link, @Nullable Entry> locations = new HashMap<>();
+
+    /** The latest lost rename of each file that has stayed behind. */
+    private final Map<Link, @Nullable NameChange> lostRenames = new HashMap<>();
+
+    private final List<Runnable> undoLog = new ArrayList<>();
+
+    void run() {
+      int[] undoSizeBefore = new int[log.size()];
+      for (int i = 0; i < log.size(); ) {
+        undoSizeBefore[i] = undoLog.size();
+        NameChange needed = apply(log.get(i));
+        if (needed == null) {
+          i++;
+          continue;
+        }
+        long oldest = kept.add(needed);
+        while (log.get(i).sequence > oldest) {
+          i--;
+        }
+        while (undoLog.size() > undoSizeBefore[i]) {
+          undoLog.removeLast().run();
+        }
+      }
+    }
+
+    /** Returns a lost rename without which {@code change} makes a file vanish; null if none. */
+    private @Nullable NameChange apply(NameChange change) {
+      boolean isKept = keeps(change);
       for (int i = 0; i < change.entries.size(); i++) {
         Target leaving = change.before(i);
         if (leaving == null) {
@@ -71,24 +93,37 @@ final class NameOutcome {
         }
         Entry from = change.entries.get(i);
         Entry location =
-            Objects.requireNonNullElse(locations.remove(new Link(from, leaving)), from);
+            Objects.requireNonNullElse(set(locations, new Link(from, leaving), null), from);
         boolean moves = change.kind == Kind.EXCHANGE || (change.kind == Kind.RENAME && i == 0);
         if (isKept) {
-          outcome.replace(location, leaving, null);
+          if (leaving.equals(outcome.get(location))) {
+            set(outcome, location, null);
+          }
         } else if (moves && !change.hasDurableTarget) {
-          locations.put(new Link(change.entries.get(1 - i), leaving), location);
-          lostRenames.put(new Link(location, leaving), change);
+          set(locations, new Link(change.entries.get(1 - i), leaving), location);
+          set(lostRenames, new Link(location, leaving), change);
         }
       }
       for (int i = 0; (isKept || change.hasDurableTarget) && i < change.entries.size(); i++) {
         Entry entry = change.entries.get(i);
-        Target displaced = change.after(i) == null ? null : outcome.put(entry, change.after(i));
-        if (displaced != null && lostRenames.containsKey(new Link(entry, displaced))) {
-          return lostRenames.get(new Link(entry, displaced));
+        Target displaced = change.after(i) == null ? null : set(outcome, entry, change.after(i));
+        NameChange needed = displaced == null ? null : lostRenames.get(new Link(entry, displaced));
+        if (needed != null) {
+          return needed;
         }
       }
+      return null;
     }
-    return null;
+
+    /** Changes a map in a way that can be undone, and returns the previous value. */
+    private <K, V> @Nullable V set(Map<K, @Nullable V> map, K key, @Nullable V value) {
+      if (value == null && map.get(key) == null) {
+        return null;
+      }
+      V previous = map.put(key, value);
+      undoLog.add(() -> map.put(key, previous));
+      return previous;
+    }
   }
 
   boolean keeps(NameChange change) {
@@ -103,9 +138,9 @@ final class NameOutcome {
     for (int count = -1; count < visible.size(); ) {
       count = visible.size();
       for (NameChange change : log.reversed()) {
-        if (!keeps(change) && !Collections.disjoint(affected, change.subjects())) {
+        if (!keeps(change) && !Collections.disjoint(affected, change.subjects)) {
           visible.add(change);
-          affected.addAll(change.subjects());
+          affected.addAll(change.subjects);
         }
       }
     }

@@ -260,8 +260,8 @@ final class PowerLoss {
       for (NameChange change : names) {
         if (!keptNames.keeps(change)
             && !visibleLosses.contains(change)
-            && (change.sequence < mark || !Collections.disjoint(committed, change.subjects()))) {
-          committed.addAll(change.subjects());
+            && (change.sequence < mark || !Collections.disjoint(committed, change.subjects))) {
+          committed.addAll(change.subjects);
           mark = Math.max(mark, change.sequence);
         }
       }

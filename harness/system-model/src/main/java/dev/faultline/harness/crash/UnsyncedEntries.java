@@ -280,12 +280,11 @@ final class UnsyncedEntries {
     Set<Object> uncertain = new HashSet<>();
     Set<NameChange> durable = new HashSet<>();
     for (NameChange change : log) {
-      List<Object> subjects = change.subjects();
       if (Stream.of(FileSystemType.values()).allMatch(type -> change.isDurableOn(type, journal))
-          && Collections.disjoint(uncertain, subjects)) {
+          && Collections.disjoint(uncertain, change.subjects)) {
         durable.add(change);
       } else {
-        uncertain.addAll(subjects);
+        uncertain.addAll(change.subjects);
       }
     }
     drop(durable::contains);
@@ -296,7 +295,8 @@ final class UnsyncedEntries {
   }
 
   private void markSynced(FileSystemType type, Predicate<NameChange> isCovered) {
-    NameChange.withDependencies(log, isCovered).forEach(change -> change.syncedOn.add(type));
+    KeptChanges covered = new KeptChanges(log, isCovered);
+    log.stream().filter(covered::contains).forEach(change -> change.syncedOn.add(type));
   }
 
   /** Makes the changes before {@code mark} durable on all file systems. */
