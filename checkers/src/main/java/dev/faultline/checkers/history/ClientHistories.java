@@ -65,7 +65,11 @@ public final class ClientHistories extends GeneratedTextStream {
     }
 
     private boolean hasFractionalTimes() {
-      return history.origin().filter(Origin::hasFractionalTimes).isPresent();
+      return !fractionalTimes().isEmpty();
+    }
+
+    private FractionalTimes fractionalTimes() {
+      return history.origin().map(Origin::fractionalTimes).orElseGet(FractionalTimes::new);
     }
 
     private boolean isAtInvocation() {
@@ -160,6 +164,8 @@ public final class ClientHistories extends GeneratedTextStream {
           .otherOrder()
           .ifPresent(other -> ambiguities.add(new Doubt(other.where(), false)));
     }
+    FractionalTimes.doubt(clients.stream().map(ClientCursor::fractionalTimes).toList())
+        .ifPresent(ambiguities::add);
     LongSummaryStatistics starts =
         clients.stream()
             .filter(client -> !client.isExhausted())

@@ -13,7 +13,7 @@ import java.util.Set;
  * Reports values such as {@code :a} and {@code "a"} as ambiguous. They differ in EDN, but are read
  * as the same string, and a system may also return one for the other without losing data.
  *
- * <p>So it does for collections and tagged values, such as {@code #{1 2}} and {@code [1 2]}, if one
+ * <p>The same applies to collections and tagged values, such as {@code #{1 2}} and {@code [1 2]}, if one
  * of them is an argument.
  */
 final class EdnTypes {
@@ -23,10 +23,6 @@ final class EdnTypes {
       Set.of("r", "w", "append", "insert", "delete", "scan", "rp", "send", "poll");
 
   private static final Set<String> REGISTER_FUNCTIONS = Set.of("read", "write", "cas");
-
-  private static final List<EventMember> COMPARED_MEMBERS =
-      List.of(
-          EventMember.KEY, EventMember.VALUE, EventMember.RESULT, EventMember.OLD, EventMember.NEW);
 
   private final Ambiguities ambiguities;
   private final Map<String, EventMember> meaningByName;
@@ -45,14 +41,14 @@ final class EdnTypes {
     isRegister = isRegister && REGISTER_FUNCTIONS.contains(Synonyms.canonical(event.f()));
     members.forEach((name, value) -> {
       EventMember meaning = meaningByName.computeIfAbsent(name, EdnTypes::meaningOf);
-      if (COMPARED_MEMBERS.contains(meaning)) {
+      if (EventMember.KEYS_AND_VALUES.contains(meaning)) {
         (meaning == EventMember.KEY ? seenKeys : seenValues).add(value, isInvocation, edn);
       }
     });
   }
 
   private static EventMember meaningOf(String name) {
-    return COMPARED_MEMBERS.stream()
+    return EventMember.KEYS_AND_VALUES.stream()
         .filter(member -> member.rank(name) >= 0)
         .findFirst()
         .orElse(EventMember.IGNORED);

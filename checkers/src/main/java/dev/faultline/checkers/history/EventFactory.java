@@ -285,7 +285,7 @@ final class EventFactory {
       return nanos;
     }
     usage.hasFractionalTimes |= TimeScale.hasFraction(json);
-    OptionalLong nanos = TimeScale.toNanos(json, usage.hasFractionalTimes);
+    OptionalLong nanos = TimeScale.toNanos(json, usage.hasFractionalTimes, usage.fractionalTimes::add);
     if (nanos.isEmpty()) {
       throw invalidMemberError("time", "an integer, in nanoseconds, or a date", json);
     }

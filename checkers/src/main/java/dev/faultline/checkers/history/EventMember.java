@@ -83,6 +83,9 @@ public enum EventMember {
   /** Whether the key existed: {@code true} or {@code false}. */
   FOUND("found exists exist existed present");
 
+  /** The members whose contents the checkers compare. */
+  static final List<EventMember> KEYS_AND_VALUES = List.of(KEY, VALUE, RESULT, OLD, NEW);
+
   /**
    * Names of annotations. They are ignored unless the operation's argument or result is otherwise
    * missing.

@@ -26,8 +26,9 @@ final class FieldUsage {
   boolean hasTwoSuccessFlags;
 
   boolean hasFractionalTimes;
+  final FractionalTimes fractionalTimes = new FractionalTimes();
 
-  /** What an export states about the initial database, instead of what its format implies. */
+  /** Whether an export says that the database starts empty. This overrides its format. */
   Optional<Boolean> startsEmpty = Optional.empty();
 
   /** The member of the header that declares an initial value; empty if there is none. */

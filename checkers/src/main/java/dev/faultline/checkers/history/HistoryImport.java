@@ -99,7 +99,7 @@ public final class HistoryImport {
               usage.describe(),
               usage.startsEmpty.orElse(
                   actual == HistoryFormat.EDN || actual == HistoryFormat.JEPSEN_LOG),
-              usage.hasFractionalTimes));
+              usage.fractionalTimes));
       return history;
     } catch (OutOfMemoryError e) {
       throw new HistoryTooLargeException(file, e);

@@ -526,6 +526,7 @@ final class OperationReader {
 
   /** Reports the interpretations that later operations have put in doubt. */
   void finish() {
+    FractionalTimes.doubt(List.of(usage.fractionalTimes)).ifPresent(ambiguities::add);
     decimals.doubt().ifPresent(ambiguities::add);
     statuses.doubt(usage).ifPresent(ambiguities::add);
     String result = usage.nameOf(RESULT);

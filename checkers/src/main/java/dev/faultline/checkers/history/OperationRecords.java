@@ -199,10 +199,7 @@ final class OperationRecords {
       return false;
     }
     long call = parseTimeOrThrow("Call", called);
-    boolean isPending =
-        returned instanceof Json.Null
-            || (returned instanceof Json.Int(long time)
-                && (time == Long.MAX_VALUE || ((time == -1 || time == 0) && call > time)));
+    boolean isPending = isPending(members);
     long end = isPending ? OperationTimeline.NEVER : parseTimeOrThrow("Return", returned);
     if (end < call) {
       throw malformed(
@@ -221,6 +218,20 @@ final class OperationRecords {
     return true;
   }
 
+  /** Returns whether {@code members} are those of a record whose return time means no response. */
+  static boolean isPending(EventFields members) {
+    Json returned = members.get(EventMember.RETURN);
+    if (returned instanceof Json.Int(long time) && (time == -1 || time == 0)) {
+      // A clock with negative times can also show these values.
+      return TimeScale.toNanos(members.get(EventMember.CALL), /* hasFractionalTimes= */ false)
+              .orElse(time)
+          > time;
+    }
+    return members.has(EventMember.CALL)
+        && (returned instanceof Json.Null
+            || (returned instanceof Json.Int(long time) && time == Long.MAX_VALUE));
+  }
+
   private static Json removeIgnoringCase(Map<String, Json> members, String name) {
     for (String each : members.keySet()) {
       if (each.equalsIgnoreCase(name)) {
@@ -233,7 +244,7 @@ final class OperationRecords {
   }
 
   private long parseTimeOrThrow(String member, Json time) {
-    OptionalLong nanos = TimeScale.toNanos(time, hasFractionalTimes);
+    OptionalLong nanos = TimeScale.toNanos(time, hasFractionalTimes, usage.fractionalTimes::add);
     if (nanos.isEmpty()) {
       throw malformed(
           member + " is " + JsonWriter.toString(time), "it must be a time, such as an integer");

@@ -33,7 +33,7 @@ final class Statuses {
       functionsWithStatus.add(function.name);
     } else if (StructuredValues.isZero(status)
         && !showsResponse(function, fields)
-        && !isPending(fields)) {
+        && !OperationRecords.isPending(fields)) {
       functionsWithoutStatus.add(function.name);
     }
   }
@@ -44,13 +44,6 @@ final class Statuses {
         || !StructuredValues.isZero(fields.get(EventMember.RESULT))
         || (function.role == RecordedFunction.Role.READ
             && !StructuredValues.isZero(fields.get(EventMember.VALUE)));
-  }
-
-  private static boolean isPending(EventFields fields) {
-    Json returned = fields.get(EventMember.RETURN);
-    return fields.has(EventMember.CALL)
-        && (returned instanceof Json.Null
-            || (returned instanceof Json.Int(long time) && (time <= 0 || time == Long.MAX_VALUE)));
   }
 
   /** A success constrains more than an unknown outcome does, so VALID holds either way. */

@@ -20,10 +20,6 @@ final class TableValues {
 
   private static final List<String> NULL_LITERALS = List.of("null", "nil", "NULL", "None");
 
-  private static final List<EventMember> DATA =
-      List.of(
-          EventMember.KEY, EventMember.VALUE, EventMember.RESULT, EventMember.OLD, EventMember.NEW);
-
   private final List<Boolean> holdsData = new ArrayList<>();
 
   private final List<Boolean> holdsKeys = new ArrayList<>();
@@ -42,7 +38,7 @@ final class TableValues {
     if (EventMember.isMetadata(name) || EventMember.isAnnotation(name)) {
       return false;
     }
-    return DATA.stream().anyMatch(meaning -> meaning.rank(name) >= 0)
+    return EventMember.KEYS_AND_VALUES.stream().anyMatch(meaning -> meaning.rank(name) >= 0)
         || Arrays.stream(EventMember.values()).allMatch(meaning -> meaning.rank(name) < 0);
   }
 

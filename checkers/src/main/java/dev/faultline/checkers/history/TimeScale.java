@@ -1,5 +1,6 @@
 package dev.faultline.checkers.history;
 
+import java.util.function.ToLongFunction;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonReader;
 import java.math.BigDecimal;
@@ -90,28 +91,31 @@ record TimeScale(long origin, long toNanos) {
    *     converted in the same way
    */
   static OptionalLong toNanos(Json time, boolean hasFractionalTimes) {
-    if (time instanceof Json.Int(long number)) {
-      return OptionalLong.of(
-          hasFractionalTimes ? secondsOrMillisToNanos(BigDecimal.valueOf(number)) : number);
-    }
+    return toNanos(time, hasFractionalTimes, BigDecimal::longValue);
+  }
+
+  /** Parses a timestamp, and lets {@code rounding} round it if it was converted from seconds. */
+  static OptionalLong toNanos(
+      Json time, boolean hasFractionalTimes, ToLongFunction<BigDecimal> rounding) {
     return switch (time) {
-      case Json.Real(double number) ->
-          OptionalLong.of(secondsOrMillisToNanos(BigDecimal.valueOf(number)));
-      case Json.Decimal(BigDecimal number) -> OptionalLong.of(secondsOrMillisToNanos(number));
+      case Json.Int(long number) when !hasFractionalTimes -> OptionalLong.of(number);
+      case Json.Int(long number) -> secondsOrMillisToNanos(BigDecimal.valueOf(number), rounding);
+      case Json.Real(double number) -> secondsOrMillisToNanos(BigDecimal.valueOf(number), rounding);
+      case Json.Decimal(BigDecimal number) -> secondsOrMillisToNanos(number, rounding);
       // Protocol Buffers and others write large numbers as strings, for the sake of JavaScript.
       case Json.Text(String text) when NUMBER.matcher(text).matches() ->
-          toNanos(JsonReader.parse(text), hasFractionalTimes);
+          toNanos(JsonReader.parse(text), hasFractionalTimes, rounding);
       case Json.Text(String text) when DATE.matcher(text).lookingAt() -> dateToEpochNanos(text);
       default -> OptionalLong.empty();
     };
   }
 
-  private static long secondsOrMillisToNanos(BigDecimal number) {
+  private static OptionalLong secondsOrMillisToNanos(BigDecimal number, ToLongFunction<BigDecimal> rounding) {
     long unit =
         number.compareTo(BigDecimal.valueOf(MAX_UNIX_SECONDS)) < 0
             ? SECOND_NANOS
             : number.longValue() / MICRO_NANOS < MAX_UNIX_SECONDS ? MILLI_NANOS : MICRO_NANOS;
-    return number.multiply(BigDecimal.valueOf(unit)).longValue();
+    return OptionalLong.of(rounding.applyAsLong(number.multiply(BigDecimal.valueOf(unit))));
   }
 
   private static OptionalLong dateToEpochNanos(String text) {

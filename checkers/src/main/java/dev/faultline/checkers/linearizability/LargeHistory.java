@@ -1,5 +1,6 @@
 package dev.faultline.checkers.linearizability;
 
+import dev.faultline.checkers.history.FractionalTimes;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
@@ -281,7 +282,7 @@ public final class LargeHistory {
 
   private History read(Part part) throws IOException {
     Limits limits = limits();
-    HistoryBuilder builder = new HistoryBuilder().importedAs(new Origin("", false, false));
+    HistoryBuilder builder = new HistoryBuilder().importedAs(new Origin("", false, new FractionalTimes()));
     int[] positions = new int[Math.toIntExact(part.size())];
     HistoryReader.scan(
         file,

@@ -1,11 +1,13 @@
 package dev.faultline.harness.cli;
 
+import java.util.zip.ZipException;
+import java.util.zip.ZipFile;
+import java.util.jar.JarFile;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.UserError;
 import dev.faultline.results.ExitCode;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -43,7 +45,7 @@ final class JarCommand extends FaultlineCommand {
   public Integer call() throws IOException, EnvironmentException {
     List<String> sources = findJavaSourcePaths();
     Path jar = out != null ? out : folder.resolve(folder.toRealPath().getFileName() + ".jar");
-    if (Files.isRegularFile(jar) && Files.size(jar) > 0 && !isZip(jar)) {
+    if (Files.isRegularFile(jar) && Files.size(jar) > 0 && !isJar(jar)) {
       throw new UserError("--out", jar + " exists, and is not a jar; name another file");
     }
     Path classes = Files.createTempDirectory("faultline-jar");
@@ -71,9 +73,11 @@ final class JarCommand extends FaultlineCommand {
     return ExitCode.VALID.status();
   }
 
-  private static boolean isZip(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
-      return in.read() == 'P' && in.read() == 'K';
+  private static boolean isJar(Path file) throws IOException {
+    try (ZipFile zip = new ZipFile(file.toFile())) {
+      return zip.getEntry(JarFile.MANIFEST_NAME) != null;
+    } catch (ZipException unused) {
+      return false;
     }
   }
 

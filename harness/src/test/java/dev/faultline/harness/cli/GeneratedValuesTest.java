@@ -272,6 +272,22 @@ class GeneratedValuesTest {
         });
   }
 
+  /** Each client has a file. Only the return of the write and the call of the read are close. */
+  @Test
+  void timesWithinOneNanosecondInDifferentFilesDoNotHideAStaleRead() throws IOException {
+    String format = "{`op`:`%s`,`value`:%d,`call`:%s,`return`:%s}\n".replace('`', '"');
+    for (int digits = 6; digits < 13; digits++) {
+      Path files = Files.createDirectory(directory.resolve("digits" + digits));
+      Files.writeString(
+          files.resolve("client1.ndjson"),
+          format.formatted("write", 1, "0.1", "0.2") + format.formatted("write", 2, "0.3", "0.5"));
+      BigDecimal call = new BigDecimal("0.5").add(BigDecimal.valueOf(1, digits));
+      Files.writeString(files.resolve("client2.ndjson"), format.formatted("read", 1, call, "0.6"));
+
+      assertThat(run("check", files.toString()).status()).isEqualTo(digits > 9 ? 2 : 1);
+    }
+  }
+
   /** Only Jepsen's formats imply that a value which nobody wrote cannot have been preloaded. */
   @ParameterizedTest
   @ValueSource(strings = {"ndjson", "edn"})

@@ -3,6 +3,8 @@ package dev.faultline.harness.cli;
 import static dev.faultline.harness.cli.CommandLineFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +23,12 @@ class JarCommandTest {
     assertThat(run("jar", directory.toString(), "--out", source.toString()).err())
         .contains("is not a jar");
     assertThat(source).hasContent("class A {}");
+    Path archive = directory.resolve("notes.zip");
+    try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive))) {
+      zip.putNextEntry(new ZipEntry("notes.txt"));
+    }
+    assertThat(run("jar", directory.toString(), "--out", archive.toString()).err())
+        .contains("is not a jar");
 
     for (int i = 0; i < 2; i++) {
       assertThat(run("jar", directory.toString(), "--out", jar.toString()).out())
