@@ -1,0 +1,145 @@
+package dev.faultline.harness.cli;
+
+import static dev.faultline.harness.cli.CommandLineFixture.run;
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Records sequential clients of a register with a clock that is slower than their operations. The
+ * register is atomic, unless it returns a value that the reading client has itself overwritten.
+ */
+class GeneratedCoarseTimesTest {
+
+  private static final int SEEDS = Integer.getInteger("values.count", 40);
+  private static final int VALID = 0;
+  private static final int INVALID = 1;
+  private static final int UNKNOWN = 2;
+
+  enum Layout {
+    RECORDS_BY_RETURN,
+    RECORDS_BY_CALL,
+    RECORDS_BY_CLIENT,
+    RECORD_FILES,
+    EVENTS_BY_RETURN,
+    EVENTS_BY_CLIENT,
+    EVENT_FILES;
+
+    boolean has(String word) {
+      return name().contains(word);
+    }
+  }
+
+  /** The times are steps of the generator, which are all different. */
+  private static final class Operation {
+    int client;
+    boolean isRead;
+    int value;
+    int callStep;
+    int returnStep;
+  }
+
+  @TempDir Path directory;
+
+  @ParameterizedTest
+  @EnumSource
+  void equalTimesGiveNoWrongVerdict(Layout layout) throws IOException {
+    List<String> wrong = new ArrayList<>();
+    for (int seed = 0; seed < SEEDS; seed++) {
+      RandomGenerator random = new SplittableRandom(seed);
+      int clients = random.nextInt(layout.has("FILES") ? 2 : 1, 4);
+      boolean hasStaleRead = seed % 2 == 1;
+      int stepsPerTick = 1 << random.nextInt(6);
+      Path path = directory.resolve("history" + seed);
+      write(generate(random, clients, hasStaleRead), layout, stepsPerTick, path);
+
+      var result = run("check", "--model", "register", path.toString());
+
+      // Records that were appended at their return show in which order the clients ran.
+      boolean mustBeDecided =
+          stepsPerTick == 1 || (layout == Layout.RECORDS_BY_RETURN && !hasStaleRead);
+      boolean mayBeUnknown = !mustBeDecided || layout.has("EVENTS_BY");
+      if (result.status() != (hasStaleRead ? INVALID : VALID)
+          && !(mayBeUnknown && result.status() == UNKNOWN)) {
+        wrong.add("seed %d: %s%s".formatted(seed, result.out(), result.err()));
+      }
+    }
+    assertThat(wrong.stream().limit(2)).as("%d of %d are wrong", wrong.size(), SEEDS).isEmpty();
+  }
+
+  /** Each operation takes three steps: its call, its effect and its return. */
+  private static List<Operation> generate(
+      RandomGenerator random, int clients, boolean hasStaleRead) {
+    List<Operation> completed = new ArrayList<>();
+    Operation[] current = new Operation[clients];
+    int[] steps = new int[clients];
+    int[] firstWrite = new int[clients];
+    int register = 0;
+    for (int step = 1; completed.size() < 6 * clients; step++) {
+      int client = random.nextInt(clients);
+      int number = steps[client] / 3;
+      if (number == 6) {
+        continue;
+      }
+      switch (steps[client]++ % 3) {
+        case 0 -> {
+          current[client] = new Operation();
+          current[client].client = client;
+          current[client].isRead = number == 2 || (number > 2 && random.nextBoolean());
+          current[client].callStep = step;
+        }
+        case 1 -> {
+          register = current[client].isRead ? register : step;
+          firstWrite[client] = number == 0 ? register : firstWrite[client];
+          boolean isStale = hasStaleRead && client == 0 && number == 2;
+          current[client].value = isStale ? firstWrite[client] : register;
+        }
+        default -> {
+          current[client].returnStep = step;
+          completed.add(current[client]);
+        }
+      }
+    }
+    return completed;
+  }
+
+  private static void write(List<Operation> operations, Layout layout, int stepsPerTick, Path path)
+      throws IOException {
+    if (layout.has("BY_CALL")) {
+      operations.sort(Comparator.comparingInt(each -> each.callStep));
+    } else if (layout.has("BY_CLIENT")) {
+      operations.sort(Comparator.comparingInt(each -> each.client));
+    } else if (layout.has("FILES")) {
+      Files.createDirectory(path);
+    }
+    String format =
+        layout.has("RECORD")
+            ? "{`client`:%1$d,`op`:`%2$s`,`value`:%4$d,`call`:%5$d,`return`:%6$d}\n"
+            : "{`process`:%1$d,`type`:`invoke`,`f`:`%2$s`,`value`:%3$s,`time`:%5$d}\n"
+                + "{`process`:%1$d,`type`:`ok`,`f`:`%2$s`,`value`:%4$d,`time`:%6$d}\n";
+    for (Operation each : operations) {
+      String lines =
+          format.formatted(
+              each.client,
+              each.isRead ? "read" : "write",
+              each.isRead ? null : each.value,
+              each.value,
+              1000 + each.callStep / stepsPerTick,
+              1000 + each.returnStep / stepsPerTick);
+      Path file = layout.has("FILES") ? path.resolve("client" + each.client + ".ndjson") : path;
+      Files.writeString(file, lines.replace('`', '"'), CREATE, APPEND);
+    }
+  }
+}
