@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.IntStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,20 +64,35 @@ class GeneratedCoarseTimesTest {
       boolean hasStaleRead = seed % 2 == 1;
       int stepsPerTick = 1 << random.nextInt(6);
       Path path = directory.resolve("history" + seed);
-      write(generate(random, clients, hasStaleRead), layout, stepsPerTick, path);
+      List<Operation> operations = generate(random, clients, hasStaleRead);
+      write(operations, layout, stepsPerTick, path);
+      if (layout.has("EVENTS_BY") && clients > 1 && !goesBack(operations, stepsPerTick)) {
+        continue; // Nothing shows that the file does not have the order of the events.
+      }
+      String export = path + (random.nextBoolean() ? "-export.edn" : "-export.ndjson");
 
-      var result = run("check", "--model", "register", path.toString());
+      var result = run("check", "--model", "register", "--export", export, path.toString());
+      int statusOfExport = run("check", "--model", "register", export).status();
 
       // Records that were appended at their return show in which order the clients ran.
       boolean mustBeDecided =
           stepsPerTick == 1 || (layout == Layout.RECORDS_BY_RETURN && !hasStaleRead);
       boolean mayBeUnknown = !mustBeDecided || layout.has("EVENTS_BY");
-      if (result.status() != (hasStaleRead ? INVALID : VALID)
+      if (statusOfExport != result.status()) {
+        wrong.add("seed %d: the export gave %d after %s".formatted(seed, statusOfExport, result.out()));
+      } else if (result.status() != (hasStaleRead ? INVALID : VALID)
           && !(mayBeUnknown && result.status() == UNKNOWN)) {
         wrong.add("seed %d: %s%s".formatted(seed, result.out(), result.err()));
       }
     }
     assertThat(wrong.stream().limit(2)).as("%d of %d are wrong", wrong.size(), SEEDS).isEmpty();
+  }
+
+  private static boolean goesBack(List<Operation> operations, int stepsPerTick) {
+    return IntStream.range(1, operations.size())
+        .anyMatch(i ->
+            operations.get(i).callStep / stepsPerTick
+                < operations.get(i - 1).returnStep / stepsPerTick);
   }
 
   /** Each operation takes three steps: its call, its effect and its return. */

@@ -3,6 +3,8 @@ package dev.faultline.harness.cli;
 import static dev.faultline.harness.cli.CommandLineFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.math.LongMath;
+import java.util.Map;
 import java.math.BigDecimal;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -238,6 +240,92 @@ class GeneratedValuesTest {
                       2, isWrite ? "put" : "get", isWrite ? "`value`:2" : "`result`:null", none)
                   + format.formatted(3, "get", "`result`:" + read, success);
           return new Case(history.replace('`', '"'), read <= (isWrite ? 2 : 1), true);
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"JSON", "JSON_RECORDS", "EDN"})
+  void aTextProtocolMayReturnNumbersAsStrings(Layout layout) throws IOException {
+    assertRight(
+        "register",
+        random -> {
+          boolean writesText = random.nextBoolean();
+          int read = random.nextInt(1, 3);
+          String written = writesText ? "\"%d\"" : "%d";
+          String history =
+              layout.operation("write", "0", written.formatted(1), 1)
+                  + layout.operation("write", "0", written.formatted(2), 2)
+                  + layout.operation("read", "0", (writesText ? "%d" : "\"%d\"").formatted(read), 3);
+          return new Case(history, read == 2, true);
+        });
+  }
+
+  /** A write of 1 is followed by an operation whose outcome a client library has named. */
+  @Test
+  void theOutcomesOfClientLibrariesAreNotMisread() throws IOException {
+    String format = "{`client`:%1$d,`call`:%1$d1,`return`:%1$d2,`key`:`k`,%2$s}\n";
+    String cas = "`op`:`cas`,`old`:%d,`new`:2,`error`:`ConditionalCheckFailedException`";
+    List<Map.Entry<String, Boolean>> validityByOperation =
+        List.of(
+            Map.entry("`op`:`get`,`error`:`memcache: cache miss`", false),
+            Map.entry(cas.formatted(1), false),
+            Map.entry(cas.formatted(3), true),
+            Map.entry("`op`:`put`,`value`:2,`result`:null", true),
+            Map.entry("`op`:`put`,`value`:2,`result`:`OK`", false));
+    assertRight(
+        "cas-register",
+        random -> {
+          var second = validityByOperation.get(random.nextInt(validityByOperation.size()));
+          String history =
+              format.formatted(1, "`op`:`put`,`value`:1,`result`:`OK`")
+                  + format.formatted(2, second.getKey())
+                  + format.formatted(3, "`op`:`get`,`result`:1");
+          return new Case(history.replace('`', '"'), second.getValue(), true);
+        });
+  }
+
+  @Test
+  void theUnitsOfACallAndAReturnMayDiffer() throws IOException {
+    List<String> units = List.of("ms", "us", "ns");
+    assertRight(
+        "register",
+        random -> {
+          int callUnit = random.nextInt(3);
+          int returnUnit = random.nextInt(3);
+          int read = random.nextInt(1, 3);
+          StringBuilder history = new StringBuilder();
+          for (int i = 1; i < 4; i++) {
+            history.append(
+                "{`client`:%d,`op`:`%s`,`value`:%d,`start_%s`:%d,`end_%s`:%d}\n"
+                    .formatted(
+                        i,
+                        i < 3 ? "write" : "read",
+                        i < 3 ? i : read,
+                        units.get(callUnit),
+                        10L * i * LongMath.pow(1000, callUnit),
+                        units.get(returnUnit),
+                        (10L * i + 5) * LongMath.pow(1000, returnUnit)));
+          }
+          return new Case(history.toString().replace('`', '"'), read == 2, callUnit != returnUnit);
+        });
+  }
+
+  /** Each run starts with an empty store. */
+  @ParameterizedTest
+  @EnumSource(names = {"JSON", "JSON_RECORDS"})
+  void severalRunsMayHaveAppendedToOneFile(Layout layout) throws IOException {
+    assertRight(
+        "register",
+        random -> {
+          String member = List.of("run", "run_id", "runId").get(random.nextInt(3));
+          boolean isSameRun = random.nextBoolean();
+          String prefix = "{\"" + member + "\":%d,";
+          String history =
+              layout.operation("write", "0", "1", 1).replace("{", prefix.formatted(1))
+                  + layout
+                      .operation("read", "0", "null", 2)
+                      .replace("{", prefix.formatted(isSameRun ? 1 : 2));
+          return new Case(history, !isSameRun, !isSameRun);
         });
   }
 
