@@ -1,7 +1,6 @@
 package dev.faultline.checkers;
 
 import dev.faultline.checkers.history.Doubt;
-import dev.faultline.checkers.history.EventOrder;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.OtherOrder;
 import dev.faultline.checkers.history.PresumedOutcomes;
@@ -76,14 +75,14 @@ public interface Checker {
               + " that needs none, such as --consistency-model strong-session-serializable";
       return new CheckOutcome(List.of(), "", reason).toResult(name(), System.nanoTime());
     }
-    CheckResult checked = checkInFileAndTimestampOrder(history, budget);
+    CheckResult checked = checkInBothOrders(history, budget);
     Optional<Doubt> presumed =
         checked.verdict() instanceof Verdict.Invalid
             ? PresumedOutcomes.doubt(history)
             : Optional.empty();
     if (presumed.isPresent()) {
       CheckResult certain =
-          checkInFileAndTimestampOrder(
+          checkInBothOrders(
               PresumedOutcomes.withdraw(history), remainingAfter(checked, budget));
       checked =
           certain.verdict() instanceof Verdict.Invalid ? certain : checked.doubted(presumed.get());
@@ -96,33 +95,25 @@ public interface Checker {
     return new Budget(left.isNegative() ? Duration.ZERO : left, budget.memoryBytes());
   }
 
-  private CheckResult checkInFileAndTimestampOrder(History history, Budget budget) {
-    CheckResult byFile = check(new Recording(history, null), budget);
+  private CheckResult checkInBothOrders(History history, Budget budget) {
+    CheckResult first = check(new Recording(history, null), budget);
     OtherOrder other = history.otherOrder().orElse(null);
-    if (other == null || byFile.verdict() instanceof Verdict.Unknown) {
-      return byFile;
+    if (other == null || first.verdict() instanceof Verdict.Unknown) {
+      return first;
     }
 
-    CheckResult byTime =
-        check(new Recording(other.history(), null), remainingAfter(byFile, budget));
-    if (byFile.verdict().equals(byTime.verdict())) {
-      return byFile;
+    CheckResult second = checkInBothOrders(other.history(), remainingAfter(first, budget));
+    if (first.verdict().equals(second.verdict())) {
+      return first;
     }
-    String reason =
-        "%s; the history is %s in file order and %s in timestamp order; choose with --ordered-by %s or --ordered-by %s"
-            .formatted(
-                other.where(),
-                byFile.verdict().word(),
-                byTime.verdict().word(),
-                EventOrder.FILE.label(),
-                EventOrder.TIME.label());
+    String reason = other.describeDifference(first.verdict().word(), second.verdict().word());
     return new CheckResult(
-        byFile.checker(),
+        first.checker(),
         Verdict.unknown(reason),
         reason,
         List.of(),
-        byFile.details(),
-        byFile.elapsedNanos() + byTime.elapsedNanos(),
-        Math.max(byFile.peakBytes(), byTime.peakBytes()));
+        first.details(),
+        first.elapsedNanos() + second.elapsedNanos(),
+        Math.max(first.peakBytes(), second.peakBytes()));
   }
 }

@@ -36,9 +36,12 @@ final class Ambiguities {
     }
   }
 
-  /** Keeps {@code ambiguity} if it is the first, or the first that also affects a VALID verdict. */
+  /**
+   * Keeps {@code ambiguity} if it is the first, or the first that also affects a VALID verdict. Any
+   * other replaces {@link EqualTimes#DOUBT}, which is later settled.
+   */
   void add(Doubt ambiguity) {
-    if (strongest == null || (ambiguity.ofValid() && !strongest.ofValid())) {
+    if (strongest == null || strongest.equals(EqualTimes.DOUBT) || (ambiguity.ofValid() && !strongest.ofValid())) {
       strongest = ambiguity;
     }
   }

@@ -40,6 +40,7 @@ public final class ClientHistories extends GeneratedTextStream {
   private static final class ClientCursor {
     private final String name;
     private final History history;
+    private final boolean hasUncertainOrder;
     private int nextEvent;
 
     /** Whether its times are whole numbers in a unit of which other files have fractions. */
@@ -47,7 +48,8 @@ public final class ClientHistories extends GeneratedTextStream {
 
     private ClientCursor(Path file, History history) {
       this.name = String.valueOf(file.getFileName()).replaceFirst("\\..*", "");
-      this.history = history;
+      this.history = EqualTimes.inClientOrder(history).orElse(history);
+      this.hasUncertainOrder = EqualTimes.inClientOrder(history).isPresent();
     }
 
     private boolean isExhausted() {
@@ -84,12 +86,16 @@ public final class ClientHistories extends GeneratedTextStream {
 
   private final ProcessNames processNumbers = new ProcessNames();
   private final boolean renumbersProcesses;
+  private final EqualTimes equalTimes = new EqualTimes();
+  private final boolean hasUncertainOrder;
   private int nextOutputIndex;
-  private @Nullable Doubt ambiguity;
+  private boolean hasEnded;
+  private final @Nullable Doubt ambiguity;
 
   private ClientHistories(List<ClientCursor> all, @Nullable Doubt ambiguity) {
     super(InputStream.nullInputStream());
     this.ambiguity = ambiguity;
+    this.hasUncertainOrder = all.stream().anyMatch(client -> client.hasUncertainOrder);
     Map<Integer, ClientCursor> owners = new HashMap<>();
     boolean shared = false;
     for (ClientCursor client : all) {
@@ -207,11 +213,14 @@ public final class ClientHistories extends GeneratedTextStream {
   @Nullable String nextChunk() {
     ClientCursor client = clients.poll();
     if (client == null) {
-      String last = ambiguity == null ? null : Ambiguities.toLine(ambiguity);
-      ambiguity = null;
+      boolean isUncertain = hasUncertainOrder || equalTimes.ordersClients();
+      Doubt doubt = ambiguity == null && isUncertain ? EqualTimes.DOUBT : ambiguity;
+      String last = doubt == null || hasEnded ? null : Ambiguities.toLine(doubt);
+      hasEnded = true;
       return last;
     }
     Event event = client.history.event(client.nextEvent).at(client.nextEventTime());
+    equalTimes.add(event, client);
     if (renumbersProcesses && !event.isNemesis()) {
       event =
           event.withProcess(processNumbers.getOrAssignNumber(event.process() + " " + client.name));

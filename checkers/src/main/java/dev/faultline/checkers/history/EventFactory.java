@@ -46,6 +46,7 @@ final class EventFactory {
   private final UnaryOperator<String> nameNormalizer;
   private final UnrecognizedMembers unrecognized = new UnrecognizedMembers();
   private final FieldUsage usage;
+  private final RunIds runIds;
   private final OperationReader reader;
   private final ProcessNames processes = new ProcessNames();
   private final PendingInvocations pending = new PendingInvocations();
@@ -86,6 +87,7 @@ final class EventFactory {
     this.layouts = new LayoutCache(members -> memberResolver.resolve(members, true));
     this.usage = usage;
     this.ambiguities = ambiguities;
+    this.runIds = new RunIds(usage.mapping, ambiguities);
     this.reader = new OperationReader(usage, ambiguities);
     this.keyNamer = keyNamer;
     this.nameNormalizer = nameNormalizer;
@@ -108,9 +110,11 @@ final class EventFactory {
   Event create(Map<String, Json> recorded) {
     Map<String, Json> rawMembers = usage.mapping.replaceValues(fromPorcupineEvent(recorded));
     EventFields canonical = memberResolver.canonical(rawMembers);
-    return canonical == null
-        ? create(layouts.resolve(rawMembers), false, rawMembers)
-        : create(canonical, true, rawMembers);
+    if (canonical != null) {
+      return create(canonical, true, rawMembers);
+    }
+    runIds.add(rawMembers);
+    return create(layouts.resolve(rawMembers), false, rawMembers);
   }
 
   /**

@@ -42,6 +42,12 @@ record EventOrderResolver(
    * @throws HistoryFormatException if the events do not form a valid history
    */
   History history(Optional<EventOrder> chosenOrder) throws HistoryFormatException {
+    if (EqualTimes.DOUBT.equals(ambiguity)) {
+      var certain = new EventOrderResolver(file, events, truncated, processNames, null);
+      return chosenOrder.isPresent()
+          ? certain.history(chosenOrder)
+          : certain.withConcurrentEqualTimes(certain.history(chosenOrder));
+    }
     if (InvocationSynthesizer.isApplicable(events)) {
       return withSynthesizedInvocations(chosenOrder);
     }
@@ -85,7 +91,7 @@ record EventOrderResolver(
   private @Nullable OtherOrder otherOrder(int regressionIndex) {
     int[] indexesByTime = indexesByTime();
     try {
-      return hasSamePrecedence(indexesByTime)
+      return hasSamePrecedence(indexesByTime) && !ordersClients(indexesByTime)
           ? null
           : new OtherOrder(inTimestampOrder(indexesByTime), describeRegression(regressionIndex));
     } catch (HistoryFormatException unused) {
@@ -94,15 +100,36 @@ record EventOrderResolver(
   }
 
   private History inTimestampOrder(int[] indexesByTime) throws HistoryFormatException {
-    HistoryBuilder builder;
+    History history = appendInOrder(indexesByTime).build(truncated, null, processNames, ambiguity);
+    return ordersClients(indexesByTime) ? withConcurrentEqualTimes(history) : history;
+  }
+
+  private boolean ordersClients(int[] indexesByTime) {
+    EqualTimes equalTimes = new EqualTimes();
+    Arrays.stream(indexesByTime).forEach(i -> equalTimes.add(event(i), event(i).process()));
+    return equalTimes.ordersClients();
+  }
+
+  /** Returns the history in which equal times are concurrent, with the other as its other order. */
+  private History withConcurrentEqualTimes(History inClientOrder) throws HistoryFormatException {
+    int[] invocationsFirst =
+        IntStream.range(0, events.size())
+            .boxed()
+            .sorted(
+                Comparator.comparingLong((Integer i) -> event(i).timeNanos())
+                    .thenComparing(i -> !isInvocation(i)))
+            .mapToInt(i -> i)
+            .toArray();
+    OtherOrder other = new OtherOrder(inClientOrder, "record finer times", OtherOrder.Kind.CLIENTS);
+    return appendInOrder(invocationsFirst).build(truncated, other, processNames, ambiguity);
+  }
+
+  private HistoryBuilder appendInOrder(int[] indexes) throws HistoryFormatException {
     try {
-      builder =
-          appendAll(
-              Arrays.stream(indexesByTime).mapToObj(events::get).toList(), new HistoryBuilder());
+      return appendAll(Arrays.stream(indexes).mapToObj(events::get).toList(), new HistoryBuilder());
     } catch (HistoryFormatException unused) {
-      builder = appendAll(splitOverlappingCalls(indexesByTime), new HistoryBuilder());
+      return appendAll(splitOverlappingCalls(indexes), new HistoryBuilder());
     }
-    return builder.build(truncated, null, processNames, ambiguity);
   }
 
   private HistoryBuilder appendAll(List<LocatedEvent> ordered, HistoryBuilder builder)

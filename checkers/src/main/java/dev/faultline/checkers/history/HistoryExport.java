@@ -1,5 +1,6 @@
 package dev.faultline.checkers.history;
 
+import java.util.Optional;
 import dev.faultline.checkers.edn.EdnWriter;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
@@ -39,6 +40,13 @@ public final class HistoryExport {
     if (format != HistoryFormat.NDJSON && format != HistoryFormat.EDN) {
       throw new IllegalArgumentException("histories are not written as " + format.label());
     }
+    Optional<History> inClientOrder = EqualTimes.inClientOrder(history);
+    Optional<Doubt> doubt = history.doubt().or(() -> inClientOrder.map(unused -> EqualTimes.DOUBT));
+    write(inClientOrder.orElse(history), doubt, format, file);
+  }
+
+  private static void write(History history, Optional<Doubt> doubt, HistoryFormat format, Path file)
+      throws IOException {
     try (Writer out = Files.newBufferedWriter(file)) {
       StringBuilder line = new StringBuilder();
       boolean withKeys = format == HistoryFormat.EDN && EdnLines.needsExplicitKeys(history);
@@ -48,7 +56,7 @@ public final class HistoryExport {
         }
         line.setLength(0);
         if (format == HistoryFormat.EDN) {
-          EdnLines.append(line, history, i, withKeys);
+          EdnLines.append(line, history, i, withKeys, doubt);
         } else {
           HistoryLines.append(line, i, history.event(i).at(history.recordedNanos(i)));
         }
@@ -58,7 +66,7 @@ public final class HistoryExport {
         if (startsEmpty(history) && hasTransactions(history)) {
           out.append("{\"" + STARTS_EMPTY + "\":true}\n");
         }
-        out.append(history.doubt().map(Ambiguities::toLine).orElse(""));
+        out.append(doubt.map(Ambiguities::toLine).orElse(""));
       }
     }
   }
@@ -120,9 +128,9 @@ public final class HistoryExport {
 
     /**
      * Appends the line of one event. If {@code withKey} is set, the key is also written as a
-     * separate member.
+     * separate member. The last line also has {@code doubt}.
      */
-    static void append(StringBuilder out, History history, int index, boolean withKey) {
+    static void append(StringBuilder out, History history, int index, boolean withKey, Optional<Doubt> doubt) {
       Event event = history.event(index);
       out.append("{:index ").append(index);
       out.append(", :time ").append(history.recordedNanos(index));
@@ -162,10 +170,9 @@ public final class HistoryExport {
       if (event.meta() != null) {
         EdnWriter.append(out.append(", :meta "), event.meta());
       }
-      if (index == history.size() - 1 && history.doubt().isPresent()) {
-        Doubt doubt = history.doubt().get();
-        JsonWriter.appendString(out.append(", :" + Ambiguities.MEMBER + " "), doubt.what());
-        out.append(", :" + Ambiguities.AFFECTS_VALID + " ").append(doubt.ofValid());
+      if (index == history.size() - 1 && doubt.isPresent()) {
+        JsonWriter.appendString(out.append(", :" + Ambiguities.MEMBER + " "), doubt.get().what());
+        out.append(", :" + Ambiguities.AFFECTS_VALID + " ").append(doubt.get().ofValid());
       }
       if (index == history.size() - 1 && !startsEmpty(history) && hasTransactions(history)) {
         out.append(", :" + STARTS_EMPTY + " false");

@@ -115,7 +115,9 @@ public final class HistoryImport {
           order.isEmpty() && usage.mapping.isEmpty()
               ? HistoryReader.read(file, true, usage)
               : Optional.empty();
-      return ordered.isPresent() && !IndependentKeys.areEmbeddedIn(ordered.get())
+      return ordered.isPresent()
+              && !IndependentKeys.areEmbeddedIn(ordered.get())
+              && !ordered.get().doubt().equals(Optional.of(EqualTimes.DOUBT))
           ? ordered.get()
           : readJson(file, true, order, usage);
     }

@@ -36,9 +36,9 @@ final class OperationReader {
   private static final Json EMPTY_TEXT = Json.of("");
   private static final Pattern ABSENCE =
       Pattern.compile(
-          "(?i)not.?found|no.?such.?key|not.?exist|KeyError|ENOENT|no.?(rows|value)|: nil\\b|\\b404\\b");
+          "(?i)not.?found|no.?such.?key|not.?exist|KeyError|cache.?miss|ENOENT|no.?(rows|value)|: nil\\b|\\b404\\b");
   private static final Pattern MISMATCH =
-      Pattern.compile("(?i)mismatch|compar|precondition|\\bcas\\b");
+      Pattern.compile("(?i)mismatch|compar|precondition|condition.*fail|\\bcas\\b");
 
   /** An outcome, and the field and value that state it. */
   private record Statement(
@@ -60,6 +60,7 @@ final class OperationReader {
   private final Ambiguities ambiguities;
   private final Statuses statuses = new Statuses();
   private final Decimals decimals = new Decimals();
+  private final NumbersAsText numbersAsText = new NumbersAsText();
 
   // Values that were written or expected, and results of reads that were taken for outcomes.
   private final Set<Json> argumentsLikeOutcomes = new HashSet<>();
@@ -110,6 +111,7 @@ final class OperationReader {
       decimals.addArgument(value);
     }
     if (isInvocation && function.role == Role.WRITE) {
+      numbersAsText.addWritten(value);
       writesObjects |=
           value instanceof Json.Obj
               || (IndependentKeys.isPair(value)
@@ -166,7 +168,9 @@ final class OperationReader {
         || (event.type() == EventType.FAIL && !revealsState(stated, function))) {
       return event;
     }
-    if (stated.outcome == ReportedOutcome.OK && !resultStatesOutcome) {
+    if (stated.outcome == ReportedOutcome.OK && resultStatesOutcome) {
+      statuses.addAcknowledgement(function);
+    } else if (stated.outcome == ReportedOutcome.OK) {
       statuses.addSuccess(function, fields);
     }
     boolean isCas = function.canonical.equals("cas");
@@ -199,6 +203,9 @@ final class OperationReader {
         };
     if (completion.type() == EventType.OK) {
       decimals.addResult(completion.value());
+      if (function.role == Role.READ) {
+        numbersAsText.addRead(completion.value());
+      }
     }
     boolean saysNothing =
         completion.type() == EventType.INFO
@@ -527,6 +534,7 @@ final class OperationReader {
   /** Reports the interpretations that later operations have put in doubt. */
   void finish() {
     FractionalTimes.doubt(List.of(usage.fractionalTimes)).ifPresent(ambiguities::add);
+    numbersAsText.doubt().ifPresent(ambiguities::add);
     decimals.doubt().ifPresent(ambiguities::add);
     statuses.doubt(usage).ifPresent(ambiguities::add);
     String result = usage.nameOf(RESULT);

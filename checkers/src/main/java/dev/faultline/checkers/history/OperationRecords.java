@@ -47,6 +47,7 @@ final class OperationRecords {
   private final UnrecognizedMembers unrecognized = new UnrecognizedMembers();
   private final OperationReader reader;
   private final EtcdRecord etcd;
+  private final RunIds runIds;
 
   /** Whether any time has a fraction, in which case integers are seconds too. */
   private final boolean hasFractionalTimes;
@@ -60,6 +61,7 @@ final class OperationRecords {
     this.usage = usage;
     usage.hasFractionalTimes |= hasFractionalTimes;
     reader = new OperationReader(usage, ambiguities);
+    runIds = new RunIds(usage.mapping, ambiguities);
     etcd =
         new EtcdRecord(
             ambiguities, name -> usage.mapping.meanings().get(name) == EventMember.IGNORED);
@@ -86,7 +88,9 @@ final class OperationRecords {
       }
       for (; found; found = objects.nextObject(file)) {
         try {
-          if (!add(layouts.resolve(parse(objects)))) {
+          Map<String, Json> record = parse(objects);
+          runIds.add(record);
+          if (!add(layouts.resolve(record))) {
             return new OperationRecords(usage, true).readAll(file, order);
           }
         } catch (SyntaxException e) {
@@ -105,28 +109,37 @@ final class OperationRecords {
       ambiguities.add(Ambiguities.TRUNCATED);
     }
     reader.finish();
+    String call = usage.nameOf(EventMember.CALL);
+    String end = usage.nameOf(EventMember.RETURN);
+    if (TimeScale.nameDifferentUnits(call, end)) {
+      ambiguities.add(
+          new Doubt("%s and %s have different units; use one".formatted(call, end), /* ofValid= */ true));
+    }
     unrecognized.ambiguity(usage, hasReturnTimes).ifPresent(ambiguities::replaceWith);
     Doubt ambiguity = ambiguities.strongest().orElse(null);
+    boolean keepsClientOrder = !order.equals(Optional.of(EventOrder.TIME));
     HistoryBuilder builder = new HistoryBuilder();
-    OtherOrder other = null;
-    if (timeline.forEachEvent(
-            /* keepsSessions= */ !order.equals(Optional.of(EventOrder.TIME)), builder::append)
-        && order.isEmpty()) {
-      HistoryBuilder concurrent = new HistoryBuilder();
-      timeline.forEachEvent(concurrent::append);
-      other =
-          new OtherOrder(
-              concurrent.build(),
-              "several clients end one transaction and begin the next at the same time");
+    boolean hasTwoOrders = timeline.forEachEvent(keepsClientOrder, builder::append) && order.isEmpty();
+    History history = builder.build(truncated, null, Map.copyOf(timeline.processNames), ambiguity);
+    if (!usage.mapping.isVerbatim() && IndependentKeys.areEmbeddedIn(history)) {
+      List<LocatedEvent> events = new ArrayList<>();
+      boolean unused =
+          timeline.forEachEvent(keepsClientOrder, event -> events.add(new LocatedEvent(event, 1, 1)));
+      Doubt doubt = ambiguity == null && hasTwoOrders ? EqualTimes.DOUBT : ambiguity;
+      return HistoryImport.ofJson(
+          file, events, truncated, timeline.processNames, doubt, Optional.empty());
     }
-    History history = builder.build(truncated, other, timeline.processNames, ambiguity);
-    if (usage.mapping.isVerbatim() || !IndependentKeys.areEmbeddedIn(history)) {
+    if (!hasTwoOrders) {
       return history;
     }
-    List<LocatedEvent> events = new ArrayList<>();
-    timeline.forEachEvent(event -> events.add(new LocatedEvent(event, 1, 1)));
-    return HistoryImport.ofJson(
-        file, events, truncated, timeline.processNames, ambiguity, Optional.of(EventOrder.FILE));
+    HistoryBuilder concurrent = new HistoryBuilder();
+    boolean unused = timeline.forEachEvent(/* keepsClientOrder= */ false, concurrent::append);
+    OtherOrder inClientOrder =
+        new OtherOrder(
+            history,
+            "record finer times, or choose with --ordered-by time or --ordered-by file",
+            OtherOrder.Kind.CLIENTS);
+    return concurrent.build(truncated, inClientOrder, timeline.processNames, ambiguity);
   }
 
   private Map<String, Json> parse(LineInput object) {

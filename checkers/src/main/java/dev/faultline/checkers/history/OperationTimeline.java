@@ -1,5 +1,8 @@
 package dev.faultline.checkers.history;
 
+import java.util.stream.IntStream;
+import java.util.Comparator;
+import java.util.BitSet;
 import dev.faultline.checkers.json.Json;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -12,11 +15,10 @@ import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Turns operations with call and return times into a sequence of events. Events with equal times
- * are concurrent, and overlapping operations of one client get separate processes.
+ * Turns operations with call and return times into a sequence of events. Overlapping operations of
+ * one client get separate processes.
  */
 final class OperationTimeline {
   /** The return time of an operation that never returned. */
@@ -26,7 +28,6 @@ final class OperationTimeline {
     final String name;
     final boolean isNamed;
     final boolean isNumber;
-    @Nullable Pending last;
     final Deque<Integer> idleProcesses = new ArrayDeque<>();
 
     Client(Json name) {
@@ -36,20 +37,21 @@ final class OperationTimeline {
     }
   }
 
-  /** An operation. Its invocation has the function and key of its completion. */
+  /**
+   * An operation. Its invocation has the function and key of its completion.
+   *
+   * @param position its number in the file
+   */
   private record Operation(
-      Client client, long callTime, long returnTime, Json argument, Event completion) {
-    /**
-     * Returns the transaction of its client that returned at the time of this one's call, if any.
-     */
-    @Nullable Pending predecessor() {
-      Pending last = client.last;
-      return last != null
-              && last.returnTime() == callTime
-              && client.isNamed
-              && EventSyntax.functionOf(EventType.INVOKE, argument) != null
-          ? last
-          : null;
+      int position, Client client, long callTime, long returnTime, Json argument, Event completion) {
+
+    boolean isTransaction() {
+      return EventSyntax.functionOf(EventType.INVOKE, argument) != null;
+    }
+
+    /** Returns the earliest time at which a sequential client can call its next operation. */
+    long endTime() {
+      return returnTime == NEVER ? callTime : returnTime;
     }
 
     Event invocation(int process, long timeOrigin) {
@@ -79,12 +81,13 @@ final class OperationTimeline {
   private final Map<Json, Client> clients = new LinkedHashMap<>();
   private final List<Operation> operations = new ArrayList<>();
 
-  /** The client of each process that does not have its number. */
+  /** The client of each process that does not have its number, in the last pass. */
   final Map<Integer, String> processNames = new HashMap<>();
 
   void add(Json client, long callTime, long returnTime, OperationRecords.EventPair events) {
     operations.add(
         new Operation(
+            operations.size(),
             clients.computeIfAbsent(client, Client::new),
             callTime,
             returnTime,
@@ -92,20 +95,19 @@ final class OperationTimeline {
             events.completion()));
   }
 
-  /** Passes all events to {@code sink} in the order of their times. */
-  void forEachEvent(Consumer<Event> sink) {
-    boolean unused = forEachEvent(/* keepsSessions= */ false, sink);
-  }
-
   /**
-   * Passes all events to {@code sink}.
+   * Passes all events to {@code sink} in the order of their times.
    *
-   * @param keepsSessions whether a transaction follows one of its client that returned at the time
-   *     of its call
-   * @return whether that has also ordered transactions of different clients, which may be wrong
+   * @param keepsClientOrder whether an operation follows one of its client that returned at the
+   *     time of its call; otherwise events with equal times are concurrent
+   * @return whether that order may be wrong, because it is not that of one session of transactions
    */
-  boolean forEachEvent(boolean keepsSessions, Consumer<Event> sink) {
-    operations.sort((first, second) -> Long.compare(first.callTime(), second.callTime()));
+  boolean forEachEvent(boolean keepsClientOrder, Consumer<Event> sink) {
+    operations.sort(Comparator.comparingLong(Operation::callTime));
+    Map<Integer, List<Integer>> successors = keepsClientOrder ? successors() : Map.of();
+    BitSet hasPredecessor = new BitSet();
+    successors.values().forEach(indexes -> indexes.forEach(hasPredecessor::set));
+    processNames.clear();
     long timeOrigin = operations.isEmpty() ? 0 : Math.min(0, operations.getFirst().callTime());
     ProcessNames processes = new ProcessNames();
     for (Client client : clients.values()) {
@@ -117,6 +119,11 @@ final class OperationTimeline {
               : processes.getOrAssignNumber(client.name));
     }
     PriorityQueue<Pending> pending = new PriorityQueue<>();
+    // Most recorders append an operation when it returns, so the file shows the order of returns.
+    PriorityQueue<Pending> continued =
+        new PriorityQueue<>(
+            Comparator.comparingLong(Pending::returnTime)
+                .thenComparingInt(each -> operations.get(each.operationIndex()).position()));
     IntConsumer invoke =
         index -> {
           Operation operation = operations.get(index);
@@ -127,38 +134,71 @@ final class OperationTimeline {
           }
           sink.accept(operation.invocation(process, timeOrigin));
           if (operation.returnTime() != NEVER) {
-            operation.client().last = new Pending(operation.returnTime(), index, process);
-            pending.add(operation.client().last);
+            (successors.containsKey(index) ? continued : pending)
+                .add(new Pending(operation.returnTime(), index, process));
           }
         };
-    // Transactions that continue a session wait for all other calls with the same time.
-    List<Integer> continuing = new ArrayList<>();
-    boolean ordersClients = false;
+    boolean isUncertain = false;
     for (int i = 0; i < operations.size(); i++) {
-      Operation operation = operations.get(i);
-      emitCompletionsBefore(operation.callTime(), pending, timeOrigin, sink);
-      if (keepsSessions && operation.predecessor() != null) {
-        continuing.add(i);
-      } else {
+      long time = operations.get(i).callTime();
+      emitCompletionsBefore(time, pending, timeOrigin, sink);
+      if (!hasPredecessor.get(i)) {
         invoke.accept(i);
       }
-      if (!continuing.isEmpty()
-          && (i + 1 == operations.size()
-              || operations.get(i + 1).callTime() > operation.callTime())) {
-        ordersClients |=
-            continuing.stream().map(index -> operations.get(index).client()).distinct().count() > 1;
-        for (int index : continuing) {
-          Pending before = operations.get(index).predecessor();
-          if (before != null && pending.remove(before)) {
-            emitCompletion(before, timeOrigin, sink);
-          }
+      if (i + 1 < operations.size() && operations.get(i + 1).callTime() == time) {
+        continue;
+      }
+      // Operations with a predecessor wait for all other calls with the same time.
+      Client first = null;
+      while (!continued.isEmpty() && continued.element().returnTime() == time) {
+        Pending before = continued.remove();
+        emitCompletion(before, timeOrigin, sink);
+        for (int index : successors.getOrDefault(before.operationIndex(), List.of())) {
+          Operation next = operations.get(index);
+          first = first == null ? next.client() : first;
+          isUncertain |= !next.client().equals(first) || !next.isTransaction();
           invoke.accept(index);
         }
-        continuing.clear();
       }
     }
     emitCompletionsBefore(NEVER, pending, timeOrigin, sink);
-    return ordersClients;
+    return isUncertain;
+  }
+
+  /**
+   * Returns, by index, the operations that a client called next at the time of each return. A
+   * client whose operations overlap has several threads, and only its transactions form a session.
+   */
+  private Map<Integer, List<Integer>> successors() {
+    Map<Client, List<Integer>> indexesByClient = new HashMap<>();
+    for (int i = 0; i < operations.size(); i++) {
+      if (operations.get(i).client().isNamed) {
+        indexesByClient.computeIfAbsent(operations.get(i).client(), unused -> new ArrayList<>()).add(i);
+      }
+    }
+    Map<Integer, List<Integer>> successors = new HashMap<>();
+    for (List<Integer> indexes : indexesByClient.values()) {
+      indexes.sort(
+          Comparator.comparing(
+              operations::get,
+              Comparator.comparingLong(Operation::callTime).thenComparingLong(Operation::endTime)));
+      boolean isSequential =
+          IntStream.range(1, indexes.size())
+              .allMatch(i ->
+                  operations.get(indexes.get(i - 1)).endTime()
+                      <= operations.get(indexes.get(i)).callTime());
+      int last = -1;
+      for (int index : indexes) {
+        Operation operation = operations.get(index);
+        if (last >= 0
+            && operations.get(last).returnTime() == operation.callTime()
+            && (isSequential || operation.isTransaction())) {
+          successors.computeIfAbsent(last, unused -> new ArrayList<>()).add(index);
+        }
+        last = operation.returnTime() == NEVER ? last : index;
+      }
+    }
+    return successors;
   }
 
   private void emitCompletionsBefore(

@@ -78,7 +78,7 @@ final class PorcupinePage {
           member(operation, "ClientId"), call, end, described.get(i).toEvents(stringValues));
     }
     List<Event> events = new ArrayList<>();
-    timeline.forEachEvent(events::add);
+    boolean unused = timeline.forEachEvent(/* keepsClientOrder= */ false, events::add);
     StringBuilder lines = new StringBuilder();
     for (int i = 0; i < events.size(); i++) {
       HistoryLines.append(lines, i, events.get(i));

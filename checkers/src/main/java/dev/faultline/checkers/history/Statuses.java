@@ -38,6 +38,13 @@ final class Statuses {
     }
   }
 
+  /** Adds an operation whose result states its success, as {@code "OK"} does. */
+  void addAcknowledgement(RecordedFunction function) {
+    if (function.role == RecordedFunction.Role.WRITE) {
+      functionsWithStatus.add(function.name);
+    }
+  }
+
   private static boolean showsResponse(RecordedFunction function, EventFields fields) {
     return fields.get(EventMember.TYPE).equals(Json.of("ok"))
         || fields.get(EventMember.SUCCESS).equals(Json.of(true))

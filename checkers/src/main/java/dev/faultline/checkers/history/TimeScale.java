@@ -1,5 +1,7 @@
 package dev.faultline.checkers.history;
 
+import java.util.stream.IntStream;
+import java.util.regex.Matcher;
 import java.util.function.ToLongFunction;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonReader;
@@ -42,6 +44,11 @@ record TimeScale(long origin, long toNanos) {
   private static final long MICRO_NANOS = 1_000L;
 
   private static final Pattern NUMBER = Pattern.compile("(0|[1-9]\\d{0,18})(\\.\\d+)?");
+
+  /** Has one group for each unit. */
+  private static final Pattern UNIT_SUFFIX =
+      Pattern.compile("(?:(ns|nanos?)|(us|micros)|(ms|millis)|(secs?))$");
+
   private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d[T ]\\d\\d:");
   private static final DateTimeFormatter ISO =
       new DateTimeFormatterBuilder()
@@ -130,6 +137,16 @@ record TimeScale(long origin, long toNanos) {
     } catch (DateTimeException | ArithmeticException unused) {
       return OptionalLong.empty();
     }
+  }
+
+  /** Returns whether two names, such as {@code start_ms} and {@code endNanos}, state other units. */
+  static boolean nameDifferentUnits(String first, String second) {
+    Matcher firstUnit = UNIT_SUFFIX.matcher(EventMember.normalize(first));
+    Matcher secondUnit = UNIT_SUFFIX.matcher(EventMember.normalize(second));
+    return firstUnit.find()
+        && secondUnit.find()
+        && IntStream.rangeClosed(1, firstUnit.groupCount())
+            .anyMatch(unit -> (firstUnit.group(unit) == null) != (secondUnit.group(unit) == null));
   }
 
   static boolean hasFraction(Json time) {

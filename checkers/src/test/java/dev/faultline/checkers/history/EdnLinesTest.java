@@ -36,7 +36,7 @@ class EdnLinesTest {
     builder.append(event(1, 0, EventType.INVOKE, "write", "k1", null, null));
     builder.append(event(2, 0, EventType.INFO, "write", "k1", error, meta));
     StringBuilder lines = new StringBuilder();
-    EdnLines.append(lines, builder.build(), 1, false);
+    EdnLines.append(lines, builder.build(), 1, false, Optional.empty());
     assertThat(lines)
         .hasToString(
             """
@@ -124,7 +124,7 @@ class EdnLinesTest {
             null,
             JsonReader.parse("[[\"append\",\"x\",1],[\"r\",7,null],[\"r\",\"y\",[1,2]]]")));
     StringBuilder lines = new StringBuilder();
-    EdnLines.append(lines, builder.build(), 0, false);
+    EdnLines.append(lines, builder.build(), 0, false, Optional.empty());
     assertThat(lines)
         .asString()
         .contains(

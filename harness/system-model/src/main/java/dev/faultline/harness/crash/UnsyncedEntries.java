@@ -346,7 +346,12 @@ final class UnsyncedEntries {
   }
 
   private void addExposure(CrashState state, FileSystemType type, Predicate<NameChange> isSpecial) {
-    new NameOutcome(log, change -> change.isDurableOn(type, journal))
+    Predicate<NameChange> isDurable = change -> change.isDurableOn(type, journal);
+    if (log.stream().noneMatch(isSpecial.and(isDurable.negate()))) {
+      return;
+    }
+    // This runs after every call, and the changes before the first loss have no effect on it.
+    new NameOutcome(log.stream().dropWhile(isDurable).toList(), isDurable)
         .visibleLosses().stream()
             .filter(isSpecial)
             .findFirst()

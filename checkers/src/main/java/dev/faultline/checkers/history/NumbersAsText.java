@@ -1,0 +1,49 @@
+package dev.faultline.checkers.history;
+
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.JsonWriter;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects a history that writes only integers and reads them as strings, or the reverse, as a
+ * client of a text protocol does.
+ */
+final class NumbersAsText {
+
+  private static final Pattern INTEGER = Pattern.compile("-?\\d+");
+
+  private boolean writesNumbers;
+  private boolean writesDigits;
+  private @Nullable Json readNumber;
+  private @Nullable Json readDigits;
+
+  void addWritten(Json value) {
+    writesNumbers |= value instanceof Json.Int;
+    writesDigits = writesDigits || isDigits(value);
+  }
+
+  void addRead(Json value) {
+    // Zero may stand for no value.
+    if (readNumber == null && value instanceof Json.Int(long number) && number != 0) {
+      readNumber = value;
+    } else if (readDigits == null && isDigits(value)) {
+      readDigits = value;
+    }
+  }
+
+  Optional<Doubt> doubt() {
+    return Optional.ofNullable(
+            writesNumbers == writesDigits ? null : writesNumbers ? readDigits : readNumber)
+        .map(value ->
+            new Doubt(
+                "a read returned %s, but writes have %s; record both in the same way"
+                    .formatted(JsonWriter.toString(value), writesNumbers ? "numbers" : "strings"),
+                /* ofValid= */ false));
+  }
+
+  private static boolean isDigits(Json value) {
+    return value instanceof Json.Text(String text) && INTEGER.matcher(text).matches();
+  }
+}
