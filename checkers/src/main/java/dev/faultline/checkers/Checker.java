@@ -82,8 +82,7 @@ public interface Checker {
             : Optional.empty();
     if (presumed.isPresent()) {
       CheckResult certain =
-          checkInBothOrders(
-              PresumedOutcomes.withdraw(history), remainingAfter(checked, budget));
+          checkInBothOrders(PresumedOutcomes.withdraw(history), remainingAfter(checked, budget));
       checked =
           certain.verdict() instanceof Verdict.Invalid ? certain : checked.doubted(presumed.get());
     }

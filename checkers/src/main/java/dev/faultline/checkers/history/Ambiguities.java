@@ -41,7 +41,9 @@ final class Ambiguities {
    * other replaces {@link EqualTimes#DOUBT}, which is later settled.
    */
   void add(Doubt ambiguity) {
-    if (strongest == null || strongest.equals(EqualTimes.DOUBT) || (ambiguity.ofValid() && !strongest.ofValid())) {
+    if (strongest == null
+        || strongest.equals(EqualTimes.DOUBT)
+        || (ambiguity.ofValid() && !strongest.ofValid())) {
       strongest = ambiguity;
     }
   }

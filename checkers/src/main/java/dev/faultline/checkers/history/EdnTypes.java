@@ -13,8 +13,8 @@ import java.util.Set;
  * Reports values such as {@code :a} and {@code "a"} as ambiguous. They differ in EDN, but are read
  * as the same string, and a system may also return one for the other without losing data.
  *
- * <p>The same applies to collections and tagged values, such as {@code #{1 2}} and {@code [1 2]}, if one
- * of them is an argument.
+ * <p>The same applies to collections and tagged values, such as {@code #{1 2}} and {@code [1 2]},
+ * if one of them is an argument.
  */
 final class EdnTypes {
 

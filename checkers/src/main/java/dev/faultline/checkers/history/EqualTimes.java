@@ -31,7 +31,8 @@ final class EqualTimes {
     if (event.type() == EventType.OK || event.type() == EventType.FAIL) {
       clientsWithCompletion.add(client);
     } else if (event.type() == EventType.INVOKE) {
-      ordersClients |= clientsWithCompletion.size() > (clientsWithCompletion.contains(client) ? 1 : 0);
+      ordersClients |=
+          clientsWithCompletion.size() > (clientsWithCompletion.contains(client) ? 1 : 0);
     }
   }
 

@@ -289,7 +289,8 @@ final class EventFactory {
       return nanos;
     }
     usage.hasFractionalTimes |= TimeScale.hasFraction(json);
-    OptionalLong nanos = TimeScale.toNanos(json, usage.hasFractionalTimes, usage.fractionalTimes::add);
+    OptionalLong nanos =
+        TimeScale.toNanos(json, usage.hasFractionalTimes, usage.fractionalTimes::add);
     if (nanos.isEmpty()) {
       throw invalidMemberError("time", "an integer, in nanoseconds, or a date", json);
     }

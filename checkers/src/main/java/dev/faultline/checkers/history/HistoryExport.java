@@ -1,6 +1,5 @@
 package dev.faultline.checkers.history;
 
-import java.util.Optional;
 import dev.faultline.checkers.edn.EdnWriter;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
@@ -10,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -130,7 +130,8 @@ public final class HistoryExport {
      * Appends the line of one event. If {@code withKey} is set, the key is also written as a
      * separate member. The last line also has {@code doubt}.
      */
-    static void append(StringBuilder out, History history, int index, boolean withKey, Optional<Doubt> doubt) {
+    static void append(
+        StringBuilder out, History history, int index, boolean withKey, Optional<Doubt> doubt) {
       Event event = history.event(index);
       out.append("{:index ").append(index);
       out.append(", :time ").append(history.recordedNanos(index));

@@ -113,18 +113,21 @@ final class OperationRecords {
     String end = usage.nameOf(EventMember.RETURN);
     if (TimeScale.nameDifferentUnits(call, end)) {
       ambiguities.add(
-          new Doubt("%s and %s have different units; use one".formatted(call, end), /* ofValid= */ true));
+          new Doubt(
+              "%s and %s have different units; use one".formatted(call, end), /* ofValid= */ true));
     }
     unrecognized.ambiguity(usage, hasReturnTimes).ifPresent(ambiguities::replaceWith);
     Doubt ambiguity = ambiguities.strongest().orElse(null);
     boolean keepsClientOrder = !order.equals(Optional.of(EventOrder.TIME));
     HistoryBuilder builder = new HistoryBuilder();
-    boolean hasTwoOrders = timeline.forEachEvent(keepsClientOrder, builder::append) && order.isEmpty();
+    boolean hasTwoOrders =
+        timeline.forEachEvent(keepsClientOrder, builder::append) && order.isEmpty();
     History history = builder.build(truncated, null, Map.copyOf(timeline.processNames), ambiguity);
     if (!usage.mapping.isVerbatim() && IndependentKeys.areEmbeddedIn(history)) {
       List<LocatedEvent> events = new ArrayList<>();
       boolean unused =
-          timeline.forEachEvent(keepsClientOrder, event -> events.add(new LocatedEvent(event, 1, 1)));
+          timeline.forEachEvent(
+              keepsClientOrder, event -> events.add(new LocatedEvent(event, 1, 1)));
       Doubt doubt = ambiguity == null && hasTwoOrders ? EqualTimes.DOUBT : ambiguity;
       return HistoryImport.ofJson(
           file, events, truncated, timeline.processNames, doubt, Optional.empty());

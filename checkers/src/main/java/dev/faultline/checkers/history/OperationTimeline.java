@@ -1,11 +1,10 @@
 package dev.faultline.checkers.history;
 
-import java.util.stream.IntStream;
-import java.util.Comparator;
-import java.util.BitSet;
 import dev.faultline.checkers.json.Json;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -15,6 +14,7 @@ import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 
 /**
  * Turns operations with call and return times into a sequence of events. Overlapping operations of
@@ -43,7 +43,12 @@ final class OperationTimeline {
    * @param position its number in the file
    */
   private record Operation(
-      int position, Client client, long callTime, long returnTime, Json argument, Event completion) {
+      int position,
+      Client client,
+      long callTime,
+      long returnTime,
+      Json argument,
+      Event completion) {
 
     boolean isTransaction() {
       return EventSyntax.functionOf(EventType.INVOKE, argument) != null;
@@ -173,7 +178,9 @@ final class OperationTimeline {
     Map<Client, List<Integer>> indexesByClient = new HashMap<>();
     for (int i = 0; i < operations.size(); i++) {
       if (operations.get(i).client().isNamed) {
-        indexesByClient.computeIfAbsent(operations.get(i).client(), unused -> new ArrayList<>()).add(i);
+        indexesByClient
+            .computeIfAbsent(operations.get(i).client(), unused -> new ArrayList<>())
+            .add(i);
       }
     }
     Map<Integer, List<Integer>> successors = new HashMap<>();

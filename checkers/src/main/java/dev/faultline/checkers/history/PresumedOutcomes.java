@@ -65,7 +65,8 @@ public final class PresumedOutcomes {
             history.isCutOff(),
             history
                 .otherOrder()
-                .map(other -> new OtherOrder(withdraw(other.history()), other.where(), other.kind()))
+                .map(
+                    other -> new OtherOrder(withdraw(other.history()), other.where(), other.kind()))
                 .orElse(null),
             names,
             null);

@@ -1,8 +1,5 @@
 package dev.faultline.checkers.history;
 
-import java.util.stream.IntStream;
-import java.util.regex.Matcher;
-import java.util.function.ToLongFunction;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonReader;
 import java.math.BigDecimal;
@@ -15,7 +12,10 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.TemporalAccessor;
 import java.util.Locale;
 import java.util.OptionalLong;
+import java.util.function.ToLongFunction;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * The origin and unit of a history's timestamps, which need not be nanoseconds since the start of
@@ -117,7 +117,8 @@ record TimeScale(long origin, long toNanos) {
     };
   }
 
-  private static OptionalLong secondsOrMillisToNanos(BigDecimal number, ToLongFunction<BigDecimal> rounding) {
+  private static OptionalLong secondsOrMillisToNanos(
+      BigDecimal number, ToLongFunction<BigDecimal> rounding) {
     long unit =
         number.compareTo(BigDecimal.valueOf(MAX_UNIX_SECONDS)) < 0
             ? SECOND_NANOS
@@ -139,7 +140,9 @@ record TimeScale(long origin, long toNanos) {
     }
   }
 
-  /** Returns whether two names, such as {@code start_ms} and {@code endNanos}, state other units. */
+  /**
+   * Returns whether two names, such as {@code start_ms} and {@code endNanos}, state other units.
+   */
   static boolean nameDifferentUnits(String first, String second) {
     Matcher firstUnit = UNIT_SUFFIX.matcher(EventMember.normalize(first));
     Matcher secondUnit = UNIT_SUFFIX.matcher(EventMember.normalize(second));

@@ -5,7 +5,6 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.IntStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -79,7 +79,8 @@ class GeneratedCoarseTimesTest {
           stepsPerTick == 1 || (layout == Layout.RECORDS_BY_RETURN && !hasStaleRead);
       boolean mayBeUnknown = !mustBeDecided || layout.has("EVENTS_BY");
       if (statusOfExport != result.status()) {
-        wrong.add("seed %d: the export gave %d after %s".formatted(seed, statusOfExport, result.out()));
+        wrong.add(
+            "seed %d: the export gave %d after %s".formatted(seed, statusOfExport, result.out()));
       } else if (result.status() != (hasStaleRead ? INVALID : VALID)
           && !(mayBeUnknown && result.status() == UNKNOWN)) {
         wrong.add("seed %d: %s%s".formatted(seed, result.out(), result.err()));
@@ -143,8 +144,10 @@ class GeneratedCoarseTimesTest {
     String format =
         layout.has("RECORD")
             ? "{`client`:%1$d,`op`:`%2$s`,`value`:%4$d,`call`:%5$d,`return`:%6$d}\n"
-            : "{`process`:%1$d,`type`:`invoke`,`f`:`%2$s`,`value`:%3$s,`time`:%5$d}\n"
-                + "{`process`:%1$d,`type`:`ok`,`f`:`%2$s`,`value`:%4$d,`time`:%6$d}\n";
+            : """
+            {`process`:%1$d,`type`:`invoke`,`f`:`%2$s`,`value`:%3$s,`time`:%5$d}
+            {`process`:%1$d,`type`:`ok`,`f`:`%2$s`,`value`:%4$d,`time`:%6$d}
+            """;
     for (Operation each : operations) {
       String lines =
           format.formatted(

@@ -4,9 +4,8 @@ import static dev.faultline.harness.cli.CommandLineFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.math.LongMath;
-import java.util.Map;
-import java.math.BigDecimal;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Function;
@@ -255,7 +255,8 @@ class GeneratedValuesTest {
           String history =
               layout.operation("write", "0", written.formatted(1), 1)
                   + layout.operation("write", "0", written.formatted(2), 2)
-                  + layout.operation("read", "0", (writesText ? "%d" : "\"%d\"").formatted(read), 3);
+                  + layout.operation(
+                      "read", "0", (writesText ? "%d" : "\"%d\"").formatted(read), 3);
           return new Case(history, read == 2, true);
         });
   }
@@ -335,8 +336,10 @@ class GeneratedValuesTest {
       strings = {
         "{`client`:%1$d,`op`:`%2$s`,`value`:%3$d,`call`:%4$s,`return`:%5$s}\n",
         "{`client`:%1$d,`op`:`%2$s`,`value`:%3$d,`call`:`%4$s`,`return`:`%5$s`}\n",
-        "{`process`:%1$d,`type`:`invoke`,`f`:`%2$s`,`value`:%3$d,`time`:%4$s}\n"
-            + "{`process`:%1$d,`type`:`ok`,`f`:`%2$s`,`value`:%3$d,`time`:%5$s}\n"
+        """
+        {`process`:%1$d,`type`:`invoke`,`f`:`%2$s`,`value`:%3$d,`time`:%4$s}
+        {`process`:%1$d,`type`:`ok`,`f`:`%2$s`,`value`:%3$d,`time`:%5$s}
+        """
       })
   void timesWithinOneNanosecondDoNotHideAStaleRead(String format) throws IOException {
     assertRight(

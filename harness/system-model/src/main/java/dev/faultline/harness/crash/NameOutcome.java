@@ -1,9 +1,9 @@
 package dev.faultline.harness.crash;
 
-import java.util.ArrayList;
 import dev.faultline.harness.crash.Directory.Entry;
 import dev.faultline.harness.crash.NameChange.Kind;
 import dev.faultline.harness.crash.NameChange.Target;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
