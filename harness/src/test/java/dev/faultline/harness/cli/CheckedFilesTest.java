@@ -107,6 +107,14 @@ class CheckedFilesTest {
   }
 
   @Test
+  void anExportDoesNotOverwriteAFileOfTheInputDirectory() throws IOException {
+    String file = write("history.ndjson", CheckCommandTest.KEYS);
+    assertThat(run("check", "--export", file, directory.toString()).err())
+        .contains("is the input history");
+    assertThat(Path.of(file)).hasContent(CheckCommandTest.KEYS);
+  }
+
+  @Test
   void looksWhereToExportToBeforeItChecks() throws IOException {
     Ran ran = run("check", "--export", "/nope/x.edn", write("keys.ndjson", CheckCommandTest.KEYS));
     assertThat(ran.status()).isEqualTo(254);

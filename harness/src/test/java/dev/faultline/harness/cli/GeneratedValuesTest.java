@@ -271,6 +271,8 @@ class GeneratedValuesTest {
             Map.entry("`op`:`get`,`error`:`memcache: cache miss`", false),
             Map.entry(cas.formatted(1), false),
             Map.entry(cas.formatted(3), true),
+            Map.entry("`op`:`get`,`error`:``", true),
+            Map.entry("`op`:`put`,`value`:2,`result`:`DEADLINE_EXCEEDED`", true),
             Map.entry("`op`:`put`,`value`:2,`result`:null", true),
             Map.entry("`op`:`put`,`value`:2,`result`:`OK`", false));
     assertRight(
@@ -283,6 +285,62 @@ class GeneratedValuesTest {
                   + format.formatted(3, "`op`:`get`,`result`:1");
           return new Case(history.replace('`', '"'), second.getValue(), true);
         });
+  }
+
+  /** Client 1 takes a lock and times out on another. Then it, or client 2, releases the first. */
+  @Test
+  void aClientKeepsItsLocksAfterATimeout() throws IOException {
+    String format = "{`client`:%d,`op`:`%s`,`key`:`%s`,`call`:%d%s}\n";
+    assertRight(
+        "owned-mutex",
+        random -> {
+          String timeout = random.nextBoolean() ? ",`return`:40,`error`:`timeout`" : "";
+          int releaser = random.nextInt(1, 3);
+          String history =
+              format.formatted(1, "acquire", "x", 10, ",`return`:20")
+                  + format.formatted(1, "acquire", "y", 30, timeout)
+                  + format.formatted(releaser, "release", "x", 50, ",`return`:60");
+          return new Case(history.replace('`', '"'), releaser == 1, false);
+        });
+  }
+
+  /** The second client's attempt is granted, or refused as by Redis's SET NX. */
+  @Test
+  void anAttemptWithoutAResultMayNotHaveAcquiredALock() throws IOException {
+    String format = "{`client`:%1$d,`op`:`acquire`,`call`:%1$d1,`return`:%1$d2,`result`:%2$s}\n";
+    assertRight(
+        "owned-mutex",
+        random -> {
+          String granted = random.nextBoolean() ? "true" : "`OK`";
+          boolean isRefused = random.nextBoolean();
+          String history =
+              format.formatted(1, granted) + format.formatted(2, isRefused ? "null" : granted);
+          return new Case(history.replace('`', '"'), isRefused, isRefused);
+        });
+  }
+
+  /** Client 1 writes, times out, and reads its write or not. Another client sees the write. */
+  @Test
+  void aSessionContinuesAfterATimeout() throws IOException {
+    String format = "{`client`:%d,`op`:`txn`,`value`:[[`%s`,`%s`,%s]],`call`:%d%s}\n";
+    for (String timeout : List.of(",`return`:40,`error`:`timeout`", "")) {
+      for (boolean readsOwnWrite : List.of(true, false)) {
+        // The write that has timed out takes effect only after the client's next read.
+        String history =
+            format.formatted(1, "w", "x", 1, 10, ",`return`:20")
+                + format.formatted(1, "w", "y", 1, 30, timeout)
+                + format.formatted(1, "r", "x", readsOwnWrite ? 1 : null, 50, ",`return`:60")
+                + format.formatted(1, "r", "y", null, 70, ",`return`:80")
+                + format.formatted(2, "r", "x", 1, 90, ",`return`:100")
+                + format.formatted(2, "r", "y", 1, 110, ",`return`:120");
+        Path file = Files.writeString(directory.resolve("session"), history.replace('`', '"'));
+
+        var result =
+            run("check", "--consistency-model", "strong-session-serializable", file.toString());
+
+        assertThat(result.status()).as("%s", result.out()).isEqualTo(readsOwnWrite ? 0 : 1);
+      }
+    }
   }
 
   @Test
