@@ -169,7 +169,7 @@ final class OperationReader {
       return event;
     }
     if (stated.outcome == ReportedOutcome.OK && resultStatesOutcome) {
-      statuses.addAcknowledgement(function);
+      statuses.addAcknowledgement(function, fields);
     } else if (stated.outcome == ReportedOutcome.OK) {
       statuses.addSuccess(function, fields);
     }

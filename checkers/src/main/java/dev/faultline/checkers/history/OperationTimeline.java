@@ -15,6 +15,7 @@ import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns operations with call and return times into a sequence of events. Overlapping operations of
@@ -29,6 +30,9 @@ final class OperationTimeline {
     final boolean isNamed;
     final boolean isNumber;
     final Deque<Integer> idleProcesses = new ArrayDeque<>();
+
+    /** The invocations that never return, and whose process has not been used again. */
+    final Deque<Event> unanswered = new ArrayDeque<>();
 
     Client(Json name) {
       this.isNumber = name instanceof Json.Int;
@@ -118,6 +122,7 @@ final class OperationTimeline {
     for (Client client : clients.values()) {
       // Reserve the clients' own numbers before assigning additional processes.
       client.idleProcesses.clear();
+      client.unanswered.clear();
       client.idleProcesses.add(
           processes.contains(client.name)
               ? processes.allocateUnnamed()
@@ -132,15 +137,18 @@ final class OperationTimeline {
     IntConsumer invoke =
         index -> {
           Operation operation = operations.get(index);
-          Integer idle = operation.client().idleProcesses.poll();
+          Integer idle = takeIdleProcess(operation, timeOrigin, sink);
           int process = idle == null ? processes.allocateUnnamed() : idle;
           if (operation.client().isNamed && (idle == null || !operation.client().isNumber)) {
             processNames.computeIfAbsent(process, unused -> "client " + operation.client().name);
           }
-          sink.accept(operation.invocation(process, timeOrigin));
+          Event invocation = operation.invocation(process, timeOrigin);
+          sink.accept(invocation);
           if (operation.returnTime() != NEVER) {
             (successors.containsKey(index) ? continued : pending)
                 .add(new Pending(operation.returnTime(), index, process));
+          } else if (operation.client().isNamed) {
+            operation.client().unanswered.add(invocation);
           }
         };
     boolean isUncertain = false;
@@ -168,6 +176,21 @@ final class OperationTimeline {
     }
     emitCompletionsBefore(NEVER, pending, timeOrigin, sink);
     return isUncertain;
+  }
+
+  /** A process that waits in vain becomes idle, and its operation's outcome stays unknown. */
+  private static @Nullable Integer takeIdleProcess(
+      Operation next, long timeOrigin, Consumer<Event> sink) {
+    Client client = next.client();
+    if (!client.idleProcesses.isEmpty() || client.unanswered.isEmpty()) {
+      return client.idleProcesses.poll();
+    }
+    Event invocation = client.unanswered.remove();
+    sink.accept(
+        invocation
+            .at(next.callTime() - timeOrigin)
+            .ended(EventType.INFO, invocation.value(), null));
+    return invocation.process();
   }
 
   /**
@@ -218,7 +241,8 @@ final class OperationTimeline {
   private void emitCompletion(Pending next, long timeOrigin, Consumer<Event> sink) {
     Operation operation = operations.get(next.operationIndex());
     sink.accept(operation.completion().by(next.process(), next.returnTime() - timeOrigin));
-    if (operation.completion().type() != EventType.INFO) {
+    // Locks and sessions belong to a process, so a named client keeps it after a timeout.
+    if (operation.client().isNamed || operation.completion().type() != EventType.INFO) {
       operation.client().idleProcesses.add(next.process());
     }
   }

@@ -19,7 +19,7 @@ enum ReportedOutcome {
   MISMATCH("mismatch comparefailed casfailed casmismatch preconditionfailed"),
   ABSENT("notfound nokey nosuchkey keynotfound keydoesnotexist nonode absent missing"),
   UNKNOWN(
-      "info unknown indeterminate timeout timedout pending maybe ambiguous uncertain incomplete");
+      "info unknown indeterminate timeout timedout deadlineexceeded pending maybe ambiguous uncertain incomplete");
 
   private static final int MAX_LENGTH = 24;
   private static final Map<String, ReportedOutcome> BY_WORD = new HashMap<>();

@@ -10,7 +10,8 @@ import java.util.TreeSet;
 
 /**
  * Detects statuses that usually mean success, but that in this file may mean "no response": 0 among
- * the codes of HTTP, and none where other operations of the function state their success.
+ * the codes of HTTP, none where other operations of the function state their success, and an empty
+ * error where others have none.
  */
 final class Statuses {
 
@@ -18,9 +19,12 @@ final class Statuses {
   private final Set<String> functionsWithoutStatus = new TreeSet<>();
   private boolean hasZero;
   private boolean hasHttpCodes;
+  private boolean hasEmptyError;
+  private boolean hasNoError;
 
   /** Adds an operation that is taken to have succeeded. */
   void addSuccess(RecordedFunction function, EventFields fields) {
+    hasNoError |= fields.get(EventMember.ERROR) instanceof Json.Null;
     Json status = fields.get(OUTCOME);
     if (status instanceof Json.Int(long code)) {
       hasZero |= code == 0;
@@ -28,6 +32,8 @@ final class Statuses {
     }
     // In a record, a status such as "ok" is taken for the type.
     if (ReportedOutcome.ofStatus(status) == ReportedOutcome.OK
+        || (function.role != RecordedFunction.Role.READ
+            && fields.get(EventMember.RESULT).equals(Json.of(true)))
         || (fields.has(EventMember.CALL)
             && ReportedOutcome.of(fields.get(EventMember.TYPE)) == ReportedOutcome.OK)) {
       functionsWithStatus.add(function.name);
@@ -35,12 +41,14 @@ final class Statuses {
         && !showsResponse(function, fields)
         && !OperationRecords.isPending(fields)) {
       functionsWithoutStatus.add(function.name);
+      hasEmptyError |= fields.get(EventMember.ERROR).equals(Json.of(""));
     }
   }
 
   /** Adds an operation whose result states its success, as {@code "OK"} does. */
-  void addAcknowledgement(RecordedFunction function) {
-    if (function.role == RecordedFunction.Role.WRITE) {
+  void addAcknowledgement(RecordedFunction function, EventFields fields) {
+    hasNoError |= fields.get(EventMember.ERROR) instanceof Json.Null;
+    if (function.role != RecordedFunction.Role.READ) {
       functionsWithStatus.add(function.name);
     }
   }
@@ -63,12 +71,18 @@ final class Statuses {
                   .formatted(name),
               /* ofValid= */ false));
     }
+    if (hasEmptyError && hasNoError) {
+      return Optional.of(
+          new Doubt(
+              "an empty error may be a timeout without a message; record a message, or no error",
+              /* ofValid= */ false));
+    }
     return functionsWithoutStatus.stream()
         .filter(functionsWithStatus::contains)
         .findFirst()
         .map(function ->
             new Doubt(
-                "a %s without a status may have had no response; record ok or info for each"
+                "%s has a status only sometimes, so the other calls may have failed; record ok, fail or info for each"
                     .formatted(function),
                 /* ofValid= */ false));
   }

@@ -82,9 +82,10 @@ class JsonEventsTest {
             "6: 1 ok write x 3",
             "7: 2 invoke write x 4",
             "9: 0 ok read x 3",
-            "20: 3 invoke cas x [3,5]",
-            "21: 3 fail cas x [3,5]");
-    assertThat(history.error(6)).extracting(OperationError::code).isEqualTo("compare-failed");
+            "20: 2 info write x 4",
+            "20: 2 invoke cas x [3,5]",
+            "21: 2 fail cas x [3,5]");
+    assertThat(history.error(7)).extracting(OperationError::code).isEqualTo("compare-failed");
     assertThatThrownBy(() -> read("{\"Input\":{\"op\":1},\"Call\":5,\"Output\":{},\"Return\":9}"))
         .isInstanceOf(HistoryFormatException.class)
         .hasMessageContaining("does not name an operation");

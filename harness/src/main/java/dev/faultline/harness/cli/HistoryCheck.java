@@ -9,6 +9,7 @@ import dev.faultline.checkers.history.EventOrder;
 import dev.faultline.checkers.history.FieldMapping;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryExport;
+import dev.faultline.checkers.history.HistoryFolder;
 import dev.faultline.checkers.history.HistoryFormat;
 import dev.faultline.checkers.history.HistoryImport;
 import dev.faultline.checkers.history.HistoryTooLargeException;
@@ -337,10 +338,20 @@ record HistoryCheck(
       throw new UserError("--export", "the directory " + directory + " does not exist");
     }
     for (Path history : histories) {
-      if (isSameFile(
-          target, history.equals(HistorySource.STANDARD_INPUT) ? Path.of("/dev/stdin") : history)) {
+      if (filesOf(history).stream().anyMatch(file -> isSameFile(target, file))) {
         throw new UserError("--export", target + " is the input history; export to another file");
       }
+    }
+  }
+
+  private static List<Path> filesOf(Path history) {
+    if (history.equals(HistorySource.STANDARD_INPUT)) {
+      return List.of(Path.of("/dev/stdin"));
+    }
+    try {
+      return Files.isDirectory(history) ? HistoryFolder.files(history) : List.of(history);
+    } catch (IOException unused) {
+      return List.of(); // Reading the directory will report the error.
     }
   }
 
