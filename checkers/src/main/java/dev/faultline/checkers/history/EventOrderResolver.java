@@ -100,7 +100,7 @@ record EventOrderResolver(
   }
 
   private History inTimestampOrder(int[] indexesByTime) throws HistoryFormatException {
-    History history = appendInOrder(indexesByTime).build(truncated, null, processNames, ambiguity);
+    History history = inOrder(indexesByTime, null);
     return ordersClients(indexesByTime) ? withConcurrentEqualTimes(history) : history;
   }
 
@@ -121,15 +121,19 @@ record EventOrderResolver(
             .mapToInt(i -> i)
             .toArray();
     OtherOrder other = new OtherOrder(inClientOrder, "record finer times", OtherOrder.Kind.CLIENTS);
-    return appendInOrder(invocationsFirst).build(truncated, other, processNames, ambiguity);
+    return inOrder(invocationsFirst, other);
   }
 
-  private HistoryBuilder appendInOrder(int[] indexes) throws HistoryFormatException {
+  private History inOrder(int[] indexes, @Nullable OtherOrder other) throws HistoryFormatException {
+    Map<Integer, String> names = new HashMap<>(processNames);
+    HistoryBuilder builder;
     try {
-      return appendAll(Arrays.stream(indexes).mapToObj(events::get).toList(), new HistoryBuilder());
+      builder =
+          appendAll(Arrays.stream(indexes).mapToObj(events::get).toList(), new HistoryBuilder());
     } catch (HistoryFormatException unused) {
-      return appendAll(splitOverlappingCalls(indexes), new HistoryBuilder());
+      builder = appendAll(splitOverlappingCalls(indexes, names), new HistoryBuilder());
     }
+    return builder.build(truncated, other, names, ambiguity);
   }
 
   private HistoryBuilder appendAll(List<LocatedEvent> ordered, HistoryBuilder builder)
@@ -237,9 +241,9 @@ record EventOrderResolver(
   /**
    * Returns the events in the order {@code indexesByTime}, with at most one pending operation per
    * process. An operation that starts while its client is waiting for another, as with pipelining
-   * clients, is assigned a new process.
+   * clients, is assigned a new process, which gets the client's name in {@code names}.
    */
-  private List<LocatedEvent> splitOverlappingCalls(int[] indexesByTime)
+  private List<LocatedEvent> splitOverlappingCalls(int[] indexesByTime, Map<Integer, String> names)
       throws HistoryFormatException {
     History inFileOrder = appendAll(events, HistoryBuilder.allowingUnorderedTimes()).build();
     ProcessNames numbers = new ProcessNames();
@@ -255,7 +259,9 @@ record EventOrderResolver(
           waiting.remove(process);
         }
       } else if (!waiting.add(process)) {
-        reassigned.put(i, numbers.getOrAssignNumber(reassigned.size() + " more"));
+        int further = numbers.allocateUnnamed();
+        reassigned.put(i, further);
+        names.put(further, names.getOrDefault(process, "client " + process));
       }
       result.add(events.get(i).withProcess(reassigned.getOrDefault(invocation, process)));
     }

@@ -14,6 +14,10 @@ import java.util.StringJoiner;
 final class FieldUsage {
   private static final int MAX_LISTED_NAMES = 30;
 
+  /** What a conversion adds to a file. The user need not hear of it. */
+  private static final Set<String> OWN_MEMBERS =
+      Set.of(HistoryExport.STARTS_EMPTY, Ambiguities.MEMBER, Ambiguities.AFFECTS_VALID);
+
   final FieldMapping mapping;
 
   /**
@@ -57,7 +61,7 @@ final class FieldUsage {
 
   void add(String name, EventMember meaning) {
     Set<String> all = names.computeIfAbsent(meaning, unused -> new LinkedHashSet<>());
-    if (all.size() < MAX_LISTED_NAMES && !name.equals(HistoryExport.STARTS_EMPTY)) {
+    if (all.size() < MAX_LISTED_NAMES && !OWN_MEMBERS.contains(name)) {
       all.add(name);
     }
   }

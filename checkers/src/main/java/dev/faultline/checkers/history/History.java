@@ -121,6 +121,14 @@ public interface History {
     return name.equals("process " + process) ? "client " + process : name;
   }
 
+  /**
+   * Returns the process that stands for the client of {@code process}. They differ if an importer
+   * has moved a client's overlapping operations to further processes.
+   */
+  default int clientOf(int process) {
+    return process;
+  }
+
   /** Returns the type of event {@code index}. */
   EventType type(int index);
 

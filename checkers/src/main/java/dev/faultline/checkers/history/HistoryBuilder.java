@@ -7,12 +7,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * timestamps. It is not thread-safe.
  */
 public final class HistoryBuilder {
+
+  private static final Pattern NUMBERED_CLIENT = Pattern.compile("client (0|[1-9]\\d{0,8})");
 
   private static final int DEADLINE_CHECK_INTERVAL_MASK = (1 << 10) - 1;
 
@@ -271,6 +276,7 @@ public final class HistoryBuilder {
     private final boolean truncated;
     private final @Nullable OtherOrder otherOrder;
     private final Map<Integer, String> processNames;
+    private final Map<String, Integer> processByName = new HashMap<>();
     private final @Nullable Doubt doubt;
 
     private Columns(
@@ -288,6 +294,20 @@ public final class HistoryBuilder {
       this.truncated = truncated;
       this.otherOrder = otherOrder;
       this.processNames = Map.copyOf(processNames);
+      processNames.forEach((process, name) -> processByName.merge(name, process, Math::min));
+    }
+
+    @Override
+    public int clientOf(int process) {
+      String name = processNames.isEmpty() ? null : processNames.get(process);
+      if (name == null) {
+        return process;
+      }
+      Matcher numbered = NUMBERED_CLIENT.matcher(name);
+      int number = numbered.matches() ? Integer.parseInt(numbered.group(1)) : -1;
+      return number >= 0 && !processNames.containsKey(number)
+          ? number
+          : processByName.getOrDefault(name, process);
     }
 
     @Override

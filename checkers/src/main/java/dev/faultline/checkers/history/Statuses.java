@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Detects statuses that usually mean success, but that in this file may mean "no response": 0 among
@@ -17,6 +18,8 @@ final class Statuses {
 
   private final Set<String> functionsWithStatus = new HashSet<>();
   private final Set<String> functionsWithoutStatus = new TreeSet<>();
+  private final Set<String> acknowledgedFunctions = new HashSet<>();
+  private final Set<String> functionsWithoutResult = new TreeSet<>();
   private boolean hasZero;
   private boolean hasHttpCodes;
   private boolean hasEmptyError;
@@ -25,6 +28,9 @@ final class Statuses {
   /** Adds an operation that is taken to have succeeded. */
   void addSuccess(RecordedFunction function, EventFields fields) {
     hasNoError |= fields.get(EventMember.ERROR) instanceof Json.Null;
+    if (fields.get(EventMember.RESULT).equals(Json.of(true))) {
+      addAcknowledgement(function, fields);
+    }
     Json status = fields.get(OUTCOME);
     if (status instanceof Json.Int(long code)) {
       hasZero |= code == 0;
@@ -32,8 +38,6 @@ final class Statuses {
     }
     // In a record, a status such as "ok" is taken for the type.
     if (ReportedOutcome.ofStatus(status) == ReportedOutcome.OK
-        || (function.role != RecordedFunction.Role.READ
-            && fields.get(EventMember.RESULT).equals(Json.of(true)))
         || (fields.has(EventMember.CALL)
             && ReportedOutcome.of(fields.get(EventMember.TYPE)) == ReportedOutcome.OK)) {
       functionsWithStatus.add(function.name);
@@ -41,6 +45,9 @@ final class Statuses {
         && !showsResponse(function, fields)
         && !OperationRecords.isPending(fields)) {
       functionsWithoutStatus.add(function.name);
+      if (fields.get(EventMember.RESULT) instanceof Json.Null) {
+        functionsWithoutResult.add(function.name);
+      }
       hasEmptyError |= fields.get(EventMember.ERROR).equals(Json.of(""));
     }
   }
@@ -49,7 +56,7 @@ final class Statuses {
   void addAcknowledgement(RecordedFunction function, EventFields fields) {
     hasNoError |= fields.get(EventMember.ERROR) instanceof Json.Null;
     if (function.role != RecordedFunction.Role.READ) {
-      functionsWithStatus.add(function.name);
+      acknowledgedFunctions.add(function.name);
     }
   }
 
@@ -77,8 +84,9 @@ final class Statuses {
               "an empty error may be a timeout without a message; record a message, or no error",
               /* ofValid= */ false));
     }
-    return functionsWithoutStatus.stream()
-        .filter(functionsWithStatus::contains)
+    return Stream.concat(
+            functionsWithoutStatus.stream().filter(functionsWithStatus::contains),
+            functionsWithoutResult.stream().filter(acknowledgedFunctions::contains))
         .findFirst()
         .map(function ->
             new Doubt(

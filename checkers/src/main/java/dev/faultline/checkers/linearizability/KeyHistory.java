@@ -112,7 +112,7 @@ public record KeyHistory(History history, Model<?> model, int[] invocations, Bit
     Json observed =
         answer == Call.Answer.OK ? model.observed(value, history.meta(completion)) : Json.NULL;
     Call recorded = new Call(history.f(invocation), history.value(invocation), observed, answer);
-    Call call = normalize(model, recorded, history.process(invocation));
+    Call call = normalize(model, recorded, history.clientOf(history.process(invocation)));
     boolean isIgnored = answer == Call.Answer.REFUSED && !model.observesRefusals(call);
     return new TimedOperation(
         invocation,

@@ -11,8 +11,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,12 +83,55 @@ class GeneratedCoarseTimesTest {
       if (statusOfExport != result.status()) {
         wrong.add(
             "seed %d: the export gave %d after %s".formatted(seed, statusOfExport, result.out()));
+      } else if (Pattern.compile("client [%d-9]|client \\d\\d".formatted(clients))
+          .matcher(result.out())
+          .find()) {
+        wrong.add("seed %d: no such client in %s".formatted(seed, result.out()));
       } else if (result.status() != (hasStaleRead ? INVALID : VALID)
           && !(mayBeUnknown && result.status() == UNKNOWN)) {
         wrong.add("seed %d: %s%s".formatted(seed, result.out(), result.err()));
       }
     }
     assertThat(wrong.stream().limit(2)).as("%d of %d are wrong", wrong.size(), SEEDS).isEmpty();
+  }
+
+  /** Clients take turns to acquire and release a lock. The last release may be another's. */
+  @ParameterizedTest
+  @EnumSource(names = {"RECORDS_BY_RETURN", "RECORDS_BY_CLIENT", "RECORD_FILES"})
+  void equalTimesDoNotChangeTheOwnerOfALock(Layout layout) throws IOException {
+    String format = "{`client`:%d,`op`:`%s`,`call`:%d,`return`:%d}\n".replace('`', '"');
+    for (int seed = 0; seed < SEEDS; seed++) {
+      RandomGenerator random = new SplittableRandom(seed);
+      int stepsPerTick = 1 << random.nextInt(4);
+      boolean isValid = random.nextBoolean();
+      Path path = directory.resolve("locks" + seed);
+      if (layout.has("FILES")) {
+        Files.createDirectory(path);
+      }
+      List<Map.Entry<Integer, String>> lines = new ArrayList<>();
+      for (int i = 0; i < 8; i++) {
+        int client = i == 7 && !isValid ? 2 : i / 2 % 2;
+        String f = i % 2 == 0 ? "acquire" : "release";
+        int call = 1000 + 2 * i / stepsPerTick;
+        lines.add(
+            Map.entry(
+                client, format.formatted(client, f, call, 1000 + (2 * i + 1) / stepsPerTick)));
+      }
+      if (layout.has("BY_CLIENT")) {
+        lines.sort(Map.Entry.comparingByKey());
+      }
+      for (var line : lines) {
+        Path file = layout.has("FILES") ? path.resolve("client" + line.getKey() + ".ndjson") : path;
+        Files.writeString(file, line.getValue(), CREATE, APPEND);
+      }
+
+      var result = run("check", "--model", "owned-mutex", path.toString());
+
+      boolean mayBeUnknown = isValid && stepsPerTick > 2 && layout != Layout.RECORDS_BY_RETURN;
+      assertThat(result.status())
+          .as("seed %d: %s", seed, result.out())
+          .isIn(isValid ? VALID : INVALID, mayBeUnknown ? UNKNOWN : isValid ? VALID : INVALID);
+    }
   }
 
   private static boolean goesBack(List<Operation> operations, int stepsPerTick) {

@@ -314,7 +314,9 @@ class GeneratedValuesTest {
           String granted = random.nextBoolean() ? "true" : "`OK`";
           boolean isRefused = random.nextBoolean();
           String history =
-              format.formatted(1, granted) + format.formatted(2, isRefused ? "null" : granted);
+              format.formatted(1, granted)
+                  + format.formatted(2, isRefused ? "null" : granted)
+                  + format.formatted(3, false);
           return new Case(history.replace('`', '"'), isRefused, isRefused);
         });
   }
