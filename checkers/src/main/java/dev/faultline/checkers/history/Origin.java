@@ -5,6 +5,6 @@ package dev.faultline.checkers.history;
  *
  * @param layout the fields whose meaning was inferred, and those that were ignored; may be empty
  * @param startsEmpty whether its format implies an initially empty database
- * @param fractionalTimes its times that were converted from seconds
+ * @param hasFractionalTimes whether its times were converted from seconds
  */
-public record Origin(String layout, boolean startsEmpty, FractionalTimes fractionalTimes) {}
+public record Origin(String layout, boolean startsEmpty, boolean hasFractionalTimes) {}

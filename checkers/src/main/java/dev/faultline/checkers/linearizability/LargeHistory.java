@@ -6,7 +6,6 @@ import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Times;
 import dev.faultline.checkers.history.Doubt;
 import dev.faultline.checkers.history.Event;
-import dev.faultline.checkers.history.FractionalTimes;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.history.HistoryReader;
@@ -282,8 +281,7 @@ public final class LargeHistory {
 
   private History read(Part part) throws IOException {
     Limits limits = limits();
-    HistoryBuilder builder =
-        new HistoryBuilder().importedAs(new Origin("", false, new FractionalTimes()));
+    HistoryBuilder builder = new HistoryBuilder().importedAs(new Origin("", false, false));
     int[] positions = new int[Math.toIntExact(part.size())];
     HistoryReader.scan(
         file,

@@ -287,6 +287,27 @@ class GeneratedValuesTest {
         });
   }
 
+  @Test
+  void aValueMayLookLikeAnOutcome() throws IOException {
+    String format = "{`client`:0,`call`:%1$d1,`return`:%1$d2,`key`:`k`,%2$s}\n";
+    List<String> words = List.of("not found", "failed", "unknown", "ok");
+    assertRight(
+        "cas-register",
+        random -> {
+          String word = words.get(random.nextInt(words.size()));
+          String write =
+              random.nextBoolean()
+                  ? "`op`:`put`,`value`:`%s`"
+                  : "`op`:`cas`,`expected`:`a`,`value`:`%s`,`result`:true";
+          boolean isValid = random.nextBoolean();
+          String history =
+              format.formatted(1, "`op`:`put`,`value`:`a`")
+                  + format.formatted(2, write.formatted(word))
+                  + format.formatted(3, "`op`:`get`,`result`:`%s`".formatted(isValid ? word : "a"));
+          return new Case(history.replace('`', '"'), isValid, true);
+        });
+  }
+
   /** Client 1 takes a lock and times out on another. Then it, or client 2, releases the first. */
   @Test
   void aClientKeepsItsLocksAfterATimeout() throws IOException {
