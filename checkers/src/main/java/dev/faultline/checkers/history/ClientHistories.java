@@ -41,6 +41,7 @@ public final class ClientHistories extends GeneratedTextStream {
     private final String name;
     private final History history;
     private final boolean hasUncertainOrder;
+    private final FractionalTimes fractionalTimes;
     private int nextEvent;
 
     /** Whether its times are whole numbers in a unit of which other files have fractions. */
@@ -49,6 +50,7 @@ public final class ClientHistories extends GeneratedTextStream {
     private ClientCursor(Path file, History history) {
       this.name = String.valueOf(file.getFileName()).replaceFirst("\\..*", "");
       this.history = EqualTimes.inClientOrder(history).orElse(history);
+      this.fractionalTimes = HistoryBuilder.fractionalTimes(history);
       this.hasUncertainOrder = EqualTimes.inClientOrder(history).isPresent();
     }
 
@@ -67,11 +69,7 @@ public final class ClientHistories extends GeneratedTextStream {
     }
 
     private boolean hasFractionalTimes() {
-      return !fractionalTimes().isEmpty();
-    }
-
-    private FractionalTimes fractionalTimes() {
-      return history.origin().map(Origin::fractionalTimes).orElseGet(FractionalTimes::new);
+      return history.origin().filter(Origin::hasFractionalTimes).isPresent();
     }
 
     private boolean isAtInvocation() {
@@ -170,7 +168,7 @@ public final class ClientHistories extends GeneratedTextStream {
           .otherOrder()
           .ifPresent(other -> ambiguities.add(new Doubt(other.where(), false)));
     }
-    FractionalTimes.doubt(clients.stream().map(ClientCursor::fractionalTimes).toList())
+    FractionalTimes.doubt(clients.stream().map(client -> client.fractionalTimes).toList())
         .ifPresent(ambiguities::add);
     LongSummaryStatistics starts =
         clients.stream()

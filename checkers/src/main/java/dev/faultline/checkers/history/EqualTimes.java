@@ -43,9 +43,6 @@ final class EqualTimes {
 
   /** Returns the events with each client's own order, if {@code history} has given that up. */
   static Optional<History> inClientOrder(History history) {
-    return history
-        .otherOrder()
-        .filter(other -> other.kind() == OtherOrder.Kind.CLIENTS)
-        .map(OtherOrder::history);
+    return history.otherOrder().filter(OtherOrder::isOfClients).map(OtherOrder::history);
   }
 }

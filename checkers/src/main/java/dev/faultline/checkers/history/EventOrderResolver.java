@@ -120,7 +120,7 @@ record EventOrderResolver(
                     .thenComparing(i -> !isInvocation(i)))
             .mapToInt(i -> i)
             .toArray();
-    OtherOrder other = new OtherOrder(inClientOrder, "record finer times", OtherOrder.Kind.CLIENTS);
+    OtherOrder other = OtherOrder.ofClients(inClientOrder, "record finer times");
     return inOrder(invocationsFirst, other);
   }
 

@@ -11,7 +11,7 @@ import java.util.Optional;
  * The times of a file that were converted from seconds. Those that differ by less than a nanosecond
  * may become equal, which makes consecutive operations concurrent and can hide a violation.
  */
-public final class FractionalTimes {
+final class FractionalTimes {
 
   private long[] nanos = new long[0];
 
@@ -20,9 +20,6 @@ public final class FractionalTimes {
 
   private int size;
   private boolean hasRemainders;
-
-  /** Creates an instance without times. */
-  public FractionalTimes() {}
 
   /** Adds a time in nanoseconds, and returns its whole part. */
   long add(BigDecimal exact) {
@@ -35,10 +32,6 @@ public final class FractionalTimes {
     remainders[size] = exact.subtract(BigDecimal.valueOf(whole)).floatValue();
     hasRemainders |= remainders[size++] != 0;
     return whole;
-  }
-
-  boolean isEmpty() {
-    return size == 0;
   }
 
   /** Returns a doubt if different times in {@code files} have become equal. */

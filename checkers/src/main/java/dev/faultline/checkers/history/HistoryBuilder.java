@@ -44,6 +44,7 @@ public final class HistoryBuilder {
 
   private final List<Kind> kinds = new ArrayList<>();
   private @Nullable Origin origin;
+  private FractionalTimes fractionalTimes = new FractionalTimes();
   private final ValuePool values = new ValuePool();
   private final ErrorsAndMeta errorsAndMeta = new ErrorsAndMeta(values);
 
@@ -265,6 +266,15 @@ public final class HistoryBuilder {
   static void setOrigin(History history, Origin origin) {
     ((Columns) history).builder().origin = origin;
     history.otherOrder().ifPresent(other -> setOrigin(other.history(), origin));
+  }
+
+  /** Keeps the exact times of {@code history}, for merging it with those of other files. */
+  static void setFractionalTimes(History history, FractionalTimes times) {
+    ((Columns) history).builder().fractionalTimes = times;
+  }
+
+  static FractionalTimes fractionalTimes(History history) {
+    return ((Columns) history).builder().fractionalTimes;
   }
 
   private final class Columns implements History {

@@ -99,7 +99,8 @@ public final class HistoryImport {
               usage.describe(),
               usage.startsEmpty.orElse(
                   actual == HistoryFormat.EDN || actual == HistoryFormat.JEPSEN_LOG),
-              usage.fractionalTimes));
+              usage.hasFractionalTimes));
+      HistoryBuilder.setFractionalTimes(history, usage.fractionalTimes);
       return history;
     } catch (OutOfMemoryError e) {
       throw new HistoryTooLargeException(file, e);

@@ -110,6 +110,11 @@ final class OperationReader {
     if (isInvocation && function.role != Role.READ) {
       decimals.addArgument(value);
     }
+    if (isInvocation && function.canonical.equals("cas")) {
+      Members.elements(value).stream()
+          .filter(each -> ReportedOutcome.of(each) != null)
+          .forEach(argumentsLikeOutcomes::add);
+    }
     if (isInvocation && function.role == Role.WRITE) {
       numbersAsText.addWritten(value);
       writesObjects |=

@@ -138,10 +138,8 @@ final class OperationRecords {
     HistoryBuilder concurrent = new HistoryBuilder();
     boolean unused = timeline.forEachEvent(/* keepsClientOrder= */ false, concurrent::append);
     OtherOrder inClientOrder =
-        new OtherOrder(
-            history,
-            "record finer times, or choose with --ordered-by time or --ordered-by file",
-            OtherOrder.Kind.CLIENTS);
+        OtherOrder.ofClients(
+            history, "record finer times, or choose with --ordered-by time or --ordered-by file");
     return concurrent.build(truncated, inClientOrder, timeline.processNames, ambiguity);
   }
 

@@ -65,8 +65,7 @@ public final class PresumedOutcomes {
             history.isCutOff(),
             history
                 .otherOrder()
-                .map(
-                    other -> new OtherOrder(withdraw(other.history()), other.where(), other.kind()))
+                .map(other -> new OtherOrder(withdraw(other.history()), other.where()))
                 .orElse(null),
             names,
             null);
