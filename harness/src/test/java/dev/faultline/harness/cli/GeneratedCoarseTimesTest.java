@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -35,7 +35,10 @@ class GeneratedCoarseTimesTest {
     RECORDS_BY_RETURN,
     RECORDS_BY_CALL,
     RECORDS_BY_CLIENT,
+    RECORDS_WITHOUT_CLIENTS,
+    RECORDS_WITH_A_LONG_CALL,
     RECORD_FILES,
+    EVENTS_BY_TIME,
     EVENTS_BY_RETURN,
     EVENTS_BY_CLIENT,
     EVENT_FILES;
@@ -68,9 +71,6 @@ class GeneratedCoarseTimesTest {
       Path path = directory.resolve("history" + seed);
       List<Operation> operations = generate(random, clients, hasStaleRead);
       write(operations, layout, stepsPerTick, path);
-      if (layout.has("EVENTS_BY") && clients > 1 && !goesBack(operations, stepsPerTick)) {
-        continue; // Nothing shows that the file does not have the order of the events.
-      }
       String export = path + (random.nextBoolean() ? "-export.edn" : "-export.ndjson");
 
       var result = run("check", "--model", "register", "--export", export, path.toString());
@@ -83,9 +83,10 @@ class GeneratedCoarseTimesTest {
       if (statusOfExport != result.status()) {
         wrong.add(
             "seed %d: the export gave %d after %s".formatted(seed, statusOfExport, result.out()));
-      } else if (Pattern.compile("client [%d-9]|client \\d\\d".formatted(clients))
-          .matcher(result.out())
-          .find()) {
+      } else if (layout != Layout.RECORDS_WITHOUT_CLIENTS
+          && Pattern.compile("client [%d-9]|client \\d\\d".formatted(clients))
+              .matcher(result.out())
+              .find()) {
         wrong.add("seed %d: no such client in %s".formatted(seed, result.out()));
       } else if (result.status() != (hasStaleRead ? INVALID : VALID)
           && !(mayBeUnknown && result.status() == UNKNOWN)) {
@@ -134,11 +135,42 @@ class GeneratedCoarseTimesTest {
     }
   }
 
-  private static boolean goesBack(List<Operation> operations, int stepsPerTick) {
-    return IntStream.range(1, operations.size())
-        .anyMatch(i ->
-            operations.get(i).callStep / stepsPerTick
-                < operations.get(i - 1).returnStep / stepsPerTick);
+  /** A consumer polls each message in turn, or skips one. The lines are in the true order. */
+  @Test
+  void equalTimesDoNotSplitAConsumer() throws IOException {
+    String format = "{`process`:%d,`type`:`%s`,`f`:`%s`,`value`:[[`%3$s`%s]],`time`:%d}\n";
+    for (int seed = 0; seed < SEEDS; seed++) {
+      RandomGenerator random = new SplittableRandom(seed);
+      int stepsPerTick = 1 << random.nextInt(5);
+      int skipped = random.nextBoolean() ? random.nextInt(1, 7) : -1;
+      StringBuilder history = new StringBuilder();
+      for (int step = 0; step < 32; step++) {
+        int offset = step / 4;
+        String message = "[%d,%d]".formatted(offset, 100 + offset);
+        String value =
+            switch (step % 4) {
+              case 0 -> ",`k`," + (100 + offset);
+              case 1 -> ",`k`," + message;
+              case 2 -> "";
+              default -> ",{`k`:[%s]}".formatted(offset == skipped ? "" : message);
+            };
+        int process = step / 2 % 2;
+        history.append(
+            format.formatted(
+                process,
+                step % 2 == 0 ? "invoke" : "ok",
+                process == 0 ? "send" : "poll",
+                value,
+                1000 + step / stepsPerTick));
+      }
+      Path file = Files.writeString(directory.resolve("log"), history.toString().replace('`', '"'));
+
+      var result = run("check", "--model", "kafka", file.toString());
+
+      assertThat(result.status())
+          .as("seed %d: %s", seed, result.out())
+          .isEqualTo(skipped < 0 ? VALID : INVALID);
+    }
   }
 
   /** Each operation takes three steps: its call, its effect and its return. */
@@ -181,7 +213,7 @@ class GeneratedCoarseTimesTest {
       throws IOException {
     if (layout.has("BY_CALL")) {
       operations.sort(Comparator.comparingInt(each -> each.callStep));
-    } else if (layout.has("BY_CLIENT")) {
+    } else if (layout.has("BY_CLIENT") || layout == Layout.EVENTS_BY_TIME) {
       operations.sort(Comparator.comparingInt(each -> each.client));
     } else if (layout.has("FILES")) {
       Files.createDirectory(path);
@@ -193,6 +225,12 @@ class GeneratedCoarseTimesTest {
             {`process`:%1$d,`type`:`invoke`,`f`:`%2$s`,`value`:%3$s,`time`:%5$d}
             {`process`:%1$d,`type`:`ok`,`f`:`%2$s`,`value`:%4$d,`time`:%6$d}
             """;
+    if (layout == Layout.RECORDS_WITHOUT_CLIENTS) {
+      format = format.replace("`client`:%1$d,", "");
+    } else if (layout == Layout.RECORDS_WITH_A_LONG_CALL) {
+      // Another thread of the first client, whose write can take effect after all others.
+      Files.writeString(path, format.formatted(0, "write", 0, -1, 999, 9999).replace('`', '"'));
+    }
     for (Operation each : operations) {
       String lines =
           format.formatted(
@@ -204,6 +242,12 @@ class GeneratedCoarseTimesTest {
               1000 + each.returnStep / stepsPerTick);
       Path file = layout.has("FILES") ? path.resolve("client" + each.client + ".ndjson") : path;
       Files.writeString(file, lines.replace('`', '"'), CREATE, APPEND);
+    }
+    if (layout == Layout.EVENTS_BY_TIME) {
+      // Like the clients' logs after a stable sort by their four-digit times.
+      List<String> lines = new ArrayList<>(Files.readAllLines(path));
+      lines.sort(Comparator.comparing(line -> line.substring(line.lastIndexOf(':'))));
+      Files.write(path, lines);
     }
   }
 }

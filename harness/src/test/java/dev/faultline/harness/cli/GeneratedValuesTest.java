@@ -3,6 +3,7 @@ package dev.faultline.harness.cli;
 import static dev.faultline.harness.cli.CommandLineFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ObjectArrays;
 import com.google.common.math.LongMath;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -392,6 +393,80 @@ class GeneratedValuesTest {
         });
   }
 
+  /** The names of the times do not state their units or origins. */
+  @Test
+  void theClocksOfACallAndAReturnMayDiffer() throws IOException {
+    String format = "{`client`:%d,`op`:`%s`,`value`:%d,`call`:%d,`return`:%d}\n".replace('`', '"');
+    assertRight(
+        "register",
+        random -> {
+          long unit = LongMath.pow(1000, random.nextInt(3));
+          long origin = random.nextBoolean() ? 1_700_000_000_000L : 0;
+          long returnUnit = origin == 0 && random.nextBoolean() ? 1000 * unit : unit;
+          int count = random.nextInt(3, 200);
+          int read = count - random.nextInt(1, 3);
+          StringBuilder history = new StringBuilder();
+          for (int i = 1; i <= count; i++) {
+            history.append(
+                format.formatted(
+                    i % 3,
+                    i < count ? "write" : "read",
+                    i < count ? i : read,
+                    10L * i * unit,
+                    (origin + 10L * i + 5) * returnUnit));
+          }
+          return new Case(history.toString(), read == count - 1, origin > 0 || unit != returnUnit);
+        });
+  }
+
+  /** A key is read before its first write. It is initially absent, or holds an empty value. */
+  @ParameterizedTest
+  @EnumSource(names = {"JSON", "JSON_RECORDS", "EDN"})
+  void aReadFromTheFutureIsNotTakenForTheInitialValue(Layout layout) throws IOException {
+    assertRight(random -> {
+      boolean isText = random.nextBoolean();
+      String empty = isText ? "\"\"" : "0";
+      String other = isText ? "\"a\"" : "1";
+      boolean isWritten = random.nextBoolean();
+      boolean hasUnwrittenKey = random.nextBoolean();
+      String history =
+          layout.operation("read", "1", empty, 1)
+              + layout.operation("write", "1", other, 2)
+              + layout.operation("write", "1", isWritten ? empty : other, 3)
+              + (hasUnwrittenKey ? layout.operation("read", "2", empty, 4) : "");
+      if (random.nextBoolean()) {
+        history = history.replace("read", "get").replace("write", "put");
+      }
+      boolean isValid = !isWritten || hasUnwrittenKey;
+      return new Case(history, isValid, !isValid);
+    });
+  }
+
+  /** Each increment returns the new sum. A faulty counter loses them all. */
+  @Test
+  void aResultThatEqualsTheArgumentMayNotBeAnEcho() throws IOException {
+    List<String> formats =
+        List.of(
+            "{`client`:0,`op`:`%s`,`value`:%d,`result`:%d,`call`:%4$d1,`return`:%4$d2}\n",
+            """
+            {`process`:0,`type`:`invoke`,`f`:`%1$s`,`value`:%2$d}
+            {`process`:0,`type`:`ok`,`f`:`%1$s`,`value`:%2$d,`result`:%3$d}
+            """);
+    assertRight(random -> {
+      String format = shuffledCopy(random, formats).getFirst().replace('`', '"');
+      String f = shuffledCopy(random, List.of("incr", "add", "increment")).getFirst();
+      boolean isValid = random.nextBoolean();
+      StringBuilder history = new StringBuilder();
+      int sum = 0;
+      for (int i = 1; i < 5; i++) {
+        int amount = random.nextInt(1, 3);
+        sum = amount + (isValid ? sum : 0);
+        history.append(format.formatted(f, amount, sum, i));
+      }
+      return new Case(history.toString(), isValid, !isValid);
+    });
+  }
+
   /** Each run starts with an empty store. */
   @ParameterizedTest
   @EnumSource(names = {"JSON", "JSON_RECORDS"})
@@ -399,7 +474,9 @@ class GeneratedValuesTest {
     assertRight(
         "register",
         random -> {
-          String member = List.of("run", "run_id", "runId").get(random.nextInt(3));
+          List<String> members =
+              List.of("run", "run_id", "runId", "run-id", "RUN_ID", "Run.Id", "test_id", "seed");
+          String member = shuffledCopy(random, members).getFirst();
           boolean isSameRun = random.nextBoolean();
           String prefix = "{\"" + member + "\":%d,";
           String history =
@@ -614,13 +691,19 @@ class GeneratedValuesTest {
 
   private void assertRight(String model, Function<RandomGenerator, Case> generator)
       throws IOException {
+    assertRight(generator, "--model", model);
+  }
+
+  private void assertRight(Function<RandomGenerator, Case> generator, String... options)
+      throws IOException {
     List<String> wrong = new ArrayList<>();
     Set<Boolean> validities = new HashSet<>();
     for (int seed = 0; seed < SEEDS; seed++) {
       Case each = generator.apply(new SplittableRandom(seed));
       validities.add(each.isValid());
       Path file = Files.writeString(directory.resolve("history" + seed), each.history());
-      var result = run("check", "--model", model, file.toString());
+      var result =
+          run(ObjectArrays.concat(new String[] {"check", file.toString()}, options, String.class));
       boolean isUndecided = result.status() == 2 || result.status() == 254;
       if (!result.out().startsWith(each.isValid() ? "VALID" : "INVALID")
           && !(each.mayBeUnknown() && isUndecided)) {
