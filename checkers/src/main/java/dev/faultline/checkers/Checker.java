@@ -2,9 +2,7 @@ package dev.faultline.checkers;
 
 import dev.faultline.checkers.history.Doubt;
 import dev.faultline.checkers.history.History;
-import dev.faultline.checkers.history.OtherOrder;
 import dev.faultline.checkers.history.PresumedOutcomes;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -75,44 +73,18 @@ public interface Checker {
               + " that needs none, such as --consistency-model strong-session-serializable";
       return new CheckOutcome(List.of(), "", reason).toResult(name(), System.nanoTime());
     }
-    CheckResult checked = checkInBothOrders(history, budget);
+    CheckResult checked = BothOrders.check(this, history, budget);
     Optional<Doubt> presumed =
         checked.verdict() instanceof Verdict.Invalid
             ? PresumedOutcomes.doubt(history)
             : Optional.empty();
     if (presumed.isPresent()) {
       CheckResult certain =
-          checkInBothOrders(PresumedOutcomes.withdraw(history), remainingAfter(checked, budget));
+          BothOrders.check(
+              this, PresumedOutcomes.withdraw(history), BothOrders.remainingAfter(checked, budget));
       checked =
           certain.verdict() instanceof Verdict.Invalid ? certain : checked.doubted(presumed.get());
     }
     return (needsReads() ? Observations.require(history, checked) : checked).qualifiedBy(history);
-  }
-
-  private static Budget remainingAfter(CheckResult result, Budget budget) {
-    Duration left = budget.time().minusNanos(result.elapsedNanos());
-    return new Budget(left.isNegative() ? Duration.ZERO : left, budget.memoryBytes());
-  }
-
-  private CheckResult checkInBothOrders(History history, Budget budget) {
-    CheckResult first = check(new Recording(history, null), budget);
-    OtherOrder other = history.otherOrder().orElse(null);
-    if (other == null || first.verdict() instanceof Verdict.Unknown) {
-      return first;
-    }
-
-    CheckResult second = checkInBothOrders(other.history(), remainingAfter(first, budget));
-    if (first.verdict().equals(second.verdict())) {
-      return first;
-    }
-    String reason = other.describeDifference(first.verdict().word(), second.verdict().word());
-    return new CheckResult(
-        first.checker(),
-        Verdict.unknown(reason),
-        reason,
-        List.of(),
-        first.details(),
-        first.elapsedNanos() + second.elapsedNanos(),
-        Math.max(first.peakBytes(), second.peakBytes()));
   }
 }

@@ -42,7 +42,7 @@ final class Ambiguities {
    */
   void add(Doubt ambiguity) {
     if (strongest == null
-        || strongest.equals(EqualTimes.DOUBT)
+        || EqualTimes.isCauseOf(strongest)
         || (ambiguity.ofValid() && !strongest.ofValid())) {
       strongest = ambiguity;
     }

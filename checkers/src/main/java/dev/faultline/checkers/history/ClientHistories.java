@@ -26,15 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientHistories extends GeneratedTextStream {
 
-  /**
-   * Start times that differ by this factor have different units, such as seconds and milliseconds.
-   */
-  private static final long MIN_UNIT_RATIO = 900;
-
   /** A greater time is already in nanoseconds since 1970. */
   private static final long MAX_UNSCALED_TIME = 4_200_000_000_000_000L;
-
-  private static final long MIN_UNIX_SECONDS = 1_000_000_000;
 
   /** A cursor over one client's history. */
   private static final class ClientCursor {
@@ -49,9 +42,10 @@ public final class ClientHistories extends GeneratedTextStream {
 
     private ClientCursor(Path file, History history) {
       this.name = String.valueOf(file.getFileName()).replaceFirst("\\..*", "");
-      this.history = EqualTimes.inClientOrder(history).orElse(history);
+      Optional<History> inClientOrder = EqualTimes.inClientOrder(history);
+      this.history = inClientOrder.orElse(history);
       this.fractionalTimes = HistoryBuilder.fractionalTimes(history);
-      this.hasUncertainOrder = EqualTimes.inClientOrder(history).isPresent();
+      this.hasUncertainOrder = inClientOrder.isPresent();
     }
 
     private boolean isExhausted() {
@@ -175,7 +169,8 @@ public final class ClientHistories extends GeneratedTextStream {
             .filter(client -> !client.isExhausted())
             .mapToLong(ClientCursor::nextEventTime)
             .summaryStatistics();
-    if (starts.getMax() / MIN_UNIT_RATIO > Math.max(starts.getMin(), MIN_UNIX_SECONDS)) {
+    if (starts.getMax() / TimeScale.MIN_UNIT_RATIO
+        > Math.max(starts.getMin(), TimeScale.MIN_UNIX_SECONDS)) {
       ambiguities.add(new Doubt("the files seem to use different clocks or units of time", true));
     }
     return ambiguities.strongest().orElse(null);

@@ -3,6 +3,7 @@ package dev.faultline.checkers.history;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Detects an order of events that their times do not justify.
@@ -18,9 +19,20 @@ final class EqualTimes {
   static final Doubt DOUBT =
       new Doubt("operations with equal times may have been concurrent", /* ofValid= */ false);
 
+  /** Marks a file of events that may have been merged from several logs by their times. */
+  static final Doubt DOUBT_OF_LINES =
+      new Doubt(
+          "events with equal times may be out of order; if they are not, add an index to each",
+          /* ofValid= */ false);
+
   private final Set<Object> clientsWithCompletion = new HashSet<>();
   private long time;
   private boolean ordersClients;
+
+  /** Returns whether checking the events in two orders settles {@code doubt}. */
+  static boolean isCauseOf(@Nullable Doubt doubt) {
+    return DOUBT.equals(doubt) || DOUBT_OF_LINES.equals(doubt);
+  }
 
   /** Adds the next event in the order of the times. */
   void add(Event event, Object client) {
@@ -43,6 +55,6 @@ final class EqualTimes {
 
   /** Returns the events with each client's own order, if {@code history} has given that up. */
   static Optional<History> inClientOrder(History history) {
-    return history.otherOrder().filter(OtherOrder::isOfClients).map(OtherOrder::history);
+    return history.otherOrder().filter(OtherOrder::isStricter).map(OtherOrder::history);
   }
 }

@@ -47,6 +47,10 @@ final class EventFactory {
   private final UnrecognizedMembers unrecognized = new UnrecognizedMembers();
   private final FieldUsage usage;
   private final RunIds runIds;
+
+  /** Sees the events whose order no index states. */
+  private final EqualTimes equalTimes = new EqualTimes();
+
   private final OperationReader reader;
   private final ProcessNames processes = new ProcessNames();
   private final PendingInvocations pending = new PendingInvocations();
@@ -201,6 +205,9 @@ final class EventFactory {
                 + usage.nameOf(EventMember.CALL)
                 + "\"; write records of whole operations as JSON, without other events");
       }
+      if (!members.has(EventMember.INDEX) && nanos != 0) {
+        equalTimes.add(event, process);
+      }
       unrecognized.add(event, function, members.unrecognized());
       track(event, members.unrecognized(), reported == null);
     } else {
@@ -240,7 +247,10 @@ final class EventFactory {
     if (missingArguments > 0) {
       ambiguities.add(Doubt.ofMissingArguments(missingArguments));
     }
-    return ambiguities.strongest();
+    boolean hasUncertainOrder = equalTimes.ordersClients() && !timesDecrease && !someLackTimes;
+    return ambiguities
+        .strongest()
+        .or(() -> hasUncertainOrder ? Optional.of(EqualTimes.DOUBT_OF_LINES) : Optional.empty());
   }
 
   /** Returns the collector to which the importer of this file reports. */

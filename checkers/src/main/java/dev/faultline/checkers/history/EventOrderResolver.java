@@ -35,6 +35,8 @@ record EventOrderResolver(
     Map<Integer, String> processNames,
     @Nullable Doubt ambiguity) {
 
+  private static final String FINER_TIMES = "record finer times";
+
   /**
    * Builds the history.
    *
@@ -42,11 +44,15 @@ record EventOrderResolver(
    * @throws HistoryFormatException if the events do not form a valid history
    */
   History history(Optional<EventOrder> chosenOrder) throws HistoryFormatException {
-    if (EqualTimes.DOUBT.equals(ambiguity)) {
+    if (EqualTimes.isCauseOf(ambiguity)) {
+      String remedy =
+          EqualTimes.DOUBT.equals(ambiguity)
+              ? FINER_TIMES
+              : FINER_TIMES + ", or trust the order of the lines with --ordered-by file";
       var certain = new EventOrderResolver(file, events, truncated, processNames, null);
       return chosenOrder.isPresent()
           ? certain.history(chosenOrder)
-          : certain.withConcurrentEqualTimes(certain.history(chosenOrder));
+          : certain.withConcurrentEqualTimes(certain.history(chosenOrder), remedy);
     }
     if (InvocationSynthesizer.isApplicable(events)) {
       return withSynthesizedInvocations(chosenOrder);
@@ -101,7 +107,7 @@ record EventOrderResolver(
 
   private History inTimestampOrder(int[] indexesByTime) throws HistoryFormatException {
     History history = inOrder(indexesByTime, null);
-    return ordersClients(indexesByTime) ? withConcurrentEqualTimes(history) : history;
+    return ordersClients(indexesByTime) ? withConcurrentEqualTimes(history, FINER_TIMES) : history;
   }
 
   private boolean ordersClients(int[] indexesByTime) {
@@ -111,7 +117,8 @@ record EventOrderResolver(
   }
 
   /** Returns the history in which equal times are concurrent, with the other as its other order. */
-  private History withConcurrentEqualTimes(History inClientOrder) throws HistoryFormatException {
+  private History withConcurrentEqualTimes(History inClientOrder, String remedy)
+      throws HistoryFormatException {
     int[] invocationsFirst =
         IntStream.range(0, events.size())
             .boxed()
@@ -120,8 +127,7 @@ record EventOrderResolver(
                     .thenComparing(i -> !isInvocation(i)))
             .mapToInt(i -> i)
             .toArray();
-    OtherOrder other = OtherOrder.ofClients(inClientOrder, "record finer times");
-    return inOrder(invocationsFirst, other);
+    return inOrder(invocationsFirst, OtherOrder.ofClients(inClientOrder, remedy));
   }
 
   private History inOrder(int[] indexes, @Nullable OtherOrder other) throws HistoryFormatException {

@@ -14,7 +14,7 @@ import java.util.StringJoiner;
 final class FieldUsage {
   private static final int MAX_LISTED_NAMES = 30;
 
-  /** What a conversion adds to a file. The user need not hear of it. */
+  /** The members that Faultline adds in a conversion. They are not listed as ignored. */
   private static final Set<String> OWN_MEMBERS =
       Set.of(HistoryExport.STARTS_EMPTY, Ambiguities.MEMBER, Ambiguities.AFFECTS_VALID);
 
@@ -32,7 +32,7 @@ final class FieldUsage {
   boolean hasFractionalTimes;
   final FractionalTimes fractionalTimes = new FractionalTimes();
 
-  /** Whether an export says that the database starts empty. This overrides its format. */
+  /** Whether the database starts empty, if an export states it; otherwise the format decides. */
   Optional<Boolean> startsEmpty = Optional.empty();
 
   /** The member of the header that declares an initial value; empty if there is none. */

@@ -118,7 +118,7 @@ public final class HistoryImport {
               : Optional.empty();
       return ordered.isPresent()
               && !IndependentKeys.areEmbeddedIn(ordered.get())
-              && !ordered.get().doubt().equals(Optional.of(EqualTimes.DOUBT))
+              && !EqualTimes.isCauseOf(ordered.get().doubt().orElse(null))
           ? ordered.get()
           : readJson(file, true, order, usage);
     }

@@ -207,6 +207,11 @@ final class OperationReader {
                       : refused(event, argument);
         };
     if (completion.type() == EventType.OK) {
+      if (function.canonical.equals("add")
+          && argument instanceof Json.Int
+          && fields.get(RESULT).equals(argument)) {
+        completion = StatedResults.mark(completion);
+      }
       decimals.addResult(completion.value());
       if (function.role == Role.READ) {
         numbersAsText.addRead(completion.value());

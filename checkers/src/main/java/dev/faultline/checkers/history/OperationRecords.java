@@ -116,6 +116,13 @@ final class OperationRecords {
           new Doubt(
               "%s and %s have different units; use one".formatted(call, end), /* ofValid= */ true));
     }
+    if (order.isEmpty() && timeline.seemsToHaveTwoClocks()) {
+      ambiguities.add(
+          new Doubt(
+              "%s and %s seem to come from different clocks; use one, or trust them with --ordered-by time"
+                  .formatted(call, end),
+              /* ofValid= */ true));
+    }
     unrecognized.ambiguity(usage, hasReturnTimes).ifPresent(ambiguities::replaceWith);
     Doubt ambiguity = ambiguities.strongest().orElse(null);
     boolean keepsClientOrder = !order.equals(Optional.of(EventOrder.TIME));

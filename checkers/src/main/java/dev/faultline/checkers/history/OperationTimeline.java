@@ -10,11 +10,12 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,6 +105,18 @@ final class OperationTimeline {
             events.completion()));
   }
 
+  /** Returns whether several operations returned, and each at an implausibly late time. */
+  boolean seemsToHaveTwoClocks() {
+    return returned().limit(2).count() == 2
+        && returned()
+            .allMatch(
+                each -> TimeScale.seemFromDifferentClocks(each.callTime(), each.returnTime()));
+  }
+
+  private Stream<Operation> returned() {
+    return operations.stream().filter(each -> each.returnTime() != NEVER);
+  }
+
   /**
    * Passes all events to {@code sink} in the order of their times.
    *
@@ -113,98 +126,20 @@ final class OperationTimeline {
    */
   boolean forEachEvent(boolean keepsClientOrder, Consumer<Event> sink) {
     operations.sort(Comparator.comparingLong(Operation::callTime));
-    Map<Integer, List<Integer>> successors = keepsClientOrder ? successors() : Map.of();
-    BitSet hasPredecessor = new BitSet();
-    successors.values().forEach(indexes -> indexes.forEach(hasPredecessor::set));
     processNames.clear();
-    long timeOrigin = operations.isEmpty() ? 0 : Math.min(0, operations.getFirst().callTime());
-    ProcessNames processes = new ProcessNames();
-    for (Client client : clients.values()) {
-      // Reserve the clients' own numbers before assigning additional processes.
-      client.idleProcesses.clear();
-      client.unanswered.clear();
-      client.idleProcesses.add(
-          processes.contains(client.name)
-              ? processes.allocateUnnamed()
-              : processes.getOrAssignNumber(client.name));
-    }
-    PriorityQueue<Pending> pending = new PriorityQueue<>();
-    // Most recorders append an operation when it returns, so the file shows the order of returns.
-    PriorityQueue<Pending> continued =
-        new PriorityQueue<>(
-            Comparator.comparingLong(Pending::returnTime)
-                .thenComparingInt(each -> operations.get(each.operationIndex()).position()));
-    IntConsumer invoke =
-        index -> {
-          Operation operation = operations.get(index);
-          Integer idle = takeIdleProcess(operation, timeOrigin, sink);
-          int process = idle == null ? processes.allocateUnnamed() : idle;
-          if (operation.client().isNamed && (idle == null || !operation.client().isNumber)) {
-            processNames.computeIfAbsent(process, unused -> "client " + operation.client().name);
-          }
-          Event invocation = operation.invocation(process, timeOrigin);
-          sink.accept(invocation);
-          if (operation.returnTime() != NEVER) {
-            (successors.containsKey(index) ? continued : pending)
-                .add(new Pending(operation.returnTime(), index, process));
-          } else if (operation.client().isNamed) {
-            operation.client().unanswered.add(invocation);
-          }
-        };
-    boolean isUncertain = false;
-    for (int i = 0; i < operations.size(); i++) {
-      long time = operations.get(i).callTime();
-      emitCompletionsBefore(time, pending, timeOrigin, sink);
-      if (!hasPredecessor.get(i)) {
-        invoke.accept(i);
-      }
-      if (i + 1 < operations.size() && operations.get(i + 1).callTime() == time) {
-        continue;
-      }
-      // Operations with a predecessor wait for all other calls with the same time.
-      Client first = null;
-      while (!continued.isEmpty() && continued.element().returnTime() == time) {
-        Pending before = continued.remove();
-        emitCompletion(before, timeOrigin, sink);
-        for (int index : successors.getOrDefault(before.operationIndex(), List.of())) {
-          Operation next = operations.get(index);
-          first = first == null ? next.client() : first;
-          isUncertain |= !next.client().equals(first) || !next.isTransaction();
-          invoke.accept(index);
-        }
-      }
-    }
-    emitCompletionsBefore(NEVER, pending, timeOrigin, sink);
-    return isUncertain;
-  }
-
-  /** A process that waits in vain becomes idle, and its operation's outcome stays unknown. */
-  private static @Nullable Integer takeIdleProcess(
-      Operation next, long timeOrigin, Consumer<Event> sink) {
-    Client client = next.client();
-    if (!client.idleProcesses.isEmpty() || client.unanswered.isEmpty()) {
-      return client.idleProcesses.poll();
-    }
-    Event invocation = client.unanswered.remove();
-    sink.accept(
-        invocation
-            .at(next.callTime() - timeOrigin)
-            .ended(EventType.INFO, invocation.value(), null));
-    return invocation.process();
+    return new Pass(keepsClientOrder ? successors() : Map.of(), sink).run();
   }
 
   /**
-   * Returns, by index, the operations that a client called next at the time of each return. A
-   * client whose operations overlap has several threads, and only its transactions form a session.
+   * Returns, by index, the operations that a client called next at the time of each return. All
+   * operations without a client may be those of one client.
    */
   private Map<Integer, List<Integer>> successors() {
     Map<Client, List<Integer>> indexesByClient = new HashMap<>();
     for (int i = 0; i < operations.size(); i++) {
-      if (operations.get(i).client().isNamed) {
-        indexesByClient
-            .computeIfAbsent(operations.get(i).client(), unused -> new ArrayList<>())
-            .add(i);
-      }
+      indexesByClient
+          .computeIfAbsent(operations.get(i).client(), unused -> new ArrayList<>())
+          .add(i);
     }
     Map<Integer, List<Integer>> successors = new HashMap<>();
     for (List<Integer> indexes : indexesByClient.values()) {
@@ -212,38 +147,132 @@ final class OperationTimeline {
           Comparator.comparing(
               operations::get,
               Comparator.comparingLong(Operation::callTime).thenComparingLong(Operation::endTime)));
-      boolean isSequential =
-          IntStream.range(1, indexes.size())
-              .allMatch(i ->
-                  operations.get(indexes.get(i - 1)).endTime()
-                      <= operations.get(indexes.get(i)).callTime());
-      int last = -1;
+      NavigableMap<Long, Integer> lastByReturnTime = new TreeMap<>();
       for (int index : indexes) {
         Operation operation = operations.get(index);
-        if (last >= 0
-            && operations.get(last).returnTime() == operation.callTime()
-            && (isSequential || operation.isTransaction())) {
+        lastByReturnTime.headMap(operation.callTime()).clear();
+        Integer last = lastByReturnTime.get(operation.callTime());
+        if (last != null) {
           successors.computeIfAbsent(last, unused -> new ArrayList<>()).add(index);
         }
-        last = operation.returnTime() == NEVER ? last : index;
+        lastByReturnTime.put(operation.returnTime(), index);
       }
     }
     return successors;
   }
 
-  private void emitCompletionsBefore(
-      long time, PriorityQueue<Pending> pending, long timeOrigin, Consumer<Event> sink) {
-    while (!pending.isEmpty() && pending.element().returnTime() < time) {
-      emitCompletion(pending.remove(), timeOrigin, sink);
-    }
-  }
+  /** One pass over the operations, which are sorted by call time. */
+  private final class Pass {
+    private final Map<Integer, List<Integer>> successors;
+    private final Consumer<Event> sink;
+    private final long timeOrigin =
+        operations.isEmpty() ? 0 : Math.min(0, operations.getFirst().callTime());
+    private final ProcessNames processes = new ProcessNames();
+    private final PriorityQueue<Pending> pending = new PriorityQueue<>();
 
-  private void emitCompletion(Pending next, long timeOrigin, Consumer<Event> sink) {
-    Operation operation = operations.get(next.operationIndex());
-    sink.accept(operation.completion().by(next.process(), next.returnTime() - timeOrigin));
-    // Locks and sessions belong to a process, so a named client keeps it after a timeout.
-    if (operation.client().isNamed || operation.completion().type() != EventType.INFO) {
-      operation.client().idleProcesses.add(next.process());
+    /**
+     * The pending operations that have successors. Most recorders append an operation when it
+     * returns, so the file shows the order of returns.
+     */
+    private final PriorityQueue<Pending> continued =
+        new PriorityQueue<>(
+            Comparator.comparingLong(Pending::returnTime)
+                .thenComparingInt(each -> operations.get(each.operationIndex()).position()));
+
+    private boolean isUncertain;
+
+    Pass(Map<Integer, List<Integer>> successors, Consumer<Event> sink) {
+      this.successors = successors;
+      this.sink = sink;
+      for (Client client : clients.values()) {
+        // Reserve the clients' own numbers before assigning additional processes.
+        client.idleProcesses.clear();
+        client.unanswered.clear();
+        client.idleProcesses.add(
+            processes.contains(client.name)
+                ? processes.allocateUnnamed()
+                : processes.getOrAssignNumber(client.name));
+      }
+    }
+
+    boolean run() {
+      BitSet hasPredecessor = new BitSet();
+      successors.values().forEach(indexes -> indexes.forEach(hasPredecessor::set));
+      for (int i = 0; i < operations.size(); i++) {
+        long time = operations.get(i).callTime();
+        completeBefore(time);
+        if (!hasPredecessor.get(i)) {
+          invoke(i);
+        }
+        // Operations with a predecessor wait for all other calls with the same time.
+        if (i + 1 == operations.size() || operations.get(i + 1).callTime() != time) {
+          invokeSuccessorsAt(time);
+        }
+      }
+      completeBefore(NEVER);
+      return isUncertain;
+    }
+
+    private void invokeSuccessorsAt(long time) {
+      Client first = null;
+      while (!continued.isEmpty() && continued.element().returnTime() == time) {
+        Pending before = continued.remove();
+        complete(before);
+        for (int index : successors.getOrDefault(before.operationIndex(), List.of())) {
+          Operation next = operations.get(index);
+          first = first == null ? next.client() : first;
+          isUncertain |= !next.client().equals(first) || !first.isNamed || !next.isTransaction();
+          invoke(index);
+        }
+      }
+    }
+
+    private void invoke(int index) {
+      Operation operation = operations.get(index);
+      Integer idle = takeIdleProcess(operation);
+      int process = idle == null ? processes.allocateUnnamed() : idle;
+      if (operation.client().isNamed && (idle == null || !operation.client().isNumber)) {
+        processNames.computeIfAbsent(process, unused -> "client " + operation.client().name);
+      }
+      Event invocation = operation.invocation(process, timeOrigin);
+      sink.accept(invocation);
+      if (operation.returnTime() != NEVER) {
+        (successors.containsKey(index) ? continued : pending)
+            .add(new Pending(operation.returnTime(), index, process));
+      } else if (operation.client().isNamed) {
+        operation.client().unanswered.add(invocation);
+      }
+    }
+
+    /**
+     * If none is idle, ends an operation that never returns as {@code info}, and takes its process.
+     */
+    private @Nullable Integer takeIdleProcess(Operation next) {
+      Client client = next.client();
+      if (!client.idleProcesses.isEmpty() || client.unanswered.isEmpty()) {
+        return client.idleProcesses.poll();
+      }
+      Event invocation = client.unanswered.remove();
+      sink.accept(
+          invocation
+              .at(next.callTime() - timeOrigin)
+              .ended(EventType.INFO, invocation.value(), null));
+      return invocation.process();
+    }
+
+    private void completeBefore(long time) {
+      while (!pending.isEmpty() && pending.element().returnTime() < time) {
+        complete(pending.remove());
+      }
+    }
+
+    private void complete(Pending next) {
+      Operation operation = operations.get(next.operationIndex());
+      sink.accept(operation.completion().by(next.process(), next.returnTime() - timeOrigin));
+      // Locks and sessions belong to a process, so a named client keeps it after a timeout.
+      if (operation.client().isNamed || operation.completion().type() != EventType.INFO) {
+        operation.client().idleProcesses.add(next.process());
+      }
     }
   }
 }

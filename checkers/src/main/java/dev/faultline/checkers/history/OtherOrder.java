@@ -19,13 +19,14 @@ public record OtherOrder(History history, String where) {
     return new OtherOrder(history, EQUAL_TIMES + remedy);
   }
 
-  boolean isOfClients() {
+  /** Returns whether this order only adds to the first one, by ordering events with equal times. */
+  public boolean isStricter() {
     return where.startsWith(EQUAL_TIMES);
   }
 
   /** Explains that the first order and this one have different verdicts. */
   public String describeDifference(String firstVerdict, String verdict) {
-    return isOfClients()
+    return isStricter()
         ? "the history is %s if operations with equal times are concurrent, and %s if they are in order; %s"
             .formatted(firstVerdict, verdict, where.substring(EQUAL_TIMES.length()))
         : "%s; the history is %s in file order and %s in timestamp order; choose with --ordered-by file or --ordered-by time"

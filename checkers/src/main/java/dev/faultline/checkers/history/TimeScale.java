@@ -35,9 +35,12 @@ record TimeScale(long origin, long toNanos) {
   /**
    * The lower bound of plausible Unix times, in seconds. The range covers the years 2001 to 2103.
    */
-  private static final long MIN_UNIX_SECONDS = 1_000_000_000L;
+  static final long MIN_UNIX_SECONDS = 1_000_000_000L;
 
   private static final long MAX_UNIX_SECONDS = 4_200_000_000L;
+
+  /** Times that differ by this factor have different units, such as seconds and milliseconds. */
+  static final long MIN_UNIT_RATIO = 900;
 
   private static final long SECOND_NANOS = 1_000_000_000L;
   private static final long MILLI_NANOS = 1_000_000L;
@@ -141,8 +144,15 @@ record TimeScale(long origin, long toNanos) {
   }
 
   /**
-   * Returns whether two names, such as {@code start_ms} and {@code endNanos}, state other units.
+   * Returns whether {@code later} is too much greater than {@code earlier} for both to have the
+   * same unit and origin.
    */
+  static boolean seemFromDifferentClocks(long earlier, long later) {
+    return later / MIN_UNIT_RATIO > Math.max(earlier, 0)
+        || (later >= MIN_UNIX_SECONDS && later / 2 > earlier);
+  }
+
+  /** Returns whether two names, such as {@code start_ms} and {@code endNanos}, differ in unit. */
   static boolean nameDifferentUnits(String first, String second) {
     Matcher firstUnit = UNIT_SUFFIX.matcher(EventMember.normalize(first));
     Matcher secondUnit = UNIT_SUFFIX.matcher(EventMember.normalize(second));

@@ -110,7 +110,7 @@ record LogOperation(
     }
     return new LogOperation(
         f,
-        history.process(lastEvent),
+        history.clientOf(history.process(lastEvent)),
         invocation,
         isPending ? Integer.MAX_VALUE : lastEvent,
         outcome,

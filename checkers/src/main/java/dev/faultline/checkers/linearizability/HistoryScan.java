@@ -70,6 +70,7 @@ final class HistoryScan implements HistoryReader.EventVisitor {
       return;
     }
     recogniser.observe(event.type(), event.f(), key, event.value());
+    recogniser.observeMeta(event.meta());
     clientOperationCount += event.type() == EventType.INVOKE ? 1 : 0;
     if (key != null && !key.equals(lastKey)) {
       lastKey = key;

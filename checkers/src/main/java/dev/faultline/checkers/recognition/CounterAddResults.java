@@ -25,7 +25,7 @@ final class CounterAddResults {
 
   private final Set<Json> amounts = new HashSet<>();
   private boolean sawExplicitAmount;
-  private boolean resultDifferedFromAmounts;
+  private boolean mayReturnSum;
   private boolean returnedZero;
   private boolean returnedBelowMinAmount;
   private long minAmount = Long.MAX_VALUE;
@@ -44,9 +44,14 @@ final class CounterAddResults {
     }
   }
 
+  /** Records a result that equals its amount, but was recorded apart from it. */
+  void recordStatedResult() {
+    mayReturnSum = true;
+  }
+
   void recordResult(Json result) {
     if (result instanceof Json.Int(long number) && amounts.size() < MAX_AMOUNTS) {
-      resultDifferedFromAmounts |= !sawExplicitAmount || !amounts.contains(result);
+      mayReturnSum |= !sawExplicitAmount || !amounts.contains(result);
       returnedZero |= number == 0 && !amounts.contains(result);
       returnedBelowMinAmount |= 0 < number && number < minAmount;
     }
@@ -58,7 +63,7 @@ final class CounterAddResults {
    */
   List<Candidate> candidates(String model, String reason) {
     List<Candidate> all = new ArrayList<>();
-    if (resultDifferedFromAmounts && !returnedBelowMinAmount) {
+    if (mayReturnSum && !returnedBelowMinAmount) {
       boolean returnsOldValue = returnedZero && model.equals("counter");
       all.add(
           new Linearizable(

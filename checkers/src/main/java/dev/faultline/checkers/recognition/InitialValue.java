@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Infers the initial value of registers, which histories do not record.
  *
  * <p>The initial value is usually null or an empty value, such as 0, an empty string or false. A
- * read that returns one before any write determines it. If there is no such read and null was never
+ * read that returns one before any write determines it, unless exactly one later write has that
+ * value, so that the read may have seen the future. If there is no such read and null was never
  * read, an empty value read later is also a candidate. So is a non-empty value that all reads
  * before the first write returned. If such reads returned different values for different registers,
  * the database may have contained data already.
@@ -33,12 +34,21 @@ final class InitialValue {
   /** The first empty value that was read, even after a write. */
   private @Nullable Json possibleEmptyValue;
 
+  /**
+   * How often {@link #confirmedEmptyValue} was written to each register that returned it before its
+   * first write. Empty if that value is null.
+   */
+  private final Map<Object, Integer> writesOfEmptyValue = new HashMap<>();
+
   private boolean hasConflictingReads;
   private boolean nullWasRead;
   private @Nullable Object lastWrittenRegister;
 
-  void recordWrite(Object register) {
-    if (confirmedEmptyValue == null
+  void recordWrite(Object register, Json value) {
+    if (value.equals(confirmedEmptyValue)) {
+      writesOfEmptyValue.computeIfPresent(register, (unused, count) -> count + 1);
+    }
+    if (!(confirmedEmptyValue instanceof Json.Null)
         && !register.equals(lastWrittenRegister)
         && writtenRegisters.size() < MAX_REGISTERS) {
       lastWrittenRegister = register;
@@ -48,12 +58,14 @@ final class InitialValue {
 
   void recordRead(Object register, Json value) {
     if (confirmedEmptyValue != null) {
+      recordEmptyRead(register, value);
       return;
     }
     boolean isEmptyValue = isEmptyValue(value);
     if (writtenRegisters.size() < MAX_REGISTERS && !writtenRegisters.contains(register)) {
       if (isEmptyValue) {
         confirmedEmptyValue = value;
+        recordEmptyRead(register, value);
       } else {
         Json before = readBeforeWrite.putIfAbsent(register, value);
         hasConflictingReads |= before != null && !before.equals(value);
@@ -63,6 +75,21 @@ final class InitialValue {
     if (isEmptyValue && possibleEmptyValue == null) {
       possibleEmptyValue = value;
     }
+  }
+
+  private void recordEmptyRead(Object register, Json value) {
+    if (!(value instanceof Json.Null)
+        && value.equals(confirmedEmptyValue)
+        && writesOfEmptyValue.size() < MAX_REGISTERS
+        && !writtenRegisters.contains(register)) {
+      writesOfEmptyValue.putIfAbsent(register, 0);
+    }
+  }
+
+  /** Returns whether each read of the initial value may have seen the only write of that value. */
+  boolean mayBeFutureRead() {
+    return !writesOfEmptyValue.isEmpty()
+        && writesOfEmptyValue.values().stream().allMatch(count -> count == 1);
   }
 
   /** Returns the possible initial values, most likely first. */
@@ -83,7 +110,9 @@ final class InitialValue {
    */
   List<Json> emptyValues() {
     if (confirmedEmptyValue != null) {
-      return List.of(confirmedEmptyValue);
+      return mayBeFutureRead()
+          ? List.of(Json.NULL, confirmedEmptyValue)
+          : List.of(confirmedEmptyValue);
     }
     boolean several = hasConflictingReads || new HashSet<>(readBeforeWrite.values()).size() > 1;
     return several || nullWasRead || possibleEmptyValue == null

@@ -24,7 +24,7 @@ final class MicroOperationNames {
       Json key = parts.get(1);
       boolean reads = name.equals("r") || name.equals("read") || name.equals("get");
       if (!reads && !isResult) {
-        initial.recordWrite(key);
+        initial.recordWrite(key, parts.getLast());
       } else if (reads && isResult && parts.size() == 3) {
         Json value = parts.get(2);
         hasNonListReads |= !(value instanceof Json.Array || value instanceof Json.Null);

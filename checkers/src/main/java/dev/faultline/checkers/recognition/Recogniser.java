@@ -21,6 +21,7 @@ import dev.faultline.checkers.history.EtcdRecord;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.history.StatedResults;
 import dev.faultline.checkers.history.StructuredValues;
 import dev.faultline.checkers.history.Synonyms;
 import dev.faultline.checkers.json.Json;
@@ -174,6 +175,9 @@ public final class Recogniser {
         int invocation = history.type(i) == EventType.INVOKE ? i : history.counterpart(i);
         recogniser.observe(
             history.type(i), history.f(i), history.key(invocation), history.value(i));
+        if (history.type(i) == EventType.OK && recogniser.shapes.containsKey("add")) {
+          recogniser.observeMeta(history.meta(i));
+        }
       }
     }
     return recogniser;
@@ -233,8 +237,17 @@ public final class Recogniser {
     } else if (!isResult && WRITE_FUNCTIONS.contains(f)) {
       writesZero |= value.equals(ZERO) || Members.elements(value).lastIndexOf(ZERO) > 0;
       writesEmptyText |= value instanceof Json.Text(String text) && text.isEmpty();
-      initial.recordWrite(key == null ? "" : key);
+      List<Json> expectedAndNew = f.equals("cas") ? Members.elements(value) : List.of();
+      initial.recordWrite(
+          key == null ? "" : key, expectedAndNew.isEmpty() ? value : expectedAndNew.getLast());
       writtenForms.add(f.equals("cas") ? ValueForm.ofLastElement(value) : form);
+    }
+  }
+
+  /** Records the metadata of a client event. */
+  public void observeMeta(Json.@Nullable Obj meta) {
+    if (StatedResults.isMarked(meta)) {
+      addResults.recordStatedResult();
     }
   }
 
@@ -303,7 +316,7 @@ public final class Recogniser {
       Candidate strings = new Linearizable("append-kv", "get, put and append of strings");
       return writesEmptyText
               && !functions.contains("append")
-              && signatureOf("read").returnsAny(EnumSet.of(NULL))
+              && (signatureOf("read").returnsAny(EnumSet.of(NULL)) || initial.mayBeFutureRead())
           ? List.of(
               new Linearizable("cas-register", "an empty string differs from an absent key"),
               strings)

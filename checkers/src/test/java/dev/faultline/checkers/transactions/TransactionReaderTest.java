@@ -275,8 +275,10 @@ class TransactionReaderTest {
     }
 
     private void event(String process, String type, String f, String value, String meta) {
-      nanos += random.nextInt(3);
-      text.append('{').append(random.nextBoolean() ? "\"index\":" + events + "," : "");
+      // Equal times without an index leave the order open, so such a file is not streamed.
+      boolean hasIndex = random.nextBoolean();
+      nanos += random.nextInt(hasIndex ? 0 : 1, 3);
+      text.append('{').append(hasIndex ? "\"index\":" + events + "," : "");
       text.append(timed ? "\"time\":" + nanos + "," : "");
       text.append("\"process\":").append(process);
       text.append(",\"type\":\"").append(type).append("\",\"f\":\"").append(f);
