@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ObjectArrays;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,13 +13,18 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Records sequential clients of a register with a clock that is slower than their operations. The
@@ -138,7 +144,6 @@ class GeneratedCoarseTimesTest {
   /** A consumer polls each message in turn, or skips one. The lines are in the true order. */
   @Test
   void equalTimesDoNotSplitAConsumer() throws IOException {
-    String format = "{`process`:%d,`type`:`%s`,`f`:`%s`,`value`:[[`%3$s`%s]],`time`:%d}\n";
     for (int seed = 0; seed < SEEDS; seed++) {
       RandomGenerator random = new SplittableRandom(seed);
       int stepsPerTick = 1 << random.nextInt(5);
@@ -156,12 +161,13 @@ class GeneratedCoarseTimesTest {
             };
         int process = step / 2 % 2;
         history.append(
-            format.formatted(
-                process,
-                step % 2 == 0 ? "invoke" : "ok",
-                process == 0 ? "send" : "poll",
-                value,
-                1000 + step / stepsPerTick));
+            "{`process`:%d,`type`:`%s`,`f`:`%s`,`value`:[[`%3$s`%s]],`time`:%d}\n"
+                .formatted(
+                    process,
+                    step % 2 == 0 ? "invoke" : "ok",
+                    process == 0 ? "send" : "poll",
+                    value,
+                    1000 + step / stepsPerTick));
       }
       Path file = Files.writeString(directory.resolve("log"), history.toString().replace('`', '"'));
 
@@ -170,6 +176,37 @@ class GeneratedCoarseTimesTest {
       assertThat(result.status())
           .as("seed %d: %s", seed, result.out())
           .isEqualTo(skipped < 0 ? VALID : INVALID);
+    }
+  }
+
+  /** The clients of a correct system have each written a log, and those were merged by time. */
+  @Tag("nightly")
+  @ParameterizedTest
+  @ValueSource(strings = {"register", "append", "log", "watch", "discovery", "election"})
+  void aMergedLogOfACorrectSystemHasNoViolation(String workload) throws IOException {
+    String options = "run --cluster simulated --seed 1 --duration 20s --workload " + workload;
+    run(ObjectArrays.concat((options + " --out").split(" ", -1), directory.toString()));
+    Path original = directory.resolve("latest/history.ndjson");
+    assertThat(run("check", original.toString()).status()).isEqualTo(VALID);
+    Pattern prefix = Pattern.compile("\\{\"index\":\\d+,\"time\":(\\d+),\"process\":([^,]+)");
+    for (long tickNanos : List.of(5_000_000L, 20_000_000L, 50_000_000L)) {
+      SortedMap<String, StringBuilder> linesByTimeAndProcess = new TreeMap<>();
+      for (String line : Files.readAllLines(original)) {
+        Matcher event = prefix.matcher(line);
+        assertThat(event.lookingAt()).as("%s", line).isTrue();
+        long time = Long.parseLong(event.group(1)) / tickNanos * tickNanos;
+        linesByTimeAndProcess
+            .computeIfAbsent(
+                "%020d%s".formatted(time, event.group(2)), unused -> new StringBuilder())
+            .append(event.replaceFirst("{\"time\":" + time + ",\"process\":$2"))
+            .append('\n');
+      }
+      Path merged = directory.resolve("merged");
+      Files.writeString(merged, String.join("", linesByTimeAndProcess.values()));
+
+      var result = run("check", merged.toString());
+
+      assertThat(result.status()).as("%d ns: %s", tickNanos, result.out()).isIn(VALID, UNKNOWN);
     }
   }
 

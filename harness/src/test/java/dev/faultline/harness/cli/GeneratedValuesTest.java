@@ -262,6 +262,24 @@ class GeneratedValuesTest {
         });
   }
 
+  /** A recorder in Python has converted the bytes that a read returned with {@code str}. */
+  @ParameterizedTest
+  @EnumSource(names = {"JSON", "JSON_RECORDS"})
+  void aReadMayBeRecordedAsALiteralOfBytes(Layout layout) throws IOException {
+    assertRight(
+        "register",
+        random -> {
+          String written = shuffledCopy(random, List.of("%d", "\"%d\"", "\"v%d\"")).getFirst();
+          int read = random.nextInt(1, 3);
+          String bytes = "\"b'%s'\"".formatted(written.formatted(read).replace("\"", ""));
+          String history =
+              layout.operation("write", "0", written.formatted(1), 1)
+                  + layout.operation("write", "0", written.formatted(2), 2)
+                  + layout.operation("read", "0", bytes, 3);
+          return new Case(history, read == 2, true);
+        });
+  }
+
   /** A write of 1 is followed by an operation whose outcome a client library has named. */
   @Test
   void theOutcomesOfClientLibrariesAreNotMisread() throws IOException {
