@@ -48,7 +48,8 @@ final class LockHoldReader {
 
   private void processEvent(int event) {
     ProcessLockState owner =
-        statesByProcess.computeIfAbsent(history.process(event), ProcessLockState::new);
+        statesByProcess.computeIfAbsent(
+            history.clientOf(history.process(event)), ProcessLockState::new);
     switch (history.type(event)) {
       case INVOKE -> {
         if (history.f(event).equals(functions.release())) {

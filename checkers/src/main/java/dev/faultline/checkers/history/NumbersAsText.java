@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects a history that writes only integers and reads them as strings, or the reverse, as a
- * client of a text protocol does.
+ * client of a text protocol does. Likewise for reads that are Python's literals of bytes.
  */
 final class NumbersAsText {
 
@@ -18,10 +18,13 @@ final class NumbersAsText {
   private boolean writesDigits;
   private @Nullable Json readNumber;
   private @Nullable Json readDigits;
+  private boolean writesBytes;
+  private @Nullable Json readBytes;
 
   void addWritten(Json value) {
     writesNumbers |= value instanceof Json.Int;
     writesDigits = writesDigits || isDigits(value);
+    writesBytes = writesBytes || isBytes(value);
   }
 
   void addRead(Json value) {
@@ -30,10 +33,19 @@ final class NumbersAsText {
       readNumber = value;
     } else if (readDigits == null && isDigits(value)) {
       readDigits = value;
+    } else if (readBytes == null && isBytes(value)) {
+      readBytes = value;
     }
   }
 
   Optional<Doubt> doubt() {
+    if (readBytes != null && !writesBytes) {
+      return Optional.of(
+          new Doubt(
+              "a read returned %s; decode bytes before you record them"
+                  .formatted(JsonWriter.toString(readBytes)),
+              /* ofValid= */ false));
+    }
     return Optional.ofNullable(
             writesNumbers == writesDigits ? null : writesNumbers ? readDigits : readNumber)
         .map(value ->
@@ -41,6 +53,10 @@ final class NumbersAsText {
                 "a read returned %s, but writes have %s; record both in the same way"
                     .formatted(JsonWriter.toString(value), writesNumbers ? "numbers" : "strings"),
                 /* ofValid= */ false));
+  }
+
+  private static boolean isBytes(Json value) {
+    return value instanceof Json.Text(String text) && text.startsWith("b'") && text.endsWith("'");
   }
 
   private static boolean isDigits(Json value) {
