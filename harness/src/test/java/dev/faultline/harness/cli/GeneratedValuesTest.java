@@ -1,6 +1,8 @@
 package dev.faultline.harness.cli;
 
 import static dev.faultline.harness.cli.CommandLineFixture.run;
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ObjectArrays;
@@ -483,6 +485,69 @@ class GeneratedValuesTest {
       }
       return new Case(history.toString(), isValid, !isValid);
     });
+  }
+
+  /** One key is incremented, deleted and perhaps read. A faulty store loses the last increment. */
+  @Test
+  void aCounterThatIsDeletedIsNotASet() throws IOException {
+    String format = "{`client`:0,`key`:`a`,`call`:%1$d1,`return`:%1$d2,`op`:%2$s}\n";
+    assertRight(random -> {
+      String f = shuffledCopy(random, List.of("incr", "INCRBY", "add")).getFirst();
+      String delete =
+          shuffledCopy(random, List.of("delete", "del", "remove")).getFirst()
+              + (random.nextBoolean() ? "`" : "`,`result`:true");
+      boolean isValid = random.nextBoolean();
+      String history =
+          format.formatted(1, "`%s`,`value`:1,`result`:1".formatted(f))
+              + format.formatted(2, "`%s`,`value`:1,`result`:%d".formatted(f, isValid ? 2 : 1))
+              + format.formatted(3, "`" + delete)
+              + (random.nextBoolean() ? format.formatted(4, "`get`,`result`:null") : "");
+      return new Case(history.replace('`', '"'), isValid, true);
+    });
+  }
+
+  /** A replica lacks an element after 10 ms, which is allowed, or after 10 s. */
+  @ParameterizedTest
+  @ValueSource(strings = {"file", "export", "directory"})
+  void theUptimeOfAMachineIsNotTakenForADate(String input) throws IOException {
+    List<String> wrong = new ArrayList<>();
+    for (int seed = 0; seed < 2 * SEEDS; seed++) {
+      RandomGenerator random = new SplittableRandom(seed);
+      int unit = random.nextInt(3);
+      long nanosPerUnit = LongMath.pow(1000, unit);
+      boolean isNamed = unit == 2 || random.nextBoolean();
+      String suffix = isNamed ? List.of("_ns", "_us", "_ms").get(unit) : "";
+      boolean isDate = unit > 0 && (!isNamed || random.nextBoolean());
+      long start = (isDate ? 1_800_000_000 : random.nextLong(60 * 86_400)) * 1_000_000_000;
+      boolean isLate = random.nextBoolean();
+      Path files = Files.createDirectory(directory.resolve("files" + seed));
+      Path file = directory.resolve("history" + seed);
+      for (int i = 0; i < 2; i++) {
+        long call = start + i * (isLate ? 10_000_000_000L : 10_000_000);
+        String line =
+            "{`client`:%1$d,`node`:`n%1$d`,`op`:%2$s,`call%3$s`:%4$d,`return%3$s`:%5$d}\n"
+                .formatted(
+                    i,
+                    i == 0 ? "`add`,`value`:1" : "`read`,`result`:[]",
+                    suffix,
+                    call / nanosPerUnit,
+                    (call + 1_000_000) / nanosPerUnit)
+                .replace('`', '"');
+        Files.writeString(file, line, CREATE, APPEND);
+        Files.writeString(files.resolve("client" + i + ".ndjson"), line);
+      }
+      String export = file + ".ndjson";
+      run("check", "--export", export, file.toString());
+      Object checked = input.equals("file") ? file : input.equals("export") ? export : files;
+
+      var result = run("check", "--model", "g-set", checked.toString());
+
+      // Without a late read, convergence is not shown.
+      if (result.status() != (isLate ? 1 : 2) && (isNamed || result.status() != 2)) {
+        wrong.add(Files.readString(file) + result.out());
+      }
+    }
+    assertThat(wrong.stream().limit(1)).as("%d are wrong", wrong.size()).isEmpty();
   }
 
   /** Each run starts with an empty store. */
