@@ -75,6 +75,16 @@ public record CheckResult(
         checker, Verdict.unknown(reason), reason, List.of(), details, elapsedNanos, peakBytes);
   }
 
+  /** Qualifies a result that depends on durations, such as those of leases, in {@code history}. */
+  public CheckResult dependingOnDurations(History history) {
+    return history.hasUncertainTimeUnit()
+        ? doubted(
+            new Doubt(
+                "the times may also be nanoseconds since a boot; end their names with their unit, as in time_us or call_ns",
+                /* ofValid= */ true))
+        : this;
+  }
+
   /** Returns this result with the doubt and the layout of an imported history. */
   public CheckResult qualifiedBy(History history) {
     String layout = history.origin().map(Origin::layout).orElse("");

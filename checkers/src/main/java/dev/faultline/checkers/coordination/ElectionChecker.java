@@ -65,7 +65,8 @@ public final class ElectionChecker implements Checker {
             leaderCount == 0 ? "no leader was ever elected" : unknownReason)
         .with("leaders", leaderCount)
         .with("observations", proclamations.observationCount)
-        .toResult(NAME, startNanos);
+        .toResult(NAME, startNanos)
+        .dependingOnDurations(recording.history());
   }
 
   /** Finds observations that saw no leader although one held office throughout the operation. */

@@ -53,7 +53,8 @@ public final class FencingChecker implements Checker {
         .with("tokens", analysis.issuedTokens)
         .with("writes", analysis.successfulWrites)
         .with("refused", analysis.refusedWrites)
-        .toResult(NAME, startNanos);
+        .toResult(NAME, startNanos)
+        .dependingOnDurations(recording.history());
   }
 
   private static final class Analysis {

@@ -49,7 +49,8 @@ public final class LockChecker implements Checker {
             findings, claim, holdCount == 0 ? NEVER_HELD : unknownReason(history, holdReader))
         .with("locks", holdReader.holdsByKey.size())
         .with("holds", holdCount)
-        .toResult(NAME, startNanos);
+        .toResult(NAME, startNanos)
+        .dependingOnDurations(recording.history());
   }
 
   private static @Nullable String unknownReason(History history, LockHoldReader holdReader) {

@@ -97,7 +97,8 @@ public record EventualChecker(String name, Duration convergenceTime) implements 
             tracker.unsupportedReason == null ? unknownReason : tracker.unsupportedReason)
         .with(noun + "s", tracker.acknowledgedAdditionCount())
         .with("finalReads", reads.size())
-        .toResult(name, startNanos);
+        .toResult(name, startNanos)
+        .dependingOnDurations(recording.history());
   }
 
   /**

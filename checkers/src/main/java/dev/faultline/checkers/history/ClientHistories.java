@@ -29,6 +29,8 @@ public final class ClientHistories extends GeneratedTextStream {
   /** A greater time is already in nanoseconds since 1970. */
   private static final long MAX_UNSCALED_TIME = 4_200_000_000_000_000L;
 
+  private static final long MIN_UNIX_NANOS = TimeScale.MIN_UNIX_SECONDS * 1_000_000_000L;
+
   /** A cursor over one client's history. */
   private static final class ClientCursor {
     private final String name;
@@ -39,6 +41,12 @@ public final class ClientHistories extends GeneratedTextStream {
 
     /** Whether its times are whole numbers in a unit of which other files have fractions. */
     private boolean hasUnscaledTimes;
+
+    /** The unit that its file states, if all files state one; otherwise 0. */
+    private long nanosPerUnit;
+
+    /** Makes its times large enough to be recognized as nanoseconds after the merge. */
+    private long offsetNanos;
 
     private ClientCursor(Path file, History history) {
       this.name = String.valueOf(file.getFileName()).replaceFirst("\\..*", "");
@@ -57,9 +65,10 @@ public final class ClientHistories extends GeneratedTextStream {
     }
 
     private long timeOf(int event) {
-      return TimeScale.toNanos(
-              Json.of(HistoryBuilder.recordedTime(history, event)), hasUnscaledTimes)
-          .orElseThrow();
+      long time = HistoryBuilder.recordedTime(history, event);
+      return nanosPerUnit > 0
+          ? time * nanosPerUnit + offsetNanos
+          : TimeScale.toNanos(Json.of(time), hasUnscaledTimes).orElseThrow();
     }
 
     private boolean hasFractionalTimes() {
@@ -199,7 +208,18 @@ public final class ClientHistories extends GeneratedTextStream {
                   && !client.isExhausted()
                   && client.nextEventTime() < MAX_UNSCALED_TIME);
     }
+    applyStatedUnits(clients.stream().filter(client -> !client.isExhausted()).toList());
     return clients;
+  }
+
+  private static void applyStatedUnits(List<ClientCursor> clients) {
+    if (clients.stream().allMatch(client -> HistoryBuilder.statedTimeUnit(client.history) > 0)) {
+      clients.forEach(
+          client -> client.nanosPerUnit = HistoryBuilder.statedTimeUnit(client.history));
+      if (clients.stream().allMatch(client -> client.nextEventTime() < MIN_UNIX_NANOS)) {
+        clients.forEach(client -> client.offsetNanos = MIN_UNIX_NANOS);
+      }
+    }
   }
 
   @Override

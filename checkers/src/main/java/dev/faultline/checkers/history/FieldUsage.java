@@ -81,6 +81,12 @@ final class FieldUsage {
     return namesOf(meaning).stream().findFirst().orElseGet(meaning::label);
   }
 
+  /** Returns the nanoseconds per unit that the name of integer times states, or else 0. */
+  long statedTimeUnit() {
+    EventMember time = namesOf(EventMember.CALL).isEmpty() ? EventMember.TIME : EventMember.CALL;
+    return hasFractionalTimes ? 0 : TimeScale.unitOf(nameOf(time));
+  }
+
   RecordedFunction function(String name) {
     RecordedFunction function = functions.get(name);
     if (function == null) {

@@ -97,6 +97,11 @@ public interface History {
     return size() > 0 && timeNanos(size() - 1) > 0;
   }
 
+  /** Returns whether durations may be wrong, because the unit of the timestamps is a guess. */
+  default boolean hasUncertainTimeUnit() {
+    return false;
+  }
+
   /**
    * Returns whether the source file is truncated, for example because its writer was killed.
    * Unknown events may then have followed the last one.

@@ -44,6 +44,7 @@ public final class HistoryBuilder {
 
   private final List<Kind> kinds = new ArrayList<>();
   private @Nullable Origin origin;
+  private boolean hasStatedTimeUnit;
   private FractionalTimes fractionalTimes = new FractionalTimes();
   private final ValuePool values = new ValuePool();
   private final ErrorsAndMeta errorsAndMeta = new ErrorsAndMeta(values);
@@ -268,6 +269,28 @@ public final class HistoryBuilder {
     history.otherOrder().ifPresent(other -> setOrigin(other.history(), origin));
   }
 
+  /** Applies the unit that the file of {@code history} states, before the history is published. */
+  static void setTimeUnit(History history, long nanosPerUnit) {
+    if (history.size() > 0) {
+      Columns columns = (Columns) history;
+      columns.scale =
+          columns.scale.withUnit(
+              nanosPerUnit, recordedTime(history, 0), recordedTime(history, history.size() - 1));
+      columns.builder().hasStatedTimeUnit = true;
+    }
+    history.otherOrder().ifPresent(other -> setTimeUnit(other.history(), nanosPerUnit));
+  }
+
+  /** Returns the nanoseconds per unit of the times of {@code history} if stated, or else 0. */
+  static long statedTimeUnit(History history) {
+    Columns columns = (Columns) history;
+    return columns.builder().hasStatedTimeUnit ? columns.scale.toNanos() : 0;
+  }
+
+  static TimeScale timeScale(History history) {
+    return ((Columns) history).scale;
+  }
+
   /** Keeps the exact times of {@code history}, for merging it with those of other files. */
   static void setFractionalTimes(History history, FractionalTimes times) {
     ((Columns) history).builder().fractionalTimes = times;
@@ -282,7 +305,7 @@ public final class HistoryBuilder {
     private final EventChunk[] chunkArray = chunks.toArray(new EventChunk[0]);
     private final int @Nullable [] originalPositions;
     private final boolean timed;
-    private final TimeScale scale;
+    private TimeScale scale;
     private final boolean truncated;
     private final @Nullable OtherOrder otherOrder;
     private final Map<Integer, String> processNames;
@@ -400,6 +423,11 @@ public final class HistoryBuilder {
     @Override
     public long timeNanos(int index) {
       return timed ? recordedNanos(index) : 0;
+    }
+
+    @Override
+    public boolean hasUncertainTimeUnit() {
+      return scale.isGuess();
     }
 
     @Override

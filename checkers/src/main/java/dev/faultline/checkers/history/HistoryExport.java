@@ -58,7 +58,7 @@ public final class HistoryExport {
         if (format == HistoryFormat.EDN) {
           EdnLines.append(line, history, i, withKeys, doubt);
         } else {
-          HistoryLines.append(line, i, history.event(i).at(history.recordedNanos(i)));
+          HistoryLines.append(line, i, history.event(i).at(exportedTime(history, i)));
         }
         out.append(line);
       }
@@ -69,6 +69,13 @@ public final class HistoryExport {
         out.append(doubt.map(Ambiguities::toLine).orElse(""));
       }
     }
+  }
+
+  /** Keeps times whose unit is uncertain as they are, so that the export is equally uncertain. */
+  private static long exportedTime(History history, int index) {
+    return history.hasUncertainTimeUnit()
+        ? HistoryBuilder.recordedTime(history, index)
+        : history.recordedNanos(index);
   }
 
   private static boolean startsEmpty(History history) {
@@ -134,7 +141,7 @@ public final class HistoryExport {
         StringBuilder out, History history, int index, boolean withKey, Optional<Doubt> doubt) {
       Event event = history.event(index);
       out.append("{:index ").append(index);
-      out.append(", :time ").append(history.recordedNanos(index));
+      out.append(", :time ").append(exportedTime(history, index));
       out.append(", :process ");
       if (event.isNemesis()) {
         out.append(':').append(HistoryLines.NEMESIS);

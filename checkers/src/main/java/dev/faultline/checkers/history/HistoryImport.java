@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,10 +95,17 @@ public final class HistoryImport {
         usage = again.get();
         history = read(file, actual, order, usage);
       }
+      long unit = usage.statedTimeUnit();
+      if (unit > 0) {
+        HistoryBuilder.setTimeUnit(history, unit);
+      }
+      String inferredUnit = unit > 0 ? "" : HistoryBuilder.timeScale(history).describeUnit();
       HistoryBuilder.setOrigin(
           history,
           new Origin(
-              usage.describe(),
+              Stream.of(usage.describe(), inferredUnit)
+                  .filter(part -> !part.isEmpty())
+                  .collect(Collectors.joining("; ")),
               usage.startsEmpty.orElse(
                   actual == HistoryFormat.EDN || actual == HistoryFormat.JEPSEN_LOG),
               usage.hasFractionalTimes));

@@ -15,22 +15,22 @@ import java.util.OptionalLong;
 import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 
 /**
  * The origin and unit of a history's timestamps, which need not be nanoseconds since the start of
  * the run.
  *
- * <p>Other tools record Unix time in their language's usual unit. The unit is inferred from the
- * magnitude of the timestamps and, for seconds and milliseconds, also from their spacing: read as
- * nanoseconds, they would put thousands of operations within a few microseconds.
+ * <p>Other tools record Unix time in their language's usual unit. Unless a name states it, it is
+ * inferred from the magnitude of the timestamps and, for seconds and milliseconds, also from their
+ * spacing: read as nanoseconds, they would put thousands of operations within a few microseconds.
  *
  * @param origin the raw timestamp that corresponds to the start of the run
  * @param toNanos the number of nanoseconds per unit
+ * @param isGuess whether the timestamps could as well be nanoseconds
  */
-record TimeScale(long origin, long toNanos) {
+record TimeScale(long origin, long toNanos, boolean isGuess) {
 
-  static final TimeScale NANOS = new TimeScale(0, 1);
+  static final TimeScale NANOS = new TimeScale(0, 1, /* isGuess= */ false);
 
   /**
    * The lower bound of plausible Unix times, in seconds. The range covers the years 2001 to 2103.
@@ -48,7 +48,7 @@ record TimeScale(long origin, long toNanos) {
 
   private static final Pattern NUMBER = Pattern.compile("(0|[1-9]\\d{0,18})(\\.\\d+)?");
 
-  /** Has one group for each unit. */
+  /** Has one group for each unit, in ascending order. */
   private static final Pattern UNIT_SUFFIX =
       Pattern.compile("(?:(ns|nanos?)|(us|micros)|(ms|millis)|(secs?))$");
 
@@ -70,22 +70,60 @@ record TimeScale(long origin, long toNanos) {
    */
   private static final long MAX_MEAN_GAP_SECONDS = 10;
 
+  /** From this average interval on, timestamps may also be nanoseconds since a machine's boot. */
+  private static final long MIN_MEAN_GAP_NANOS = 1_000;
+
+  /** The years 2010 to 2040, outside of which such timestamps are not taken for dates. */
+  private static final long MIN_LIKELY_UNIX_SECONDS = 1_262_000_000L;
+
+  private static final long MAX_LIKELY_UNIX_SECONDS = 2_240_000_000L;
+
   static TimeScale infer(long firstTimestamp, long lastTimestamp, long eventCount) {
+    long meanGap = eventCount > 1 ? (lastTimestamp - firstTimestamp) / (eventCount - 1) : 0;
     for (long nanosPerUnit = SECOND_NANOS; nanosPerUnit >= 1; nanosPerUnit /= MICRO_NANOS) {
       long unitsPerSecond = SECOND_NANOS / nanosPerUnit;
+      long seconds = firstTimestamp / unitsPerSecond;
+      boolean mayBeUptime = nanosPerUnit > 1 && meanGap >= MIN_MEAN_GAP_NANOS;
       boolean isDate =
-          firstTimestamp / unitsPerSecond >= MIN_UNIX_SECONDS
-              && firstTimestamp / unitsPerSecond < MAX_UNIX_SECONDS;
+          mayBeUptime
+              ? seconds >= MIN_LIKELY_UNIX_SECONDS && seconds < MAX_LIKELY_UNIX_SECONDS
+              : seconds >= MIN_UNIX_SECONDS && seconds < MAX_UNIX_SECONDS;
       boolean isSubMillisecond = nanosPerUnit < MILLI_NANOS;
       if (isDate
           && (isSubMillisecond
-              || (eventCount > 1
-                  && (lastTimestamp - firstTimestamp) / (eventCount - 1)
-                      < MAX_MEAN_GAP_SECONDS * unitsPerSecond))) {
-        return new TimeScale(firstTimestamp, nanosPerUnit);
+              || (eventCount > 1 && meanGap < MAX_MEAN_GAP_SECONDS * unitsPerSecond))) {
+        return new TimeScale(firstTimestamp, nanosPerUnit, mayBeUptime);
       }
     }
     return NANOS;
+  }
+
+  /** Returns the nanoseconds per unit that a name such as {@code start_ms} states, or else 0. */
+  static long unitOf(String name) {
+    Matcher suffix = UNIT_SUFFIX.matcher(EventMember.normalize(name));
+    long nanosPerUnit = suffix.find() ? 1 : 0;
+    for (int group = 1; nanosPerUnit > 0 && suffix.group(group) == null; group++) {
+      nanosPerUnit *= MICRO_NANOS;
+    }
+    return nanosPerUnit;
+  }
+
+  /** Returns the scale with a stated unit, unless the timestamps are too large for that unit. */
+  TimeScale withUnit(long nanosPerUnit, long firstTimestamp, long lastTimestamp) {
+    if (Math.max(firstTimestamp, lastTimestamp) > Long.MAX_VALUE / nanosPerUnit) {
+      return this;
+    }
+    // In an export, large times would be taken for dates.
+    boolean isLarge = firstTimestamp * nanosPerUnit >= MIN_UNIX_SECONDS * MICRO_NANOS;
+    return new TimeScale(isLarge ? firstTimestamp : origin, nanosPerUnit, /* isGuess= */ false);
+  }
+
+  /** Describes a unit that was inferred from the size of the timestamps. Empty for nanoseconds. */
+  String describeUnit() {
+    return toNanos == 1
+        ? ""
+        : "times in %s since 1970"
+            .formatted(toNanos == SECOND_NANOS ? "s" : toNanos == MILLI_NANOS ? "ms" : "µs");
   }
 
   long toNanos(long time) {
@@ -154,12 +192,7 @@ record TimeScale(long origin, long toNanos) {
 
   /** Returns whether two names, such as {@code start_ms} and {@code endNanos}, differ in unit. */
   static boolean nameDifferentUnits(String first, String second) {
-    Matcher firstUnit = UNIT_SUFFIX.matcher(EventMember.normalize(first));
-    Matcher secondUnit = UNIT_SUFFIX.matcher(EventMember.normalize(second));
-    return firstUnit.find()
-        && secondUnit.find()
-        && IntStream.rangeClosed(1, firstUnit.groupCount())
-            .anyMatch(unit -> (firstUnit.group(unit) == null) != (secondUnit.group(unit) == null));
+    return unitOf(first) > 0 && unitOf(second) > 0 && unitOf(first) != unitOf(second);
   }
 
   static boolean hasFraction(Json time) {

@@ -333,7 +333,9 @@ public final class Recogniser {
       return singleCandidate("map=cas", "a register of strings with appends");
     }
     if (callsOnly("read", "write", "cas", "delete", "add")
-        && (shapes.containsKey("write") || shapes.containsKey("cas"))
+        && (shapes.containsKey("write")
+            || shapes.containsKey("cas")
+            || (shapes.containsKey("delete") && hasIncrements()))
         && !signatureOf("add").takesAny(EnumSet.complementOf(EnumSet.of(INTEGER)))
         && !signatureOf("read").returnsAny(COMPOUND)) {
       return addResults.candidates("number-register", "a register that is also used as a counter");
@@ -359,6 +361,12 @@ public final class Recogniser {
     return callsOnly("generate")
         ? singleCandidate("unique-ids", "generate returns IDs")
         : List.of();
+  }
+
+  /** Returns whether an addition has a name that only counters use, such as {@code incr}. */
+  private boolean hasIncrements() {
+    return functions.stream()
+        .anyMatch(f -> Synonyms.canonical(f).equals("add") && !f.equalsIgnoreCase("add"));
   }
 
   private boolean callsOnly(String... functions) {
@@ -526,11 +534,13 @@ public final class Recogniser {
     if (unwrappedReads.contains(MAP)) {
       return List.of();
     }
+    boolean deletesKeys =
+        Stream.of("remove", "delete").anyMatch(f -> signatureOf(f).takesAny(EnumSet.of(NULL)));
     boolean returnsMembers =
         shapes.keySet().stream().anyMatch(Set.of("remove", "delete", "contains")::contains)
             || unwrappedReads.stream().anyMatch(LIST_FORMS::contains);
     if (returnsMembers) {
-      return shapes.containsKey("add-and-get")
+      return shapes.containsKey("add-and-get") || hasIncrements() || deletesKeys
           ? List.of()
           : withEventualModel(
               singleCandidate("set", "elements are added, and reads return lists"),

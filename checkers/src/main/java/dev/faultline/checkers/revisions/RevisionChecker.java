@@ -97,7 +97,8 @@ public final class RevisionChecker implements Checker {
         .with("reads", recorded.reads.size())
         .with("events", recorded.watches.stream().mapToLong(watch -> watch.batches().size()).sum())
         .with("violations", violations.size())
-        .toResult(NAME, startNanos, violations.size() - 1);
+        .toResult(NAME, startNanos, violations.size() - 1)
+        .dependingOnDurations(recording.history());
   }
 
   /**

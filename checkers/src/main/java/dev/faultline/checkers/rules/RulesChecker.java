@@ -194,7 +194,8 @@ public final class RulesChecker implements Checker {
                 inconclusiveReason)
             .with("rules", evaluation.successfulQueries.size())
             .with("answers", successfulQueries)
-            .toResult(NAME, startNanos);
+            .toResult(NAME, startNanos)
+            .dependingOnDurations(recording.history());
     return evaluation.successfulQueries.isEmpty()
         ? Property.withCause(result, Cause.CONFIGURATION)
         : Property.attach(result, evaluation.properties(inconclusiveReason));
