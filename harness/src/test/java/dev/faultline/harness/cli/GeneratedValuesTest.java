@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -511,13 +512,18 @@ class GeneratedValuesTest {
   @ValueSource(strings = {"file", "export", "directory"})
   void theUptimeOfAMachineIsNotTakenForADate(String input) throws IOException {
     List<String> wrong = new ArrayList<>();
-    for (int seed = 0; seed < 2 * SEEDS; seed++) {
+    for (int seed = 0; seed < 4 * SEEDS; seed++) {
       RandomGenerator random = new SplittableRandom(seed);
-      int unit = random.nextInt(3);
-      long nanosPerUnit = LongMath.pow(1000, unit);
-      boolean isNamed = unit == 2 || random.nextBoolean();
-      String suffix = isNamed ? List.of("_ns", "_us", "_ms").get(unit) : "";
-      boolean isDate = unit > 0 && (!isNamed || random.nextBoolean());
+      int unit = random.nextInt(4);
+      boolean hasFraction = unit == 3 || (unit > 0 && random.nextBoolean());
+      boolean isNamed = unit == 2 || (unit == 1 && hasFraction) || random.nextBoolean();
+      String suffix = isNamed ? List.of("_ns", "_us", "_ms", "_sec").get(unit) : "";
+      boolean isDate = unit > 0 && ((unit == 1 && !isNamed) || random.nextBoolean());
+      LongFunction<String> time =
+          nanos ->
+              BigDecimal.valueOf(nanos + (hasFraction ? 500 : 0), 3 * unit)
+                  .stripTrailingZeros()
+                  .toPlainString();
       long start = (isDate ? 1_800_000_000 : random.nextLong(60 * 86_400)) * 1_000_000_000;
       boolean isLate = random.nextBoolean();
       Path files = Files.createDirectory(directory.resolve("files" + seed));
@@ -525,13 +531,13 @@ class GeneratedValuesTest {
       for (int i = 0; i < 2; i++) {
         long call = start + i * (isLate ? 10_000_000_000L : 10_000_000);
         String line =
-            "{`client`:%1$d,`node`:`n%1$d`,`op`:%2$s,`call%3$s`:%4$d,`return%3$s`:%5$d}\n"
+            "{`client`:%1$d,`node`:`n%1$d`,`op`:%2$s,`call%3$s`:%4$s,`return%3$s`:%5$s}\n"
                 .formatted(
                     i,
                     i == 0 ? "`add`,`value`:1" : "`read`,`result`:[]",
                     suffix,
-                    call / nanosPerUnit,
-                    (call + 1_000_000) / nanosPerUnit)
+                    time.apply(call),
+                    time.apply(call + 1_000_000))
                 .replace('`', '"');
         Files.writeString(file, line, CREATE, APPEND);
         Files.writeString(files.resolve("client" + i + ".ndjson"), line);
@@ -543,7 +549,7 @@ class GeneratedValuesTest {
       var result = run("check", "--model", "g-set", checked.toString());
 
       // Without a late read, convergence is not shown.
-      if (result.status() != (isLate ? 1 : 2) && (isNamed || result.status() != 2)) {
+      if (result.status() != (isLate ? 1 : 2) && (isNamed || hasFraction || result.status() != 2)) {
         wrong.add(Files.readString(file) + result.out());
       }
     }
