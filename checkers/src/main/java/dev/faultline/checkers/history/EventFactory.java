@@ -299,8 +299,7 @@ final class EventFactory {
       return nanos;
     }
     usage.hasFractionalTimes |= TimeScale.hasFraction(json);
-    OptionalLong nanos =
-        TimeScale.toNanos(json, usage.hasFractionalTimes, usage.fractionalTimes::add);
+    OptionalLong nanos = usage.parseTime(json);
     if (nanos.isEmpty()) {
       throw invalidMemberError("time", "an integer, in nanoseconds, or a date", json);
     }

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.StringJoiner;
 
@@ -46,6 +47,9 @@ final class FieldUsage {
   /** Whether times were taken as they are, before a fraction showed that they are seconds. */
   boolean hasUnscaledTimes;
 
+  /** The nanoseconds per unit that the name of the times states: 0 if none, -1 until needed. */
+  private long namedUnit = -1;
+
   private final Map<EventMember, Set<String>> names = new EnumMap<>(EventMember.class);
   private final Map<String, RecordedFunction> functions = new LinkedHashMap<>();
   private final Map<String, RecordedFunction> firstPass;
@@ -81,10 +85,23 @@ final class FieldUsage {
     return namesOf(meaning).stream().findFirst().orElseGet(meaning::label);
   }
 
-  /** Returns the nanoseconds per unit that the name of integer times states, or else 0. */
+  /** Parses a time. It is converted to nanoseconds if it is a date, or if any has a fraction. */
+  OptionalLong parseTime(Json time) {
+    return TimeScale.toNanos(
+        time, hasFractionalTimes, hasFractionalTimes ? namedUnit() : 0, fractionalTimes::add);
+  }
+
+  /** Returns the nanoseconds per unit of the results of {@link #parseTime}, or 0 if unknown. */
   long statedTimeUnit() {
-    EventMember time = namesOf(EventMember.CALL).isEmpty() ? EventMember.TIME : EventMember.CALL;
-    return hasFractionalTimes ? 0 : TimeScale.unitOf(nameOf(time));
+    return hasFractionalTimes ? 1 : namedUnit();
+  }
+
+  private long namedUnit() {
+    if (namedUnit < 0) {
+      EventMember time = namesOf(EventMember.CALL).isEmpty() ? EventMember.TIME : EventMember.CALL;
+      namedUnit = TimeScale.unitOf(nameOf(time));
+    }
+    return namedUnit;
   }
 
   RecordedFunction function(String name) {

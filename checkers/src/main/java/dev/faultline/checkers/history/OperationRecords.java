@@ -49,17 +49,12 @@ final class OperationRecords {
   private final EtcdRecord etcd;
   private final RunIds runIds;
 
-  /** Whether any time has a fraction, in which case integers are seconds too. */
-  private final boolean hasFractionalTimes;
-
   private boolean hasReturnTimes;
 
-  private OperationRecords(FieldUsage usage, boolean hasFractionalTimes) {
-    this.hasFractionalTimes = hasFractionalTimes;
+  private OperationRecords(FieldUsage usage) {
     memberResolver = new MemberResolver(usage);
     layouts = new LayoutCache(this::resolveRecordMembers);
     this.usage = usage;
-    usage.hasFractionalTimes |= hasFractionalTimes;
     reader = new OperationReader(usage, ambiguities);
     runIds = new RunIds(usage.mapping, ambiguities);
     etcd =
@@ -73,7 +68,7 @@ final class OperationRecords {
    */
   static Optional<History> read(Path file, Optional<EventOrder> order, FieldUsage usage)
       throws IOException {
-    return new OperationRecords(usage, false).readAll(file, order);
+    return new OperationRecords(usage).readAll(file, order);
   }
 
   private Optional<History> readAll(Path file, Optional<EventOrder> order) throws IOException {
@@ -91,7 +86,8 @@ final class OperationRecords {
           Map<String, Json> record = parse(objects);
           runIds.add(record);
           if (!add(layouts.resolve(record))) {
-            return new OperationRecords(usage, true).readAll(file, order);
+            usage.hasFractionalTimes = true;
+            return new OperationRecords(usage).readAll(file, order);
           }
         } catch (SyntaxException e) {
           throw objects.malformed(file, e, "each event must be a JSON object");
@@ -207,8 +203,8 @@ final class OperationRecords {
   }
 
   /**
-   * Adds a record. Returns false if its times show that the file must be read with {@link
-   * #hasFractionalTimes}.
+   * Adds a record. Returns false if its times show that the file must be read again with fractional
+   * times.
    */
   private boolean add(EventFields members) {
     Json called = members.find(EventMember.CALL);
@@ -216,7 +212,8 @@ final class OperationRecords {
       throw malformed("the operation has no Call", "give the time of its invocation");
     }
     Json returned = members.get(EventMember.RETURN);
-    if (!hasFractionalTimes && (TimeScale.hasFraction(called) || TimeScale.hasFraction(returned))) {
+    if (!usage.hasFractionalTimes
+        && (TimeScale.hasFraction(called) || TimeScale.hasFraction(returned))) {
       return false;
     }
     long call = parseTimeOrThrow("Call", called);
@@ -265,7 +262,7 @@ final class OperationRecords {
   }
 
   private long parseTimeOrThrow(String member, Json time) {
-    OptionalLong nanos = TimeScale.toNanos(time, hasFractionalTimes, usage.fractionalTimes::add);
+    OptionalLong nanos = usage.parseTime(time);
     if (nanos.isEmpty()) {
       throw malformed(
           member + " is " + JsonWriter.toString(time), "it must be a time, such as an integer");

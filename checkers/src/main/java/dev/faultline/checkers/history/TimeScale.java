@@ -139,27 +139,37 @@ record TimeScale(long origin, long toNanos, boolean isGuess) {
    *     converted in the same way
    */
   static OptionalLong toNanos(Json time, boolean hasFractionalTimes) {
-    return toNanos(time, hasFractionalTimes, BigDecimal::longValue);
+    return toNanos(time, hasFractionalTimes, /* statedUnit= */ 0, BigDecimal::longValue);
   }
 
-  /** Parses a timestamp, and lets {@code rounding} round it if it was converted from seconds. */
+  /**
+   * Parses a timestamp, and lets {@code rounding} round it if it was converted to nanoseconds.
+   *
+   * @param statedUnit the nanoseconds per unit of fractional times, or 0 if unknown
+   */
   static OptionalLong toNanos(
-      Json time, boolean hasFractionalTimes, ToLongFunction<BigDecimal> rounding) {
+      Json time, boolean hasFractionalTimes, long statedUnit, ToLongFunction<BigDecimal> rounding) {
     return switch (time) {
       case Json.Int(long number) when !hasFractionalTimes -> OptionalLong.of(number);
-      case Json.Int(long number) -> secondsOrMillisToNanos(BigDecimal.valueOf(number), rounding);
-      case Json.Real(double number) -> secondsOrMillisToNanos(BigDecimal.valueOf(number), rounding);
-      case Json.Decimal(BigDecimal number) -> secondsOrMillisToNanos(number, rounding);
+      case Json.Int(long number) ->
+          fractionalToNanos(BigDecimal.valueOf(number), statedUnit, rounding);
+      case Json.Real(double number) ->
+          fractionalToNanos(BigDecimal.valueOf(number), statedUnit, rounding);
+      case Json.Decimal(BigDecimal number) -> fractionalToNanos(number, statedUnit, rounding);
       // Protocol Buffers and others write large numbers as strings, for the sake of JavaScript.
       case Json.Text(String text) when NUMBER.matcher(text).matches() ->
-          toNanos(JsonReader.parse(text), hasFractionalTimes, rounding);
+          toNanos(JsonReader.parse(text), hasFractionalTimes, statedUnit, rounding);
       case Json.Text(String text) when DATE.matcher(text).lookingAt() -> dateToEpochNanos(text);
       default -> OptionalLong.empty();
     };
   }
 
-  private static OptionalLong secondsOrMillisToNanos(
-      BigDecimal number, ToLongFunction<BigDecimal> rounding) {
+  private static OptionalLong fractionalToNanos(
+      BigDecimal number, long statedUnit, ToLongFunction<BigDecimal> rounding) {
+    // Nanoseconds have no fractions, so such a name is wrong.
+    if (statedUnit > 1 && number.longValue() < Long.MAX_VALUE / statedUnit) {
+      return OptionalLong.of(rounding.applyAsLong(number.multiply(BigDecimal.valueOf(statedUnit))));
+    }
     long unit =
         number.compareTo(BigDecimal.valueOf(MAX_UNIX_SECONDS)) < 0
             ? SECOND_NANOS
