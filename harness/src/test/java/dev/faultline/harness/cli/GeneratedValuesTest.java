@@ -364,6 +364,38 @@ class GeneratedValuesTest {
         });
   }
 
+  /** Client 1 holds a lock. Client 2 gets the next token, or a value that stands for none. */
+  @Test
+  void anAttemptWithoutATokenMayNotHaveAcquiredALock() throws IOException {
+    String format = "{`client`:%1$d,`op`:`acquire`,`call`:%1$d1,`return`:%1$d2,`result`:%2$s}\n";
+    assertRight(
+        "fenced-lock",
+        random -> {
+          String token = shuffledCopy(random, List.of("null", "0", "-1", "false", "8")).getFirst();
+          String history = format.formatted(1, 7) + format.formatted(2, token);
+          return new Case(history.replace('`', '"'), !token.equals("8"), !token.equals("8"));
+        });
+  }
+
+  /** The last dequeue finds nothing. A faulty queue has lost its second element. */
+  @Test
+  void anEmptyQueueMayBeReportedInManyWays() throws IOException {
+    String format = "{`client`:0,`call`:%1$d1,`return`:%1$d2,`op`:%2$s}\n";
+    List<String> nothing =
+        List.of("`result`:null", "`result`:-1", "`result`:`EMPTY`", "`error`:`Empty()`");
+    assertRight(
+        "queue",
+        random -> {
+          boolean isValid = random.nextBoolean();
+          String history =
+              format.formatted(1, "`enqueue`,`value`:1")
+                  + (isValid ? "" : format.formatted(2, "`enqueue`,`value`:2"))
+                  + format.formatted(3, "`dequeue`,`result`:1")
+                  + format.formatted(4, "`dequeue`," + shuffledCopy(random, nothing).getFirst());
+          return new Case(history.replace('`', '"'), isValid, true);
+        });
+  }
+
   /** Client 1 writes, times out, and reads its write or not. Another client sees the write. */
   @Test
   void aSessionContinuesAfterATimeout() throws IOException {

@@ -16,6 +16,22 @@ class ReportCommandTest {
 
   @TempDir Path scratch;
 
+  @Test
+  void historiesWhoseNamesDifferOnlyInExtensionGetSeparateReports() throws IOException {
+    String history =
+        """
+        {"client":0,"op":"write","value":1,"call":1,"return":2}
+        {"client":0,"op":"read","value":%s,"call":3,"return":4}
+        """;
+    Path invalid = Files.writeString(scratch.resolve("h.jsonl"), history.formatted("null"));
+    Path valid = Files.writeString(scratch.resolve("h.ndjson"), history.formatted(1));
+
+    run("report", invalid.toString(), valid.toString());
+
+    assertThat(scratch.resolve("h.html")).content().contains("<title>INVALID");
+    assertThat(scratch.resolve("h.ndjson.html")).content().contains("<title>VALID");
+  }
+
   @Tag("nightly")
   @Test
   void writesThePageOfAStoredRunAgainAndKeepsItsVerdict() throws IOException {
