@@ -37,6 +37,7 @@ final class OperationReader {
   private static final Pattern ABSENCE =
       Pattern.compile(
           "(?i)not.?found|no.?such.?key|not.?exist|KeyError|cache.?miss|ENOENT|no.?(rows|value)|: nil\\b|\\b404\\b");
+  private static final Pattern EMPTY = Pattern.compile("(?i)empty");
   private static final Pattern MISMATCH =
       Pattern.compile("(?i)mismatch|compar|precondition|condition.*fail|\\bcas\\b");
 
@@ -59,6 +60,7 @@ final class OperationReader {
   private final FieldUsage usage;
   private final Ambiguities ambiguities;
   private final Statuses statuses = new Statuses();
+  private final Sentinels sentinels = new Sentinels();
   private final Decimals decimals = new Decimals();
   private final NumbersAsText numbersAsText = new NumbersAsText();
 
@@ -76,9 +78,6 @@ final class OperationReader {
   private boolean hasWrites;
   private boolean wrapsNull;
   private boolean writesZeros;
-
-  /** The member and the zero value that a queue or a stack has returned, if any. */
-  private String removedZero = "";
 
   /** A member of a result that stayed an object, because none of its members was recognized. */
   private String wrappingName = "";
@@ -117,6 +116,7 @@ final class OperationReader {
     }
     if (isInvocation && function.role == Role.WRITE) {
       numbersAsText.addWritten(value);
+      sentinels.addArgument(value);
       writesObjects |=
           value instanceof Json.Obj
               || (IndependentKeys.isPair(value)
@@ -213,6 +213,7 @@ final class OperationReader {
         completion = StatedResults.mark(completion);
       }
       decimals.addResult(completion.value());
+      sentinels.addResult(function, completion.value(), fields);
       if (function.role == Role.READ) {
         numbersAsText.addRead(completion.value());
       }
@@ -287,6 +288,7 @@ final class OperationReader {
                     word != ReportedOutcome.FAILED || usage.mapping.declares(reported))
                 .or(
                     ABSENCE.matcher(text).find()
+                            || (function.removesElement() && EMPTY.matcher(text).find())
                         ? ReportedOutcome.ABSENT
                         : function.role == Role.CONDITIONAL && MISMATCH.matcher(text).find()
                             ? ReportedOutcome.MISMATCH
@@ -386,14 +388,6 @@ final class OperationReader {
     if (function.role == Role.READ && !flag.equals(FALSE) && isZero(completion.value())) {
       storedZeros.add(completion.value());
       usage.emptyValue = completion.value();
-      if (List.of("pop", "dequeue").contains(function.canonical)
-          && !(completion.value() instanceof Json.Null)
-          && (fields.has(RESULT) || fields.has(EventMember.CALL))) {
-        removedZero =
-            usage.nameOf(fields.has(RESULT) ? RESULT : VALUE)
-                + ":"
-                + IndependentKeys.name(completion.value());
-      }
       function.sawEmptyWithTrue |= flag.equals(TRUE) && !writesZeros;
     }
     if (flag.equals(FALSE)
@@ -567,14 +561,7 @@ final class OperationReader {
           new Doubt(
               "objects were written, but \"" + result + "\" was read as a plain value", false));
     }
-    if (!removedZero.isEmpty() && !writesZeros) {
-      ambiguities.add(
-          new Doubt(
-              "a zero value was removed but never added; if that means none, use --member "
-                  + removedZero
-                  + "=null",
-              false));
-    }
+    sentinels.doubt(usage).ifPresent(ambiguities::add);
     expectedZeros.removeAll(storedZeros);
     for (Json zero : expectedZeros) {
       ambiguities.add(

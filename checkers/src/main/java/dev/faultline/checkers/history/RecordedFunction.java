@@ -70,6 +70,10 @@ final class RecordedFunction {
     failsWithFalseFlag = !isInferred || (firstPass != null && firstPass.sawEmptyWithTrue);
   }
 
+  boolean removesElement() {
+    return canonical.equals("dequeue") || canonical.equals("pop");
+  }
+
   private boolean isAlwaysFalse() {
     return sawFalse && !sawTrue && role != Role.CONDITIONAL && role != Role.MEMBERSHIP;
   }

@@ -28,7 +28,9 @@ final class Statuses {
   /** Adds an operation that is taken to have succeeded. */
   void addSuccess(RecordedFunction function, EventFields fields) {
     hasNoError |= fields.get(EventMember.ERROR) instanceof Json.Null;
-    if (fields.get(EventMember.RESULT).equals(Json.of(true))) {
+    Json result = fields.get(EventMember.RESULT);
+    if (result.equals(Json.of(true))
+        || (function.canonical.equals("acquire") && !StructuredValues.isZero(result))) {
       addAcknowledgement(function, fields);
     }
     Json status = fields.get(OUTCOME);
@@ -45,7 +47,7 @@ final class Statuses {
         && !showsResponse(function, fields)
         && !OperationRecords.isPending(fields)) {
       functionsWithoutStatus.add(function.name);
-      if (fields.get(EventMember.RESULT) instanceof Json.Null) {
+      if (result instanceof Json.Null) {
         functionsWithoutResult.add(function.name);
       }
       hasEmptyError |= fields.get(EventMember.ERROR).equals(Json.of(""));

@@ -26,8 +26,10 @@ import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -76,6 +78,8 @@ final class ReportCommand extends FaultlineCommand {
 
   @ArgGroup(exclusive = false, heading = "Transactions")
   @Nullable TransactionCheckOptions transactions;
+
+  private final Set<Path> reports = new HashSet<>();
 
   @Override
   public Integer call() throws IOException {
@@ -161,6 +165,11 @@ final class ReportCommand extends FaultlineCommand {
               HistoryCheck.etcdLinearizabilityCheck(Budget.standard()));
       String name = String.valueOf(source.name().getFileName());
       Path page = reportPath(source.name(), name);
+      // The names of several inputs may differ only in their extensions.
+      for (String longer = name; !reports.add(page.toAbsolutePath().normalize()); ) {
+        longer += ".html";
+        page = page.resolveSibling(longer);
+      }
       RunPage.writeHistory(
           page,
           name,
