@@ -658,6 +658,26 @@ class GeneratedValuesTest {
     }
   }
 
+  /** The writer counts from its machine's boot, and the later reader from its own start. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{`op`:`%s`,`value`:1,`call`:%d.1,`return`:%<d.2}",
+        "{`op`:`%s`,`value`:1,`call_ms`:%d100,`return_ms`:%<d200}"
+      })
+  void filesWithDifferentClocksGiveNoViolation(String format) throws IOException {
+    for (int uptimeSeconds = 10_000; uptimeSeconds < Integer.MAX_VALUE / 4; uptimeSeconds *= 4) {
+      Path files = Files.createDirectory(directory.resolve("uptime" + uptimeSeconds));
+      String line = format.replace('`', '"');
+      Files.writeString(files.resolve("client1.ndjson"), line.formatted("write", uptimeSeconds));
+      Files.writeString(files.resolve("client2.ndjson"), line.formatted("read", 1));
+
+      var result = run("check", "--model", "register", files.toString());
+
+      assertThat(result.status()).as("%s", result.out()).isEqualTo(2);
+    }
+  }
+
   /** Only Jepsen's formats imply that a value which nobody wrote cannot have been preloaded. */
   @ParameterizedTest
   @ValueSource(strings = {"ndjson", "edn"})
