@@ -176,7 +176,7 @@ public final class ClientHistories extends GeneratedTextStream {
     LongSummaryStatistics starts =
         clients.stream()
             .filter(client -> !client.isExhausted())
-            .mapToLong(ClientCursor::nextEventTime)
+            .mapToLong(client -> client.nextEventTime() - client.offsetNanos)
             .summaryStatistics();
     if (starts.getMax() / TimeScale.MIN_UNIT_RATIO
         > Math.max(starts.getMin(), TimeScale.MIN_UNIX_SECONDS)) {

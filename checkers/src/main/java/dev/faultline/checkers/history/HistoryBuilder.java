@@ -226,9 +226,7 @@ public final class HistoryBuilder {
       Map<Integer, String> processNames,
       @Nullable Doubt doubt) {
     TimeScale scale =
-        size == 0
-            ? TimeScale.NANOS
-            : TimeScale.infer(chunks.getFirst().times[0], lastTimeNanos(), size);
+        size == 0 ? TimeScale.NANOS : TimeScale.infer(earliestTime(), lastTimeNanos(), size);
     boolean timed = !allowsUnorderedTimes && lastTimeNanos() > 0;
     return new Columns(
         null,
@@ -238,6 +236,16 @@ public final class HistoryBuilder {
         otherOrder,
         processNames,
         doubt == null ? missingArgumentAmbiguity() : doubt);
+  }
+
+  private long earliestTime() {
+    long earliest = chunks.getFirst().times[0];
+    for (int i = 1; allowsUnorderedTimes && i < size; i++) {
+      earliest =
+          Math.min(
+              earliest, chunks.get(i >> EventChunk.EVENT_BITS).times[i & EventChunk.EVENT_MASK]);
+    }
+    return earliest;
   }
 
   /**
@@ -275,7 +283,9 @@ public final class HistoryBuilder {
       Columns columns = (Columns) history;
       columns.scale =
           columns.scale.withUnit(
-              nanosPerUnit, recordedTime(history, 0), recordedTime(history, history.size() - 1));
+              nanosPerUnit,
+              columns.builder().earliestTime(),
+              recordedTime(history, history.size() - 1));
       columns.builder().hasStatedTimeUnit = true;
     }
     history.otherOrder().ifPresent(other -> setTimeUnit(other.history(), nanosPerUnit));

@@ -678,6 +678,27 @@ class GeneratedValuesTest {
     }
   }
 
+  /** The read is in the last lines, but by its times it precedes the write that it has seen. */
+  @ParameterizedTest
+  @ValueSource(strings = {"ndjson", "edn"})
+  void anExportKeepsTimesThatGoBackwards(String extension) throws IOException {
+    for (long seconds = 18; seconds < 2_000_000_000; seconds *= 10) {
+      String history =
+          """
+          {"process":0,"type":"invoke","f":"write","value":1,"time":%1$d.5}
+          {"process":0,"type":"ok","f":"write","value":1,"time":%1$d.6}
+          {"process":1,"type":"invoke","f":"read","time":%1$d.1}
+          {"process":1,"type":"ok","f":"read","value":1,"time":%1$d.2}
+          """
+              .formatted(seconds);
+      Path file = Files.writeString(directory.resolve("h" + seconds), history);
+      String export = file + "." + extension;
+
+      assertThat(run("check", "--export", export, file.toString()).status()).isEqualTo(2);
+      assertThat(run("check", export).status()).as("from %d s", seconds).isEqualTo(2);
+    }
+  }
+
   /** Only Jepsen's formats imply that a value which nobody wrote cannot have been preloaded. */
   @ParameterizedTest
   @ValueSource(strings = {"ndjson", "edn"})
