@@ -141,6 +141,32 @@ class GeneratedCoarseTimesTest {
     }
   }
 
+  /**
+   * Threads share a client. One reads a list just before another's append returns, within the same
+   * tick, or a tick later. A third has a call that overlaps the append.
+   */
+  @Test
+  void theThreadsOfAClientAreNotOneSession() throws IOException {
+    String format = "{`client`:1,`op`:`txn`,`value`:[[%s]],`call`:%d,`return`:%d}\n";
+    List<String> wrong = new ArrayList<>();
+    for (int seed = 0; seed < SEEDS; seed++) {
+      RandomGenerator random = new SplittableRandom(seed);
+      int delay = random.nextInt(2);
+      String history =
+          format.formatted("`append`,`x`,1", 1000, 1005)
+              + format.formatted("`r`,`x`,[]", 1005 + delay, 1007)
+              + format.formatted("`r`,`x`,[1]", random.nextInt(996, 1005), 1100);
+      Path file = Files.writeString(directory.resolve("threads"), history.replace('`', '"'));
+
+      var result = run("check", file.toString());
+
+      if ((result.status() == INVALID) != (delay == 1)) {
+        wrong.add("seed %d: %s".formatted(seed, result.out()));
+      }
+    }
+    assertThat(wrong.stream().limit(1)).as("%d of %d are wrong", wrong.size(), SEEDS).isEmpty();
+  }
+
   /** A consumer polls each message in turn, or skips one. The lines are in the true order. */
   @Test
   void equalTimesDoNotSplitAConsumer() throws IOException {
