@@ -35,6 +35,9 @@ final class OperationTimeline {
     /** The invocations that never return, and whose process has not been used again. */
     final Deque<Event> unanswered = new ArrayDeque<>();
 
+    /** Whether some of its operations overlap, so that it has several threads. */
+    boolean hasOverlaps;
+
     Client(Json name) {
       this.isNumber = name instanceof Json.Int;
       this.isNamed = !(name instanceof Json.Null);
@@ -148,8 +151,11 @@ final class OperationTimeline {
               operations::get,
               Comparator.comparingLong(Operation::callTime).thenComparingLong(Operation::endTime)));
       NavigableMap<Long, Integer> lastByReturnTime = new TreeMap<>();
+      long latestEnd = Long.MIN_VALUE;
       for (int index : indexes) {
         Operation operation = operations.get(index);
+        operation.client().hasOverlaps |= operation.callTime() < latestEnd;
+        latestEnd = Math.max(latestEnd, operation.endTime());
         lastByReturnTime.headMap(operation.callTime()).clear();
         Integer last = lastByReturnTime.get(operation.callTime());
         if (last != null) {
@@ -221,7 +227,11 @@ final class OperationTimeline {
         for (int index : successors.getOrDefault(before.operationIndex(), List.of())) {
           Operation next = operations.get(index);
           first = first == null ? next.client() : first;
-          isUncertain |= !next.client().equals(first) || !first.isNamed || !next.isTransaction();
+          isUncertain |=
+              !next.client().equals(first)
+                  || !first.isNamed
+                  || first.hasOverlaps
+                  || !next.isTransaction();
           invoke(index);
         }
       }
