@@ -480,17 +480,17 @@ class GeneratedValuesTest {
       boolean isText = random.nextBoolean();
       String empty = isText ? "\"\"" : "0";
       String other = isText ? "\"a\"" : "1";
-      boolean isWritten = random.nextBoolean();
+      int writes = random.nextInt(3);
       boolean hasUnwrittenKey = random.nextBoolean();
       String history =
           layout.operation("read", "1", empty, 1)
-              + layout.operation("write", "1", other, 2)
-              + layout.operation("write", "1", isWritten ? empty : other, 3)
+              + layout.operation("write", "1", writes > 1 ? empty : other, 2)
+              + layout.operation("write", "1", writes > 0 ? empty : other, 3)
               + (hasUnwrittenKey ? layout.operation("read", "2", empty, 4) : "");
       if (random.nextBoolean()) {
         history = history.replace("read", "get").replace("write", "put");
       }
-      boolean isValid = !isWritten || hasUnwrittenKey;
+      boolean isValid = writes == 0 || hasUnwrittenKey;
       return new Case(history, isValid, !isValid);
     });
   }
