@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An indeterminate acquisition is assumed to have received the lowest possible token, which
  * constrains later acquisitions least.
  */
-record FencedLock() implements Lock<FencedLock.State> {
+record FencedLock(boolean refusesSpuriously) implements Lock<FencedLock.State> {
 
   /**
    * Whether the lock is held, and the last token issued. If {@code exact} is false, the token is
@@ -32,6 +32,18 @@ record FencedLock() implements Lock<FencedLock.State> {
   @Override
   public String name() {
     return "fenced-lock";
+  }
+
+  @Override
+  public FencedLock withSpuriousRefusals() {
+    return new FencedLock(true);
+  }
+
+  @Override
+  public boolean explainsRefusal(State state, Call call) {
+    boolean mayHaveOtherToken =
+        call.f().equals(RELEASE) && call.argument() instanceof Json.Int && !state.exact();
+    return mayHaveOtherToken || step(state, call) == null;
   }
 
   @Override

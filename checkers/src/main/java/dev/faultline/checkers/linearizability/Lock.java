@@ -12,10 +12,24 @@ interface Lock<S> extends BuiltInModel<S>, ObjectAlgorithm {
   String ACQUIRE = "acquire";
   String RELEASE = "release";
 
-  /**
-   * Returns whether the result is negative, as for a failed try-lock. Such a result does not reveal
-   * whether the lock was held or the attempt timed out.
-   */
+  /** The parameter of a model whose lock may refuse any call. */
+  String SPURIOUS = "spurious";
+
+  /** Returns whether refusals are ignored. Otherwise {@link StrictLock} checks them. */
+  boolean refusesSpuriously();
+
+  /** Returns this model with {@link #refusesSpuriously} set. */
+  Lock<S> withSpuriousRefusals();
+
+  /** Returns the name that selects {@link #withSpuriousRefusals}. */
+  default String nameWithSpuriousRefusals() {
+    return name() + "=" + SPURIOUS;
+  }
+
+  /** Returns whether {@code state} can be the reason why {@code call} was refused. */
+  boolean explainsRefusal(S state, Call call);
+
+  /** Returns whether the result is negative, as for a failed try-lock. */
   @Override
   default boolean isRefused(Call call) {
     return Refusals.isRefusal(call.result());

@@ -50,7 +50,9 @@ public final class Models {
           parameterlessEntry(
               new MapEntry(List.of("write", "delete", "append")),
               "a register whose write, delete and append return the previous value"),
-          parameterlessEntry(Semaphore.mutex(), "acquire, release; any client may release"),
+          parameterlessEntry(
+              Semaphore.mutex(),
+              "acquire, release; any client may release; mutex=spurious may refuse any call"),
           parameterlessEntry(Semaphore.ownedMutex(), "a mutex that only its holder may release"),
           parameterlessEntry(
               Semaphore.reentrant(), "an owned mutex that its holder may acquire again"),
@@ -62,7 +64,9 @@ public final class Models {
               "owned-semaphore",
               "a semaphore whose permits only their holders may release",
               permits -> permits(permits).map(Semaphore::owned)),
-          parameterlessEntry(new FencedLock(), "acquire -> token, release; tokens must increase"),
+          parameterlessEntry(
+              new FencedLock(/* refusesSpuriously= */ false),
+              "acquire -> token, release; tokens must increase"),
           parameterlessEntry(new Counter(), "add n, add-and-get n, read"),
           parameterlessEntry(
               new Counter(Counter.Answer.SUM_AFTER),
@@ -132,12 +136,22 @@ public final class Models {
    * ({@code cas-register=0}), which defaults to null; {@code cas-register=found} infers each key's
    * initial value from the first value read. For a bank it is the total balance ({@code bank=100}),
    * which defaults to the total of the first read. For a semaphore it is the number of permits
-   * ({@code semaphore=3}), which defaults to unlimited.
+   * ({@code semaphore=3}), which defaults to unlimited. A lock or semaphore that may refuse any
+   * call takes {@code spurious} as its last parameter ({@code mutex=spurious}, {@code
+   * semaphore=3,spurious}).
    */
   public static Optional<Model<?>> named(String name) {
     int equals = name.indexOf('=');
     if (equals < 0 || names().contains(name)) {
       return createModel(name, Json.NULL);
+    }
+    int lastSeparator = Math.max(equals, name.indexOf(','));
+    if (name.substring(lastSeparator + 1).equals(Lock.SPURIOUS)) {
+      return named(name.substring(0, lastSeparator))
+          .flatMap(model ->
+              model instanceof Lock<?> lock
+                  ? Optional.of(lock.withSpuriousRefusals())
+                  : Optional.empty());
     }
     if (name.startsWith("map=")) {
       List<String> returning = List.of(name.substring(equals + 1).split(",", -1));

@@ -194,6 +194,12 @@ final class ParallelKeyCheck {
       report.markOperationCompleted();
     }
     SearchResult result = Linearization.decide(operations, limits);
+    if (result instanceof SearchResult.Linearizable
+        && model instanceof Lock<?> lock
+        && !lock.refusesSpuriously()) {
+      SearchResult withRefusals = checkRefusals(lock, invocations, operations.size(), limits);
+      result = withRefusals instanceof SearchResult.BudgetExceeded ? withRefusals : result;
+    }
     KeyEvidence evidence = new KeyEvidence(recorded);
     KeyResult key = new KeyResult(name, operations.size(), result);
     switch (result) {
@@ -226,6 +232,27 @@ final class ParallelKeyCheck {
         report.addResult(key); // Record it last: explaining may run out of memory.
       }
     }
+  }
+
+  /**
+   * Searches for an order that also explains the refusals of a lock, and reports the key as
+   * undecided if there is none.
+   *
+   * @param otherOperations the number of operations that were not refused, which are linearizable
+   */
+  private SearchResult checkRefusals(
+      Lock<?> lock, int[] invocations, int otherOperations, Limits limits) {
+    StrictLock<?> strict = new StrictLock<>(lock);
+    KeyHistory key = new KeyHistory(history, strict, invocations, unusedValues.indeterminate);
+    Operations operations = key.encode(limits);
+    SearchResult result =
+        operations.size() == otherOperations
+            ? new SearchResult.Linearizable(0, 0)
+            : Linearization.decide(operations, limits);
+    if (result instanceof SearchResult.NotLinearizable unexplained) {
+      report.addUnknown(strict.describeRefusal(key, unexplained.completion()));
+    }
+    return result;
   }
 
   /**

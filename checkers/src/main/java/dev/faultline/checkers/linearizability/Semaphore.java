@@ -26,10 +26,21 @@ import org.jspecify.annotations.Nullable;
  * @param maxPerOwner the maximum number of permits that one owner may hold
  * @param permits the total number of permits
  */
-record Semaphore(String name, boolean dependsOnProcess, int maxOwners, int maxPerOwner, int permits)
+record Semaphore(
+    String name,
+    boolean dependsOnProcess,
+    int maxOwners,
+    int maxPerOwner,
+    int permits,
+    boolean refusesSpuriously)
     implements Lock<Map<Json, Integer>> {
 
   public static final int UNLIMITED = Integer.MAX_VALUE;
+
+  private Semaphore(
+      String name, boolean dependsOnProcess, int maxOwners, int maxPerOwner, int permits) {
+    this(name, dependsOnProcess, maxOwners, maxPerOwner, permits, false);
+  }
 
   public static Semaphore mutex() {
     return new Semaphore("mutex", false, 1, 1, 1);
@@ -51,6 +62,25 @@ record Semaphore(String name, boolean dependsOnProcess, int maxOwners, int maxPe
   /** Returns a semaphore whose permits only their holders may release. */
   public static Semaphore owned(int permits) {
     return new Semaphore("owned-semaphore", true, UNLIMITED, UNLIMITED, permits);
+  }
+
+  @Override
+  public Semaphore withSpuriousRefusals() {
+    return new Semaphore(name, dependsOnProcess, maxOwners, maxPerOwner, permits, true);
+  }
+
+  @Override
+  public String nameWithSpuriousRefusals() {
+    return name.endsWith("semaphore") && permits != UNLIMITED
+        ? name + "=" + permits + "," + SPURIOUS
+        : Lock.super.nameWithSpuriousRefusals();
+  }
+
+  /** If the number of permits is not known, any that are held may be all of them. */
+  @Override
+  public boolean explainsRefusal(Map<Json, Integer> holders, Call call) {
+    return step(holders, call) == null
+        || (call.f().equals(ACQUIRE) && permits == UNLIMITED && !holders.isEmpty());
   }
 
   /**

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * Infers the initial value of registers, which histories do not record.
  *
  * <p>The initial value is usually null or an empty value, such as 0, an empty string or false. A
- * read that returns one before any write determines it, unless exactly one later write has that
- * value, so that the read may have seen the future. If there is no such read and null was never
- * read, an empty value read later is also a candidate. So is a non-empty value that all reads
- * before the first write returned. If such reads returned different values for different registers,
- * the database may have contained data already.
+ * read that returns one before any write determines it, unless a later write has that value, so
+ * that the read may have seen the future. If there is no such read and null was never read, an
+ * empty value read later is also a candidate. So is a non-empty value that all reads before the
+ * first write returned. If such reads returned different values for different registers, the
+ * database may have contained data already.
  */
 final class InitialValue {
 
@@ -35,10 +35,10 @@ final class InitialValue {
   private @Nullable Json possibleEmptyValue;
 
   /**
-   * How often {@link #confirmedEmptyValue} was written to each register that returned it before its
+   * Whether {@link #confirmedEmptyValue} was written to each register that returned it before its
    * first write. Empty if that value is null.
    */
-  private final Map<Object, Integer> writesOfEmptyValue = new HashMap<>();
+  private final Map<Object, Boolean> isEmptyValueWritten = new HashMap<>();
 
   private boolean hasConflictingReads;
   private boolean nullWasRead;
@@ -46,7 +46,7 @@ final class InitialValue {
 
   void recordWrite(Object register, Json value) {
     if (value.equals(confirmedEmptyValue)) {
-      writesOfEmptyValue.computeIfPresent(register, (unused, count) -> count + 1);
+      isEmptyValueWritten.replace(register, true);
     }
     if (!(confirmedEmptyValue instanceof Json.Null)
         && !register.equals(lastWrittenRegister)
@@ -80,16 +80,15 @@ final class InitialValue {
   private void recordEmptyRead(Object register, Json value) {
     if (!(value instanceof Json.Null)
         && value.equals(confirmedEmptyValue)
-        && writesOfEmptyValue.size() < MAX_REGISTERS
+        && isEmptyValueWritten.size() < MAX_REGISTERS
         && !writtenRegisters.contains(register)) {
-      writesOfEmptyValue.putIfAbsent(register, 0);
+      isEmptyValueWritten.putIfAbsent(register, false);
     }
   }
 
-  /** Returns whether each read of the initial value may have seen the only write of that value. */
+  /** Returns whether each read of the initial value may have seen a later write of that value. */
   boolean mayBeFutureRead() {
-    return !writesOfEmptyValue.isEmpty()
-        && writesOfEmptyValue.values().stream().allMatch(count -> count == 1);
+    return !isEmptyValueWritten.isEmpty() && !isEmptyValueWritten.containsValue(false);
   }
 
   /** Returns the possible initial values, most likely first. */

@@ -104,11 +104,11 @@ class FencedLockTest {
   }
 
   private String decided() {
-    FencedLock lock = new FencedLock();
+    FencedLock lock = new FencedLock(/* refusesSpuriously= */ false);
     return OneKey.decided(lock, OneKey.operations(lock, script.history()));
   }
 
   private String conclusion() {
-    return OneKey.conclusion(new FencedLock(), script);
+    return OneKey.conclusion(new FencedLock(/* refusesSpuriously= */ false), script);
   }
 }
