@@ -377,6 +377,76 @@ class GeneratedValuesTest {
         });
   }
 
+  /** Client 1 releases its lock, or is refused. Then client 2 acquires and releases it. */
+  @Test
+  void aRefusedReleaseDoesNotFreeALock() throws IOException {
+    String format = "{`client`:%d,`op`:`%s`,`call`:%3$d1,`return`:%3$d2,%4$s}\n";
+    assertRight(
+        "owned-mutex",
+        random -> {
+          String flag =
+              shuffledCopy(random, List.of("`ok`:%s", "`success`:%s", "`result`:{`ok`:%s}")).getFirst();
+          boolean isReleased = random.nextBoolean();
+          String error = !isReleased && random.nextBoolean() ? ",`error`:`not_owner`" : "";
+          String history =
+              format.formatted(1, "try_lock", 1, flag.formatted(true))
+                  + format.formatted(1, "unlock", 2, flag.formatted(isReleased) + error)
+                  + format.formatted(2, "try_lock", 3, flag.formatted(true))
+                  + (random.nextBoolean() ? format.formatted(2, "unlock", 4, flag.formatted(true)) : "");
+          return new Case(history.replace('`', '"'), isReleased, !isReleased);
+        });
+  }
+
+  /** A refused attempt has no token. A faulty lock hands out its first token again. */
+  @Test
+  void aFlagStatesTheOutcomeOfAnAttemptWithoutAToken() throws IOException {
+    String format = "{`client`:%d,`op`:`%s`,`call`:%3$d1,`return`:%3$d2,`ok`:%4$s}\n";
+    assertRight(
+        "fenced-lock",
+        random -> {
+          int token = random.nextInt(1, 3);
+          String history =
+              format.formatted(1, "acquire", 1, "true,`result`:1")
+                  + format.formatted(2, "acquire", 2, false)
+                  + format.formatted(1, "release", 3, true)
+                  + format.formatted(2, "acquire", 4, "true,`result`:" + token);
+          return new Case(history.replace('`', '"'), token == 2, false);
+        });
+  }
+
+  /**
+   * Updates return the previous value, or null. In a faulty map, the last one returns the stored
+   * value in place of null, or the reverse.
+   */
+  @ParameterizedTest
+  @ValueSource(strings = {"0,1", "``,`a`", "true,false", "`ok`,`error`", "[],[1]", "1,2"})
+  void thePreviousValueInAMapMayLookLikeAnOutcome(String pair) throws IOException {
+    String format = "{`client`:0,`key`:`k`,`call`:%1$d1,`return`:%1$d2,`op`:%2$s,`result`:%3$s%4$s}\n";
+    List<String> values = List.of(pair.split(",", -1));
+    assertRight(
+        "map",
+        random -> {
+          String flag = random.nextBoolean() ? ",`ok`:true" : "";
+          boolean isValid = random.nextBoolean();
+          StringBuilder history = new StringBuilder();
+          String state = "null";
+          for (int i = 1; i < 7; i++) {
+            // The first two updates store both values, and the last one is a delete.
+            String next =
+                i < 3 ? values.get(i - 1) : i == 6 || random.nextBoolean() ? "null" : values.get(random.nextInt(2));
+            String wrong = state.equals("null") ? values.get(random.nextInt(2)) : "null";
+            history.append(
+                format.formatted(
+                    i,
+                    next.equals("null") ? "`delete`" : "`put`,`value`:" + next,
+                    i < 6 || isValid ? state : wrong,
+                    flag));
+            state = next;
+          }
+          return new Case(history.toString().replace('`', '"'), isValid, false);
+        });
+  }
+
   /** The last dequeue finds nothing. A faulty queue has lost its second element. */
   @Test
   void anEmptyQueueMayBeReportedInManyWays() throws IOException {
