@@ -443,7 +443,33 @@ class GeneratedValuesTest {
                     flag));
             state = next;
           }
-          return new Case(history.toString().replace('`', '"'), isValid, false);
+          return new Case(history.toString().replace('`', '"'), isValid,
+ // A true among nulls may also be an acknowledgment among calls without a response.
+ !isValid && values.contains("true"));
+        });
+  }
+
+  /** A key is deleted. A faulty map then returns a value instead of null. */
+  @Test
+  void aMapThatReturnsNullHasNoOtherValueForAnAbsentKey() throws IOException {
+    String format = "{`client`:0,`key`:`k`,`call`:%1$d1,`return`:%1$d2,`op`:%2$s,`result`:%3$s}\n";
+    List<List<String>> callsAndWrongResults =
+        List.of(
+            List.of("`get`", "0"),
+            List.of("`get`", "``"),
+            List.of("`delete`", "true"),
+            List.of("`put`,`value`:2", "2"));
+    assertRight(
+        "map",
+        random -> {
+          List<String> last = callsAndWrongResults.get(random.nextInt(callsAndWrongResults.size()));
+          boolean isValid = random.nextBoolean();
+          String history =
+              format.formatted(1, "`put`,`value`:1", null)
+                  + format.formatted(2, "`delete`", 1)
+                  + format.formatted(3, "`get`", null)
+                  + format.formatted(4, last.getFirst(), isValid ? null : last.getLast());
+          return new Case(history.replace('`', '"'), isValid, false);
         });
   }
 
