@@ -385,14 +385,17 @@ class GeneratedValuesTest {
         "owned-mutex",
         random -> {
           String flag =
-              shuffledCopy(random, List.of("`ok`:%s", "`success`:%s", "`result`:{`ok`:%s}")).getFirst();
+              shuffledCopy(random, List.of("`ok`:%s", "`success`:%s", "`result`:{`ok`:%s}"))
+                  .getFirst();
           boolean isReleased = random.nextBoolean();
           String error = !isReleased && random.nextBoolean() ? ",`error`:`not_owner`" : "";
           String history =
               format.formatted(1, "try_lock", 1, flag.formatted(true))
                   + format.formatted(1, "unlock", 2, flag.formatted(isReleased) + error)
                   + format.formatted(2, "try_lock", 3, flag.formatted(true))
-                  + (random.nextBoolean() ? format.formatted(2, "unlock", 4, flag.formatted(true)) : "");
+                  + (random.nextBoolean()
+                      ? format.formatted(2, "unlock", 4, flag.formatted(true))
+                      : "");
           return new Case(history.replace('`', '"'), isReleased, !isReleased);
         });
   }
@@ -421,7 +424,6 @@ class GeneratedValuesTest {
   @ParameterizedTest
   @ValueSource(strings = {"0,1", "``,`a`", "true,false", "`ok`,`error`", "[],[1]", "1,2"})
   void thePreviousValueInAMapMayLookLikeAnOutcome(String pair) throws IOException {
-    String format = "{`client`:0,`key`:`k`,`call`:%1$d1,`return`:%1$d2,`op`:%2$s,`result`:%3$s%4$s}\n";
     List<String> values = List.of(pair.split(",", -1));
     assertRight(
         "map",
@@ -433,19 +435,23 @@ class GeneratedValuesTest {
           for (int i = 1; i < 7; i++) {
             // The first two updates store both values, and the last one is a delete.
             String next =
-                i < 3 ? values.get(i - 1) : i == 6 || random.nextBoolean() ? "null" : values.get(random.nextInt(2));
-            String wrong = state.equals("null") ? values.get(random.nextInt(2)) : "null";
+                i < 3
+                    ? values.get(i - 1)
+                    : i == 6 || random.nextBoolean() ? "null" : values.get(random.nextInt(2));
+            String wrong = state.equals("null") ? values.getFirst() : "null";
             history.append(
-                format.formatted(
+                "{`client`:0,`key`:`k`,`call`:%1$d1,`return`:%1$d2,`op`:%2$s,`result`:%3$s%4$s}\n".formatted(
                     i,
                     next.equals("null") ? "`delete`" : "`put`,`value`:" + next,
                     i < 6 || isValid ? state : wrong,
                     flag));
             state = next;
           }
-          return new Case(history.toString().replace('`', '"'), isValid,
- // A true among nulls may also be an acknowledgment among calls without a response.
- !isValid && values.contains("true"));
+          return new Case(
+              history.toString().replace('`', '"'),
+              isValid,
+              // A true among nulls may also be an acknowledgment among calls without a response.
+              !isValid && values.contains("true"));
         });
   }
 
@@ -470,6 +476,47 @@ class GeneratedValuesTest {
                   + format.formatted(3, "`get`", null)
                   + format.formatted(4, last.getFirst(), isValid ? null : last.getLast());
           return new Case(history.replace('`', '"'), isValid, false);
+        });
+  }
+
+  /** The recorder omits a result that is a zero value, as Go's {@code omitempty} does. */
+  @ParameterizedTest
+  @ValueSource(strings = {"0,1", "``,`a`", "false,true"})
+  void anOmittedResultMayBeAStoredZero(String pair) throws IOException {
+    String format = "{`client`:0,`key`:`k`,`call`:%1$d1,`return`:%1$d2,`op`:%2$s}\n";
+    List<String> values = List.of(pair.split(",", -1));
+    assertRight(random -> {
+      boolean isValid = random.nextBoolean();
+      String history =
+          format.formatted(1, "`put`,`value`:" + values.getLast())
+              + format.formatted(2, "`get`,`result`:" + values.getLast())
+              + format.formatted(3, "`put`,`value`:" + values.getFirst())
+              + format.formatted(4, isValid ? "`get`" : "`get`,`result`:null");
+      return new Case(history.replace('`', '"'), isValid, isValid);
+    });
+  }
+
+  /** A key is written and deleted twice. In a faulty map, it exists both times. */
+  @Test
+  void aDeleteMayReportInManyWaysThatItFoundNothing() throws IOException {
+    String format = "{`client`:0,`key`:`k`,`call`:%1$d1,`return`:%1$d2,`op`:%2$s}\n";
+    List<List<String>> foundAndNotFound =
+        List.of(
+            List.of(",`result`:true", ",`result`:false"),
+            List.of(",`result`:1,`ok`:true", ",`result`:0,`ok`:true"),
+            List.of(",`found`:true", ",`found`:false"),
+            List.of(",`result`:true", ""),
+            List.of(",`result`:1", ""));
+    assertRight(
+        "map=existed",
+        random -> {
+          List<String> results = foundAndNotFound.get(random.nextInt(foundAndNotFound.size()));
+          boolean isValid = random.nextBoolean();
+          String history =
+              format.formatted(1, "`put`,`value`:5")
+                  + format.formatted(2, "`delete`" + results.getFirst())
+                  + format.formatted(3, "`delete`" + results.get(isValid ? 1 : 0));
+          return new Case(history.replace('`', '"'), isValid, isValid && results.contains(""));
         });
   }
 
