@@ -20,6 +20,7 @@ final class FieldUsage {
       Set.of(HistoryExport.STARTS_EMPTY, Ambiguities.MEMBER, Ambiguities.AFFECTS_VALID);
 
   final FieldMapping mapping;
+  final PreviousValues previousValues;
 
   /**
    * The member names of the objects that were written. A result with the same ones is a stored
@@ -55,10 +56,12 @@ final class FieldUsage {
   private final Map<String, RecordedFunction> firstPass;
 
   FieldUsage(FieldMapping mapping) {
-    this(mapping, Map.of());
+    this(mapping, Map.of(), Set.of());
   }
 
-  private FieldUsage(FieldMapping mapping, Map<String, RecordedFunction> firstPass) {
+  private FieldUsage(
+      FieldMapping mapping, Map<String, RecordedFunction> firstPass, Set<Json> previousValues) {
+    this.previousValues = new PreviousValues(previousValues);
     this.mapping = mapping;
     this.firstPass = firstPass;
   }
@@ -118,11 +121,13 @@ final class FieldUsage {
     if (!hasTwoSuccessFlags
         && !hasUnscaledTimes
         && !omitsExpectedValue
+        && previousValues.found().isEmpty()
         && (writtenShapes.isEmpty() || namesOf(EventMember.RESULT).isEmpty())
         && functions.values().stream().noneMatch(RecordedFunction::needsSecondPass)) {
       return Optional.empty();
     }
-    FieldUsage next = new FieldUsage(mapping, hasTwoSuccessFlags ? Map.of() : functions);
+    FieldUsage next =
+        new FieldUsage(mapping, hasTwoSuccessFlags ? Map.of() : functions, previousValues.found());
     next.writtenShapes.addAll(writtenShapes);
     next.hasTwoSuccessFlags = hasTwoSuccessFlags;
     next.initialValueName = initialValueName;

@@ -40,6 +40,8 @@ final class OperationReader {
   private static final Pattern EMPTY = Pattern.compile("(?i)empty");
   private static final Pattern MISMATCH =
       Pattern.compile("(?i)mismatch|compar|precondition|condition.*fail|\\bcas\\b");
+  private static final Pattern NOT_HELD =
+      Pattern.compile("(?i)not.?(the.)?(lock.)?(own|held|hold|locked)");
 
   /** An outcome, and the field and value that state it. */
   private record Statement(
@@ -117,6 +119,7 @@ final class OperationReader {
     if (isInvocation && function.role == Role.WRITE) {
       numbersAsText.addWritten(value);
       sentinels.addArgument(value);
+      usage.previousValues.addWritten(value);
       writesObjects |=
           value instanceof Json.Obj
               || (IndependentKeys.isPair(value)
@@ -167,7 +170,12 @@ final class OperationReader {
 
   /** Returns {@code event} with the outcome and the result that {@code fields} give it. */
   Event complete(Event event, Json argument, RecordedFunction function, EventFields fields) {
-    boolean resultStatesOutcome = fields.has(RESULT) && hasOutcomeAsResult(fields);
+    boolean isSeparate = fields.has(RESULT) && !usage.mapping.isVerbatim();
+    Json separate = fields.get(RESULT);
+    if (isSeparate && event.type() == EventType.OK && event.error() == null) {
+      usage.previousValues.addResult(function, argument, separate);
+    }
+    boolean resultStatesOutcome = isSeparate && hasOutcomeAsResult(function, fields);
     Statement stated = statement(event, function, fields);
     if (event.type() == EventType.INFO
         || (event.type() == EventType.FAIL && !revealsState(stated, function))) {
@@ -207,10 +215,8 @@ final class OperationReader {
                       : refused(event, argument);
         };
     if (completion.type() == EventType.OK) {
-      if (function.canonical.equals("add")
-          && argument instanceof Json.Int
-          && fields.get(RESULT).equals(argument)) {
-        completion = StatedResults.mark(completion);
+      if (isSeparate && completion.value().equals(argument)) {
+        completion = withStatedResult(completion, separate, function);
       }
       decimals.addResult(completion.value());
       sentinels.addResult(function, completion.value(), fields);
@@ -228,7 +234,9 @@ final class OperationReader {
     }
     String value = String.valueOf(IndependentKeys.name(stated.value));
     // A message often contains the key, so only the matching part is suggested.
-    Matcher part = (stated.outcome == ReportedOutcome.ABSENT ? ABSENCE : MISMATCH).matcher(value);
+    Matcher part =
+        (stated.outcome == ReportedOutcome.ABSENT ? ABSENCE : refusalPattern(function))
+            .matcher(value);
     String option =
         usage.nameOf(stated.field) + ":" + (part.find() ? "*" + part.group() + "*" : value);
     return PresumedOutcomes.mark(
@@ -240,6 +248,23 @@ final class OperationReader {
                 stated.outcome == ReportedOutcome.ABSENT
                     ? "not-found"
                     : stated.outcome == ReportedOutcome.MISMATCH ? "mismatch" : "fail"));
+  }
+
+  /** Marks a completion that repeats its argument, if its separate result may matter. */
+  private Event withStatedResult(Event completion, Json result, RecordedFunction function) {
+    if (function.ignored.contains(RESULT)) {
+      return completion;
+    }
+    boolean isArgument = result.equals(completion.value());
+    if (isArgument && result instanceof Json.Int && function.canonical.equals("add")) {
+      return StatedResult.AMOUNT.mark(completion);
+    }
+    if (isArgument && !(result instanceof Json.Null) && function.canonical.equals("write")) {
+      return StatedResult.ARGUMENT.mark(completion);
+    }
+    return result instanceof Json.Null && usage.previousValues.nullMeansAbsent(function)
+        ? StatedResult.ABSENT.mark(completion)
+        : completion;
   }
 
   private static boolean revealsState(Statement stated, RecordedFunction function) {
@@ -264,7 +289,7 @@ final class OperationReader {
       }
       stated = orWord(stated, OUTCOME, status);
     }
-    if (hasOutcomeAsResult(fields)) {
+    if (hasOutcomeAsResult(function, fields)) {
       if (function.role == Role.READ) {
         resultsAsOutcomes.add(fields.get(RESULT));
       }
@@ -290,7 +315,8 @@ final class OperationReader {
                     ABSENCE.matcher(text).find()
                             || (function.removesElement() && EMPTY.matcher(text).find())
                         ? ReportedOutcome.ABSENT
-                        : function.role == Role.CONDITIONAL && MISMATCH.matcher(text).find()
+                        : (function.role == Role.CONDITIONAL || function.isRelease())
+                                && refusalPattern(function).matcher(text).find()
                             ? ReportedOutcome.MISMATCH
                             : null,
                     ERROR,
@@ -303,16 +329,21 @@ final class OperationReader {
         : stated;
   }
 
+  private static Pattern refusalPattern(RecordedFunction function) {
+    return function.isRelease() ? NOT_HELD : MISMATCH;
+  }
+
   /** Returns whether {@code tag} only names the kind of a successful output. */
   private static boolean namesVariant(Json tag, RecordedFunction function) {
     return tag instanceof Json.Text(String text)
         && (text.equalsIgnoreCase("value") || text.equalsIgnoreCase(function.name));
   }
 
-  boolean hasOutcomeAsResult(EventFields fields) {
+  boolean hasOutcomeAsResult(RecordedFunction function, EventFields fields) {
     return !usage.mapping.isVerbatim()
         && ReportedOutcome.of(fields.get(RESULT)) != null
-        && !argumentsLikeOutcomes.contains(fields.get(RESULT));
+        && !argumentsLikeOutcomes.contains(fields.get(RESULT))
+        && !usage.previousValues.isPreviousValue(function, fields.get(RESULT));
   }
 
   private Statement orWord(Statement stated, EventMember field, Json word) {
@@ -349,6 +380,11 @@ final class OperationReader {
     function.sawFalse |= flag.equals(FALSE);
     function.sawNoFlag |= flag instanceof Json.Null;
     flag = flag instanceof Json.Null && function.omitsFalseFlag ? FALSE : flag;
+    if (usage.previousValues.isPreviousValue(function, fields.get(RESULT))
+        && !flag.equals(FALSE)
+        && !found.equals(FALSE)) {
+      return event.withValue(fields.get(RESULT));
+    }
     Json result = result(event.value(), argument, function, fields);
     if (found.equals(TRUE)
         && (function.role == Role.READ
@@ -404,6 +440,14 @@ final class OperationReader {
 
   private Event withFalseFlag(Event event, Json argument, RecordedFunction function) {
     String name = usage.nameOf(SUCCESS);
+    if (function.isRelease()) {
+      return usage.mapping.meanings().containsValue(SUCCESS)
+          ? event.withValue(FALSE)
+          : PresumedOutcomes.mark(
+              event.withValue(FALSE),
+              "a false \"%1$s\" is presumed to be a refused %2$s; use --member %1$s=success, =outcome if it can be a timeout, or %2$s.success=nothing if it does not apply"
+                  .formatted(name, function.name));
+    }
     if (function.hasUnusedFlag) {
       return PresumedOutcomes.mark(
           event,

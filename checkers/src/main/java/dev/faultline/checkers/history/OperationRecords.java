@@ -275,7 +275,8 @@ final class OperationRecords {
     RecordedFunction function = functionOf(members);
     Json value = reader.value(function, members, true);
     boolean isVerbatim = usage.mapping.isVerbatim();
-    boolean isResult = !members.has(EventMember.RESULT) || reader.hasOutcomeAsResult(members);
+    boolean isResult =
+        !members.has(EventMember.RESULT) || reader.hasOutcomeAsResult(function, members);
     boolean isPlaceholder =
         members.has(EventMember.KEY) ? StructuredValues.isZero(value) : value.equals(Json.of(""));
     Json argument =

@@ -74,8 +74,16 @@ final class RecordedFunction {
     return canonical.equals("dequeue") || canonical.equals("pop");
   }
 
+  boolean isRelease() {
+    return canonical.equals("release");
+  }
+
   private boolean isAlwaysFalse() {
-    return sawFalse && !sawTrue && role != Role.CONDITIONAL && role != Role.MEMBERSHIP;
+    return sawFalse
+        && !sawTrue
+        && role != Role.CONDITIONAL
+        && role != Role.MEMBERSHIP
+        && !isRelease();
   }
 
   private boolean isTrueOrAbsent() {

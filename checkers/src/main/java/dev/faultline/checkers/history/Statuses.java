@@ -65,6 +65,8 @@ final class Statuses {
   private static boolean showsResponse(RecordedFunction function, EventFields fields) {
     return fields.get(EventMember.TYPE).equals(Json.of("ok"))
         || fields.get(EventMember.SUCCESS).equals(Json.of(true))
+        || (function.role == RecordedFunction.Role.CONDITIONAL
+            && fields.get(EventMember.SUCCESS) instanceof Json.Bool)
         || !StructuredValues.isZero(fields.get(EventMember.RESULT))
         || (function.role == RecordedFunction.Role.READ
             && !StructuredValues.isZero(fields.get(EventMember.VALUE)));

@@ -1,5 +1,7 @@
 package dev.faultline.checkers.linearizability;
 
+import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.history.StatedResult;
 import dev.faultline.checkers.history.StructuredValues;
 import dev.faultline.checkers.history.Synonyms;
 import dev.faultline.checkers.json.Json;
@@ -8,16 +10,36 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A model of one key of a map, whose updates return the previous value. An absent key may be
- * reported as any zero value.
+ * A model of one key of a map, whose updates return the previous value.
  *
  * @param returning the functions that return it. With {@link #EXISTED}, a delete returns whether
  *     there was one.
+ * @param absence the results that may stand for an absent key
  */
-record MapEntry(List<String> returning) implements BuiltInModel<Json> {
+record MapEntry(List<String> returning, AbsentResults absence) implements BuiltInModel<Json> {
   static final String EXISTED = "existed";
   static final List<String> PARAMETERS = List.of("write", "delete", "append", "cas", EXISTED);
   private static final Register REGISTER = new Register("map", true, Json.NULL);
+
+  MapEntry(List<String> returning) {
+    this(returning, AbsentResults.ANY);
+  }
+
+  /** Returns this model specialized to the key whose operations start at {@code invocations}. */
+  MapEntry in(History history, int[] invocations) {
+    return new MapEntry(
+        returning, AbsentResults.of(new KeyHistory(history, this, invocations), returning));
+  }
+
+  @Override
+  public Json observed(Json value, Json.@Nullable Obj meta) {
+    return StatedResult.ABSENT.isIn(meta) ? Json.NULL : value;
+  }
+
+  @Override
+  public boolean observesMeta() {
+    return true;
+  }
 
   @Override
   public String name() {
@@ -63,12 +85,9 @@ record MapEntry(List<String> returning) implements BuiltInModel<Json> {
       return (state instanceof Json.Null)
           == (result.equals(Json.of(false)) || result.equals(Json.of(0)));
     }
-    // Importers give an update that returned null its argument, or its success flag, as the result.
     return !returnsValue(call)
-        || shows(result, state)
-        || (state instanceof Json.Null
-            && !isReadOnly(call)
-            && (result.equals(call.argument()) || result instanceof Json.Bool));
+        || result.equals(state)
+        || (state instanceof Json.Null && absence.includes(call));
   }
 
   private boolean returnsValue(Call call) {

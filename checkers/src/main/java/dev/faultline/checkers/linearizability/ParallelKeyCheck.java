@@ -179,9 +179,11 @@ final class ParallelKeyCheck {
   private void decideAndReportKey(int[] invocations, Limits limits, Consumer<KeyResult> onTimeout) {
     String name = history.key(invocations[0]);
     Model<?> model =
-        checker.model instanceof Register register
-            ? register.in(history, invocations)
-            : checker.model;
+        switch (checker.model) {
+          case Register register -> register.in(history, invocations);
+          case MapEntry map -> map.in(history, invocations);
+          default -> checker.model;
+        };
     KeyHistory recorded = new KeyHistory(history, model, invocations, unusedValues.indeterminate);
     Operations operations;
     try {

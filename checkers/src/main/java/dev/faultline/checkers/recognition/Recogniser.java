@@ -21,7 +21,7 @@ import dev.faultline.checkers.history.EtcdRecord;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
-import dev.faultline.checkers.history.StatedResults;
+import dev.faultline.checkers.history.StatedResult;
 import dev.faultline.checkers.history.StructuredValues;
 import dev.faultline.checkers.history.Synonyms;
 import dev.faultline.checkers.json.Json;
@@ -246,7 +246,7 @@ public final class Recogniser {
 
   /** Records the metadata of a client event. */
   public void observeMeta(Json.@Nullable Obj meta) {
-    if (StatedResults.isMarked(meta)) {
+    if (StatedResult.AMOUNT.isIn(meta)) {
       addResults.recordStatedResult();
     }
   }
