@@ -63,6 +63,7 @@ final class OperationReader {
   private final Ambiguities ambiguities;
   private final Statuses statuses = new Statuses();
   private final Sentinels sentinels = new Sentinels();
+  private final OmittedZeros omittedZeros = new OmittedZeros();
   private final Decimals decimals = new Decimals();
   private final NumbersAsText numbersAsText = new NumbersAsText();
 
@@ -119,6 +120,7 @@ final class OperationReader {
     if (isInvocation && function.role == Role.WRITE) {
       numbersAsText.addWritten(value);
       sentinels.addArgument(value);
+      omittedZeros.addWritten(value);
       usage.previousValues.addWritten(value);
       writesObjects |=
           value instanceof Json.Obj
@@ -217,6 +219,12 @@ final class OperationReader {
     if (completion.type() == EventType.OK) {
       if (isSeparate && completion.value().equals(argument)) {
         completion = withStatedResult(completion, separate, function);
+      }
+      if (stated.outcome == ReportedOutcome.OK
+          && !resultStatesOutcome
+          && !fields.get(FOUND).equals(FALSE)
+          && !usage.mapping.isVerbatim()) {
+        omittedZeros.addResult(function, argument, completion.value(), fields);
       }
       decimals.addResult(completion.value());
       sentinels.addResult(function, completion.value(), fields);
@@ -398,7 +406,10 @@ final class OperationReader {
     }
     if (reportsMembership
         && !(flag.equals(FALSE) && usage.mapping.meanings().containsValue(SUCCESS))) {
-      if (hasResult || result instanceof Json.Bool || flag instanceof Json.Null) {
+      function.sawCountOfOne |= result.equals(Json.of(1));
+      function.sawZeroWithFlag |= result.equals(Json.of(0)) && flag.equals(TRUE);
+      boolean isCount = function.returnsCount && result.equals(Json.of(0)) && flag.equals(TRUE);
+      if (hasResult || isCount || result instanceof Json.Bool || flag instanceof Json.Null) {
         return event.withValue(result);
       }
       if (found instanceof Json.Bool || function.canonical.equals("delete")) {
@@ -605,6 +616,7 @@ final class OperationReader {
           new Doubt(
               "objects were written, but \"" + result + "\" was read as a plain value", false));
     }
+    omittedZeros.doubt().ifPresent(ambiguities::add);
     sentinels.doubt(usage).ifPresent(ambiguities::add);
     expectedZeros.removeAll(storedZeros);
     for (Json zero : expectedZeros) {

@@ -62,7 +62,7 @@ final class PreviousValues {
         && isUpdate(function);
   }
 
-  private static boolean isUpdate(RecordedFunction function) {
+  static boolean isUpdate(RecordedFunction function) {
     return UPDATES.contains(function.canonical) && !function.ignored.contains(EventMember.RESULT);
   }
 

@@ -38,6 +38,11 @@ final class RecordedFunction {
   /** Whether a false flag cannot mean that a read found nothing. */
   final boolean failsWithFalseFlag;
 
+  /** Whether it returns both 0 and 1, so that a 0 beside a true flag is not an unset field. */
+  final boolean returnsCount;
+
+  boolean sawCountOfOne;
+  boolean sawZeroWithFlag;
   boolean sawEmptyWithTrue;
   boolean sawTrue;
   boolean sawFalse;
@@ -67,6 +72,7 @@ final class RecordedFunction {
     omitsFalseFlag =
         (firstPass != null && firstPass.isTrueOrAbsent())
             || (!isInferred && role == Role.CONDITIONAL);
+    returnsCount = firstPass != null && firstPass.sawCountOfOne;
     failsWithFalseFlag = !isInferred || (firstPass != null && firstPass.sawEmptyWithTrue);
   }
 
@@ -91,6 +97,9 @@ final class RecordedFunction {
   }
 
   boolean needsSecondPass() {
-    return isAlwaysFalse() || isTrueOrAbsent() || (sawFalse && sawEmptyWithTrue);
+    return isAlwaysFalse()
+        || isTrueOrAbsent()
+        || (sawFalse && sawEmptyWithTrue)
+        || (sawCountOfOne && sawZeroWithFlag);
   }
 }

@@ -52,6 +52,7 @@ final class Report {
   private @Nullable String unusedArgument;
   private @Nullable String unusedResult;
   private final Set<String> mapParameters = new TreeSet<>();
+  private Optional<Doubt> doubtOfViolation = Optional.empty();
   private long operationCount;
   private boolean anyOperationCompleted;
   private long redeliveries;
@@ -170,13 +171,15 @@ final class Report {
   synchronized void addUnused(UnusedValues values) {
     unusedArgument = unusedArgument == null ? values.unusedArgument : unusedArgument;
     unusedResult = unusedResult == null ? values.unusedResult : unusedResult;
+    doubtOfViolation = doubtOfViolation.or(values.missingMapResults::doubt);
     mapParameters.addAll(values.mapParameters);
   }
 
   synchronized CheckResult result() {
+    CheckResult result = resultOfKeys();
     return unusedArgument == null || unsupportedCall != null
-        ? resultOfKeys()
-        : resultOfKeys().doubted(new Doubt(unusedArgument, true));
+        ? doubtOfViolation.map(result::doubted).orElse(result)
+        : result.doubted(new Doubt(unusedArgument, true));
   }
 
   private CheckResult resultOfKeys() {

@@ -42,6 +42,8 @@ final class UnusedValues {
   /** The parameters with which {@link MapEntry} would use those results. */
   final Set<String> mapParameters = new TreeSet<>();
 
+  final MissingMapResults missingMapResults = new MissingMapResults();
+
   @Nullable String unusedResult;
   @Nullable String unusedArgument;
 
@@ -94,6 +96,9 @@ final class UnusedValues {
               : argument.equals(result) && !Synonyms.canonical(call.f()).equals("delete");
       unusedArgument =
           isRedundant ? null : describe(model, call.f(), "argument", argument, "value");
+    }
+    if (model instanceof MapEntry map) {
+      missingMapResults.add(map, call);
     }
     boolean isEcho = result.equals(argument) || result instanceof Json.Null;
     if (!isEcho

@@ -101,7 +101,7 @@ class GeneratedTryLocksTest {
       boolean timesOut = !isFaulty && random.nextInt(50) == 0;
       boolean succeeds = isLegal && !isLast && (!timesOut || random.nextBoolean());
       if (succeeds && releases) {
-        holders.remove(Math.max(0, holders.indexOf(client)));
+        holders.remove(/* index */ Math.max(0, holders.indexOf(client)));
       } else if (succeeds) {
         holders.add(client);
         token++;

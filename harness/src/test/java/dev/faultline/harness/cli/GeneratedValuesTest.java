@@ -440,11 +440,12 @@ class GeneratedValuesTest {
                     : i == 6 || random.nextBoolean() ? "null" : values.get(random.nextInt(2));
             String wrong = state.equals("null") ? values.getFirst() : "null";
             history.append(
-                "{`client`:0,`key`:`k`,`call`:%1$d1,`return`:%1$d2,`op`:%2$s,`result`:%3$s%4$s}\n".formatted(
-                    i,
-                    next.equals("null") ? "`delete`" : "`put`,`value`:" + next,
-                    i < 6 || isValid ? state : wrong,
-                    flag));
+                "{`client`:0,`key`:`k`,`call`:%1$d1,`return`:%1$d2,`op`:%2$s,`result`:%3$s%4$s}\n"
+                    .formatted(
+                        i,
+                        next.equals("null") ? "`delete`" : "`put`,`value`:" + next,
+                        i < 6 || isValid ? state : wrong,
+                        flag));
             state = next;
           }
           return new Case(
@@ -492,8 +493,28 @@ class GeneratedValuesTest {
               + format.formatted(2, "`get`,`result`:" + values.getLast())
               + format.formatted(3, "`put`,`value`:" + values.getFirst())
               + format.formatted(4, isValid ? "`get`" : "`get`,`result`:null");
-      return new Case(history.replace('`', '"'), isValid, isValid);
+      // A store of strings may not distinguish null from the empty one.
+      return new Case(history.replace('`', '"'), isValid, isValid || pair.startsWith("``"));
     });
+  }
+
+  /** A zero value is written and replaced. Every update returns a zero value, as maps do in Go. */
+  @ParameterizedTest
+  @ValueSource(strings = {"0,1", "``,`a`"})
+  void allPreviousValuesMayBeZero(String pair) throws IOException {
+    String format =
+        "{`client`:0,`key`:`k`,`call`:%1$d1,`return`:%1$d2,`op`:%2$s,`result`:%3$s,`ok`:true}\n";
+    List<String> values = List.of(pair.split(",", -1));
+    assertRight(
+        "map",
+        random -> {
+          boolean isValid = random.nextBoolean();
+          String update = random.nextBoolean() ? "`delete`" : "`put`,`value`:" + values.getLast();
+          String history =
+              format.formatted(1, "`put`,`value`:" + values.getFirst(), values.getFirst())
+                  + format.formatted(2, update, isValid ? values.getFirst() : 7);
+          return new Case(history.replace('`', '"'), isValid, isValid);
+        });
   }
 
   /** A key is written and deleted twice. In a faulty map, it exists both times. */
