@@ -3,6 +3,7 @@ package dev.faultline.harness.cli;
 import static dev.faultline.harness.cli.CommandLineFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,6 +74,21 @@ class GeneratedTryLocksTest {
     var result = run("check", "--model", kind.model, file);
 
     assertThat(result.status()).as("%s", result.out()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"`granted`,`busy`", "1,0"})
+  void theRemedyForOtherResultsWorks(String granted, String refused) throws IOException {
+    String history =
+        history(new SplittableRandom(0), Kind.OWNED, 40, false)
+            .replace("true", granted)
+            .replace("false", refused)
+            .replace('`', '"');
+    String file = write(0, history);
+    String members = "result:%s=true,result:%s=false".formatted(granted, refused).replace("`", "");
+
+    assertThat(run("check", file).out()).contains("--member NAME:VALUE=true or =false");
+    assertThat(run("check", "--member", members, file).status()).isZero();
   }
 
   private String write(int seed, String history) throws IOException {
