@@ -56,12 +56,14 @@ final class FieldUsage {
   private final Map<String, RecordedFunction> firstPass;
 
   FieldUsage(FieldMapping mapping) {
-    this(mapping, Map.of(), Set.of());
+    this(mapping, Map.of(), new PreviousValues());
   }
 
   private FieldUsage(
-      FieldMapping mapping, Map<String, RecordedFunction> firstPass, Set<Json> previousValues) {
-    this.previousValues = new PreviousValues(previousValues);
+      FieldMapping mapping,
+      Map<String, RecordedFunction> firstPass,
+      PreviousValues previousValues) {
+    this.previousValues = previousValues;
     this.mapping = mapping;
     this.firstPass = firstPass;
   }
@@ -121,13 +123,14 @@ final class FieldUsage {
     if (!hasTwoSuccessFlags
         && !hasUnscaledTimes
         && !omitsExpectedValue
-        && previousValues.found().isEmpty()
+        && !previousValues.needsSecondPass()
         && (writtenShapes.isEmpty() || namesOf(EventMember.RESULT).isEmpty())
         && functions.values().stream().noneMatch(RecordedFunction::needsSecondPass)) {
       return Optional.empty();
     }
     FieldUsage next =
-        new FieldUsage(mapping, hasTwoSuccessFlags ? Map.of() : functions, previousValues.found());
+        new FieldUsage(
+            mapping, hasTwoSuccessFlags ? Map.of() : functions, previousValues.forSecondPass());
     next.writtenShapes.addAll(writtenShapes);
     next.hasTwoSuccessFlags = hasTwoSuccessFlags;
     next.initialValueName = initialValueName;

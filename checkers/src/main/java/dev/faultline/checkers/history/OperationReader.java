@@ -217,8 +217,10 @@ final class OperationReader {
                       : refused(event, argument);
         };
     if (completion.type() == EventType.OK) {
-      if (isSeparate && completion.value().equals(argument)) {
-        completion = withStatedResult(completion, separate, function);
+      if (completion.value().equals(argument)
+          && !usage.mapping.isVerbatim()
+          && !function.ignored.contains(RESULT)) {
+        completion = withStatedResult(completion, isSeparate ? separate : null, function);
       }
       if (stated.outcome == ReportedOutcome.OK
           && !resultStatesOutcome
@@ -258,21 +260,35 @@ final class OperationReader {
                     : stated.outcome == ReportedOutcome.MISMATCH ? "mismatch" : "fail"));
   }
 
-  /** Marks a completion that repeats its argument, if its separate result may matter. */
-  private Event withStatedResult(Event completion, Json result, RecordedFunction function) {
-    if (function.ignored.contains(RESULT)) {
-      return completion;
-    }
-    boolean isArgument = result.equals(completion.value());
-    if (isArgument && result instanceof Json.Int && function.canonical.equals("add")) {
+  /**
+   * Marks a completion that repeats its argument, if its separate result may matter.
+   *
+   * @param result null if the result is omitted
+   */
+  private Event withStatedResult(
+      Event completion, @Nullable Json result, RecordedFunction function) {
+    Json argument = completion.value();
+    if (function.canonical.equals("add")
+        && argument instanceof Json.Int
+        && argument.equals(result)) {
       return StatedResult.AMOUNT.mark(completion);
     }
-    if (isArgument && !(result instanceof Json.Null) && function.canonical.equals("write")) {
+    if (function.role != Role.WRITE || !PreviousValues.isUpdate(function)) {
+      return completion;
+    }
+    if (result instanceof Json.Null) {
+      return StatedResult.ABSENT.mark(completion);
+    }
+    if (argument.equals(result)) {
       return StatedResult.ARGUMENT.mark(completion);
     }
-    return result instanceof Json.Null && usage.previousValues.nullMeansAbsent(function)
-        ? StatedResult.ABSENT.mark(completion)
-        : completion;
+    if (result == null || result.equals(EMPTY_TEXT)) {
+      usage.previousValues.addUnsetResult();
+      return usage.previousValues.unsetMeansAbsent
+          ? StatedResult.ABSENT.mark(completion)
+          : completion;
+    }
+    return completion;
   }
 
   private static boolean revealsState(Statement stated, RecordedFunction function) {
@@ -580,12 +596,17 @@ final class OperationReader {
   }
 
   private void reportUnused(RecordedFunction function, EventMember meaning, Json value) {
+    String use =
+        meaning == OLD && PreviousValues.isUpdate(function)
+            ? "use --member %s=answer if it is the previous value, or ".formatted(usage.nameOf(OLD))
+            : "";
     ambiguities.addUnchecked(
-        "\"%s\":%s of a %s; ignore it with --member %s.%s=nothing"
+        "\"%s\":%s of a %s; %signore it with --member %s.%s=nothing"
             .formatted(
                 usage.nameOf(meaning),
                 JsonWriter.toString(value),
                 function.name,
+                use,
                 function.name,
                 meaning.label()));
   }

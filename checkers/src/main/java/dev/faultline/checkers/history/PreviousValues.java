@@ -18,13 +18,22 @@ final class PreviousValues {
   /** The ambiguous values that the first pass has found among both arguments and results. */
   private final Set<Json> confirmed;
 
+  /** Whether the first pass has shown that a write without a result has found no value. */
+  final boolean unsetMeansAbsent;
+
   private final Set<Json> written = new HashSet<>();
   private final Set<Json> returned = new HashSet<>();
   private @Nullable Json firstResult;
   private boolean resultsVary;
   private boolean writesReturnValues;
+  private boolean hasUnsetResults;
 
-  PreviousValues(Set<Json> confirmed) {
+  PreviousValues() {
+    this(Set.of(), false);
+  }
+
+  private PreviousValues(Set<Json> confirmed, boolean unsetMeansAbsent) {
+    this.unsetMeansAbsent = unsetMeansAbsent;
     this.confirmed = confirmed;
   }
 
@@ -44,8 +53,20 @@ final class PreviousValues {
     }
   }
 
-  /** Returns the values to pass to the second pass. If there are none, it is not needed. */
-  Set<Json> found() {
+  /** Adds a write whose result is omitted or empty. */
+  void addUnsetResult() {
+    hasUnsetResults = true;
+  }
+
+  boolean needsSecondPass() {
+    return !found().isEmpty() || (writesReturnValues && hasUnsetResults);
+  }
+
+  PreviousValues forSecondPass() {
+    return new PreviousValues(found(), writesReturnValues);
+  }
+
+  private Set<Json> found() {
     Set<Json> found = new HashSet<>(resultsVary ? returned : Set.of());
     found.retainAll(written);
     return found;
@@ -53,13 +74,6 @@ final class PreviousValues {
 
   boolean isPreviousValue(RecordedFunction function, Json result) {
     return !confirmed.isEmpty() && confirmed.contains(result) && isUpdate(function);
-  }
-
-  /** Returns whether a write that returns null has presumably found no previous value. */
-  boolean nullMeansAbsent(RecordedFunction function) {
-    return (writesReturnValues || !confirmed.isEmpty())
-        && function.role == RecordedFunction.Role.WRITE
-        && isUpdate(function);
   }
 
   static boolean isUpdate(RecordedFunction function) {

@@ -17,7 +17,8 @@ public enum StatedResult {
   /** A write returned null. */
   ABSENT(Json.of("absent"));
 
-  private static final String MEMBER = "faultline/result";
+  /** The member of a completion's metadata that holds the mark. */
+  public static final String MEMBER = "faultline/result";
 
   @SuppressWarnings("ImmutableEnumChecker") // Json is immutable.
   private final Json mark;

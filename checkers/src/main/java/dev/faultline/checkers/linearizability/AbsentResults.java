@@ -27,6 +27,7 @@ record AbsentResults(boolean readsNull, Set<Json> storedZeros, Set<Json> statedA
   static AbsentResults of(KeyHistory key, List<String> returning) {
     boolean readsNull = false;
     boolean replacesNull = false;
+    boolean hasNullValue = false;
     Set<Json> storedZeros = new HashSet<>();
     Set<Json> stated = new HashSet<>();
     Set<Json> repeated = new HashSet<>();
@@ -41,13 +42,19 @@ record AbsentResults(boolean readsNull, Set<Json> storedZeros, Set<Json> statedA
       }
       if (call.result() instanceof Json.Null) {
         readsNull |= call.f().equals("read");
-        replacesNull |= call.f().equals("write") && returning.contains("write");
+        boolean isWrite = call.f().equals("write") && returning.contains("write");
+        replacesNull |= isWrite;
+        hasNullValue |= isWrite && key.history().value(operation.completion()) instanceof Json.Null;
       } else if (call.result().equals(call.argument())) {
         boolean isStated = StatedResult.ARGUMENT.isIn(key.history().meta(operation.completion()));
         (isStated ? stated : repeated).add(call.result());
       }
     }
-    stated.removeAll(repeated);
+    if (hasNullValue) {
+      stated.addAll(repeated); // The value of a completion is its result.
+    } else {
+      stated.removeAll(repeated);
+    }
     if (!replacesNull) {
       // A write of a zero value may have returned it for the absent key.
       stated.removeAll(storedZeros);

@@ -14,7 +14,6 @@ final class MissingMapResults {
 
   private boolean hasDeleteWithoutResult;
   private boolean hasDeleteWithFalse;
-  private boolean writesZero;
   private boolean hasUnsetPreviousValue;
   private boolean hasPreviousValue;
 
@@ -22,7 +21,6 @@ final class MissingMapResults {
   void add(MapEntry model, Call call) {
     String f = Synonyms.canonical(call.f());
     Json result = call.result();
-    writesZero |= f.equals("write") && StructuredValues.isZero(call.argument());
     if (f.equals("delete") && model.returning().contains(MapEntry.EXISTED)) {
       hasDeleteWithoutResult |= result instanceof Json.Null;
       hasDeleteWithFalse |= result.equals(Json.of(false));
@@ -42,7 +40,7 @@ final class MissingMapResults {
     if (hasDeleteWithoutResult && !hasDeleteWithFalse) {
       return doubtOfViolation("a delete does not say whether its key existed");
     }
-    return writesZero && hasUnsetPreviousValue && !hasPreviousValue
+    return hasUnsetPreviousValue && !hasPreviousValue
         ? doubtOfViolation("no update has a result that differs from an unset field")
         : Optional.empty();
   }

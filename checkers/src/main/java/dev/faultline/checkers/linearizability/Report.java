@@ -224,8 +224,11 @@ final class Report {
                     + " redelivered, which the model allows"));
   }
 
-  /** Returns the model's name, followed by its initial value if that is a non-null JSON value. */
+  /** Returns the model's name, followed by a map's parameters or a non-null initial value. */
   private String modelDescription() {
+    if (model instanceof MapEntry map && !map.returning().containsAll(List.of("write", "delete"))) {
+      return "map=" + String.join(",", map.returning());
+    }
     return model.initial() instanceof Json initial
             && !(initial instanceof Json.Null)
             && !(model instanceof NumberRegister)

@@ -131,7 +131,12 @@ final class UnusedValues {
 
   private static String describe(
       Model<?> model, String f, String part, Json value, String meaning) {
-    return "the model %s does not use the %s %s of %s; ignore it with --member %s.%s=nothing"
-        .formatted(model.name(), part, OperationFormatter.abbreviatedJson(value), f, f, meaning);
+    String advice =
+        model instanceof Lock && part.equals("result")
+            ? "declare each result with --member NAME:VALUE=true or =false; if all mean success, ignore them"
+            : "ignore it";
+    return "the model %s does not use the %s %s of %s; %s with --member %s.%s=nothing"
+        .formatted(
+            model.name(), part, OperationFormatter.abbreviatedJson(value), f, advice, f, meaning);
   }
 }

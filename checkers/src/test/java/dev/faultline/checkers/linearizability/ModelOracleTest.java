@@ -71,7 +71,7 @@ class ModelOracleTest {
           Vocabulary.of(name)
               .history(
                   model, random, 1 + random.nextInt(6), model.dependsOnProcess() ? 1 : 4, 0.3, 0.1);
-      if (operations.isEmpty()) {
+      if (operations.isEmpty() || (name.equals("map") && !showsPreviousValues(operations))) {
         continue;
       }
       String text = text(model, operations);
@@ -95,6 +95,20 @@ class ModelOracleTest {
                     : Verdict.valid());
       }
     }
+  }
+
+  /**
+   * Returns whether some update returns a previous value, and none returns its own argument. In a
+   * file, the meaning of a map's results otherwise depends on the other operations.
+   */
+  private static boolean showsPreviousValues(List<TimedOperation> operations) {
+    List<Call> updates =
+        operations.stream()
+            .map(TimedOperation::call)
+            .filter(call -> !call.f().equals("read") && call.result() instanceof Json.Int)
+            .toList();
+    return !updates.isEmpty()
+        && updates.stream().noneMatch(call -> call.result().equals(call.argument()));
   }
 
   private static String text(Model<?> model, List<TimedOperation> operations) {

@@ -33,8 +33,13 @@ class GeneratedMapsTest {
     /** Returns an update that leaves {@code value}. The number 0 stands for an absent key. */
     String update(int value, int previous, int time) {
       String line =
-          format.formatted(value == 0 ? "delete" : "put", value == 0 ? null : value, previous == 0 ? null : previous, time);
-      return (this == OMITTED_RESULTS ? line.replace("`result`:null,", "") : line).replace('`', '"') + "\n";
+          format.formatted(
+              value == 0 ? "delete" : "put",
+              value == 0 ? null : value,
+              previous == 0 ? null : previous,
+              time);
+      return (this == OMITTED_RESULTS ? line.replace("`result`:null,", "") : line).replace('`', '"')
+          + "\n";
     }
   }
 
@@ -54,8 +59,8 @@ class GeneratedMapsTest {
         state = rest % 3;
         history.append(layout.update(state, previous, time));
       }
-      // The last two updates show that results are recorded.
-      history.append(layout.update(3, state, 4)).append(layout.update(4, 3, 5));
+      // The last updates show how an absent key and a previous value are recorded.
+      history.append(layout.update(0, state, 4) + layout.update(3, 0, 5) + layout.update(4, 3, 6));
       Path file = Files.writeString(directory.resolve("history"), history);
 
       var result = run("check", "--model", "map", file.toString());
@@ -69,7 +74,8 @@ class GeneratedMapsTest {
 
   @Test
   void putsWithoutAnyResultAreNoViolation() throws IOException {
-    String history = Layout.OMITTED_RESULTS.update(1, 0, 1) + Layout.OMITTED_RESULTS.update(2, 0, 2);
+    String history =
+        Layout.OMITTED_RESULTS.update(1, 0, 1) + Layout.OMITTED_RESULTS.update(2, 0, 2);
     Path file = Files.writeString(directory.resolve("history"), history);
 
     assertThat(run("check", "--model", "map", file.toString()).status()).isEqualTo(2);
@@ -78,7 +84,9 @@ class GeneratedMapsTest {
   @Test
   void theRemedyForAFieldWithThePreviousValueWorks() throws IOException {
     String history = Layout.NULL_RESULTS.update(1, 0, 1) + Layout.NULL_RESULTS.update(2, 1, 2);
-    String file = Files.writeString(directory.resolve("history"), history.replace("result", "prev")).toString();
+    String file =
+        Files.writeString(directory.resolve("history"), history.replace("result", "prev"))
+            .toString();
 
     assertThat(run("check", file).out()).contains("--member prev=answer");
     assertThat(run("check", "--model", "map", "--member", "prev=answer", file).status()).isZero();

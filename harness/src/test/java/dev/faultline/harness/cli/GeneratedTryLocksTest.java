@@ -3,7 +3,6 @@ package dev.faultline.harness.cli;
 import static dev.faultline.harness.cli.CommandLineFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +12,7 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks the histories of simulated try-locks, some of which refuse a call without a reason. */
@@ -85,9 +85,11 @@ class GeneratedTryLocksTest {
             .replace("false", refused)
             .replace('`', '"');
     String file = write(0, history);
-    String members = "result:%s=true,result:%s=false".formatted(granted, refused).replace("`", "");
+    String refusal = "result:" + refused.replace("`", "") + "=false";
+    String members = refusal + ",result:" + granted.replace("`", "") + "=true";
 
-    assertThat(run("check", file).out()).contains("--member NAME:VALUE=true or =false");
+    assertThat(run("check", "--member", refusal, file).out())
+        .contains("--member NAME:VALUE=true or =false");
     assertThat(run("check", "--member", members, file).status()).isZero();
   }
 
