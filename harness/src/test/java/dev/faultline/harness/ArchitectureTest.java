@@ -25,7 +25,11 @@ import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.etcd.EtcdServer;
 import dev.faultline.harness.system.file.Systems;
 import dev.faultline.harness.system.model.SystemAdapter;
+import java.io.FileOutputStream;
+import java.io.FileWriter;
+import java.io.RandomAccessFile;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.util.stream.Stream;
 
 /** Enforces the direction of dependencies between modules and between packages. */
@@ -157,6 +161,27 @@ class ArchitectureTest {
           .orShould()
           .callMethodWhere(target(owner(type(Runtime.class))).and(target(name("exec"))))
           .because("ExternalCommand runs commands with a timeout");
+
+  /** Classes that write only to temporary files, or to a directory that Faultline has created. */
+  private static final DescribedPredicate<JavaClass> WRITERS_OF_OWN_FILES =
+      nameMatching(".*\\.(CheckTraining|HistorySource|CompareCommand|DoctorCommand)(\\$.*)?")
+          .forSubtype();
+
+  @ArchTest
+  static final ArchRule COMMANDS_WRITE_THROUGH_OUTPUT_FILE =
+      ArchRuleDefinition.noClasses()
+          .that(resideInAnyPackage(harness("cli", "hunt")).and(not(WRITERS_OF_OWN_FILES)))
+          .should()
+          .callMethodWhere(
+              target(owner(type(Files.class)))
+                  .and(
+                      target(
+                          nameMatching(
+                              "write.*|move|delete.*|new(OutputStream|BufferedWriter|ByteChannel)"))))
+          .orShould()
+          .dependOnClassesThat()
+          .belongToAnyOf(FileOutputStream.class, FileWriter.class, RandomAccessFile.class)
+          .because("OutputFile replaces only what Faultline wrote");
 
   /** The system API does not depend on its implementations: system files, drivers and etcd. */
   @ArchTest

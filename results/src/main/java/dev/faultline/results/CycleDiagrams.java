@@ -22,12 +22,19 @@ public final class CycleDiagrams {
    */
   public static List<Path> write(
       Path directory, String fileNamePrefix, Collection<CheckResult> results) throws IOException {
+    return write(directory, fileNamePrefix, results, OutputKind.DIAGRAM);
+  }
+
+  private static List<Path> write(
+      Path directory, String fileNamePrefix, Collection<CheckResult> results, OutputKind kind)
+      throws IOException {
     List<Path> written = new ArrayList<>();
     for (CheckResult result : results) {
       for (Diagram diagram : Diagram.of(result)) {
         Files.createDirectories(directory);
         Path file = directory.resolve(fileNamePrefix + diagram.name() + ".svg");
-        written.add(Files.writeString(file, diagram.svg()));
+        OutputFile.of(file, kind).write(diagram.svg());
+        written.add(file);
       }
     }
     return List.copyOf(written);
@@ -42,7 +49,7 @@ public final class CycleDiagrams {
         }
       }
     }
-    write(directory, "", results);
+    write(directory, "", results, OutputKind.RUN_FILE);
   }
 
   static boolean hasDiagrams(Collection<CheckResult> results) {

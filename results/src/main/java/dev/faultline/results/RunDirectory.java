@@ -233,7 +233,7 @@ public record RunDirectory(Path path) {
     Path directoryName = path.getFileName();
     Path base = path.resolveSibling("");
     Path pointer = base.resolve(LATEST);
-    if (Files.exists(pointer, LinkOption.NOFOLLOW_LINKS) && !isPointer(pointer)) {
+    if (!OutputFile.isReplaceable(pointer, OutputKind.POINTER)) {
       return;
     }
     // Create it under a temporary name and rename it, so that readers never find it missing.
@@ -252,17 +252,6 @@ public record RunDirectory(Path path) {
     } catch (NoSuchFileException unused) {
       // It was deleted concurrently. The pointer is only a convenience, so the run continues.
     }
-  }
-
-  /** Returns whether {@link #makeLatest} wrote {@code file}, judging by the name that it holds. */
-  private static boolean isPointer(Path file) throws IOException {
-    String target = "";
-    if (Files.isSymbolicLink(file)) {
-      target = Files.readSymbolicLink(file).toString();
-    } else if (Files.isRegularFile(file) && Files.size(file) <= 2 * MAX_NAME_BYTES) {
-      target = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
-    }
-    return target.matches("\\d{4}-\\d\\d-\\d\\dT[\\d-]+Z-[^/\\n]+");
   }
 
   /** Copies the files that {@code target} does not have yet. Symbolic links are not followed. */

@@ -3,8 +3,12 @@ package dev.faultline.checkers.history;
 import dev.faultline.checkers.edn.EdnWriter;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
+import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
 import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,8 +30,13 @@ public final class HistoryExport {
    * as NDJSON.
    */
   public static void write(History history, Path file) throws IOException {
+    write(history, formatOf(file), file);
+  }
+
+  /** Returns EDN if the name of {@code file} ends in {@code .edn}, and otherwise NDJSON. */
+  public static HistoryFormat formatOf(Path file) {
     boolean edn = file.toString().toLowerCase(Locale.ROOT).endsWith(".edn");
-    write(history, edn ? HistoryFormat.EDN : HistoryFormat.NDJSON, file);
+    return edn ? HistoryFormat.EDN : HistoryFormat.NDJSON;
   }
 
   /**
@@ -37,17 +46,29 @@ public final class HistoryExport {
    * @throws IllegalArgumentException for any other format
    */
   public static void write(History history, HistoryFormat format, Path file) throws IOException {
+    requireWritable(format);
+    write(history, format, Files.newOutputStream(file));
+  }
+
+  private static void requireWritable(HistoryFormat format) {
     if (format != HistoryFormat.NDJSON && format != HistoryFormat.EDN) {
       throw new IllegalArgumentException("histories are not written as " + format.label());
     }
-    Optional<History> inClientOrder = EqualTimes.inClientOrder(history);
-    Optional<Doubt> doubt = history.doubt().or(() -> inClientOrder.map(unused -> EqualTimes.DOUBT));
-    write(inClientOrder.orElse(history), doubt, format, file);
   }
 
-  private static void write(History history, Optional<Doubt> doubt, HistoryFormat format, Path file)
+  /** Like {@link #write(History, HistoryFormat, Path)}, for a stream, which is then closed. */
+  public static void write(History history, HistoryFormat format, OutputStream stream)
       throws IOException {
-    try (Writer out = Files.newBufferedWriter(file)) {
+    requireWritable(format);
+    Optional<History> inClientOrder = EqualTimes.inClientOrder(history);
+    Optional<Doubt> doubt = history.doubt().or(() -> inClientOrder.map(unused -> EqualTimes.DOUBT));
+    write(inClientOrder.orElse(history), doubt, format, stream);
+  }
+
+  private static void write(
+      History history, Optional<Doubt> doubt, HistoryFormat format, OutputStream stream)
+      throws IOException {
+    try (Writer out = new BufferedWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8))) {
       StringBuilder line = new StringBuilder();
       boolean withKeys = format == HistoryFormat.EDN && EdnLines.needsExplicitKeys(history);
       for (int i = 0; i < history.size(); i++) {

@@ -18,6 +18,9 @@ import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.Models;
 import dev.faultline.nemeses.NearestName;
+import dev.faultline.results.OutputFile;
+import dev.faultline.results.OutputKind;
+import dev.faultline.results.StoredResultsException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -275,9 +278,17 @@ public final class RecordedHistory {
 
   /**
    * Writes the history so far to {@code file}, in a format that {@code ./faultline check} reads.
+   *
+   * @throws IOException if the file cannot be written, or has content that this method did not
+   *     write
    */
   public void write(Path file) throws IOException {
-    HistoryExport.write(history(), file);
+    try {
+      OutputFile.of(file, OutputKind.HISTORY)
+          .write(out -> HistoryExport.write(history(), HistoryExport.formatOf(file), out));
+    } catch (StoredResultsException e) {
+      throw new IOException(e.getMessage(), e);
+    }
   }
 
   /**

@@ -2,6 +2,8 @@ package dev.faultline.lab;
 
 import dev.faultline.harness.cli.Main.MaintainersCommand;
 import dev.faultline.lab.SimulatedObject.Registers;
+import dev.faultline.results.OutputFile;
+import dev.faultline.results.OutputKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,11 +92,14 @@ public final class BenchCommand implements Runnable, MaintainersCommand {
           operations > 0 && processes > 0 && keys > 0 && values >= 0 && infos >= 0 && infos <= 1,
           "at least one operation, one process and one key are required, and the fraction of"
               + " unknown outcomes must be between 0 and 1");
-      int events =
-          ObjectHistories.write(
-              new ObjectHistories.Settings(
-                  () -> new Registers(keys, values), operations, processes, infos, staleAt, seed),
-              file);
+      var settings =
+          new ObjectHistories.Settings(
+              () -> new Registers(keys, values), operations, processes, infos, staleAt, seed);
+      int events;
+      try (OutputFile.Draft draft = OutputFile.of(file, OutputKind.HISTORY).open()) {
+        events = ObjectHistories.write(settings, file, draft.stream());
+        draft.commit();
+      }
       out().printf(Locale.ROOT, "%s: %,d events, %,d bytes%n", file, events, Files.size(file));
       return 0;
     }

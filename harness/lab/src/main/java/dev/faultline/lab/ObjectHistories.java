@@ -121,9 +121,13 @@ final class ObjectHistories {
    * @throws IOException if the file cannot be written
    */
   static int write(Settings settings, Path file) throws IOException {
+    return write(settings, file, Files.newOutputStream(file));
+  }
+
+  /** Like {@link #write(Settings, Path)}, for a file that is open as {@code bytes}. */
+  static int write(Settings settings, Path file, OutputStream bytes) throws IOException {
     int[] count = {0};
     StringBuilder line = new StringBuilder();
-    OutputStream bytes = Files.newOutputStream(file);
     OutputStream stream = file.toString().endsWith(".gz") ? new GZIPOutputStream(bytes) : bytes;
     try (Writer out = new BufferedWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8))) {
       Consumer<Event> writer =

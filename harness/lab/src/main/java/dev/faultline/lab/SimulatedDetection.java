@@ -9,6 +9,8 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.system.model.DetectionRates;
 import dev.faultline.results.ExitCode;
+import dev.faultline.results.OutputFile;
+import dev.faultline.results.OutputKind;
 import dev.faultline.results.text.MarkdownDocument;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -51,6 +53,8 @@ public record SimulatedDetection(int huntsPerBug, long maxRuns, Seed seed, int t
    */
   public ExitCode run(PrintWriter out, List<String> bugs, Optional<Path> rates)
       throws IOException, EnvironmentException {
+    OutputFile output =
+        rates.isEmpty() ? null : OutputFile.of(rates.get(), OutputKind.DETECTION_RATES);
     out.print(MarkdownDocument.tableOf(COLUMNS, List.of()));
     out.flush();
     SequencedMap<String, DetectionRates.Rate> byBug = new LinkedHashMap<>();
@@ -63,8 +67,8 @@ public record SimulatedDetection(int huntsPerBug, long maxRuns, Seed seed, int t
       out.print(markdownRow(bug, found));
       out.flush();
     }
-    if (rates.isPresent()) {
-      new DetectionRates(byBug).write(rates.get());
+    if (output != null) {
+      output.write(new DetectionRates(byBug).text());
     }
     boolean allFound = byBug.values().stream().allMatch(rate -> rate.found() == huntsPerBug);
     return allFound ? ExitCode.VALID : ExitCode.INVALID;

@@ -1,11 +1,11 @@
 package dev.faultline.harness.cli;
 
 import dev.faultline.results.ExitCode;
+import dev.faultline.results.OutputFile;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.campaign.CampaignDirectory;
 import dev.faultline.results.campaign.VerdictTable;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -45,7 +45,7 @@ final class CampaignTableCommand extends FaultlineCommand {
     if (page == null) {
       print(table.toString());
     } else {
-      Files.writeString(page, table.insertInto(Files.readString(page)));
+      OutputFile.edit(page, table::insertInto);
     }
     return ExitCode.VALID.status();
   }

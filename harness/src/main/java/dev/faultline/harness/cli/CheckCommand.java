@@ -19,6 +19,7 @@ import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.CheckJson;
 import dev.faultline.results.CycleDiagrams;
 import dev.faultline.results.ExitCode;
+import dev.faultline.results.OutputFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -136,6 +137,8 @@ final class CheckCommand extends FaultlineCommand {
   @ArgGroup(exclusive = false, heading = "Transactions")
   @Nullable TransactionCheckOptions transactions;
 
+  private @Nullable OutputFile exportFile;
+
   @Override
   public Integer call() {
     if (!plugins.isEmpty() || files.stream().anyMatch(Files::isDirectory)) {
@@ -145,7 +148,11 @@ final class CheckCommand extends FaultlineCommand {
       new RunOutput(err()).note("--within-key is ignored: each key is checked by one thread");
     }
     if (export != null) {
-      HistoryCheck.validateExport(export, files);
+      try {
+        exportFile = HistoryCheck.exportTarget(export, files);
+      } catch (IOException e) {
+        throw new UserError("--export", ErrorReport.userMessage(e));
+      }
     }
     HistoryCheck check = newCheck(requestedChecker());
     List<ExitCode> codes = new ArrayList<>();
@@ -198,7 +205,7 @@ final class CheckCommand extends FaultlineCommand {
         new LinkedHashSet<>(keys),
         requestedChecker,
         showsOrder,
-        export,
+        exportFile,
         budget());
   }
 

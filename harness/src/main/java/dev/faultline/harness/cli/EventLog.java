@@ -4,11 +4,12 @@ import com.google.common.base.Throwables;
 import dev.faultline.harness.simulation.MachineEvent;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.NodeWatch;
+import dev.faultline.results.OutputFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.math.BigDecimal;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,8 @@ public final class EventLog implements NodeWatch, Closeable {
   /** An entry of the log, with the time of the simulation. */
   private record Entry(long nanos, String text) {}
 
-  private final Path file;
+  private final Path path;
+  private final OutputFile.Draft draft;
   private final Filter filter;
   private final PrintWriter writer;
 
@@ -45,15 +47,11 @@ public final class EventLog implements NodeWatch, Closeable {
 
   private OptionalLong clientsStartNanos = OptionalLong.empty();
 
-  /** Creates a log of all events. */
-  public EventLog(Path file) throws IOException {
-    this(file, new Filter(List.of(), Long.MIN_VALUE, Long.MAX_VALUE));
-  }
-
-  EventLog(Path file, Filter filter) throws IOException {
-    this.file = file;
+  EventLog(OutputFile file, Filter filter) throws IOException {
     this.filter = filter;
-    this.writer = new PrintWriter(Files.newBufferedWriter(file));
+    this.path = file.path();
+    this.draft = file.open();
+    this.writer = new PrintWriter(draft.stream(), false, StandardCharsets.UTF_8);
   }
 
   @Override
@@ -109,9 +107,11 @@ public final class EventLog implements NodeWatch, Closeable {
     if (clientsStartNanos.isEmpty()) { // The cluster never came up, so times count from its start.
       clientsStarted(0);
     }
-    writer.close();
-    if (writer.checkError()) {
-      throw new IOException("could not write all of " + file);
+    try (draft) {
+      if (writer.checkError()) {
+        throw new IOException("could not write all of " + path);
+      }
+      draft.commit();
     }
   }
 }

@@ -7,6 +7,8 @@ import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.nemeses.plan.HumanDuration;
+import dev.faultline.results.OutputFile;
+import dev.faultline.results.OutputKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,8 +50,10 @@ final class EventOptions {
       description = "Write only the events up to this time.")
   @Nullable String until;
 
+  private @Nullable OutputFile output;
+
   /** Rejects options that do not fit each other or {@code scenario}. */
-  void check(FaultlineCommand command, Scenario scenario) {
+  void check(FaultlineCommand command, Scenario scenario) throws IOException {
     if (file == null && (!nodes.isEmpty() || from != null || until != null)) {
       throw command.usageError(
           "--events-nodes, --events-from and --events-until require --events FILE");
@@ -77,6 +81,9 @@ final class EventOptions {
     if (filter.fromNanos() > filter.untilNanos()) {
       throw command.usageError("--events-from is later than --events-until");
     }
+    if (file != null) {
+      output = OutputFile.of(file, OutputKind.EVENT_LOG, command.filesBesides("--events"));
+    }
   }
 
   private EventLog.Filter parseFilter(FaultlineCommand command) {
@@ -93,10 +100,12 @@ final class EventOptions {
   /** Executes {@code request}, and writes its events if the options ask for that. */
   <T> T executeWithEventLog(FaultlineCommand command, RunRequest request, Execution<T> execution)
       throws IOException, EnvironmentException {
-    if (file == null) {
+    if (output == null) {
       return execution.execute(request);
     }
-    try (EventLog log = new EventLog(file, parseFilter(command))) {
+    // After a signal, the JVM must not exit before the log is in place.
+    try (var unused = new FaultlineCommand.GracefulExit(() -> {});
+        EventLog log = new EventLog(output, parseFilter(command))) {
       return execution.execute(request.with(log));
     }
   }

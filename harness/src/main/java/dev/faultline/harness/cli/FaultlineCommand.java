@@ -3,6 +3,8 @@ package dev.faultline.harness.cli;
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.faultline.nemeses.PlanException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -65,6 +67,16 @@ abstract class FaultlineCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw usageError(option + ": " + e.getMessage());
     }
+  }
+
+  /** Returns the files that the command line names in options other than {@code output}. */
+  List<Path> filesBesides(String output) {
+    return spec.commandLine().getParseResult().matchedOptions().stream()
+        .filter(option -> option.paramLabel().contains("FILE"))
+        .filter(option -> !option.longestName().equals(output))
+        .flatMap(option -> option.stringValues().stream())
+        .map(Path::of)
+        .toList();
   }
 
   /**

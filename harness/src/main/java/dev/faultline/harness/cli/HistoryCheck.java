@@ -28,6 +28,8 @@ import dev.faultline.checkers.transactions.TransactionOptions;
 import dev.faultline.checkers.transactions.Workload;
 import dev.faultline.harness.UserError;
 import dev.faultline.nemeses.NearestName;
+import dev.faultline.results.OutputFile;
+import dev.faultline.results.OutputKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +63,7 @@ record HistoryCheck(
     Set<String> keys,
     @Nullable Checker requestedChecker,
     boolean showsOrders,
-    @Nullable Path export,
+    @Nullable OutputFile export,
     Budget budget) {
 
   /** Approximate memory that a linearization needs per event. An operation has two events. */
@@ -199,7 +201,7 @@ record HistoryCheck(
     }
     rejectUnknownKeys(source.name(), unknown, known);
     if (export != null) {
-      HistoryExport.write(history, export);
+      export.write(out -> HistoryExport.write(history, HistoryExport.formatOf(export.path()), out));
     }
     long readNanos = System.nanoTime() - startNanos;
     Budget rest = remainingBudget(budget, readNanos);
@@ -322,44 +324,18 @@ record HistoryCheck(
         parts.isTruncated() ? parts.size() - 1 : null);
   }
 
-  /**
-   * Validates the {@code --export} target before a potentially long check. There must be exactly
-   * one history, and the target's directory must exist.
-   *
-   * @param histories the input files, which must not be overwritten because they may be all that is
-   *     left of a run
-   */
-  static void validateExport(Path target, List<Path> histories) {
+  /** Validates the {@code --export} target before a potentially long check. */
+  static OutputFile exportTarget(Path target, List<Path> histories) throws IOException {
     if (histories.size() > 1) {
       throw new UserError("--export", "requires exactly one history, but got " + histories.size());
     }
-    Path directory = target.getParent();
-    if (directory != null && !Files.isDirectory(directory)) {
-      throw new UserError("--export", "the directory " + directory + " does not exist");
-    }
-    for (Path history : histories) {
-      if (filesOf(history).stream().anyMatch(file -> isSameFile(target, file))) {
-        throw new UserError("--export", target + " is the input history; export to another file");
-      }
-    }
-  }
-
-  private static List<Path> filesOf(Path history) {
-    if (history.equals(HistorySource.STANDARD_INPUT)) {
-      return List.of(Path.of("/dev/stdin"));
-    }
-    try {
-      return Files.isDirectory(history) ? HistoryFolder.files(history) : List.of(history);
-    } catch (IOException unused) {
-      return List.of(); // Reading the directory will report the error.
-    }
-  }
-
-  private static boolean isSameFile(Path target, Path history) {
-    try {
-      return Files.exists(target) && Files.isSameFile(target, history);
-    } catch (IOException unused) {
-      return false; // An unreadable file is reported when it is read.
-    }
+    Path history = histories.getFirst();
+    return OutputFile.of(
+        target,
+        OutputKind.HISTORY,
+        Files.isDirectory(history)
+            ? HistoryFolder.files(history)
+            : List.of(
+                history.equals(HistorySource.STANDARD_INPUT) ? Path.of("/dev/stdin") : history));
   }
 }

@@ -205,6 +205,13 @@ final class HuntCommand extends FaultlineCommand {
     Duration timeLimit = effectiveTimeLimit();
     requireSimulation();
     HuntFile huntFile = resume ? loadHuntToResume() : newHunt();
+    List<Path> inputs = new ArrayList<>(filesBesides("--regressions"));
+    inputs.add(Path.of(AcceptedFindings.FILE_NAME));
+    if (campaign.isEmpty()) {
+      new RegressionFile(regressions).check(inputs);
+    }
+    inputs.add(regressions);
+    HuntPages.checkDirectory(out, inputs);
     try (Closeable unused = lock(out)) {
       return execute(huntFile, timeLimit);
     }

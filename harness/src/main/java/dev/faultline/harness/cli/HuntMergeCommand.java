@@ -72,6 +72,8 @@ final class HuntMergeCommand extends FaultlineCommand {
                 + " contains one of the shards, which would be overwritten; use another directory");
       }
     }
+    new RegressionFile(regressions).check(List.of(Path.of(AcceptedFindings.FILE_NAME)));
+    HuntPages.checkDirectory(out, List.of(regressions));
     HuntFile merged = HuntFile.merge(shards);
     merged.loadBaseline(out);
     try {

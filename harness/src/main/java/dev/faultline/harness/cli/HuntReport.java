@@ -2,7 +2,6 @@ package dev.faultline.harness.cli;
 
 import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.TextFile;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.crash.DiskModel;
 import dev.faultline.harness.doctor.Omissions;
@@ -35,6 +34,8 @@ import dev.faultline.results.ExitCode;
 import dev.faultline.results.FindingKind;
 import dev.faultline.results.FinishedRun;
 import dev.faultline.results.JsonFiles;
+import dev.faultline.results.OutputFile;
+import dev.faultline.results.OutputKind;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.series.SeriesReport;
 import dev.faultline.results.text.NumberText;
@@ -80,6 +81,8 @@ record HuntReport(
     WITH_RUNS,
     JSON
   }
+
+  static final String OTHER_RUNS_FILE = "other-runs.txt";
 
   private static final String UNTRIED_HEADER =
       "# Crash points that the hunt has not tried yet. 'faultline hunt --resume' continues with them.\n";
@@ -171,7 +174,7 @@ record HuntReport(
     details.append(summary.describeLoggedErrors(style())).append('\n');
     lines.forEach(line -> details.append(RunOutput.wrapListLine(line)).append('\n'));
     SeriesReport report = summary.report(runsDirectory, resumeCommand());
-    HuntPages.write(report, details.toString(), new RunOutput(command.err()));
+    HuntPages.write(report, details.toString());
     if (format == Format.JSON) {
       command.print(JsonFiles.toJson(summary.toJsonDocument()));
     } else {
@@ -278,15 +281,13 @@ record HuntReport(
   }
 
   private void writeUntriedCrashPoints() throws IOException {
-    Path file = runsDirectory.resolve(HuntSummary.UNTRIED_FILE);
+    OutputFile file =
+        OutputFile.of(runsDirectory.resolve(HuntSummary.UNTRIED_FILE), OutputKind.CRASH_POINTS);
     List<String> untried = hunt.record().callSites().untriedCrashPoints();
-    // A file of the same name may be the user's.
-    if (Files.exists(file) && !TextFile.read(file).startsWith(UNTRIED_HEADER)) {
-      return;
-    }
-    Files.deleteIfExists(file);
-    if (!untried.isEmpty()) {
-      Files.writeString(file, UNTRIED_HEADER + String.join("\n", untried) + "\n");
+    if (untried.isEmpty()) {
+      file.delete();
+    } else {
+      file.write(UNTRIED_HEADER + String.join("\n", untried) + "\n");
     }
   }
 
@@ -295,7 +296,7 @@ record HuntReport(
   }
 
   private Path otherRunsFile() {
-    return runsDirectory.resolve("other-runs.txt");
+    return runsDirectory.resolve(OTHER_RUNS_FILE);
   }
 
   /** Writes the commands of the runs that are not shown, each with what it found. */
@@ -312,10 +313,11 @@ record HuntReport(
         lines.addAll(reproduceCommands(hunt, run.number(), run.options()));
       }
     }
+    OutputFile file = OutputFile.of(otherRunsFile(), OutputKind.OTHER_RUNS);
     if (lines.isEmpty()) {
-      Files.deleteIfExists(otherRunsFile()); // Left over from an earlier hunt.
+      file.delete(); // Left over from an earlier hunt.
     } else {
-      Files.write(otherRunsFile(), lines.stream().map(SecretMask.OUTPUT::mask).toList());
+      file.write(SecretMask.OUTPUT.mask(String.join("\n", lines) + "\n"));
     }
   }
 

@@ -7,12 +7,12 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.run.setup.ScenarioImages;
 import dev.faultline.harness.scenario.PinnedImages;
 import dev.faultline.results.ExitCode;
+import dev.faultline.results.OutputFile;
+import dev.faultline.results.OutputKind;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -125,7 +125,7 @@ final class InitCommand extends FaultlineCommand {
     Map<Path, String> files = compose.isPresent() ? files(compose.get()) : files(api);
     addSchemasAndCiJob(files, compose.isPresent());
     for (Path file : files.keySet()) {
-      if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+      if (!OutputFile.isReplaceable(file, OutputKind.TEMPLATE)) {
         throw new UserError(
             file.toString(),
             "the file already exists, so nothing was written. Move it away, or use "
@@ -135,7 +135,7 @@ final class InitCommand extends FaultlineCommand {
     for (Map.Entry<Path, String> file : files.entrySet()) {
       Path path = file.getKey();
       Files.createDirectories(path.toAbsolutePath().getParent());
-      Files.writeString(path, file.getValue(), StandardOpenOption.CREATE_NEW);
+      OutputFile.of(path, OutputKind.TEMPLATE).write(file.getValue());
       if (file.getValue().startsWith("#!") && !path.toFile().setExecutable(true, false)) {
         throw new IOException("cannot make " + path + " executable");
       }

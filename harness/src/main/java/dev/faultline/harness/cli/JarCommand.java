@@ -2,19 +2,17 @@ package dev.faultline.harness.cli;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
-import dev.faultline.harness.UserError;
 import dev.faultline.results.ExitCode;
+import dev.faultline.results.OutputFile;
+import dev.faultline.results.OutputKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.jar.JarFile;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
-import java.util.zip.ZipException;
-import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -45,11 +43,11 @@ final class JarCommand extends FaultlineCommand {
   public Integer call() throws IOException, EnvironmentException {
     List<String> sources = findJavaSourcePaths();
     Path jar = out != null ? out : folder.resolve(folder.toRealPath().getFileName() + ".jar");
-    if (Files.isRegularFile(jar) && Files.size(jar) > 0 && !isJar(jar)) {
-      throw new UserError("--out", jar + " exists, and is not a jar; name another file");
-    }
-    Path classes = Files.createTempDirectory("faultline-jar");
+    OutputFile output = OutputFile.of(jar, OutputKind.JAR, sources.stream().map(Path::of).toList());
+    Path scratch = Files.createTempDirectory("faultline-jar");
+    Path packed = scratch.resolve("plugin.jar");
     try {
+      Path classes = Files.createDirectory(scratch.resolve("classes"));
       List<String> arguments =
           new ArrayList<>(
               List.of("-cp", System.getProperty("java.class.path"), "-d", classes.toString()));
@@ -58,7 +56,7 @@ final class JarCommand extends FaultlineCommand {
       if (!runTool("javac", arguments)) {
         return ExitCode.BAD_INPUT.status();
       }
-      arguments = new ArrayList<>(List.of("--create", "--file", jar.toString()));
+      arguments = new ArrayList<>(List.of("--create", "--file", packed.toString()));
       arguments.addAll(List.of("-C", classes.toString(), "."));
       if (Files.isDirectory(folder.resolve("META-INF"))) {
         arguments.addAll(List.of("-C", folder.toString(), "META-INF"));
@@ -66,19 +64,12 @@ final class JarCommand extends FaultlineCommand {
       if (!runTool("jar", arguments)) {
         return ExitCode.UNKNOWN.status();
       }
+      output.write(stream -> Files.copy(packed, stream));
     } finally {
-      FileTree.delete(classes);
+      FileTree.delete(scratch);
     }
     out().println(jar);
     return ExitCode.VALID.status();
-  }
-
-  private static boolean isJar(Path file) throws IOException {
-    try (ZipFile zip = new ZipFile(file.toFile())) {
-      return zip.getEntry(JarFile.MANIFEST_NAME) != null;
-    } catch (ZipException unused) {
-      return false;
-    }
   }
 
   private List<String> findJavaSourcePaths() throws IOException {

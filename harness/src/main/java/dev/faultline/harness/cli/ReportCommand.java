@@ -18,6 +18,8 @@ import dev.faultline.harness.cli.HistoryReadingOptions.ModelNames;
 import dev.faultline.harness.run.report.Checkers;
 import dev.faultline.harness.run.report.Reanalysis;
 import dev.faultline.results.FinishedRun;
+import dev.faultline.results.OutputFile;
+import dev.faultline.results.OutputKind;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.compare.SystemComparison;
 import dev.faultline.results.page.ComparePage;
@@ -154,6 +156,14 @@ final class ReportCommand extends FaultlineCommand {
       throws IOException {
     readingOptions.readFor(checker);
     try (HistorySource source = HistorySource.open(path, readingOptions)) {
+      String name = String.valueOf(source.name().getFileName());
+      Path page = reportPath(source.name(), name);
+      // The names of several inputs may differ only in their extensions.
+      for (String longer = name; !reports.add(page.toAbsolutePath().normalize()); ) {
+        longer += ".html";
+        page = page.resolveSibling(longer);
+      }
+      OutputFile output = OutputFile.of(page, OutputKind.REPORT, inputs);
       History history =
           HistoryReadingOptions.read(
               source.file(), format, order, readingOptions.members(), checker);
@@ -163,15 +173,8 @@ final class ReportCommand extends FaultlineCommand {
               history,
               CheckCommand.watchFiles(path),
               HistoryCheck.etcdLinearizabilityCheck(Budget.standard()));
-      String name = String.valueOf(source.name().getFileName());
-      Path page = reportPath(source.name(), name);
-      // The names of several inputs may differ only in their extensions.
-      for (String longer = name; !reports.add(page.toAbsolutePath().normalize()); ) {
-        longer += ".html";
-        page = page.resolveSibling(longer);
-      }
       RunPage.writeHistory(
-          page,
+          output,
           name,
           ShellCommand.of(List.of("check", ShellCommand.portablePath(path))),
           history,

@@ -47,7 +47,7 @@ public record HuntFile(
     HuntRecord record,
     Corpus corpus) {
 
-  private static final String FILE_NAME = "hunt.json";
+  public static final String FILE_NAME = "hunt.json";
   private static final int VERSION = 1;
 
   /** The JSON structure of the file. {@code shard} is absent if the hunt is not sharded. */

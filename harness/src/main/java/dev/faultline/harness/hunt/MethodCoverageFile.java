@@ -1,13 +1,12 @@
 package dev.faultline.harness.hunt;
 
-import dev.faultline.harness.UserError;
 import dev.faultline.harness.simulation.sites.BinaryFunctions;
+import dev.faultline.results.OutputFile;
+import dev.faultline.results.OutputKind;
 import dev.faultline.results.text.NumberText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -15,9 +14,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The functions or methods of an unmodified server that ran in a hunt, stored as {@code code.txt}
@@ -26,10 +23,11 @@ import java.util.stream.Stream;
  */
 public final class MethodCoverageFile {
 
+  public static final String FILE_NAME = "code.txt";
+
   private static final String NEVER_RAN_PREFIX = "never ";
   private static final String RAN_PREFIX = "ran   ";
 
-  private static final Pattern HEADING = Pattern.compile("# .*: \\d+ of \\d+ never ran");
   private static final int GROUPS_IN_SUMMARY = 5;
 
   /** A package or a source file. */
@@ -48,25 +46,12 @@ public final class MethodCoverageFile {
 
   /** Creates a handle for the coverage file of the hunt in {@code directory}. */
   public MethodCoverageFile(Path directory) {
-    this.file = directory.resolve("code.txt");
+    this.file = directory.resolve(FILE_NAME);
   }
 
-  /**
-   * Deletes the file of an earlier hunt.
-   *
-   * @throws UserError if a file of this name has other content
-   */
+  /** Deletes the file of an earlier hunt. */
   public void reset() throws IOException {
-    if (Files.exists(file)) {
-      try (Stream<String> lines = Files.lines(file, StandardCharsets.ISO_8859_1)) {
-        if (!lines.allMatch(line -> isEntry(line) || HEADING.matcher(line).matches())) {
-          throw new UserError(
-              file.toString(),
-              "a hunt would overwrite this file. Move it, or choose another directory with --out.");
-        }
-      }
-    }
-    Files.deleteIfExists(file);
+    OutputFile.of(file, OutputKind.CODE_COVERAGE).delete();
   }
 
   /**
@@ -80,7 +65,6 @@ public final class MethodCoverageFile {
     }
     NavigableMap<String, Boolean> all = readHasRunByMethod();
     methods.forEach((name, ran) -> all.merge(name, ran, Boolean::logicalOr));
-    Path temporary = file.resolveSibling("." + file.getFileName() + ".tmp");
     List<String> lines = new ArrayList<>();
     for (Group group : groupsWithGaps(all)) {
       lines.add(
@@ -88,8 +72,7 @@ public final class MethodCoverageFile {
       group.neverRan.forEach(name -> lines.add(NEVER_RAN_PREFIX + name));
     }
     all.keySet().stream().filter(all::get).forEach(name -> lines.add(RAN_PREFIX + name));
-    Files.write(temporary, lines);
-    Files.move(temporary, file, StandardCopyOption.REPLACE_EXISTING);
+    OutputFile.of(file, OutputKind.CODE_COVERAGE).write(String.join("\n", lines) + "\n");
   }
 
   /** Merges the coverage of another shard into the file. */

@@ -7,12 +7,13 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.results.OutputFile;
 import dev.faultline.results.text.SecretMask;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -58,6 +59,17 @@ public record RegressionFile(Path path) {
    * @param system the name of the system of a file; empty if none was recorded
    */
   record Entry(SequencedMap<ScenarioKey<?>, String> options, String build, String system) {}
+
+  /**
+   * Checks, before a hunt starts, that runs can be appended to the file.
+   *
+   * @param inputs the other files that the command reads
+   * @throws UserError if it has other content than runs and comments
+   */
+  public void check(List<Path> inputs) throws IOException {
+    OutputFile.requireNoInput(path, inputs);
+    var unused = entries();
+  }
 
   /** Returns the part of a comment that names the system of a file. */
   public static String systemNote(String system) {
@@ -165,10 +177,7 @@ public record RegressionFile(Path path) {
             + "\n";
     String existingText = Files.exists(path) ? TextFile.read(path) : "";
     String prefix = existingText.isEmpty() ? HEADER : existingText.endsWith("\n") ? "" : "\n";
-    Files.writeString(
-        path,
-        prefix + SecretMask.OUTPUT.mask(line),
-        StandardOpenOption.CREATE,
-        StandardOpenOption.APPEND);
+    OutputFile.append(
+        path, (prefix + SecretMask.OUTPUT.mask(line)).getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -2,6 +2,8 @@ package dev.faultline.harness.hunt;
 
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.results.OutputFile;
+import dev.faultline.results.OutputKind;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -12,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,7 +35,7 @@ import tools.jackson.databind.json.JsonMapper;
  * and each {@link #flush} appends a gzip member.
  */
 public final class RunIndex {
-  private static final String FILE_NAME = "hunt-runs.ndjson.gz";
+  public static final String FILE_NAME = "hunt-runs.ndjson.gz";
   private static final JsonMapper MAPPER = new JsonMapper();
 
   /**
@@ -60,7 +61,7 @@ public final class RunIndex {
 
   /** Forgets the runs of an earlier hunt. */
   public void reset() throws IOException {
-    Files.deleteIfExists(file);
+    OutputFile.of(file, OutputKind.HUNT_STATE).delete();
   }
 
   /** Adds a run, unless it repeats one of an earlier hunt and so has no number. */
@@ -88,7 +89,7 @@ public final class RunIndex {
         out.write('\n');
       }
     }
-    append(member.toByteArray());
+    OutputFile.append(file, member.toByteArray());
     unwritten.clear();
   }
 
@@ -98,13 +99,9 @@ public final class RunIndex {
     for (Path directory : directories) {
       Path shard = directory.resolve(FILE_NAME);
       if (Files.exists(shard)) {
-        append(Files.readAllBytes(shard));
+        OutputFile.append(file, Files.readAllBytes(shard));
       }
     }
-  }
-
-  private void append(byte[] members) throws IOException {
-    Files.write(file, members, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 
   /**

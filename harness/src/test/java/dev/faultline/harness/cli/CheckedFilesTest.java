@@ -102,7 +102,7 @@ class CheckedFilesTest {
     String file = write("history.ndjson", CheckCommandTest.KEYS);
     Ran ran = run("check", "--export", file, file);
     assertThat(ran.status()).isEqualTo(254);
-    assertThat(ran.err()).contains("is the input history");
+    assertThat(ran.err()).contains("is an input of this command");
     assertThat(Path.of(file)).hasContent(CheckCommandTest.KEYS);
   }
 
@@ -110,7 +110,7 @@ class CheckedFilesTest {
   void anExportDoesNotOverwriteAFileOfTheInputDirectory() throws IOException {
     String file = write("history.ndjson", CheckCommandTest.KEYS);
     assertThat(run("check", "--export", file, directory.toString()).err())
-        .contains("is the input history");
+        .contains("is an input of this command");
     assertThat(Path.of(file)).hasContent(CheckCommandTest.KEYS);
   }
 
@@ -118,7 +118,8 @@ class CheckedFilesTest {
   void looksWhereToExportToBeforeItChecks() throws IOException {
     Ran ran = run("check", "--export", "/nope/x.edn", write("keys.ndjson", CheckCommandTest.KEYS));
     assertThat(ran.status()).isEqualTo(254);
-    assertThat(ran.err()).isEqualTo("faultline: --export: the directory /nope does not exist\n");
+    assertThat(ran.err())
+        .isEqualTo("faultline: cannot write /nope/x.edn: the directory /nope does not exist\n");
     assertThat(ran.out()).isEmpty();
   }
 

@@ -130,8 +130,7 @@ class HuntSummaryTest {
 
   @Test
   @Tag("nightly")
-  void aDamagedStateIsIgnoredAndAUsersFileIsKept() throws IOException {
-    Path mine = Files.writeString(directory.resolve("summary.md"), "mine");
+  void aDamagedStateIsIgnored() throws IOException {
     hunt(SHORT + " --runs=1 --faults=none");
     for (Path file : MoreFiles.listFiles(directory.resolve("series-state"))) {
       Files.writeString(file, "{");
@@ -141,7 +140,6 @@ class HuntSummaryTest {
 
     assertThat(next.status()).isZero();
     assertThat(next.err()).contains("ignoring the state");
-    assertThat(mine).hasContent("mine");
   }
 
   @Test

@@ -21,7 +21,7 @@ class JarCommandTest {
     Path jar = directory.resolve("plugin");
 
     assertThat(run("jar", directory.toString(), "--out", source.toString()).err())
-        .contains("is not a jar");
+        .contains("is an input of this command");
     assertThat(source).hasContent("class A {}");
     Path archive = directory.resolve("notes.zip");
     try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive))) {

@@ -51,7 +51,7 @@ class MethodCoverageFileTest {
   void anUnrelatedFileOfTheSameNameIsNotDeleted() throws IOException {
     Path own = Files.writeString(directory.resolve("code.txt"), "my notes");
     assertThatThrownBy(new MethodCoverageFile(directory)::reset)
-        .hasMessageContaining("would overwrite");
+        .hasMessageContaining("is not a hunt's coverage");
     assertThat(own).hasContent("my notes");
   }
 

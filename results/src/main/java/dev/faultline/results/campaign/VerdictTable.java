@@ -18,6 +18,7 @@ import java.util.Objects;
 public record VerdictTable(Campaign campaign) {
 
   private static final List<String> HEADER = List.of("system", "version", "cluster", "faults");
+  private static final String MARKER = "<!-- Written by faultline campaign table. -->";
   private static final String EMPTY_CELL = "–";
 
   @Override
@@ -73,17 +74,19 @@ public record VerdictTable(Campaign campaign) {
   }
 
   /**
-   * Returns {@code page} with its last verdict table replaced by this one, or with this one
-   * appended if it has none. All other text is kept, and the table uses the page's line ends.
+   * Returns {@code page} with the last table that this method inserted replaced by this one, or
+   * with this one appended if it has none. All other text is kept, and the table uses the page's
+   * line ends.
    */
   public String insertInto(String page) {
     String lineEnd = page.contains("\r\n") ? "\r\n" : "\n";
-    String table = toString().replace("\n", lineEnd);
-    int from = page.lastIndexOf("| " + String.join(" | ", HEADER) + " |");
+    String marker = MARKER + lineEnd + lineEnd;
+    String table = marker + toString().replace("\n", lineEnd);
+    int from = page.lastIndexOf(marker);
     if (from < 0) {
       return page.stripTrailing() + lineEnd + lineEnd + table;
     }
-    int to = from;
+    int to = from + marker.length();
     while (page.startsWith("|", to)) {
       int next = page.indexOf('\n', to);
       to = next < 0 ? page.length() : next + 1;

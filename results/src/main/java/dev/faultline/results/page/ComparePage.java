@@ -6,6 +6,8 @@ import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryReader;
+import dev.faultline.results.OutputFile;
+import dev.faultline.results.OutputKind;
 import dev.faultline.results.compare.AnswerComparison;
 import dev.faultline.results.compare.ComparisonReport;
 import dev.faultline.results.compare.SystemComparison;
@@ -114,7 +116,8 @@ public final class ComparePage {
             series,
             comparison.answers());
     String fallbackText = String.join("\n", report.sentences());
-    new PageFile("Comparison", fallbackText, SCRIPTS, data, unused -> {}).write(file);
+    OutputFile.of(file, OutputKind.RUN_FILE)
+        .write(new PageFile("Comparison", fallbackText, SCRIPTS, data, unused -> {})::writeTo);
   }
 
   /**

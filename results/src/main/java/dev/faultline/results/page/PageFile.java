@@ -6,12 +6,8 @@ import dev.faultline.results.text.SecretMask;
 import java.io.BufferedOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
@@ -34,12 +30,6 @@ record PageFile(
 
   private static final Pattern PLACEHOLDER = Pattern.compile("@([A-Z]+)@");
 
-  /** How many bytes of a file are read to recognize it as such a page. */
-  private static final int HEAD_BYTES = 1024;
-
-  private static final String CONTENT_SECURITY_POLICY_PREFIX =
-      "default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-";
-
   /** Binary data that is too large for JSON. */
   @FunctionalInterface
   interface Columns {
@@ -47,35 +37,16 @@ record PageFile(
     void writeTo(OutputStream out) throws IOException;
   }
 
-  /**
-   * Writes the page to {@code file} through a temporary file, so that readers never see partial
-   * content.
-   */
-  void write(Path file) throws IOException {
-    Path temporary = file.resolveSibling("." + file.getFileName() + ".tmp");
+  void writeTo(OutputStream out) throws IOException {
     String template = resource("page.html");
-    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(temporary))) {
-      Matcher placeholder = PLACEHOLDER.matcher(template);
-      int written = 0;
-      while (placeholder.find()) {
-        writeText(template.substring(written, placeholder.start()), out);
-        writePlaceholderContent(placeholder.group(1), out);
-        written = placeholder.end();
-      }
-      writeText(template.substring(written), out);
+    Matcher placeholder = PLACEHOLDER.matcher(template);
+    int written = 0;
+    while (placeholder.find()) {
+      writeText(template.substring(written, placeholder.start()), out);
+      writePlaceholderContent(placeholder.group(1), out);
+      written = placeholder.end();
     }
-    Files.move(temporary, file, StandardCopyOption.REPLACE_EXISTING);
-  }
-
-  /** Returns whether {@code file} was written from this template, by any version of Faultline. */
-  static boolean isPage(Path file) throws IOException {
-    if (!Files.isRegularFile(file)) {
-      return false;
-    }
-    try (InputStream in = Files.newInputStream(file)) {
-      String head = new String(in.readNBytes(HEAD_BYTES), StandardCharsets.ISO_8859_1);
-      return head.contains(CONTENT_SECURITY_POLICY_PREFIX) && head.contains("img-src data:");
-    }
+    writeText(template.substring(written), out);
   }
 
   private void writePlaceholderContent(String placeholder, OutputStream out) throws IOException {

@@ -13,10 +13,11 @@ import dev.faultline.results.FindingEvidence;
 import dev.faultline.results.FinishedRun;
 import dev.faultline.results.LeaderTimeline;
 import dev.faultline.results.NodeRole;
+import dev.faultline.results.OutputFile;
+import dev.faultline.results.OutputKind;
 import dev.faultline.results.PropertyText;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.RunSummary;
-import dev.faultline.results.StoredResultsException;
 import dev.faultline.results.VersionTimeline;
 import dev.faultline.results.WallClockAnchor;
 import dev.faultline.results.explain.ExplanationFiles;
@@ -84,7 +85,7 @@ public final class RunPage {
             run.summary().clock(), () -> new WallClockAnchor(run.summary().started(), 0));
     RunDirectory directory = new RunDirectory(run.directory());
     write(
-        file,
+        OutputFile.of(file, OutputKind.RUN_FILE),
         run,
         run.headline(),
         run.screen(ScreenStyle.STORED),
@@ -95,16 +96,10 @@ public final class RunPage {
   /**
    * Writes the page for a history that Faultline did not record, without any other information
    * about the run.
-   *
-   * @throws StoredResultsException if {@code file} exists and is not a report
    */
   public static void writeHistory(
-      Path file, String name, String recheckCommand, History history, CheckResult result)
+      OutputFile file, String name, String recheckCommand, History history, CheckResult result)
       throws IOException {
-    if (Files.exists(file) && !PageFile.isPage(file)) {
-      throw new StoredResultsException(
-          file + " exists and is not a Faultline report; move it away and run the command again");
-    }
     List<String> nodes =
         IntStream.range(0, history.size())
             .filter(i -> history.process(i) >= 0)
@@ -127,7 +122,7 @@ public final class RunPage {
    * @param logs the nodes' logs; empty for a history that Faultline did not record
    */
   private static void write(
-      Path file,
+      OutputFile file,
       FinishedRun run,
       String headline,
       String fallbackText,
@@ -195,7 +190,7 @@ public final class RunPage {
             explained.explanation(),
             explained.messages());
     String title = summary.verdict() + " " + summary.name();
-    new PageFile(title, fallbackText, SCRIPTS, data, columns).write(file);
+    file.write(new PageFile(title, fallbackText, SCRIPTS, data, columns)::writeTo);
   }
 
   /**

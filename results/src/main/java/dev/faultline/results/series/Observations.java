@@ -20,7 +20,7 @@ import java.util.function.Predicate;
  * What the runs of one night have shown. It is stored in the night's directory. Not thread-safe.
  */
 public final class Observations {
-  private static final String FILE_NAME = "series-observations.json";
+  public static final String FILE_NAME = "series-observations.json";
   private static final int VERSION = 1;
 
   /** Beyond this many failures, one that resembles an earlier one is only counted. */

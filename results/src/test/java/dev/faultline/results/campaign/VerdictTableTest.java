@@ -35,6 +35,14 @@ class VerdictTableTest {
   }
 
   @Test
+  void aTableThatTheUserWroteIsKept() {
+    VerdictTable table = new VerdictTable(night(0, passed()).campaign());
+    String page = "# Page\n\n" + table.toString().replace("VALID", "checked by me");
+
+    assertThat(table.insertInto(page)).startsWith(page).endsWith(table.toString());
+  }
+
+  @Test
   void textSurvivesWindowsLineEndsAndAMissingBlankLine() {
     String page =
         new VerdictTable(night(0, broken(STALE)).campaign()).insertInto("# Page\n") + "More.\n";

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.faultline.checkers.Verdict;
+import dev.faultline.results.OutputFile;
+import dev.faultline.results.OutputKind;
 import dev.faultline.results.Runs;
 import dev.faultline.results.StoredResultsException;
 import java.io.IOException;
@@ -28,13 +30,13 @@ class RunPageTest {
     Path notes = Files.writeString(directory.resolve("notes.html"), "<p>my notes");
     assertThatThrownBy(() -> write(notes, "summary"))
         .isInstanceOf(StoredResultsException.class)
-        .hasMessageContaining("notes.html exists and is not a Faultline report");
+        .hasMessageContaining("notes.html exists, and is not a report as Faultline wrote it");
     assertThat(notes).hasContent("<p>my notes");
   }
 
   private void write(Path file, String summary) throws IOException {
     RunPage.writeHistory(
-        file,
+        OutputFile.of(file, OutputKind.REPORT),
         "history",
         "faultline check history",
         Runs.history(directory, Pages.STALE_READ),

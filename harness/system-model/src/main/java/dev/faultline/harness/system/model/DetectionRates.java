@@ -4,8 +4,6 @@ import com.google.common.io.Resources;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
@@ -47,10 +45,6 @@ public record DetectionRates(SequencedMap<String, Rate> byBug) {
         .forEach(cells ->
             byBug.put(cells[0], new Rate(Long.parseLong(cells[1]), Long.parseLong(cells[2]))));
     return new DetectionRates(byBug);
-  }
-
-  public void write(Path file) throws IOException {
-    Files.writeString(file, text());
   }
 
   public String text() {
