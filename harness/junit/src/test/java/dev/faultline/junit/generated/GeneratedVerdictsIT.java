@@ -14,6 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnJre;
+import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,9 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * pass if a client met a lasting failure or a provably wrong answer, and must pass if the store did
  * not misbehave.
  *
- * <p>The system properties {@code verdicts.seed}, {@code verdicts.cases} and {@code
- * verdicts.upgrades} set the first seed and the numbers of cases. The regular expression {@code
- * verdicts.only} selects simulated stores by their workload and {@link Behavior}.
+ * <p>The system properties {@code verdicts.seed}, {@code verdicts.cases}, {@code verdicts.upgrades}
+ * and {@code verdicts.restarts} set the first seed and the numbers of cases. The regular expression
+ * {@code verdicts.only} selects simulated stores by their workload and {@link Behavior}.
  */
 @Tag("nightly")
 class GeneratedVerdictsIT {
@@ -126,6 +128,25 @@ class GeneratedVerdictsIT {
     for (long seed = FIRST_SEED; seed < FIRST_SEED + cases; seed++) {
       UpgradeCase upgrade = new UpgradeCase(seed, Files.createTempDirectory(directory, "case"));
       count(upgrade, upgrade.execute(), upgrade.truth(), upgrade.output());
+    }
+    assertAllRight();
+  }
+
+  @Test
+  @EnabledOnJre(value = JRE.JAVA_25, disabledReason = "the simulator requires Java 25")
+  void noRestartHidesALossOfData() throws IOException, InterruptedException {
+    int cases = Integer.getInteger("verdicts.restarts", RestartCase.Story.values().length);
+    for (long seed = FIRST_SEED; seed < FIRST_SEED + cases; seed++) {
+      RestartCase store =
+          new RestartCase(seed, Files.createDirectory(directory.resolve("" + seed)));
+      if (ONLY.matcher(store.toString()).find() && store.isSupported()) {
+        int exitCode = store.execute();
+        counts.merge(store.expectedExitCode() == 0 ? "must pass" : "must fail", 1, Integer::sum);
+        if (exitCode != store.expectedExitCode()) {
+          wrongAnswers.add(store + ": exit code " + exitCode);
+          System.out.println(wrongAnswers.getLast() + "\n" + store.output().indent(4));
+        }
+      }
     }
     assertAllRight();
   }
