@@ -43,7 +43,7 @@ public enum OutputKind {
   private static final class Signatures {
     static final String NONE = "(?!)";
     static final String PAGE =
-        "(?s)\\A<!doctype html>.{0,200}script-src 'sha256-"
+        "(?s)\\A<!doctype html>.{0,400}script-src 'sha256-"
             + ".*<script type=\"text/plain\" id=\"story\">";
   }
 

@@ -24,6 +24,7 @@ class RunPageTest {
   void theReportOfAHistoryReplacesOnlyAnEarlierReport() throws IOException {
     Path report = directory.resolve("history.html");
     write(report, "first summary");
+    Files.delete(directory.resolve(".history.html.faultline")); // As after an earlier release.
     write(report, "second summary");
     assertThat(report).content().contains("second summary");
 
