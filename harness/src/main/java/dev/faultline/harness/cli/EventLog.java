@@ -1,10 +1,13 @@
 package dev.faultline.harness.cli;
 
+import com.google.common.base.Ascii;
 import com.google.common.base.Throwables;
+import com.google.common.hash.Hashing;
 import dev.faultline.harness.simulation.MachineEvent;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.results.OutputFile;
+import dev.faultline.results.text.SecretMask;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -26,6 +29,7 @@ import java.util.OptionalLong;
 public final class EventLog implements NodeWatch, Closeable {
 
   private static final int SECOND_FRACTION_DIGITS = 9;
+  private static final int SHOWN_BYTES = 80;
 
   /**
    * Which events are written.
@@ -76,16 +80,35 @@ public final class EventLog implements NodeWatch, Closeable {
       case NodeEvent.Preempted preempted ->
           logEvent(event, preempted.thread() + " is preempted in " + preempted.location());
       case NodeEvent.SyscallReturned called ->
-          logEvent(event, called.thread() + " calls " + called.call());
+          logEvent(event, called.thread() + " calls " + summarize(called.call()));
       case NodeEvent.Failed(var unused, var unused2, Throwable cause) ->
           logEvent(event, "crashes\n" + Throwables.getStackTraceAsString(cause).stripTrailing());
       default -> {}
     }
   }
 
+  /**
+   * Replaces the data of a write with its CRC-32 and its first bytes, with dots for unprintable
+   * ones. Both are taken after secrets have been masked.
+   */
+  private static String summarize(String call) {
+    int marker = call.indexOf(NodeEvent.SyscallReturned.DATA);
+    if (marker < 0) {
+      return call;
+    }
+    int start = marker + NodeEvent.SyscallReturned.DATA.length();
+    String data = SecretMask.OUTPUT.mask(call.substring(start));
+    return "%s%x %s"
+        .formatted(
+            call.substring(0, start),
+            Hashing.crc32().hashString(data, StandardCharsets.ISO_8859_1).asInt(),
+            Ascii.truncate(data, SHOWN_BYTES, "").replaceAll("[^ -~]", "."));
+  }
+
   private void logEvent(NodeEvent event, String description) {
     if (filter.nodes.isEmpty() || filter.nodes.contains(event.node())) {
-      Entry entry = new Entry(event.nanos(), event.node() + " " + description);
+      Entry entry =
+          new Entry(event.nanos(), event.node() + " " + SecretMask.OUTPUT.mask(description));
       if (clientsStartNanos.isPresent()) {
         writeIfInTimeRange(entry);
       } else {

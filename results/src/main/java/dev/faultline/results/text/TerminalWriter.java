@@ -2,6 +2,7 @@ package dev.faultline.results.text;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -35,27 +36,35 @@ public final class TerminalWriter extends PrintWriter {
     this.style = new ScreenStyle(ScreenText.WIDTH, colour);
   }
 
-  /** Returns a filtering replacement for {@code System.out} or {@code System.err}. */
+  /**
+   * Returns a filtering replacement for {@code System.out} or {@code System.err}. It holds back an
+   * incomplete line until it is flushed, because a secret may be written in pieces.
+   */
   public static PrintStream filter(PrintStream target) {
-    OutputStream escaping =
-        new OutputStream() {
+    OutputStream filtering =
+        new ByteArrayOutputStream() {
           @Override
-          public void write(int value) {
+          public synchronized void write(int value) {
             write(new byte[] {(byte) value}, 0, 1);
           }
 
           @Override
-          public void write(byte[] bytes, int offset, int length) {
-            String text = ControlCharacters.escape(new String(bytes, offset, length, UTF_8));
-            target.writeBytes(text.getBytes(UTF_8));
+          public synchronized void write(byte[] bytes, int offset, int length) {
+            super.write(bytes, offset, length);
+            if (count > 0 && buf[count - 1] == '\n') {
+              flush();
+            }
           }
 
           @Override
-          public void flush() {
+          public synchronized void flush() {
+            String text = ControlCharacters.escape(SecretMask.OUTPUT.mask(toString(UTF_8)));
+            reset();
+            target.writeBytes(text.getBytes(UTF_8));
             target.flush();
           }
         };
-    return new PrintStream(escaping, true, UTF_8);
+    return new PrintStream(filtering, false, UTF_8);
   }
 
   @Override

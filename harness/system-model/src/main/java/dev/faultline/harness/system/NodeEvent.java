@@ -48,6 +48,8 @@ public interface NodeEvent {
    *
    * @param call a human-readable description of the call and its result
    */
-  record SyscallReturned(long nanos, String node, String thread, String call)
-      implements NodeEvent {}
+  record SyscallReturned(long nanos, String node, String thread, String call) implements NodeEvent {
+    /** Precedes the bytes that a call has written, which end its description as ISO 8859-1. */
+    public static final String DATA = ", bytes ";
+  }
 }

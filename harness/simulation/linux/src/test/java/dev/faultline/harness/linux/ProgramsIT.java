@@ -44,9 +44,8 @@ class ProgramsIT {
     String script = "(echo hello; LD_PRELOAD=none /bin/true) 2>&1 | cat";
     OneProgram.run(folder, 1, event -> events.add(event.toString()), "sh", "-c", script);
     assertThat(events)
-        .anyMatch(event -> event.matches(".*write\\(.* = 6, bytes 363a3020 hello\\..*"))
-        .anyMatch(
-            event -> event.matches(".*writev\\(.*, bytes \\w+ ERROR: ld.so: object 'none'.*"));
+        .anyMatch(event -> event.matches(".*write\\(.* = 6, bytes hello\n.*"))
+        .anyMatch(event -> event.matches("(?s).*writev\\(.*, bytes ERROR: ld.so: object 'none'.*"));
   }
 
   @Test

@@ -7,8 +7,9 @@ import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.IoVector;
 import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.system.NodeEvent;
+import java.nio.charset.StandardCharsets;
 import java.util.StringJoiner;
-import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +26,7 @@ final class SyscallFormatter {
    */
   private static final long MIN_PRINTED_VALUE = -4096;
 
-  private static final int MAX_CHECKSUMMED_BYTES = 1 << 20;
-  private static final int SHOWN_BYTES = 80;
+  private static final int MAX_DATA_BYTES = 1 << 20;
 
   private SyscallFormatter() {}
 
@@ -145,12 +145,12 @@ final class SyscallFormatter {
             ? "..."
             : isAccept ? FdFormatter.ofFd(call, (int) result) : Long.toString(result));
     try {
-      IoVector data = result > 0 && result < MAX_CHECKSUMMED_BYTES ? writtenBuffers(call) : null;
+      IoVector data = result > 0 && result < MAX_DATA_BYTES ? writtenBuffers(call) : null;
       if (data != null) {
-        text.append(", bytes ").append(summarize(data.gather(call, 0, (int) result)));
+        text.append(ofData(data.gather(call, 0, (int) result)));
       }
     } catch (BadAddressException _) {
-      text.append(", bytes unknown");
+      text.append(", unknown bytes");
     }
     return text.toString();
   }
@@ -168,18 +168,11 @@ final class SyscallFormatter {
 
   /** Formats a write that went through the {@link GoIoFastPath}. */
   static String ofWrite(LinuxThread thread, int fd, byte[] data) {
-    return "write(%s, ..., %d) without a stop = %2$d, bytes %s"
-        .formatted(FdFormatter.ofFd(thread, fd), data.length, summarize(data));
+    return "write(%s, ..., %d) without a stop = %2$d%s"
+        .formatted(FdFormatter.ofFd(thread, fd), data.length, ofData(data));
   }
 
-  /** Returns the CRC-32 of the data, followed by its first bytes with dots for unprintable ones. */
-  private static String summarize(byte[] data) {
-    CRC32 sum = new CRC32();
-    sum.update(data);
-    StringBuilder text = new StringBuilder(Long.toHexString(sum.getValue())).append(' ');
-    for (int i = 0; i < Math.min(data.length, SHOWN_BYTES); i++) {
-      text.append(data[i] >= ' ' && data[i] <= '~' ? (char) data[i] : '.');
-    }
-    return text.toString();
+  private static String ofData(byte[] data) {
+    return NodeEvent.SyscallReturned.DATA + new String(data, StandardCharsets.ISO_8859_1);
   }
 }
